@@ -107,7 +107,7 @@ async function recordDataDirectory() {
 }
 
 function save(name, content) {
-  const url = new URL(`../../src/ui/inspect/samples/${name}.json`, import.meta.url);
+  const url = new URL(`../../src/ui/pages/inspector/samples/${name}.json`, import.meta.url);
   writeFileSync(url, `${JSON.stringify(content, null, 2)}\n`);
 }
 

@@ -8,17 +8,17 @@ import type { HtmlTagDescriptor, Plugin, Rolldown } from 'vite';
  */
 const ENTRIES = {
   index: ['main.ts'],
-  front: ['home/showFrontPage.ts'],
-  demo: ['home/LiveCluster.svelte'],
-  audience: ['audience/showAudience.ts'],
-  labPage: ['lab/mountLab.ts'],
-  learnPage: ['learn/mountLearn.ts'],
-  codePage: ['code/mountCode.ts'],
-  inspector: ['inspect/InspectPage.svelte'],
-  films: ['film/FilmPage.svelte', 'incident/IncidentView.svelte'],
-  disk: ['storage/StorageView.svelte', 'history/HistoryView.svelte'],
+  front: ['pages/home/showFrontPage.ts'],
+  demo: ['pages/home/LiveCluster.svelte'],
+  audience: ['pages/audience/showAudience.ts'],
+  labPage: ['pages/lab/mountLab.ts'],
+  learnPage: ['pages/learn/mountLearn.ts'],
+  codePage: ['pages/code/mountCode.ts'],
+  inspector: ['pages/inspector/InspectPage.svelte'],
+  films: ['pages/film/FilmPage.svelte', 'pages/incident/IncidentView.svelte'],
+  disk: ['panels/storage/StorageView.svelte', 'panels/history/HistoryView.svelte'],
   room: ['roomEntry.ts'],
-  views: ['room/liveViews.ts'],
+  views: ['pages/room/liveViews.ts'],
 } as const;
 
 /** For each step of a room, the pages that must not load more of its code than they use. */

@@ -1,4 +1,4 @@
-/** Lists the files that a room loads on demand, for `src/ui/room/prefetchRoomCode.svelte.ts`. */
+/** Lists the files that a room loads on demand, for `src/ui/pages/room/prefetchRoomCode.svelte.ts`. */
 
 import { basename } from 'node:path';
 import type { Plugin, Rolldown } from 'vite';

@@ -1,11 +1,11 @@
 <!-- The page of a tab that was opened with a room's link: joining, the room, or why it cannot join. -->
 <script lang="ts">
   import type { PageState } from './pageState.svelte.ts';
-  import CannotJoin from './room/CannotJoin.svelte';
-  import Joining from './room/Joining.svelte';
-  import RoomPage from './room/RoomPage.svelte';
-  import ServerLine from './room/ServerLine.svelte';
-  import Waiting from './room/Waiting.svelte';
+  import CannotJoin from './pages/room/CannotJoin.svelte';
+  import Joining from './pages/room/Joining.svelte';
+  import RoomPage from './pages/room/RoomPage.svelte';
+  import ServerLine from './pages/room/ServerLine.svelte';
+  import Waiting from './pages/room/Waiting.svelte';
 
   interface Props {
     state: PageState;

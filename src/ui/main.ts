@@ -6,9 +6,9 @@
 import { describeLinkFlaw } from '../room/membership/invites/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
 import './app.css';
-import { startPage } from './shell/startPage.ts';
-import { watchStorage } from './shell/storageRecovery.ts';
-import { NEW_ROOM_HASH } from './util/pageUrl.ts';
+import { startPage } from './base/shell/startPage.ts';
+import { watchStorage } from './base/shell/storageRecovery.ts';
+import { NEW_ROOM_HASH } from './base/util/pageUrl.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
 
@@ -48,14 +48,14 @@ async function showRoom(target: Element): Promise<void> {
 }
 
 async function showAudiencePage(target: Element): Promise<void> {
-  const { showAudience } = await import('./audience/showAudience.ts');
+  const { showAudience } = await import('./pages/audience/showAudience.ts');
   const flaws = await showAudience(location.href);
   if (flaws.length > 0) await showHome(target, flaws);
 }
 
 /** `flaws` are those of the invite link that led here. */
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
-  const { showFrontPage } = await import('./home/showFrontPage.ts');
+  const { showFrontPage } = await import('./pages/home/showFrontPage.ts');
   const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),
     // Only a head start: `onopen` loads the code again and reports a failure.

@@ -16,14 +16,14 @@ import {
 } from '../room/membership/invites/roomLink.ts';
 import { markStartOnce } from '../room/membership/invites/startOnce.ts';
 import App from './App.svelte';
-import { demoLauncher } from './demo/demoLauncher.svelte.ts';
-import { acceptGuests } from './guests/acceptGuests.ts';
+import { demoLauncher } from './panels/demo/demoLauncher.svelte.ts';
+import { acceptGuests } from './panels/guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
-import { parseSeatLink } from './room/seatLink.ts';
-import { isServerFrame, reportToParent } from './room/serverFrames.svelte.ts';
-import { viewsLoader } from './room/viewsLoader.svelte.ts';
-import { rememberRoom } from './util/recentRooms.ts';
-import { mayKeepData } from './util/siteData.ts';
+import { parseSeatLink } from './pages/room/seatLink.ts';
+import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.ts';
+import { viewsLoader } from './pages/room/viewsLoader.svelte.ts';
+import { rememberRoom } from './base/util/recentRooms.ts';
+import { mayKeepData } from './base/util/siteData.ts';
 
 const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
   ['Web Workers', () => 'Worker' in globalThis],

@@ -2,8 +2,8 @@
 
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import AudiencePage from '../../src/ui/audience/AudiencePage.svelte';
-import { AudienceState } from '../../src/ui/audience/audienceState.svelte.ts';
+import AudiencePage from '../../src/ui/pages/audience/AudiencePage.svelte';
+import { AudienceState } from '../../src/ui/pages/audience/audienceState.svelte.ts';
 import { parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
 import { show } from './harness/shown.svelte.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Component } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { autoplayElections, autoplayMenuItem } from '../../src/ui/replay/autoplay.svelte.ts';
+import { autoplayElections, autoplayMenuItem } from '../../src/ui/views/replay/autoplay.svelte.ts';
 import type { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { show } from './harness/shown.svelte.ts';
 

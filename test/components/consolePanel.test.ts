@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import ConsolePanel from '../../src/ui/console/ConsolePanel.svelte';
-import type { ConsoleServer } from '../../src/ui/console/roomConsole.ts';
+import ConsolePanel from '../../src/ui/panels/console/ConsolePanel.svelte';
+import type { ConsoleServer } from '../../src/ui/panels/console/roomConsole.ts';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';

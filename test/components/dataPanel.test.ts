@@ -3,13 +3,13 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import { TreeState } from '../../src/ui/tree/treeState.svelte.ts';
+import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { sid } from '../../src/core/wire/ids.ts';
 import { chooseInMenu, field, path, showTree, znode } from './harness/shownTree.ts';
-import { unwatched } from '../../src/ui/scheduling/longWork.ts';
+import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
 import { type LiveServer, liveServer } from './harness/simulated.ts';
 
 const deleted = page.getByTestId('deleted');

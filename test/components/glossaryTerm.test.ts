@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import GlossaryText from '../../src/ui/design/GlossaryText.svelte';
+import GlossaryText from '../../src/ui/base/design/GlossaryText.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const TEXT = 'A quorum of epoch 2 has it.';

@@ -4,8 +4,8 @@ import type { ComponentProps } from 'svelte';
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { getRoomRight, parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
-import InviteDialog from '../../src/ui/room/InviteDialog.svelte';
-import { setProjector } from '../../src/ui/shell/theme.ts';
+import InviteDialog from '../../src/ui/panels/invite/InviteDialog.svelte';
+import { setProjector } from '../../src/ui/base/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
 import { textOf } from './harness/textOf.ts';
 

@@ -5,8 +5,8 @@ import { page } from 'vitest/browser';
 import type { ConfigView, ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { epoch, sessionId, sid, zxid } from '../../src/core/wire/ids.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
-import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
-import TransactionLogs from '../../src/ui/logs/TransactionLogs.svelte';
+import ClusterView from '../../src/ui/views/cluster/ClusterView.svelte';
+import TransactionLogs from '../../src/ui/views/logs/TransactionLogs.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 

@@ -5,8 +5,8 @@ import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import type { LabRequest } from '../../src/lab/labMessages.ts';
 import { parseRun } from '../../src/lab/runText.ts';
-import LabCluster from '../../src/ui/lab/LabCluster.svelte';
-import { LabState } from '../../src/ui/lab/labState.svelte.ts';
+import LabCluster from '../../src/ui/pages/lab/LabCluster.svelte';
+import { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
 import { playedLab, showLab } from './harness/playedLab.ts';
 import { show } from './harness/shown.svelte.ts';
 

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
-import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
+import ClusterView from '../../src/ui/views/cluster/ClusterView.svelte';
 import { findLayoutProblems } from '../browser/harness/layout.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';

@@ -3,9 +3,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { sid } from '../../src/core/wire/ids.ts';
 import type { TabServer } from '../../src/platform/browser/tabServer.ts';
-import { RoomState } from '../../src/ui/room/roomState.svelte.ts';
-import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
-import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
+import { RoomState } from '../../src/ui/pages/room/roomState.svelte.ts';
+import { frameBudget } from '../../src/ui/base/scheduling/frameBudget.ts';
+import { pacedDrawing } from '../../src/ui/base/scheduling/pacedDrawing.ts';
 
 /** Server 1 follows server 3. Then the tabs of `closed` close, and server 1 gets the status `own`. */
 function lose(closed: readonly number[], own: object = {}) {

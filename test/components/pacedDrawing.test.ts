@@ -3,9 +3,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sid, zxid } from '../../src/core/wire/ids.ts';
 import type { ServerState } from '../../src/core/wire/serverStates.ts';
-import { frameBudget } from '../../src/ui/scheduling/frameBudget.ts';
-import { pacedDrawing } from '../../src/ui/scheduling/pacedDrawing.ts';
-import { Throttle } from '../../src/ui/scheduling/throttle.ts';
+import { frameBudget } from '../../src/ui/base/scheduling/frameBudget.ts';
+import { pacedDrawing } from '../../src/ui/base/scheduling/pacedDrawing.ts';
+import { Throttle } from '../../src/ui/base/scheduling/throttle.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 
 const room = (last: bigint, state: ServerState) => [

@@ -6,7 +6,7 @@
 import { flushSync, mount, unmount } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import PersistenceNote from '../../src/ui/storage/PersistenceNote.svelte';
+import PersistenceNote from '../../src/ui/panels/storage/PersistenceNote.svelte';
 
 const note = page.getByTestId('storage');
 const SPACE = 'The browser may delete this data when it runs out of space.';

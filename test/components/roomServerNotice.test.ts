@@ -5,7 +5,7 @@
 
 import { expect, test } from 'vitest';
 import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../src/room/transport/relayConnection.ts';
-import RoomServerNotice from '../../src/ui/room/RoomServerNotice.svelte';
+import RoomServerNotice from '../../src/ui/pages/room/RoomServerNotice.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 const PERMISSION = 'Chrome and Edge ask before a public page may connect to your local network';

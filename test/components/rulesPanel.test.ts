@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { buildRuleExampleRun, RULES } from '../../src/lab/rules/rules.ts';
 import { parseRun } from '../../src/lab/runText.ts';
-import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
+import type { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const QUORUM = RULES.find(({ id }) => id === 'quorum');

@@ -3,30 +3,30 @@
  * a newcomer would before accepting it with `--update`.
  */
 
-import { describePresent } from '../../src/ui/room/roomPresent.ts';
+import { describePresent } from '../../src/ui/pages/room/roomPresent.ts';
 import { listActiveFaults } from '../../src/room/control/faultText.ts';
 import type { ComponentProps } from 'svelte';
 import { expect, test } from 'vitest';
 import { type Locator, page } from 'vitest/browser';
 import type { ServerInside } from '../../src/core/ports/inside.ts';
 import { createDemo } from '../../src/room/demo/director.ts';
-import AudiencePage from '../../src/ui/audience/AudiencePage.svelte';
-import type { AudienceState } from '../../src/ui/audience/audienceState.svelte.ts';
-import SpeakerPanel from '../../src/ui/audience/SpeakerPanel.svelte';
-import ClusterView from '../../src/ui/cluster/ClusterView.svelte';
-import PartitionDialog from '../../src/ui/cluster/PartitionDialog.svelte';
-import type { DemoLoader } from '../../src/ui/demo/demoLoader.svelte.ts';
-import { type DemoRoom, DemoState } from '../../src/ui/demo/demoState.svelte.ts';
-import DemoTab from '../../src/ui/demo/DemoTab.svelte';
-import * as views from '../../src/ui/demo/demoViews.ts';
-import type { SuggestionPlace } from '../../src/ui/demo/suggestions.ts';
+import AudiencePage from '../../src/ui/pages/audience/AudiencePage.svelte';
+import type { AudienceState } from '../../src/ui/pages/audience/audienceState.svelte.ts';
+import SpeakerPanel from '../../src/ui/pages/audience/SpeakerPanel.svelte';
+import ClusterView from '../../src/ui/views/cluster/ClusterView.svelte';
+import PartitionDialog from '../../src/ui/views/cluster/PartitionDialog.svelte';
+import type { DemoLoader } from '../../src/ui/panels/demo/demoLoader.svelte.ts';
+import { type DemoRoom, DemoState } from '../../src/ui/panels/demo/demoState.svelte.ts';
+import DemoTab from '../../src/ui/panels/demo/DemoTab.svelte';
+import * as views from '../../src/ui/panels/demo/demoViews.ts';
+import type { SuggestionPlace } from '../../src/ui/panels/demo/suggestions.ts';
 import {
   describeStep,
   FINAL_HINT,
   listSteps,
   type StepName,
-} from '../../src/ui/hints/hintSteps.ts';
-import HintCard from '../../src/ui/room/HintCard.svelte';
+} from '../../src/ui/panels/guide/hintSteps.ts';
+import HintCard from '../../src/ui/pages/room/HintCard.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { type MomentName, readMoment, readRecordedCluster } from './harness/recordedRoom.ts';
 import { show } from './harness/shown.svelte.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { describeMarkRow } from '../../src/events/text/messageLabels.ts';
-import MessagesPanel from '../../src/ui/messages/MessagesPanel.svelte';
+import MessagesPanel from '../../src/ui/views/messages/MessagesPanel.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';

@@ -4,10 +4,14 @@
  */
 
 import { expect, test } from 'vitest';
-import { readSubtreeFile } from '../../src/ui/tree/readSubtreeFile.ts';
-import { formatSubtree, type Subtree, type SubtreeZnode } from '../../src/ui/tree/subtreeFile.ts';
+import { readSubtreeFile } from '../../src/ui/panels/data/readSubtreeFile.ts';
+import {
+  formatSubtree,
+  type Subtree,
+  type SubtreeZnode,
+} from '../../src/ui/panels/data/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
-import { unwatched } from '../../src/ui/scheduling/longWork.ts';
+import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
 
 const CHILD_COUNT = 30_000;
 

@@ -5,8 +5,8 @@ import { page } from 'vitest/browser';
 import type { ProbeRecord, SeatView } from '../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../src/core/wire/ids.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
-import { nameDemoWrite } from '../../src/ui/demo/writeNames.ts';
-import TransactionLogs from '../../src/ui/logs/TransactionLogs.svelte';
+import { nameDemoWrite } from '../../src/ui/panels/demo/writeNames.ts';
+import TransactionLogs from '../../src/ui/views/logs/TransactionLogs.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import type { ServerState } from '../../src/core/wire/serverStates.ts';
-import RoleBadge from '../../src/ui/design/RoleBadge.svelte';
-import { keepTranslatedTextLive } from '../../src/ui/shell/translation.ts';
+import RoleBadge from '../../src/ui/base/design/RoleBadge.svelte';
+import { keepTranslatedTextLive } from '../../src/ui/base/shell/translation.ts';
 import { show } from './harness/shown.svelte.ts';
 
 const font = (text: string) => Object.assign(document.createElement('font'), { textContent: text });

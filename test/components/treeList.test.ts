@@ -5,8 +5,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import TreeList from '../../src/ui/znodes/TreeList.svelte';
-import { type ShownTree, TreeRows } from '../../src/ui/znodes/treeRows.ts';
+import TreeList from '../../src/ui/views/znodes/TreeList.svelte';
+import { type ShownTree, TreeRows } from '../../src/ui/views/znodes/treeRows.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { WalkedTree } from './harness/walkedTree.svelte.ts';
 

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { ClientViolation } from '../../src/lab/rules/clientViolation.ts';
 import { RULES } from '../../src/lab/rules/rules.ts';
-import { ViolationSearch } from '../../src/ui/lab/rules/violationSearch.svelte.ts';
+import { ViolationSearch } from '../../src/ui/pages/lab/rules/violationSearch.svelte.ts';
 import { workerInPage } from './harness/playedLab.ts';
 
 type Result = 'violation' | 'clean' | 'failed';

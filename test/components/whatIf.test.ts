@@ -6,7 +6,7 @@ import { page } from 'vitest/browser';
 import { createInitialRun } from '../../src/lab/initialRun.ts';
 import { LabTasks } from '../../src/lab/labTasks.ts';
 import { parseRun } from '../../src/lab/runText.ts';
-import type { LabState } from '../../src/ui/lab/labState.svelte.ts';
+import type { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const headline = page.getByTestId('why-now');

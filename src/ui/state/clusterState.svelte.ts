@@ -22,7 +22,7 @@ import type { TxnLogs } from '../../events/txns/txnLogs.ts';
 import type { ProbeEvent, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
 import { isHeartbeat } from '../../events/thinning.ts';
-import { frameBudget } from '../scheduling/frameBudget.ts';
+import { frameBudget } from '../base/scheduling/frameBudget.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
 import { Replays } from './replays.svelte.ts';

@@ -1,4 +1,4 @@
-/** What the views of a room know of its present. `src/ui/room/roomPresent.ts` computes it. Types only. */
+/** What the views of a room know of its present. `src/ui/pages/room/roomPresent.ts` computes it. Types only. */
 
 import type { SessionId } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';

@@ -1,4 +1,4 @@
-/** Which narrated replay is open, and which ones the page offers. The player itself loads on demand (`src/ui/replay`). */
+/** Which narrated replay is open, and which ones the page offers. The player itself loads on demand (`src/ui/views/replay`). */
 
 import { untrack } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';

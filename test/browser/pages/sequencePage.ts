@@ -4,7 +4,7 @@ import { mount } from 'svelte';
 import { type Batch, Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import MessagesPanel from '../../../src/ui/messages/MessagesPanel.svelte';
+import MessagesPanel from '../../../src/ui/views/messages/MessagesPanel.svelte';
 import '../../../src/ui/app.css';
 import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';

@@ -6,7 +6,7 @@ import type { Batch } from '../../../src/events/timeline/timeline.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import type { Member } from '../../../src/room/membership/admin.ts';
-import { Seats } from '../../../src/ui/room/seats.ts';
+import { Seats } from '../../../src/ui/pages/room/seats.ts';
 import { ClusterState } from '../../../src/ui/state/clusterState.svelte.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { drawn } from './shown.svelte.ts';

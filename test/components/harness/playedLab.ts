@@ -7,11 +7,11 @@ import { expose } from 'comlink';
 import { LabHost } from '../../../src/lab/labHost.ts';
 import { LabTasks } from '../../../src/lab/labTasks.ts';
 import type { Run } from '../../../src/lab/runText.ts';
-import LabPage from '../../../src/ui/lab/LabPage.svelte';
-import { LabSession } from '../../../src/ui/lab/labSession.svelte.ts';
-import { type LabPort, LabState } from '../../../src/ui/lab/labState.svelte.ts';
-import { RunStore, type Storages } from '../../../src/ui/lab/saved/runStore.ts';
-import { OwnWorker } from '../../../src/ui/scheduling/ownWorker.ts';
+import LabPage from '../../../src/ui/pages/lab/LabPage.svelte';
+import { LabSession } from '../../../src/ui/pages/lab/labSession.svelte.ts';
+import { type LabPort, LabState } from '../../../src/ui/pages/lab/labState.svelte.ts';
+import { RunStore, type Storages } from '../../../src/ui/pages/lab/saved/runStore.ts';
+import { OwnWorker } from '../../../src/ui/base/scheduling/ownWorker.ts';
 import { show } from './shown.svelte.ts';
 
 const defer = (task: () => void): void => void setTimeout(task);

@@ -4,7 +4,7 @@ import { expect, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
 import { SessionOwners } from '../../../src/ui/state/sessionOwners.ts';
-import DataPanel from '../../../src/ui/tree/DataPanel.svelte';
+import DataPanel from '../../../src/ui/panels/data/DataPanel.svelte';
 import { show } from './shown.svelte.ts';
 import { liveServer } from './simulated.ts';
 

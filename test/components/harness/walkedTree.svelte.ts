@@ -3,7 +3,7 @@
  */
 
 import { SvelteSet } from 'svelte/reactivity';
-import { type ShownTree, TreeRows } from '../../../src/ui/znodes/treeRows.ts';
+import { type ShownTree, TreeRows } from '../../../src/ui/views/znodes/treeRows.ts';
 
 export class WalkedTree implements ShownTree {
   selectedPath = $state('/');

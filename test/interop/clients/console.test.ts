@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ConsoleSession, type ConsoleWorld } from '../../../src/ui/console/console.ts';
+import { ConsoleSession, type ConsoleWorld } from '../../../src/ui/panels/console/console.ts';
 import { parseConnectString } from '../../../src/client/connectString.ts';
 import { askFourLetterWord } from '../../../src/client/fourLetterWord.ts';
 import { nodeClock } from '../../../src/platform/node/nodeClock.ts';

@@ -19,8 +19,8 @@ import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts'
 import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import type { RoomSession } from '../../../src/room/session/roomSession.ts';
-import { assessHealth, type RoomHealth } from '../../../src/ui/room/roomHealth.ts';
-import { describePresent, type Present } from '../../../src/ui/room/roomPresent.ts';
+import { assessHealth, type RoomHealth } from '../../../src/ui/pages/room/roomHealth.ts';
+import { describePresent, type Present } from '../../../src/ui/pages/room/roomPresent.ts';
 import { listActiveFaults } from '../../../src/room/control/faultText.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';

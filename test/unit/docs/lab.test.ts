@@ -14,7 +14,7 @@ import {
   MAX_SERVERS_COUNT,
 } from '../../../src/lab/runLimits.ts';
 import { parseRun } from '../../../src/lab/runText.ts';
-import { LONGEST_LINK_LENGTH } from '../../../src/ui/lab/share/runSharing.ts';
+import { LONGEST_LINK_LENGTH } from '../../../src/ui/pages/lab/share/runSharing.ts';
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');

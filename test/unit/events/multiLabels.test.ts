@@ -6,7 +6,7 @@ import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { recordFromJson, recordToJson } from '../../../src/events/eventCodec.ts';
 import { isRare } from '../../../src/events/thinning.ts';
 import { formatTxnLabel, TxnLabels } from '../../../src/events/txns/txnLabels.ts';
-import { fitLabel } from '../../../src/ui/logs/logText.ts';
+import { fitLabel } from '../../../src/ui/views/logs/logText.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 import { recorded } from './simulatedStory.ts';
 

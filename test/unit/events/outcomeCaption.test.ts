@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Caption } from '../../../src/events/text/caption.ts';
 import { describeCluster } from '../../../src/events/text/describeCluster.ts';
-import { CaptionPacer } from '../../../src/ui/explain/captionPacer.ts';
+import { CaptionPacer } from '../../../src/ui/views/explain/captionPacer.ts';
 import { momentAt, playRun } from './labRun.ts';
 
 function captionAfter(...lines: readonly string[]): Caption {

@@ -11,7 +11,7 @@ import { Membership } from '../../../src/events/membership.ts';
 import { explainMessage, formatMessageLabel } from '../../../src/events/text/messageLabels.ts';
 import { buildPlaybackQuestions } from '../../../src/events/text/quizQuestions.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { serverStatus } from '../../../src/ui/cluster/serverStatus.ts';
+import { serverStatus } from '../../../src/ui/views/cluster/serverStatus.ts';
 import {
   observerLines,
   operatorOn,

@@ -5,11 +5,11 @@ import { expect, it } from 'vitest';
 import { decodeSegment } from '../../../src/lab/clientSegments.ts';
 import type { LabSegmentRecord } from '../../../src/lab/labMessages.ts';
 import { Playback } from '../../../src/lab/playback.ts';
-import { messageMarks } from '../../../src/ui/lab/labClusterModel.ts';
+import { messageMarks } from '../../../src/ui/pages/lab/labClusterModel.ts';
 import {
   type ClientMessage,
   ClientMessageLog,
-} from '../../../src/ui/lab/clients/clientMessageLog.ts';
+} from '../../../src/ui/pages/lab/clients/clientMessageLog.ts';
 
 const setup = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;
 

@@ -11,8 +11,8 @@ import type { RunPosition } from '../../../src/lab/playback.ts';
 import { parseRun, type Run } from '../../../src/lab/runText.ts';
 import { TreeReader } from '../../../src/lab/treeComparison.ts';
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
-import { Recording, timeOfPosition } from '../../../src/ui/lab/recording.svelte.ts';
-import { hasReached } from '../../../src/ui/lab/runPosition.ts';
+import { Recording, timeOfPosition } from '../../../src/ui/pages/lab/recording.svelte.ts';
+import { hasReached } from '../../../src/ui/pages/lab/runPosition.ts';
 
 // These tests run without the Svelte compiler, and need no reactivity.
 const identity = (value: unknown): unknown => value;

@@ -7,7 +7,7 @@ import {
 import { Playback } from '../../../src/lab/playback.ts';
 import { MAX_RUN_LENGTH } from '../../../src/lab/runLimits.ts';
 import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
-import { runFromFile, isRunFile } from '../../../src/ui/lab/share/runSharing.ts';
+import { runFromFile, isRunFile } from '../../../src/ui/pages/lab/share/runSharing.ts';
 import { RUN, writing } from './writingRun.ts';
 
 const { position } = writing(0.4);

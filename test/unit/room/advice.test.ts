@@ -1,8 +1,8 @@
 /** Rooms that cannot serve, or whose replicas differ, and a user who does what the page says. */
 
 import { describe, expect, it } from 'vitest';
-import { describeHealth } from '../../../src/ui/room/healthMessage.ts';
-import type { RoomHealth } from '../../../src/ui/room/roomHealth.ts';
+import { describeHealth } from '../../../src/ui/pages/room/healthMessage.ts';
+import type { RoomHealth } from '../../../src/ui/pages/room/roomHealth.ts';
 import { followAdvice } from '../../sim/rooms/advice.ts';
 import { runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { renderManualPage } from '../../../scripts/vite/manual.ts';
-import { parseDocsHash, SECTIONS } from '../../../src/ui/docs/contents.ts';
+import { parseDocsHash, SECTIONS } from '../../../src/ui/pages/docs/contents.ts';
 
 const FILES = [
   ...readdirSync('docs', { recursive: true, encoding: 'utf8' })

@@ -10,8 +10,8 @@ import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { isFault } from '../../../../src/faults/command.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
 import type { Member } from '../../../../src/room/membership/admin.ts';
-import { describePresent, type Present } from '../../../../src/ui/room/roomPresent.ts';
-import { Seats } from '../../../../src/ui/room/seats.ts';
+import { describePresent, type Present } from '../../../../src/ui/pages/room/roomPresent.ts';
+import { Seats } from '../../../../src/ui/pages/room/seats.ts';
 
 const SERVERS = [1, 2, 3];
 

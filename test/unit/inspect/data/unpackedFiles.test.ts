@@ -3,7 +3,7 @@
 import { gzipSync, strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { unpackDirectory, unpackFiles } from '../../../../src/inspect/data/unpackedFiles.ts';
-import { inflateNatively } from '../../../../src/ui/storage/inflateNatively.ts';
+import { inflateNatively } from '../../../../src/ui/panels/storage/inflateNatively.ts';
 
 const unpackWithin = (files: Parameters<typeof unpackDirectory>[0], maxBytes: number) =>
   unpackDirectory(files, maxBytes, inflateNatively);

@@ -7,7 +7,7 @@ import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import type { LoggedBatch } from '../../../../src/inspect/logs/incident.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import sample from '../../../../src/ui/inspect/samples/incident.json' with { type: 'json' };
+import sample from '../../../../src/ui/pages/inspector/samples/incident.json' with { type: 'json' };
 
 interface Stage {
   readonly timeline: Timeline;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
 import { playScenes } from '../../../../src/lab/scenes/scenes.ts';
 import type { ZnodeCopy } from '../../../../src/lab/scenes/snapshots.ts';
-import { describeLock } from '../../../../src/ui/learn/lesson/lockHeadline.ts';
+import { describeLock } from '../../../../src/ui/pages/learn/lesson/lockHeadline.ts';
 import { LESSONS } from './readCourse.ts';
 
 /** Each server's copy of the first znode at the end of a step. */

@@ -5,10 +5,10 @@ import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
-import { markClientCounts } from '../../../../src/ui/cluster/roomClients.ts';
-import { findUnrecordedServers } from '../../../../src/ui/explain/unrecordedServers.ts';
-import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
-import { Seats } from '../../../../src/ui/room/seats.ts';
+import { markClientCounts } from '../../../../src/ui/views/cluster/roomClients.ts';
+import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
+import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
+import { Seats } from '../../../../src/ui/pages/room/seats.ts';
 import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 

@@ -1,7 +1,7 @@
 /** Compares one tab's screen with the memory of the servers themselves. */
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
-import { findRowCell } from '../../../../src/ui/logs/logRows.ts';
+import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 

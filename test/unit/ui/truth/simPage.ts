@@ -5,11 +5,11 @@ import { Membership } from '../../../../src/events/membership.ts';
 import { findLeaderTimeout, serverViews } from '../../../../src/events/state/serverViews.ts';
 import { describeCluster } from '../../../../src/events/text/describeCluster.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import { serverStatus } from '../../../../src/ui/cluster/serverStatus.ts';
-import { chooseRows } from '../../../../src/ui/logs/logRows.ts';
-import { describeHealth } from '../../../../src/ui/room/healthMessage.ts';
-import type { RoomHealth } from '../../../../src/ui/room/roomHealth.ts';
-import { Seats } from '../../../../src/ui/room/seats.ts';
+import { serverStatus } from '../../../../src/ui/views/cluster/serverStatus.ts';
+import { chooseRows } from '../../../../src/ui/views/logs/logRows.ts';
+import { describeHealth } from '../../../../src/ui/pages/room/healthMessage.ts';
+import type { RoomHealth } from '../../../../src/ui/pages/room/roomHealth.ts';
+import { Seats } from '../../../../src/ui/pages/room/seats.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 
 export class SimPage {

@@ -1,7 +1,0 @@
-/** The entry point of `check.html`. */
-
-import { mount } from 'svelte';
-import { startPage } from '../shell/startPage.ts';
-import CheckPage from './CheckPage.svelte';
-
-startPage(async (target) => void mount(CheckPage, { target }));

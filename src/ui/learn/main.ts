@@ -1,8 +1,0 @@
-/** The entry point of `learn.html`. */
-
-import { startPage } from '../shell/startPage.ts';
-
-startPage(async (target) => {
-  const { mountLearn } = await import('./mountLearn.ts');
-  mountLearn(target);
-});

@@ -1,0 +1,128 @@
+<!-- The polls in a room's Demo tab: asks the phones a question and shows their answers. -->
+<script lang="ts">
+  import Smartphone from '@lucide/svelte/icons/smartphone';
+  import { untrack } from 'svelte';
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import type { QuestionDraft } from '../../../room/audience/asker.ts';
+  import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
+  import EmptyState from '../../base/design/EmptyState.svelte';
+  import ErrorText from '../../base/design/ErrorText.svelte';
+  import { warnOfHolder } from '../../panels/guide/hintSteps.ts';
+  import AnswerBars from './AnswerBars.svelte';
+  import AskForm from './AskForm.svelte';
+  import { nextLeaders } from './nextLeaders.ts';
+  import type { SpeakerState } from './speakerState.svelte.ts';
+
+  interface Props {
+    speaker: SpeakerState;
+    status: TabServerStatus;
+    members: readonly Member[];
+    /** The user of this page has asked for polls. */
+    isInviting: boolean;
+    /** The demo's lock holder, if closing the leader's tab would end it too. */
+    holderWithLeader: string | null;
+  }
+
+  const { speaker, status, members, isInviting, holderWithLeader }: Props = $props();
+
+  let isWriting = $state(false);
+  let error: string | null = $state(null);
+
+  const isServing = $derived(status.serving);
+  const phoneCount = $derived(members.reduce((sum, { clientCount }) => sum + clientCount, 0));
+  const candidates = $derived(nextLeaders(status, members));
+  const { question } = $derived(speaker);
+  const outcome = $derived(question?.outcome ?? null);
+  const answerCount = $derived(speaker.counts.reduce((sum, count) => sum + count, 0));
+
+  $effect(() => {
+    if (isInviting && isServing && !speaker.isOpen) untrack(() => void report(speaker.open()));
+  });
+
+  async function report(request: Promise<void>): Promise<void> {
+    try {
+      await request;
+      error = null;
+    } catch (cause) {
+      error = `The request failed: ${errorMessage(cause)}`;
+    }
+  }
+
+  function ask(draft: QuestionDraft): void {
+    isWriting = false;
+    void report(speaker.ask(draft));
+  }
+
+  const askForLeader = (): void =>
+    ask({
+      text: 'Who will lead next?',
+      options: candidates.sids.map((sid) => `Server ${sid}`),
+      leaderAfter: { epoch: Number(status.epoch), sids: candidates.sids },
+    });
+</script>
+
+{#snippet askButtons()}
+  <button disabled={candidates.problem !== null} onclick={askForLeader} data-testid="ask-leader">
+    Ask who will lead next
+  </button>
+  <button onclick={() => (isWriting = true)}>Ask something else</button>
+{/snippet}
+
+<div class="scroll padded" data-testid="speaker">
+  <p class="muted">
+    <Smartphone />
+    {phoneCount === 1 ? '1 phone connected' : `${phoneCount} phones connected`}
+  </p>
+  {#if error !== null}<ErrorText ondismiss={() => (error = null)}>{error}</ErrorText>{/if}
+  {#if isWriting}
+    <AskForm onask={ask} oncancel={() => (isWriting = false)} />
+  {:else if question === null}
+    <EmptyState title="Ask your audience" actions={askButtons}>
+      {candidates.problem ??
+        'The question appears on every audience page, and the answers appear here.'}
+    </EmptyState>
+  {:else}
+    <h2>{question.text}</h2>
+    <AnswerBars
+      options={question.options}
+      counts={speaker.counts}
+      right={outcome?.right ?? null}
+      onright={outcome === null && question.leaderAfter === null
+        ? (option) => report(speaker.settle(option))
+        : null}
+    />
+    <p class="muted" role="status" data-testid="poll-status">
+      {answerCount === 1 ? '1 answer.' : `${answerCount} answers.`}
+      {#if question.leaderAfter !== null && outcome === null}
+        Now close the leader, and watch the election.
+        {#if holderWithLeader !== null}{warnOfHolder(holderWithLeader)}{/if}
+      {:else if question.leaderAfter !== null && outcome?.right !== null}
+        The server with the newest log is elected. In a tie, the highest id wins.
+      {/if}
+    </p>
+    <div class="row">
+      {#if outcome === null}
+        <button onclick={() => report(speaker.settle(null))}>End without an answer</button>
+      {:else}
+        {@render askButtons()}
+        <button class="ghost" onclick={() => report(speaker.clear())}>Clear</button>
+      {/if}
+    </div>
+    {#if outcome !== null && candidates.problem !== null}
+      <p class="muted small">{candidates.problem}</p>
+    {/if}
+  {/if}
+</div>
+
+<style>
+  .scroll {
+    display: flex;
+    flex-direction: column;
+    gap: var(--space-3);
+  }
+
+  h2 {
+    font-size: var(--text-lg);
+    overflow-wrap: anywhere;
+  }
+</style>

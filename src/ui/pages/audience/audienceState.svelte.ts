@@ -1,0 +1,111 @@
+/** The state of an audience member's page: its server, the leader, the current question and the shared counter. */
+
+import { openRoomClient } from '../../../platform/browser/openRoomClient.ts';
+import { whenNetworkChanges } from '../../../platform/browser/net/networkChanges.ts';
+import { ZooKeeper } from '../../../client/zooKeeper.ts';
+import { Answerer } from '../../../room/audience/answerer.ts';
+import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
+import { DEMO_MARK, DEMO_PATH, DEMO_READ_INTERVAL_MS } from '../../../room/demo/layout.ts';
+import type { PollQuestion } from '../../../room/audience/question.ts';
+import { ANY_SERVER, type RoomClient } from '../../../room/session/roomClient.ts';
+import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
+import { AnswerStore } from './answerStore.ts';
+
+/** The maximum that a room's servers allow, so that the answer of a phone that sleeps briefly still counts. */
+const SESSION_TIMEOUT_MS = 40_000;
+const MAX_RECONNECT_PAUSE_MS = 300;
+
+export class AudienceState {
+  /** The server that this phone is connected to, or null while it is connecting. */
+  server: number | null = $state(null);
+  /** A clause that says why the room server cannot be used, or null. */
+  roomServerProblem: string | null = $state(null);
+  leader: number | null = $state(null);
+  /** The previous leader, or null until the first failover. */
+  formerLeader: number | null = $state(null);
+  question: PollQuestion | null = $state.raw(null);
+  chosen: number | null = $state(null);
+  count: number | null = $state(null);
+  /** Identifies the room's current demo. Null while there is none. */
+  demoRun: string | null = $state(null);
+  readonly room: string;
+  readonly #store: AnswerStore;
+  readonly #roomClient: RoomClient;
+  #zk: ZooKeeper;
+  #answerer: Answerer;
+
+  constructor(link: RoomLink, signallingUrl: string | null) {
+    this.room = link.room;
+    this.#store = new AnswerStore(link.room);
+    this.#roomClient = openRoomClient(link, signallingUrl, () => this.#update());
+    this.#zk = this.#openClient();
+    this.#answerer = this.#openAnswerer();
+    whenNetworkChanges(globalThis, navigator, () => this.#roomClient.networkChanged());
+    globalThis.addEventListener('pagehide', () => this.#roomClient.leave(), { once: true });
+    globalThis.addEventListener('pageshow', ({ persisted }) => {
+      // Restored from the back-forward cache. It already left the room, so it joins again.
+      if (persisted) location.reload();
+    });
+  }
+
+  get clientWorld(): RoomClient['clientWorld'] {
+    return this.#roomClient.clientWorld;
+  }
+
+  answer(option: number): void {
+    this.#answerer.answer(option);
+    this.#store.save(this.#answerer.given);
+  }
+
+  tap(): Promise<void> {
+    return this.#answerer.tap();
+  }
+
+  #openClient(): ZooKeeper {
+    const zk = new ZooKeeper(this.#roomClient.clientWorld, {
+      addresses: [ANY_SERVER],
+      sessionTimeoutMs: SESSION_TIMEOUT_MS,
+      maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
+    });
+    const demo = new NodeFollower(
+      zk,
+      this.clientWorld.clock,
+      DEMO_PATH,
+      DEMO_READ_INTERVAL_MS,
+      (node) => {
+        this.demoRun = node?.text === DEMO_MARK ? String(node.czxid) : null;
+      },
+    );
+    zk.on('state', (state) => {
+      this.#update();
+      if (state !== 'expired') return;
+      this.#answerer.stop();
+      demo.stop();
+      this.#zk = this.#openClient();
+      this.#answerer = this.#openAnswerer();
+    });
+    return zk;
+  }
+
+  #openAnswerer(): Answerer {
+    const { secret, given } = this.#store;
+    const { clock } = this.#roomClient.clientWorld;
+    const answerer: Answerer = new Answerer(this.#zk, clock, secret, given, () => {
+      this.question = answerer.question;
+      this.chosen = answerer.chosen;
+      this.count = answerer.count;
+    });
+    return answerer;
+  }
+
+  #update(): void {
+    const { server, serverProblem } = this.#roomClient;
+    const isConnected = this.#zk.state === 'connected';
+    this.server = isConnected ? (server?.sid ?? null) : null;
+    this.roomServerProblem = serverProblem;
+    const leader = server?.report?.leader ?? null;
+    if (leader === null || leader === this.leader) return;
+    this.formerLeader = this.leader;
+    this.leader = leader;
+  }
+}

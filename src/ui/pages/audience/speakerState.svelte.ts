@@ -1,0 +1,91 @@
+/** The speaker's side of an audience poll: whether the room has an audience, the question, and the answers so far. */
+
+import type { TabClients } from '../../../platform/browser/tabClients.ts';
+import { ZooKeeper } from '../../../client/zooKeeper.ts';
+import { Asker, type QuestionDraft } from '../../../room/audience/asker.ts';
+import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
+import { AUDIENCE_PATH, type PollQuestion } from '../../../room/audience/question.ts';
+import type { TabServerStatus } from '../../../room/membership/admin.ts';
+import type { RoomSecret } from '../../../room/membership/invites/roomLink.ts';
+import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
+
+export class SpeakerState {
+  /** Somebody has invited an audience to this room. */
+  isOpen = $state(false);
+  question: PollQuestion | null = $state.raw(null);
+  counts: readonly number[] = $state.raw([]);
+  readonly #clients: TabClients;
+  readonly #sid: number;
+  readonly #secret: RoomSecret;
+  #pageClient: ZooKeeper | null = null;
+  #follower: NodeFollower | null = null;
+  #asker: Asker | null = null;
+  #zk: ZooKeeper | null = null;
+
+  /** `sid`: this page's server. */
+  constructor(clients: TabClients, sid: number, secret: RoomSecret) {
+    this.#clients = clients;
+    this.#sid = sid;
+    this.#secret = secret;
+  }
+
+  /** Call after each change of the room, which may have replaced the page's client or the leader. */
+  update({ leader, epoch, serving }: TabServerStatus): void {
+    const { pageClient, clientWorld } = this.#clients;
+    if (pageClient !== this.#pageClient) {
+      this.#pageClient = pageClient;
+      this.#follower?.stop();
+      this.#follower = new NodeFollower(pageClient, clientWorld.clock, AUDIENCE_PATH, 0, (node) => {
+        this.isOpen = node !== null;
+        if (this.isOpen) this.#openAsker();
+      });
+    }
+    if (serving && leader !== null) void this.#asker?.ledBy(Number(leader), Number(epoch));
+  }
+
+  /** Creates the znodes that the phones read. */
+  open(): Promise<void> {
+    return this.#openAsker().open();
+  }
+
+  ask(draft: QuestionDraft): Promise<void> {
+    return this.#openAsker().ask(draft);
+  }
+
+  async settle(right: number | null): Promise<void> {
+    await this.#asker?.settle(right);
+  }
+
+  async clear(): Promise<void> {
+    await this.#asker?.clear();
+  }
+
+  close(): void {
+    this.#follower?.stop();
+    this.#asker?.stop();
+    void this.#zk?.close();
+  }
+
+  /** Uses a separate session, so that the page's client does not gain the right to read the answers. */
+  #openAsker(): Asker {
+    if (this.#asker !== null) return this.#asker;
+    const { clock, random } = this.#clients.clientWorld;
+    const zk = new ZooKeeper(this.#clients.clientWorld, {
+      addresses: [formatSeatHost(this.#sid)],
+      isBesideServer: true,
+    });
+    const asker: Asker = new Asker(zk, clock, random, this.#secret, () => {
+      this.question = asker.question;
+      this.counts = asker.counts;
+    });
+    zk.on('state', (state) => {
+      if (state !== 'expired') return;
+      asker.stop();
+      this.#asker = null;
+      this.#openAsker();
+    });
+    this.#zk = zk;
+    this.#asker = asker;
+    return asker;
+  }
+}

@@ -1,0 +1,115 @@
+<!-- The menu of exercises, and the buttons that run the code. -->
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import Circle from '@lucide/svelte/icons/circle';
+  import CircleCheck from '@lucide/svelte/icons/circle-check';
+  import FileCode from '@lucide/svelte/icons/file-code';
+  import Play from '@lucide/svelte/icons/play';
+  import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
+  import Square from '@lucide/svelte/icons/square';
+  import Zap from '@lucide/svelte/icons/zap';
+  import { type Exercise, EXERCISES } from '../../../simulate/exercises/exercises.ts';
+  import Menu from '../../base/design/Menu.svelte';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import { progress } from '../learn/progress.svelte.ts';
+  import { exerciseFragment } from '../../base/util/codeLinks.ts';
+  import type { CodeSession } from './codeSession.svelte.ts';
+  import type { Job } from './sandbox/messages.ts';
+
+  interface Props {
+    session: CodeSession;
+    onstart: (mode: Job['mode']) => void;
+  }
+
+  const { session, onstart }: Props = $props();
+  const { exercise } = $derived(session);
+  const isRunning = $derived(session.state.type === 'running');
+
+  const titleOf = (each: Exercise): string =>
+    each.solution === null ? each.title : `${EXERCISES.indexOf(each) + 1}. ${each.title}`;
+
+  function searchOrCancel({ detail: clickCount }: MouseEvent): void {
+    if (!isRunning) onstart('search');
+    // A double click must not cancel the search that it has just started.
+    else if (clickCount < 2) session.cancel();
+  }
+
+  const items: readonly MenuItem[] = $derived([
+    ...EXERCISES.map((each) => {
+      const isSolved = progress.isSolved(each.id);
+      const mark = isSolved ? CircleCheck : Circle;
+      return {
+        label: titleOf(each),
+        description: isSolved ? 'Solved' : undefined,
+        icon: each.solution === null ? FileCode : mark,
+        href: exerciseFragment(each.id),
+        testid: `exercise-${each.id}`,
+      };
+    }),
+    'separator',
+    {
+      label: 'Start over',
+      description: 'Restores the original code. You can undo this.',
+      icon: RotateCcw,
+      isDisabled: session.code === exercise.starter,
+      testid: 'start-over',
+      onselect: () => session.edit(exercise.starter),
+    },
+  ]);
+</script>
+
+<div class="toolbar">
+  <Menu {items} align="start" class="exercises" testid="exercises">
+    {#if progress.isSolved(exercise.id)}
+      <span class="solved" role="img" aria-label="Solved" data-testid="solved">
+        <CircleCheck />
+      </span>
+    {/if}
+    <span class="truncate">{titleOf(exercise)}</span><ChevronDown />
+  </Menu>
+  <button disabled={isRunning} onclick={() => onstart('run')} data-testid="run-code">
+    <Play />Run
+  </button>
+  <!-- One button, so that it keeps the focus when it changes. -->
+  <button
+    class={['search', { primary: !isRunning }]}
+    title={isRunning ? null : 'Search for faults that break the code (Ctrl+Enter)'}
+    onclick={searchOrCancel}
+    data-testid={isRunning ? 'cancel-run' : 'break-code'}
+  >
+    {#if isRunning}<Square />Cancel{:else}<Zap />Try to break it{/if}
+  </button>
+</div>
+
+<style>
+  .toolbar {
+    container-type: inline-size;
+    border-bottom: 1px solid var(--border);
+    white-space: nowrap;
+  }
+
+  .toolbar > :global(.exercises) {
+    min-width: 0;
+    margin-right: auto;
+  }
+
+  .solved {
+    display: flex;
+    color: var(--follower);
+  }
+
+  .search {
+    flex: none;
+    min-width: 8.875rem;
+  }
+
+  @container (width < 26rem) {
+    button :global(svg) {
+      display: none;
+    }
+
+    .search {
+      min-width: 7.5rem;
+    }
+  }
+</style>

@@ -1,0 +1,74 @@
+<!-- The sections of the manual that match a query. -->
+<script lang="ts" module>
+  import type { loadSearch } from './search.ts';
+
+  let loading: ReturnType<typeof loadSearch> | undefined;
+</script>
+
+<script lang="ts">
+  import LoadError from '../../base/design/LoadError.svelte';
+
+  interface Props {
+    query: string;
+    onchoose: () => void;
+  }
+
+  const { query, onchoose }: Props = $props();
+
+  const index = (loading ??= import('./search.ts').then((module) => module.loadSearch()));
+  let list = $state<HTMLElement>();
+
+  export function focusFirst(): void {
+    list?.querySelector('a')?.focus();
+  }
+</script>
+
+<section aria-labelledby="search-title">
+  <h1 id="search-title">Search results</h1>
+  {#await index}
+    <p class="muted" role="status">Searching…</p>
+  {:then search}
+    {const hits = $derived(search(query))}
+    <p class="muted" role="status">
+      {hits.length === 0 ? `Nothing matches “${query}”.` : `The best matches for “${query}”:`}
+    </p>
+    <ol bind:this={list}>
+      {#each hits as { href, pageTitle, heading, excerpt } (href)}
+        <li>
+          <a {href} onclick={onchoose}>
+            {heading === '' ? pageTitle : `${pageTitle} › ${heading}`}
+          </a>
+          <p>{excerpt.before} <strong>{excerpt.match}</strong> {excerpt.after}</p>
+        </li>
+      {/each}
+    </ol>
+  {:catch}
+    <LoadError />
+  {/await}
+</section>
+
+<style>
+  section {
+    max-width: 52rem;
+    padding: var(--space-8) clamp(1rem, 4vw, 3rem) 4rem;
+    overflow-wrap: anywhere;
+  }
+
+  h1 {
+    font-size: 1.375rem;
+  }
+
+  ol {
+    padding: 0;
+    list-style: none;
+  }
+
+  li {
+    margin-top: var(--space-4);
+  }
+
+  a {
+    font-size: var(--text-prose);
+    font-weight: 550;
+  }
+</style>

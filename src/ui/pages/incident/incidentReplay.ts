@@ -1,0 +1,174 @@
+/** The replay of an incident: a cluster built from the events in the logs, and its playback controls. */
+
+import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
+import { sid } from '../../../core/wire/ids.ts';
+import { Membership } from '../../../events/membership.ts';
+import type { TimelineRow } from '../../../events/timeline/rows.ts';
+import type { ServerView } from '../../../events/state/serverViews.ts';
+import type { Cause, Incident, LoggedRecord } from '../../../inspect/logs/incident.ts';
+import type { PeerLink } from '../../views/cluster/types.ts';
+import { ClusterState } from '../../state/clusterState.svelte.ts';
+import { RecordingControls } from '../../views/timeline/timeControls.ts';
+
+/** Slowdown factors. Logs often cover hours, of which a few seconds matter. */
+export const REPLAY_SPEEDS: readonly number[] = [10, 1, 0.1, 0.01, 0.001];
+const DEFAULT_SPEED = 0.1;
+
+/** From `atMs` on, a server follows this leader, or none. */
+interface LeaderChange {
+  readonly atMs: number;
+  readonly leader: number | null;
+}
+
+export class IncidentReplay extends RecordingControls {
+  readonly cluster: ClusterState;
+  /** The start of each cause, for the timeline. */
+  readonly faults: readonly { readonly atMs: number; readonly label: string }[];
+  readonly #causes: readonly Cause[];
+  /** By server, in chronological order. */
+  readonly #leaderChanges: ReadonlyMap<number, readonly LeaderChange[]>;
+
+  /** Starts at the most likely cause or, without one, where a server last started or stopped serving. */
+  constructor({ span, film, finding: { causes }, servers, voterCount, members }: Incident) {
+    const { fromMs, toMs } = span ?? { fromMs: 0, toMs: 0 };
+    const ids = servers.map(({ server }) => server);
+    const membership =
+      members === undefined
+        ? guessMembership(ids, film, voterCount ?? ids.length)
+        : new Membership(members.voters, members);
+    const endMs = (): number => toMs;
+    const cluster = new ClusterState(0, membership, endMs, endMs, false);
+    super(cluster.playhead, fromMs, toMs);
+    this.cluster = cluster;
+    this.#causes = causes;
+    this.#leaderChanges = new Map(
+      film.map((batch) => [Number(batch.sid), batch.records.flatMap(toLeaderChanges)]),
+    );
+    this.faults = causes.map((cause) => ({
+      atMs: cause.span.fromMs,
+      label: cause.certainty === 'possible' ? 'Possible cause' : 'Cause',
+    }));
+    cluster.playhead.slowdown = DEFAULT_SPEED;
+    for (const batch of film) cluster.addEvents(batch);
+    for (const cause of causes) if (cause.kind === 'pause') this.#markPaused(cause);
+    const serving = cluster.timeline.explained.findLast(
+      ({ record }) => record.event.type === 'serving',
+    );
+    this.show(causes[0]?.span.fromMs ?? serving?.atMs ?? fromMs);
+  }
+
+  override show(atMs: number): void {
+    this.cluster.selectedRow = null;
+    super.show(atMs);
+  }
+
+  /** The selected message or else the latest event, with its log line. */
+  get currentRecord(): LoggedRecord | null {
+    const { selectedRow, playhead, timeline } = this.cluster;
+    const record = recordOf(selectedRow) ?? timeline.around(playhead.atMs).last;
+    return record !== null && isLogged(record) ? record : null;
+  }
+
+  /** Links between leaders and their followers, and cut links. Logs say too little about the others to draw them. */
+  get links(): readonly PeerLink[] {
+    const { servers, playhead } = this.cluster;
+    const { atMs } = playhead;
+    const cuts = this.#causes.filter((cause) => this.#isCutAt(cause, atMs));
+    return servers.flatMap((from) =>
+      servers.flatMap((to): readonly PeerLink[] => {
+        if (from.sid >= to.sid) return [];
+        const isCut = cuts.some(
+          (cut) => cut.servers.includes(from.sid) && cut.servers.includes(to.sid),
+        );
+        if (!isCut && !this.#follows(from, to, atMs) && !this.#follows(to, from, atMs)) return [];
+        const isSilent = from.presence === 'silent' || to.presence === 'silent';
+        return [{ from: from.sid, to: to.sid, state: isCut ? 'down' : isSilent ? 'silent' : 'up' }];
+      }),
+    );
+  }
+
+  /** Null if there was no leader at that time, or the logs do not show one. */
+  leaderAt(atMs: number): number | null {
+    const { servers } = this.cluster.timeline.pictureAt(atMs);
+    return [...servers].find(([, { state }]) => state === 'LEADING')?.[0] ?? null;
+  }
+
+  /** A cut lasts until one of its ends follows a leader again. */
+  #isCutAt({ kind, servers, span }: Cause, atMs: number): boolean {
+    if (kind !== 'cutLink' || atMs < span.fromMs) return false;
+    return !servers
+      .flatMap((server) => this.#leaderChanges.get(server) ?? [])
+      .some((change) => change.leader !== null && change.atMs > span.fromMs && change.atMs <= atMs);
+  }
+
+  #follows(learner: ServerView, leader: ServerView, atMs: number): boolean {
+    if (learner.state === null || learner.state === 'LOOKING') return false;
+    if (leader.state === null && leader.presence !== 'silent') return false;
+    const last = this.#leaderChanges.get(learner.sid)?.findLast((change) => change.atMs <= atMs);
+    return last?.leader === leader.sid;
+  }
+
+  /** A paused server logs nothing, so its pause has to be added to the events. */
+  #markPaused({ servers, span }: Cause): void {
+    const records = servers.flatMap((server) => [
+      // Just before the cause, so that the server is already paused where the replay opens.
+      seatRecord(server, span.fromMs - 1, SILENT),
+      seatRecord(server, span.toMs, null),
+    ]);
+    this.cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
+  }
+}
+
+/** Logs give only the number of voters. Takes the known servers, observers last, then unused ids for missing logs. */
+function guessMembership(
+  known: readonly number[],
+  film: Incident['film'],
+  voterCount: number,
+): Membership {
+  const observers = film
+    .filter(({ records }) =>
+      records.some(({ event }) => event.type === 'state' && event.state === 'OBSERVING'),
+    )
+    .map((batch) => Number(batch.sid));
+  const ids = [...known.filter((id) => !observers.includes(id)), ...observers];
+  for (let free = 1; ids.length < voterCount; free++) if (!ids.includes(free)) ids.push(free);
+  return new Membership(ids.slice(0, voterCount));
+}
+
+const SILENT: SeatView = {
+  kind: 'participant',
+  disk: 'none',
+  presence: 'silent',
+  state: null,
+  serving: false,
+  zxid: null,
+  loggedZxid: null,
+  epoch: null,
+};
+
+const seatRecord = (server: number, atMs: number, seat: SeatView | null): ProbeRecord => ({
+  sid: sid(0),
+  timeMs: atMs,
+  wallTimeMs: atMs,
+  sequence: 0,
+  event: { topic: 'room', type: 'seat', peer: sid(server), seat },
+});
+
+function toLeaderChanges({ event, timeMs }: ProbeRecord): readonly LeaderChange[] {
+  if (event.topic !== 'peer') return [];
+  if (event.type === 'stopped') return [{ atMs: timeMs, leader: null }];
+  if (event.type !== 'state') return [];
+  const { cause } = event;
+  if (cause.kind === 'reconfigured' && cause.leader !== undefined) {
+    return [{ atMs: timeMs, leader: Number(cause.leader) }];
+  }
+  const isElected = cause.kind === 'elected' || cause.kind === 'joined';
+  return [{ atMs: timeMs, leader: isElected ? Number(cause.vote.leader) : null }];
+}
+
+function recordOf(row: TimelineRow | null): ProbeRecord | null {
+  if (row === null) return null;
+  return row.type === 'mark' ? row.record : (row.received ?? row.sent);
+}
+
+const isLogged = (record: ProbeRecord): record is LoggedRecord => 'place' in record;

@@ -1,0 +1,76 @@
+/** What the Inspect page has open. Decides whether files are a film, an incident or a data directory. */
+
+import { isFilm } from '../film/filmFiles.ts';
+import { type FoundFile, readAll } from '../../base/util/droppedFiles.ts';
+import { DirectoryState } from './directoryState.svelte.ts';
+import { containsServerLogs, mergeFiles } from './incidentFiles.ts';
+import type { Sample } from './samples.ts';
+
+export class InspectState {
+  film: FoundFile | null = $state.raw(null);
+  incidentFiles: readonly FoundFile[] | null = $state.raw(null);
+  /** Null for the user's own files. */
+  sample: Sample | null = $state.raw(null);
+  readonly directory: DirectoryState;
+  /** Counts calls of `open`, so that a slow one cannot overtake a later one. */
+  #generation = 0;
+
+  constructor(makeWorker: () => Worker) {
+    this.directory = new DirectoryState(makeWorker);
+  }
+
+  /** While the user's own incident is open, further files are added to it. */
+  async open(loading: Promise<readonly FoundFile[]>, sample: Sample | null = null): Promise<void> {
+    const generation = ++this.#generation;
+    let files: readonly FoundFile[];
+    try {
+      files = await loading;
+    } catch (error) {
+      if (generation !== this.#generation) return;
+      this.close();
+      this.directory.fail(error);
+      return;
+    }
+    const earlier = this.sample === null ? this.incidentFiles : null;
+    const film = (await isFilm(files)) ? (files[0] ?? null) : null;
+    const isIncident = film === null && (earlier !== null || (await containsServerLogs(files)));
+    if (generation !== this.#generation) return;
+    this.close();
+    this.sample = sample;
+    if (film !== null) this.film = film;
+    else if (isIncident) this.incidentFiles = mergeFiles(earlier ?? [], files);
+    else await this.directory.read(readAll(files), sample?.selectedPath);
+  }
+
+  openSample(sample: Sample): Promise<void> {
+    return this.open(sample.load(), sample);
+  }
+
+  openUrl(url: string): Promise<void> {
+    return this.open(fetchFile(url));
+  }
+
+  /** Switches from the incident to the transaction logs and snapshots among its files. */
+  async openIncidentData(dataPaths: readonly string[]): Promise<void> {
+    const files = (this.incidentFiles ?? []).filter(({ path }) =>
+      // The path of a file in a zip starts with the zip's path.
+      dataPaths.some((dataPath) => dataPath === path || dataPath.startsWith(`${path}/`)),
+    );
+    this.close();
+    await this.directory.read(readAll(files));
+  }
+
+  close(): void {
+    this.film = null;
+    this.incidentFiles = null;
+    this.sample = null;
+    this.directory.close();
+  }
+}
+
+async function fetchFile(url: string): Promise<readonly FoundFile[]> {
+  const response = await fetch(new URL(url, location.href));
+  if (!response.ok) throw new Error('This file is no longer served. Run “tabkeeper show” again.');
+  const path = decodeURIComponent(url.replace(/.*\//, ''));
+  return [{ path, file: new File([await response.blob()], path) }];
+}

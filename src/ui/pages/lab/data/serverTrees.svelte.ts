@@ -1,0 +1,70 @@
+/** Follows the moment shown with the servers' data trees, which a second Worker reads from its own copy of the run. */
+
+import { errorMessage } from '../../../../core/base/errors.ts';
+import type { RunPosition } from '../../../../lab/playback.ts';
+import type { Run } from '../../../../lab/runText.ts';
+import type { ServerTreeComparison } from '../../../../lab/treeComparison.ts';
+import type { LabWorker } from '../startLabWorker.ts';
+
+interface Moment {
+  readonly run: Run;
+  readonly position: RunPosition;
+}
+
+/** What a Worker that has the run `sent` needs to know of `run`. */
+export function changeBetween(sent: Run | null, run: Run): Run | Pick<Run, 'commands'> | null {
+  if (run === sent) return null;
+  const startsAlike =
+    run.disks === sent?.disks && JSON.stringify(run.setup) === JSON.stringify(sent?.setup);
+  return startsAlike ? { commands: run.commands } : run;
+}
+
+export class ServerTrees {
+  /** The latest result. It can be behind or ahead of the moment shown. */
+  latest: (Moment & { readonly trees: ServerTreeComparison }) | null = $state.raw(null);
+  error: string | null = $state(null);
+
+  readonly #startWorker: () => LabWorker;
+  #worker: LabWorker | null = null;
+  /** The run that the Worker has. */
+  #sentRun: Run | null = null;
+  /** Only the newest request waits while the Worker is busy. */
+  #next: Moment | null = null;
+  #isBusy = false;
+
+  constructor(startWorker: () => LabWorker) {
+    this.#startWorker = startWorker;
+  }
+
+  request(run: Run, position: RunPosition): void {
+    this.#next = { run, position };
+    if (!this.#isBusy) void this.#read();
+  }
+
+  stop(): void {
+    this.#next = null;
+    this.#worker?.end();
+    this.#worker = null;
+    this.#sentRun = null;
+  }
+
+  async #read(): Promise<void> {
+    this.#isBusy = true;
+    try {
+      while (this.#next !== null) {
+        const { run, position } = this.#next;
+        this.#next = null;
+        const worker = (this.#worker ??= this.#startWorker());
+        const reading = worker.remote.treesAt(changeBetween(this.#sentRun, run), position);
+        this.#sentRun = run;
+        this.latest = { run, position, trees: await worker.answer(reading) };
+        this.error = null;
+      }
+    } catch (error) {
+      this.error = errorMessage(error);
+      this.stop();
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+}

@@ -1,0 +1,190 @@
+/**
+ * Decides which run the Lab page shows. Every replacement of the run goes through here, so that the old run is saved
+ * first and can be brought back.
+ */
+
+import { errorMessage } from '../../../core/base/errors.ts';
+import { type Branches, createBranches } from '../../../lab/branches.ts';
+import { formatRun } from '../../../lab/formatRun.ts';
+import { createInitialRun } from '../../../lab/initialRun.ts';
+import { findRuleForRun } from '../../../lab/rules/rules.ts';
+import type { Run } from '../../../lab/runText.ts';
+import type { SharedRun } from '../../../lab/sharedRun.ts';
+import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { LabState, RunView } from './labState.svelte.ts';
+import type { RunStore } from './saved/runStore.ts';
+import type { SavedRun } from './saved/savedRun.ts';
+
+const OTHER_VERSION =
+  'This run was recorded with another version of Tabkeeper and plays differently here. It may not show what its author saw.';
+
+/** An introduced run lasts several seconds, which would take too long at the usual speed. */
+const INTRO_SLOWDOWN = 10;
+
+interface Intro {
+  readonly message: HeadlineMessage;
+  readonly branches: Branches;
+  readonly seenMs: number;
+}
+
+export class LabSession {
+  readonly lab: LabState;
+  /** False until the first run is ready to be shown. */
+  hasRun = $state(false);
+  /** Why a run could not be opened, or what is wrong with the one that was. */
+  error: string | null = $state(null);
+  /** True if a reload would lose the user's work. */
+  isUnsaved = $state(false);
+
+  readonly #store: RunStore;
+  #openingCount = $state(0);
+  /** The run on screen, as it was last saved. */
+  #saved: SavedRun | null = null;
+  #replaced: SavedRun | null = $state.raw(null);
+  /** The branches as they were opened. Any command replaces that object. */
+  #opened: Branches | null = $state.raw(null);
+  #isExample = false;
+  #intro: Intro | null = $state.raw(null);
+
+  /** `lab` must not have a run yet. */
+  constructor(lab: LabState, store: RunStore) {
+    this.lab = lab;
+    this.#store = store;
+  }
+
+  get isOpening(): boolean {
+    return this.#openingCount > 0;
+  }
+
+  /** The run that was replaced. It is on offer until the user changes the new one. */
+  get undoable(): SavedRun | null {
+    return this.lab.branches === this.#opened ? this.#replaced : null;
+  }
+
+  /** Replaces the headline until the run is played or changed. */
+  get intro(): HeadlineMessage | null {
+    const { branches, seenMs } = this.lab;
+    const intro = this.#intro;
+    return intro?.branches === branches && seenMs <= intro.seenMs ? intro.message : null;
+  }
+
+  /** Says what the run that was just opened is about. */
+  introduce(message: HeadlineMessage): void {
+    const { branches, seenMs, cluster } = this.lab;
+    this.#intro = { message, branches, seenMs };
+    cluster.playhead.slowdown = INTRO_SLOWDOWN;
+  }
+
+  /** Opens the first run: the one from a link, else this tab's saved run, else a new one. Returns whether the link opened. */
+  async start(linked: Promise<SharedRun> | null): Promise<boolean> {
+    const saved = this.#store.loadCurrent();
+    if (linked !== null) {
+      this.#replaced = saved !== null && isWorthKeeping(saved) ? saved : null;
+      if (await this.openShared(linked)) return true;
+    }
+    const linkError = this.error;
+    const isRestored = saved !== null && (await this.restore(saved));
+    const firstError = linkError ?? this.error;
+    if (!isRestored) await this.openNew(createInitialRun());
+    this.error = firstError ?? this.error;
+    return false;
+  }
+
+  /** Plays a run from its start. An example can be opened again at any time, so it is not kept among the recent runs. */
+  async openNew(run: Run, isExample = false): Promise<void> {
+    if (await this.#open(run, createBranches(run), null, { isExample })) this.lab.autoplay();
+  }
+
+  /** Returns false, with `error` set, if the run cannot be opened. */
+  async openShared(reading: Promise<SharedRun>): Promise<boolean> {
+    let shared: SharedRun;
+    this.#openingCount++;
+    try {
+      shared = await reading;
+    } catch (error) {
+      this.error = errorMessage(error);
+      return false;
+    } finally {
+      this.#openingCount--;
+    }
+    const { run, position, isAsWritten } = shared;
+    const view = position && { position, seenMs: position.timeMs };
+    if (!(await this.#open(run, createBranches(run), view))) return false;
+    if (!isAsWritten) this.error = OTHER_VERSION;
+    if (view === null) this.lab.autoplay();
+    return true;
+  }
+
+  restore(saved: SavedRun): Promise<boolean> {
+    this.#replaced = null;
+    return this.#open(saved.run, saved.branches, saved.view, { saved });
+  }
+
+  dismissUndo(): void {
+    this.#replaced = null;
+  }
+
+  /** The recent runs other than the one on screen, newest first. */
+  listRecent(): readonly SavedRun[] {
+    const shown = formatRun(this.lab.run);
+    return this.#store
+      .listRecent()
+      .filter(
+        ({ run, savedAtMs }) => savedAtMs !== this.#saved?.savedAtMs || formatRun(run) !== shown,
+      );
+  }
+
+  /** Saves the run and the moment on screen. */
+  save(): void {
+    if (this.hasRun && !this.isOpening) this.#save();
+  }
+
+  /** Makes the next page load start a new run. */
+  forgetCurrent(): void {
+    this.#store.clearCurrent();
+  }
+
+  /** Returns the saved run, or null if there is nothing in it that the user would miss. */
+  #save(): SavedRun | null {
+    const { run, branches, view } = this.lab;
+    const saved = { run, branches, view, savedAtMs: Date.now() };
+    const isKept = !(this.#isExample && branches === this.#opened) && isWorthKeeping(saved);
+    this.isUnsaved = !this.#store.saveCurrent(saved) && isKept;
+    if (isKept) this.#store.addRecent(saved, this.#saved);
+    this.#saved = saved;
+    return isKept ? saved : null;
+  }
+
+  async #open(
+    run: Run,
+    branches: Branches,
+    view: RunView | null,
+    { isExample = false, saved = null }: { isExample?: boolean; saved?: SavedRun | null } = {},
+  ): Promise<boolean> {
+    const { lab } = this;
+    const isReplacing = this.hasRun && !this.isOpening;
+    const replaced = (isReplacing ? this.#save() : null) ?? this.#replaced;
+    this.#openingCount++;
+    await lab.open(run, branches, view);
+    this.#openingCount--;
+    // The page reports this error once, as a notice that can be dismissed.
+    this.error = lab.error;
+    lab.error = null;
+    if (this.error !== null) return false;
+    this.hasRun = true;
+    this.#replaced = replaced;
+    this.#opened = branches;
+    this.#isExample = isExample;
+    this.#saved = saved;
+    this.#save();
+    return true;
+  }
+}
+
+/** False for a run that the menus can produce again: a new cluster or a rule's example, with no commands added. */
+function isWorthKeeping({ run, branches }: SavedRun): boolean {
+  if (branches.all.length > 1 || run.disks !== undefined) return true;
+  const { participantCount, pace } = run.setup;
+  const isNew = formatRun(run) === formatRun(createInitialRun({ participantCount, pace }));
+  return !isNew && findRuleForRun(run) === null;
+}

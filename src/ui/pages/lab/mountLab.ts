@@ -1,0 +1,63 @@
+/** Shows the Lab page, and opens the run that its URL names. */
+
+import { mount } from 'svelte';
+import { isLearnFragment, learnUrl } from '../../base/util/learnLinks.ts';
+import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
+import { mayKeepData } from '../../base/util/siteData.ts';
+import { readIncidentIntro } from './incidentIntro.ts';
+import LabPage from './LabPage.svelte';
+import { LabSession } from './labSession.svelte.ts';
+import { LabState } from './labState.svelte.ts';
+import { RunStore } from './saved/runStore.ts';
+import { readLinkedRun } from './share/runSharing.ts';
+import { LOAD_ERROR, startLabWorker } from './startLabWorker.ts';
+
+/** Lessons and challenges were once part of the lab, and links to them still lead here. */
+function forwardToLearn(): boolean {
+  if (IS_ONE_FILE || !isLearnFragment(location.hash)) return false;
+  location.replace(learnUrl(location.hash));
+  return true;
+}
+
+function clearFragment(): void {
+  history.replaceState(null, '', IS_ONE_FILE ? pageUrl('lab') : location.href.replace(/#.*/, ''));
+}
+
+export function mountLab(target: Element, worker: Worker): void {
+  if (forwardToLearn()) return;
+  const isEmbedded = /[#&]embed\b/.test(location.hash);
+  // An embedded run belongs to the page around it, and must start the same for every visit.
+  const storages =
+    isEmbedded || !mayKeepData() ? null : { tab: sessionStorage, browser: localStorage };
+  const session = new LabSession(new LabState(worker, null), new RunStore(storages));
+  worker.onerror = ({ message }) => {
+    session.error = message ? `The simulation stopped: ${message}` : LOAD_ERROR;
+  };
+
+  /** Once the run is saved, a reload must continue it instead of opening the link again. */
+  const forgetLink = (hasOpened: boolean): void => {
+    if (hasOpened && storages !== null && !session.isUnsaved) clearFragment();
+  };
+  addEventListener('hashchange', () => {
+    if (forwardToLearn() || isLearnFragment(location.hash)) return;
+    const linked = readLinkedRun(location.hash);
+    if (linked !== null) void session.openShared(linked).then(forgetLink);
+  });
+  const intro = readIncidentIntro(location.hash);
+  void session.start(readLinkedRun(location.hash)).then((hasOpened) => {
+    if (intro !== null && session.error === null) session.introduce(intro);
+    return forgetLink(hasOpened);
+  });
+
+  /** Reloads, because a busy Worker handles no other request. */
+  const onabandon = (): void => {
+    session.forgetCurrent();
+    clearFragment();
+    location.reload();
+  };
+  target.replaceChildren();
+  mount(LabPage, {
+    target,
+    props: { session, startWorker: startLabWorker, isEmbedded, onabandon },
+  });
+}

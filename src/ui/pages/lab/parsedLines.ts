@@ -1,0 +1,20 @@
+/** Parses each line of a run only once, although the page goes through all of them after every command. */
+
+import type { EnsembleCommand } from '../../../core/ports/command.ts';
+import { parseRecordedCommand } from '../../../faults/command.ts';
+import { MAX_COMMANDS_COUNT } from '../../../lab/runLimits.ts';
+
+/** Room for the lines of the longest run, and as many of earlier runs. */
+const MAX_LINE_COUNT = 2 * MAX_COMMANDS_COUNT;
+
+const commands = new Map<string, EnsembleCommand | null>();
+
+/** Returns null if this version cannot parse the line. */
+export function parseLine(line: string): EnsembleCommand | null {
+  const known = commands.get(line);
+  if (known !== undefined) return known;
+  if (commands.size >= MAX_LINE_COUNT) commands.clear();
+  const command = parseRecordedCommand(line);
+  commands.set(line, command);
+  return command;
+}

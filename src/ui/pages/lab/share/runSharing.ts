@@ -1,0 +1,81 @@
+/** Converts runs to text, links and files, and back. A Worker writes and checks the text, since both replay the run. */
+
+import { readRunFile, type RunFile } from '../../../../lab/data/runFile.ts';
+import {
+  compressForLink,
+  decompressFromLink,
+  extractEncodedRun,
+} from '../../../../lab/packedText.ts';
+import type { RunPosition } from '../../../../lab/playback.ts';
+import { MAX_RUN_FILE_BYTES, MAX_RUN_LENGTH } from '../../../../lab/runLimits.ts';
+import type { Run } from '../../../../lab/runText.ts';
+import type { SharedRun } from '../../../../lab/sharedRun.ts';
+import { fileText } from '../../../base/util/fileText.ts';
+import { sizeText } from '../../../base/util/sizeText.ts';
+import { askOnce } from '../askOnce.ts';
+
+/** Some chat and mail programs truncate longer links. */
+export const LONGEST_LINK_LENGTH = 8 * 1024;
+const FILE_IN_LINK = /[#&]file=([^&]*)/;
+const ZIP_SIGNATURE = 'PK';
+/** A UTF-16 byte order mark decodes as U+FFFD. */
+const FORMAT_LINE = /^[ \t\u00a0\ufffd]*tabkeeper\s+(run|lesson)\b/m;
+
+export const runAsText = (run: Run, position: RunPosition): Promise<string> =>
+  askOnce((tasks) => tasks.formatSharedRun(run, position));
+
+/** `page` is the lab's URL without a fragment. */
+export const runAsLink = async (text: string, page: string): Promise<string> =>
+  `${page}#run=${await compressForLink(text)}`;
+
+/** This and the other readers reject with a user-facing message. */
+export const runFromText = (text: string, disks?: RunFile['disks']): Promise<SharedRun> =>
+  askOnce((tasks) => tasks.parseSharedRun(text, disks));
+
+/** `encoded` is the value of `run=` in a link. */
+export const runFromLink = async (encoded: string): Promise<SharedRun> =>
+  runFromText(await decompressFromLink(encoded));
+
+export async function runFromFile(file: Blob): Promise<SharedRun> {
+  const isZip = (await file.slice(0, ZIP_SIGNATURE.length).text()) === ZIP_SIGNATURE;
+  const maxBytes = isZip ? MAX_RUN_FILE_BYTES : MAX_RUN_LENGTH;
+  if (file.size > maxBytes) {
+    throw new Error(
+      `This file is too large for a lab run: it has ${sizeText(file.size)}, and the limit is ${sizeText(maxBytes)}.`,
+    );
+  }
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  if (!isZip) return runFromText(await fileText(bytes, maxBytes));
+  const { text, disks } = readRunFile(bytes);
+  return runFromText(text, disks);
+}
+
+/** Tells a run from a lesson. Comments of any length may precede the line that names the format. */
+export async function isRunFile(file: Blob): Promise<boolean> {
+  // In UTF-16, every ASCII character has a zero byte.
+  const start = (await file.slice(0, MAX_RUN_LENGTH).text()).replaceAll('\0', '');
+  return start.startsWith(ZIP_SIGNATURE) || FORMAT_LINE.exec(start)?.[1] === 'run';
+}
+
+/** Reads the run that a URL fragment contains or points to. Returns null if it has none. */
+export function readLinkedRun(fragment: string): Promise<SharedRun> | null {
+  const encoded = extractEncodedRun(fragment);
+  if (encoded !== null) return runFromLink(encoded);
+  // Unlike `decodeURIComponent`, this accepts malformed escapes.
+  const url = new URLSearchParams(`url=${FILE_IN_LINK.exec(fragment)?.[1] ?? ''}`).get('url');
+  return url?.startsWith(`blob:${location.origin}/`) === true ? runFromBlobUrl(url) : null;
+}
+
+/** Another page of this browser holds the file. */
+async function runFromBlobUrl(url: string): Promise<SharedRun> {
+  let file: Blob;
+  try {
+    file = await (await fetch(url)).blob();
+  } catch (cause) {
+    throw new Error(
+      'The page that held this data has been closed. Import the data again, or open the file that it was saved as.',
+      { cause },
+    );
+  }
+  return runFromFile(file);
+}

@@ -1,0 +1,136 @@
+<!-- The frame of a lesson's or challenge's text: the course menu above it, and the buttons below it. -->
+<script lang="ts">
+  import CircleCheck from '@lucide/svelte/icons/circle-check';
+  import Circle from '@lucide/svelte/icons/circle';
+  import Flag from '@lucide/svelte/icons/flag';
+  import LayoutList from '@lucide/svelte/icons/layout-list';
+  import MenuIcon from '@lucide/svelte/icons/menu';
+  import type { Snippet } from 'svelte';
+  import type { HTMLAttributes } from 'svelte/elements';
+  import Menu from '../../base/design/Menu.svelte';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import { CHAPTERS } from './course.ts';
+  import { challengeFragment, lessonFragment } from '../../base/util/learnLinks.ts';
+  import { progress } from './progress.svelte.ts';
+
+  interface Props extends HTMLAttributes<HTMLElement> {
+    chapterTitle: string;
+    /** The place in the chapter, such as "3 of 6". */
+    position: string;
+    hasMenu: boolean;
+    /** On the right of the header. */
+    tools?: Snippet;
+    footer: Snippet;
+    children: Snippet;
+  }
+
+  const { chapterTitle, position, hasMenu, tools, footer, children, ...rest }: Props = $props();
+
+  const items: readonly MenuItem[] = $derived([
+    { label: 'Course overview', icon: LayoutList, href: '#learn' },
+    ...CHAPTERS.map(({ title, lessons, quizzes, challenges }) => ({
+      heading: title,
+      items: [
+        ...[...lessons, ...quizzes].map(({ id, lesson }) => ({
+          label: lesson.title,
+          icon: progress.isFinished(id) ? CircleCheck : Circle,
+          href: lessonFragment(id),
+        })),
+        ...challenges.map(({ id, name }) => ({
+          label: `Challenge: ${name}`,
+          icon: progress.getScore(id) === null ? Flag : CircleCheck,
+          href: challengeFragment(id),
+        })),
+      ],
+    })),
+  ]);
+</script>
+
+<section {...rest}>
+  <header>
+    {#if hasMenu}
+      <Menu label="Lessons" {items} align="start" testid="lessons-button"><MenuIcon /></Menu>
+    {/if}
+    <p class={['grow', { indented: !hasMenu }]}>
+      <span class="muted">{chapterTitle}{position === '' ? '' : ' /'}</span>
+      <strong>{position}</strong>
+    </p>
+    {@render tools?.()}
+  </header>
+  <div class="scroll prose">{@render children()}</div>
+  <footer>{@render footer()}</footer>
+</section>
+
+<style>
+  section {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-height: 0;
+    container-type: size;
+  }
+
+  header,
+  footer {
+    display: flex;
+    flex: none;
+    gap: var(--space-1);
+    align-items: center;
+  }
+
+  header {
+    min-height: 2.5625rem;
+    padding: 0 var(--space-2);
+    border-bottom: 1px solid var(--border);
+  }
+
+  .indented {
+    padding-left: var(--space-4);
+  }
+
+  .prose {
+    display: flex;
+    flex-direction: column;
+    gap: var(--space-3);
+    padding: var(--space-6) var(--space-6) var(--space-2);
+    font-size: var(--text-prose);
+    line-height: 1.55;
+  }
+
+  .prose > :global(*) {
+    flex: none;
+  }
+
+  .prose :global(h1) {
+    outline: none;
+    font-size: var(--text-xl);
+    font-weight: 700;
+    letter-spacing: -0.02em;
+    line-height: 1.2;
+    overflow-wrap: anywhere;
+  }
+
+  footer {
+    gap: var(--space-3);
+    justify-content: space-between;
+    padding: var(--space-3) var(--space-4);
+    white-space: nowrap;
+  }
+
+  @container (max-height: 32rem) {
+    .prose {
+      gap: var(--space-2);
+      padding: var(--space-3) var(--space-4) var(--space-1);
+      font-size: var(--text-md);
+      line-height: 1.4;
+    }
+
+    .prose :global(h1) {
+      font-size: 1rem;
+    }
+
+    footer {
+      padding: var(--space-2) var(--space-3);
+    }
+  }
+</style>

@@ -1,0 +1,106 @@
+<!-- A challenge: its task beside a cluster on which every fault is allowed. -->
+<script lang="ts">
+  import { onMount, untrack } from 'svelte';
+  import { errorMessage } from '../../../../core/base/errors.ts';
+  import {
+    buildChallengeRun,
+    type Challenge,
+    getChallengeStartView,
+  } from '../../../../lab/challenges/challenge.ts';
+  import type { Chapter } from '../../../../lab/lessons/course.ts';
+  import type { Tab } from '../../../base/design/tab.ts';
+  import Headline from '../../../views/explain/Headline.svelte';
+  import ServerData from '../../lab/data/ServerData.svelte';
+  import LabCluster from '../../lab/LabCluster.svelte';
+  import ScriptPanel from '../../lab/ScriptPanel.svelte';
+  import { runFromLink } from '../../lab/share/runSharing.ts';
+  import MessagesPanel from '../../../views/messages/MessagesPanel.svelte';
+  import AppShell from '../../../base/shell/AppShell.svelte';
+  import TimelineBar from '../../../views/timeline/TimelineBar.svelte';
+  import Workspace from '../../../views/workspace/Workspace.svelte';
+  import OpenInLab from '../OpenInLab.svelte';
+  import { startLab } from '../startLab.ts';
+  import ChallengePanel from './ChallengePanel.svelte';
+
+  interface Props {
+    challenge: Challenge;
+    chapter: Chapter;
+    /** A student's answer from the link. */
+    encodedRun: string | null;
+    isEmbedded: boolean;
+  }
+
+  const { challenge, chapter, encodedRun, isEmbedded }: Props = $props();
+
+  // Another challenge gets another page.
+  const lab = untrack(() =>
+    startLab(buildChallengeRun(challenge), getChallengeStartView(challenge)),
+  );
+  // Most challenges wait for a timeout of several seconds, which is tedious at the lab's usual speed.
+  lab.cluster.playhead.slowdown = 10;
+  const cluster = $derived(lab.cluster);
+
+  let linkError: string | null = $state(null);
+  let isOpening = $state(false);
+
+  async function openAnswer(encoded: string): Promise<void> {
+    isOpening = true;
+    try {
+      const { run, position, isAsWritten } = await runFromLink(encoded);
+      if (!isAsWritten) {
+        linkError =
+          'This answer was made with another version of Tabkeeper, and plays differently.';
+      }
+      await lab.open(run, undefined, position && { position, seenMs: position.timeMs });
+    } catch (error) {
+      linkError = errorMessage(error);
+    } finally {
+      isOpening = false;
+    }
+  }
+
+  function restart(): void {
+    linkError = null;
+    cluster.playhead.pause();
+    void lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
+  }
+
+  onMount(() => {
+    if (encodedRun !== null) void openAnswer(encodedRun);
+  });
+
+  const TABS: readonly Tab[] = [
+    { id: 'data', label: 'Data', content: data },
+    { id: 'messages', label: 'Messages', content: messages, isLazy: true },
+    { id: 'script', label: 'Script', content: script },
+  ];
+</script>
+
+<svelte:head><title>{challenge.name} · Tabkeeper</title></svelte:head>
+
+{#snippet data(isActive: boolean)}<div class="scroll">
+    <ServerData {lab} {isActive} />
+  </div>{/snippet}
+{#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
+{#snippet script(isActive: boolean)}<ScriptPanel {lab} {isActive} />{/snippet}
+
+<AppShell page="learn" fillsWindow {isEmbedded}>
+  {#snippet actions()}<OpenInLab {lab} isDisabled={isOpening} />{/snippet}
+  <Workspace {cluster} tabs={TABS}>
+    {#snippet aside()}
+      <ChallengePanel
+        {challenge}
+        {chapter}
+        {lab}
+        {linkError}
+        hasMenu={!isEmbedded}
+        onrestart={restart}
+      />
+    {/snippet}
+    {#snippet headline()}
+      <Headline {cluster} message={isOpening ? { title: 'Opening the answer…' } : null} />
+    {/snippet}
+    {#snippet diagram()}<LabCluster {lab} />{/snippet}
+    {#snippet timeline()}<TimelineBar {cluster} time={lab} />{/snippet}
+  </Workspace>
+</AppShell>

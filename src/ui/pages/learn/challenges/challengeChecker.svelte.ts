@@ -1,0 +1,43 @@
+/** The status of the open challenge, which a Worker checks after every change to the run. */
+
+import type { Challenge } from '../../../../lab/challenges/challenge.ts';
+import type { ChallengeStatus, checkChallenge } from '../../../../lab/challenges/checkChallenge.ts';
+import type { Run } from '../../../../lab/runText.ts';
+import { OwnWorker } from '../../../base/scheduling/ownWorker.ts';
+
+const startWorker = (): Worker =>
+  new Worker(new URL('../../../../lab/challenges/challengeWorker.ts', import.meta.url), {
+    type: 'module',
+  });
+
+export class ChallengeChecker {
+  /** The Worker could not be loaded, or threw. */
+  hasFailed = $state(false);
+  /** The status changes of the run that was checked last. They stay until the next result arrives. */
+  #statuses: readonly ChallengeStatus[] = $state.raw([]);
+  readonly #worker = new OwnWorker<typeof checkChallenge>(startWorker);
+  /** Only the result of the latest request is used. */
+  #requestCount = 0;
+
+  /** The status at `seenMs`, so that it does not give away what happens later. */
+  getStatus(seenMs: number): ChallengeStatus | undefined {
+    return this.#statuses.findLast(({ timeMs }) => timeMs <= seenMs) ?? this.#statuses[0];
+  }
+
+  check(challenge: Challenge, run: Run): void {
+    const request = ++this.#requestCount;
+    this.#worker.answer(this.#worker.remote(challenge, run)).then(
+      (statuses) => {
+        if (request === this.#requestCount) this.#statuses = statuses;
+      },
+      () => {
+        if (request === this.#requestCount) this.hasFailed = true;
+      },
+    );
+  }
+
+  close(): void {
+    this.#requestCount++;
+    this.#worker.end();
+  }
+}

@@ -1,0 +1,28 @@
+/** The exercises of the Code page that practise what a lesson teaches. */
+
+import { EXERCISES } from '../../../simulate/exercises/exercises.ts';
+import { exerciseUrl } from '../../base/util/codeLinks.ts';
+
+/** Exercise ids by lesson id. */
+const PRACTICE: Readonly<Record<string, readonly string[]>> = {
+  'was-it-written': ['counter', 'lock'],
+  'half-sent': ['work-queue'],
+  'one-call': ['config-watch', 'herd'],
+  'signs-of-life': ['membership'],
+  'two-owners': ['fencing', 'election'],
+};
+
+export interface CodeExerciseLink {
+  readonly id: string;
+  readonly title: string;
+  readonly href: string;
+}
+
+export function findCodeExercises(lessons: readonly { id: string }[]): readonly CodeExerciseLink[] {
+  const ids = lessons.flatMap(({ id }) => PRACTICE[id] ?? []);
+  return EXERCISES.filter(({ id }) => ids.includes(id)).map(({ id, title }) => ({
+    id,
+    title,
+    href: exerciseUrl(id),
+  }));
+}

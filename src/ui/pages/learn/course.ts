@@ -1,0 +1,61 @@
+/** The course that comes with the page, and the order in which its parts follow each other. */
+
+import {
+  buildCourse,
+  type Chapter,
+  type ChapterInfo,
+  type CourseLesson,
+} from '../../../lab/lessons/course.ts';
+import { challengeFragment, lessonFragment } from '../../base/util/learnLinks.ts';
+
+export const CHAPTERS = buildCourse(
+  import.meta.glob<ChapterInfo>('../../../lab/lessons/chapters/*/chapter.json', {
+    import: 'default',
+    eager: true,
+  }),
+  import.meta.glob<string>('../../../lab/lessons/chapters/*/*.txt', {
+    query: '?raw',
+    import: 'default',
+    eager: true,
+  }),
+);
+
+export interface CourseLink {
+  readonly title: string;
+  readonly href: string;
+}
+
+export const linkToLesson = ({ id, lesson }: CourseLesson): CourseLink => ({
+  title: lesson.title,
+  href: lessonFragment(id),
+});
+
+/** The chapter's quizzes and challenges. */
+export const listExercises = ({ quizzes, challenges }: Chapter): readonly CourseLink[] => [
+  ...quizzes.map(linkToLesson),
+  ...challenges.map(({ id, name }) => ({ title: name, href: challengeFragment(id) })),
+];
+
+export interface LessonInChapter extends CourseLesson {
+  readonly chapter: Chapter;
+}
+
+export function findLesson(id: string): LessonInChapter | null {
+  for (const chapter of CHAPTERS) {
+    const entry = [...chapter.lessons, ...chapter.quizzes].find((each) => each.id === id);
+    if (entry !== undefined) return { ...entry, chapter };
+  }
+  return null;
+}
+
+/**
+ * What follows the lesson or exercise at `href`: the next of its kind in the chapter, or else the next chapter. Returns
+ * null at the end of the course.
+ */
+export function findNext(chapter: Chapter, href: string): CourseLink | null {
+  const lessons = chapter.lessons.map(linkToLesson);
+  const links = lessons.some((link) => link.href === href) ? lessons : listExercises(chapter);
+  const next = links[links.findIndex((link) => link.href === href) + 1];
+  const first = CHAPTERS[CHAPTERS.indexOf(chapter) + 1]?.lessons[0];
+  return next ?? (first === undefined ? null : linkToLesson(first));
+}

@@ -1,0 +1,257 @@
+/** A reader's way through a lesson: the current step, the chosen answer, and the scene that belongs to them. */
+
+import { SvelteMap } from 'svelte/reactivity';
+import { prefersReducedMotion } from 'svelte/motion';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import type { Lesson, LessonAnswer, LessonQuestion } from '../../../../lab/lessons/lesson.ts';
+import {
+  buildAnswerScene,
+  buildStepScenes,
+  isAnimated,
+  listScripts,
+  type SceneReference,
+} from '../../../../lab/lessons/lessonScripts.ts';
+import { findMentions, resolveHighlight } from '../../../../lab/lessons/mentions.ts';
+import { type FaultPrompt, findFaultPrompt } from '../../../../lab/lessons/prompts.ts';
+import { paceAnimation } from '../../../../lab/lessons/timing.ts';
+import type { PlayedScene, PlayedScript, Script } from '../../../../lab/scenes/scenes.ts';
+import type { SceneSnapshot } from '../../../../lab/scenes/snapshots.ts';
+import type { LabState } from '../../lab/labState.svelte.ts';
+import {
+  RangeControls,
+  type TimeControls,
+  type TimeRange,
+} from '../../../views/timeline/timeControls.ts';
+
+/** Plays a script in a Worker. Rejects with a message for the lesson's author. */
+export type PlayScript = (script: Script) => Promise<PlayedScript>;
+
+/** The scene on screen. Time cannot leave its range. */
+interface ShownScene extends PlayedScene, TimeRange {}
+
+export interface Score {
+  readonly questionCount: number;
+  /** The questions whose first answer was wrong. */
+  readonly missed: readonly LessonQuestion[];
+}
+
+/** A hidden tab has no frames. Its animation continues where it stopped. */
+const MAX_FRAME_MS = 250;
+/** The time in which a reader who has answered may still press the button that was there before. */
+const REACTION_MS = 1_500;
+
+export class LessonState {
+  stepIndex = $state(0);
+  answer: LessonAnswer | null = $state.raw(null);
+  /** Null while the next scene is being prepared. */
+  scene: ShownScene | null = $state.raw(null);
+  error: string | null = $state(null);
+  readonly #lesson: Lesson;
+  readonly #lab: LabState;
+  readonly #play: PlayScript;
+  readonly #stepScenes: readonly SceneReference[];
+  /** The script that the lab has, or will have once `played` resolves. */
+  #opened: { readonly script: Script; readonly played: Promise<PlayedScript> } | null = null;
+  #requestCount = 0;
+  #reacting: ReturnType<typeof setTimeout> | undefined = $state.raw();
+  /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
+  #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
+  /** The latest answer in each step. */
+  readonly #answers = new SvelteMap<number, LessonAnswer>();
+  #firstAnswers: readonly { question: LessonQuestion; isRight: boolean }[] = $state.raw([]);
+
+  constructor(lesson: Lesson, lab: LabState, play: PlayScript, stepIndex: number) {
+    this.#lesson = lesson;
+    this.#lab = lab;
+    this.#play = play;
+    this.#stepScenes = buildStepScenes(lesson);
+    this.#goTo(Math.min(stepIndex, lesson.steps.length - 1), false);
+  }
+
+  get step(): Lesson['steps'][number] | undefined {
+    return this.#lesson.steps[this.stepIndex];
+  }
+
+  get needsAnswer(): boolean {
+    return this.answer === null && (this.step?.question ?? null) !== null;
+  }
+
+  /** The fault that leads to the next step, once the reader may go on. An answer's scene may have shown it already. */
+  get prompt(): FaultPrompt | null {
+    const next = this.#lesson.steps[this.stepIndex + 1];
+    if (next === undefined || this.needsAnswer || this.isShowingAnswer) return null;
+    return findFaultPrompt(next);
+  }
+
+  /** Whether the picture has moved on from the question, to play the chosen answer. */
+  get isShowingAnswer(): boolean {
+    return this.answer !== null && this.answer.scene.length > 0;
+  }
+
+  /** A wrong answer has started its own scene. A click that was meant for "Run it and see" would skip that and its verdict. */
+  get isCorrecting(): boolean {
+    return (
+      this.isShowingAnswer &&
+      this.answer?.isRight === false &&
+      (this.#reacting !== undefined || this.isMoving)
+    );
+  }
+
+  get isOver(): boolean {
+    return this.stepIndex === this.#lesson.steps.length - 1 && !this.needsAnswer;
+  }
+
+  get isMoving(): boolean {
+    return this.scene === null ? this.error === null : this.#isAnimating;
+  }
+
+  /** Whether the reader has paused or rewound the scene, so that its end is not on screen. */
+  get isRewound(): boolean {
+    return (
+      this.scene !== null && !this.#isAnimating && this.#lab.cluster.playhead.atMs < this.scene.toMs
+    );
+  }
+
+  get snapshot(): SceneSnapshot | null {
+    if (this.scene === null) return null;
+    const { snapshots, toMs } = this.scene;
+    const { atMs } = this.#lab.cluster.playhead;
+    return snapshots.findLast(({ timeMs }) => atMs >= toMs || timeMs <= atMs) ?? null;
+  }
+
+  /** Null if no scored question has been answered. */
+  get score(): Score | null {
+    const scored = this.#firstAnswers.filter(({ question }) => question.taughtBy !== null);
+    if (scored.length === 0) return null;
+    const missed = scored.flatMap(({ question, isRight }) => (isRight ? [] : [question]));
+    return { questionCount: scored.length, missed };
+  }
+
+  get controls(): TimeControls {
+    return new RangeControls(this.#lab.cluster.playhead, this.scene ?? { fromMs: 0, toMs: 0 }, {
+      show: (atMs) => this.#pauseAt(atMs),
+      frame: (elapsedMs) => this.#frame(elapsedMs),
+    });
+  }
+
+  next(): void {
+    this.#goTo(this.stepIndex + 1, true);
+  }
+
+  back(): void {
+    this.#goTo(this.stepIndex - 1, false);
+  }
+
+  choose(answer: LessonAnswer): void {
+    const question = this.step?.question ?? null;
+    const stepScene = this.#stepScenes[this.stepIndex];
+    if (question === null || stepScene === undefined) return;
+    this.answer = answer;
+    clearTimeout(this.#reacting);
+    this.#reacting = setTimeout(() => (this.#reacting = undefined), REACTION_MS);
+    this.#answers.set(this.stepIndex, answer);
+    if (this.#firstAnswers.every((first) => first.question !== question)) {
+      this.#firstAnswers = [...this.#firstAnswers, { question, isRight: answer.isRight }];
+    }
+    const answerScene = buildAnswerScene(stepScene, answer);
+    void this.#show(answerScene ?? stepScene, answerScene !== null);
+  }
+
+  showEnd(): void {
+    if (this.scene !== null) this.#pauseAt(this.scene.toMs);
+  }
+
+  /** Plays every script, so that an author sees a mistake without having to try each answer. */
+  async checkScripts(): Promise<void> {
+    try {
+      for (const script of listScripts(this.#lesson)) await this.#play(script);
+    } catch (error) {
+      this.error = errorMessage(error);
+    }
+  }
+
+  get #isAnimating(): boolean {
+    return this.#advance !== null && this.#lab.cluster.playhead.isPlaying;
+  }
+
+  #goTo(stepIndex: number, animate: boolean): void {
+    const [step, scene] = [this.#lesson.steps[stepIndex], this.#stepScenes[stepIndex]];
+    if (step === undefined || scene === undefined) return;
+    this.stepIndex = stepIndex;
+    this.answer = this.#answers.get(stepIndex) ?? null;
+    const answerScene = this.answer === null ? null : buildAnswerScene(scene, this.answer);
+    void this.#show(answerScene ?? scene, answerScene === null && animate && isAnimated(step));
+  }
+
+  async #show({ script, sceneIndex }: SceneReference, animate: boolean): Promise<void> {
+    const request = ++this.#requestCount;
+    this.#advance = null;
+    this.#lab.cluster.playhead.pause();
+    if (this.#opened?.script !== script) {
+      this.scene = null;
+      this.#opened = { script, played: this.#open(script) };
+    }
+    try {
+      const { scenes } = await this.#opened.played;
+      const scene = scenes[sceneIndex];
+      if (request !== this.#requestCount || scene === undefined) return;
+      this.#enter(scene, scenes[sceneIndex - 1], animate && !prefersReducedMotion.current);
+    } catch (error) {
+      if (request === this.#requestCount) this.error = errorMessage(error);
+    }
+  }
+
+  /** Resolves once the lab has recorded the whole run. The Worker answers in order, so the latest run opens last. */
+  async #open(script: Script): Promise<PlayedScript> {
+    const played = await this.#play(script);
+    const seenMs = played.scenes.at(-1)?.end.timeMs ?? 0;
+    await this.#lab.open(played.run, undefined, { position: 0, seenMs });
+    if (this.#lab.error !== null) throw new Error(this.#lab.error);
+    return played;
+  }
+
+  #enter(scene: PlayedScene, previous: PlayedScene | undefined, animate: boolean): void {
+    const lab = this.#lab;
+    const { playhead } = lab.cluster;
+    // The timeline spreads out simultaneous events, so only the lab knows the exact time of a position.
+    lab.show(previous?.end ?? 0);
+    const fromMs = playhead.atMs;
+    lab.show(scene.end);
+    const toMs = playhead.atMs;
+    this.scene = { ...scene, fromMs, toMs };
+    this.#highlight(scene);
+    if (!animate) return;
+    const busyMs = scene.snapshots.map(({ timeMs }) => timeMs);
+    const timeAt = paceAnimation([
+      fromMs,
+      ...busyMs.filter((ms) => ms > fromMs && ms < toMs),
+      toMs,
+    ]);
+    let totalMs = 0;
+    this.#advance = (elapsedMs) => timeAt((totalMs += Math.min(elapsedMs, MAX_FRAME_MS)));
+    playhead.play(fromMs);
+  }
+
+  #highlight({ snapshots, newestZxid }: PlayedScene): void {
+    const names = snapshots.at(-1)?.clients.map(({ name }) => name) ?? [];
+    const { text = [], highlight = null } = this.step ?? {};
+    const mentions =
+      this.answer === null && highlight !== null
+        ? resolveHighlight(highlight, names, newestZxid)
+        : findMentions((this.answer?.explanation ?? text).join(' '), names);
+    // A highlighted server would look like the answer.
+    this.#lab.cluster.highlight = this.needsAnswer ? { ...mentions, servers: [] } : mentions;
+  }
+
+  #pauseAt(atMs: number): void {
+    this.#advance = null;
+    this.#lab.show(atMs);
+  }
+
+  #frame(elapsedMs: number): void {
+    if (this.#advance === null) return this.#lab.frame(elapsedMs);
+    const atMs = this.#advance(elapsedMs);
+    if (atMs === null) this.showEnd();
+    else this.#lab.cluster.playhead.play(atMs);
+  }
+}

@@ -1,0 +1,80 @@
+<!-- Says why this tab cannot join the room, and offers the ways forward. -->
+<script lang="ts">
+  import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
+  import type { JoinFailure } from '../../pageState.svelte.ts';
+  import AppShell from '../../base/shell/AppShell.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../../base/util/pageUrl.ts';
+
+  interface Props {
+    failure: JoinFailure;
+  }
+
+  const { failure }: Props = $props();
+
+  const linkWithoutSid = location.hash.includes('&sid=')
+    ? location.hash.replace(/&sid=\d*/, '')
+    : null;
+</script>
+
+<AppShell page="room">
+  <section class="card stack">
+    {#if failure.kind === 'unsupported'}
+      <h1>This browser cannot run a server</h1>
+      <p role="alert" data-testid="unsupported">
+        It does not support {new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+          failure.missingFeatures,
+        )}. Use a current Chrome, Edge, Firefox or Safari. A private window or a privacy setting can
+        also turn these features off.
+      </p>
+      <p>
+        <a href={pageUrl('inspect')}>Inspect</a>, which reads ZooKeeper’s files, needs fewer
+        features.
+      </p>
+    {:else}
+      <h1>This tab cannot join the room</h1>
+      <p role="alert" data-testid="refused">{failure.reason}</p>
+      {#if failure.isFull}<p class="muted">
+          The audience page shows the servers and the polls, and needs no seat.
+        </p>{/if}
+      <div class="row">
+        {#if failure.isFull}
+          <a
+            class="button primary"
+            href={invitationUrl(location.href, toAudienceLink)}
+            data-testid="join-audience"
+          >
+            Join the audience
+          </a>
+        {:else if linkWithoutSid !== null}
+          <a class="button primary" href={linkWithoutSid}>Take any free seat</a>
+        {/if}
+        <button
+          class={{ primary: linkWithoutSid === null && !failure.isFull }}
+          onclick={() => location.reload()}
+          data-testid="try-again"
+        >
+          Try again
+        </button>
+        <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+      </div>
+    {/if}
+  </section>
+</AppShell>
+
+<style>
+  section {
+    gap: var(--space-4);
+    width: min(34rem, 100% - var(--space-8));
+    margin: 14vh auto var(--space-8);
+    padding: var(--space-6);
+  }
+
+  h1 {
+    font-size: var(--text-lg);
+  }
+
+  p {
+    font-size: var(--text-prose);
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,34 @@
+<!-- A notice's button that downloads this server's data directory. -->
+<script lang="ts">
+  import { onDestroy } from 'svelte';
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import type { Admin } from '../../../room/membership/admin.ts';
+  import type { StorageState } from '../../panels/storage/storageState.svelte.ts';
+
+  interface Props {
+    server: Admin;
+    onerror: (message: string | null) => void;
+  }
+
+  const { server, onerror }: Props = $props();
+
+  let storage: StorageState | null = null;
+
+  async function download(): Promise<void> {
+    try {
+      const [{ makeStorageWorker }, state] = await Promise.all([
+        import('../../panels/storage/makeStorageWorker.ts'),
+        import('../../panels/storage/storageState.svelte.ts'),
+      ]);
+      storage ??= new state.StorageState(server, makeStorageWorker);
+      await storage.download();
+      onerror(storage.error);
+    } catch (caught) {
+      onerror(errorMessage(caught));
+    }
+  }
+
+  onDestroy(() => storage?.close());
+</script>
+
+<button class="small" onclick={download}>Download this copy</button>

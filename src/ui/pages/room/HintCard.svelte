@@ -1,0 +1,221 @@
+<!-- The guide: one thing for a newcomer to try next. Its action is the only filled button beside it. -->
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import X from '@lucide/svelte/icons/x';
+  import IconButton from '../../base/design/IconButton.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { formatSeatLink } from './seatLink.ts';
+  import type { Replays } from '../../state/replays.svelte.ts';
+  import { pageUrl } from '../../base/util/pageUrl.ts';
+  import type { Hint, Hints } from '../../panels/guide/hints.svelte.ts';
+  import {
+    describeRecap,
+    FINAL_HINT,
+    type HintAction,
+    REPLAY_HINT,
+    WAITING_HINT,
+  } from '../../panels/guide/hintSteps.ts';
+
+  interface Props {
+    /** Null only keeps the card's place, so that the panel below does not move when a hint arrives. */
+    hint: Hint | null;
+    hints: Hints;
+    replays: Replays;
+    room: RoomState;
+    oncreate: () => void;
+    ondemo: () => void;
+    /** The guide has finished, and leaves the filled button to the demo. */
+    isQuiet: boolean;
+  }
+
+  const { hint: next, hints, replays, room, oncreate, ondemo, isQuiet }: Props = $props();
+
+  let isReplaySkipped = $state(false);
+
+  /** Closing the leader is followed by watching what that did, but not in the tab that is coming back. */
+  const asksToWatch = $derived(
+    next?.step === 'return' &&
+      room.present.isCurrent &&
+      replays.election !== null &&
+      !isReplaySkipped,
+  );
+  const recap = $derived(next !== null && replays.comeback !== null ? hints.recap : null);
+  const subject = $derived(recap === null ? replays.election : replays.comeback);
+  const hint: Hint = $derived.by(() => {
+    if (recap !== null)
+      return {
+        step: recap,
+        ...(subject?.kind === 'join' ? describeRecap(recap, subject.sid) : REPLAY_HINT),
+      };
+    if (asksToWatch) return { step: 'succession', ...REPLAY_HINT };
+    return (
+      next ?? {
+        step: hints.step,
+        ...(hints.step === null ? FINAL_HINT : WAITING_HINT),
+        action: undefined,
+      }
+    );
+  });
+  const { step } = $derived(hint);
+  const number = $derived(step === null ? hints.steps.length : hints.steps.indexOf(step) + 1);
+  const control = $derived(hint.action && controlOf(hint.action));
+
+  function skip(): void {
+    if (recap !== null) hints.endRecap();
+    else if (asksToWatch) isReplaySkipped = true;
+    else if (step !== null) hints.complete(step);
+  }
+
+  /** No label contains that of another button, which a program may look for by name. */
+  function controlOf(
+    action: HintAction,
+  ): { label: string } & ({ href: string } | { onclick: () => void }) {
+    const { frames, server } = room;
+    switch (action.kind) {
+      case 'openTab':
+        if (room.isOneWindow) return { label: 'Start a server', onclick: () => frames.openNext() };
+        return { label: 'Open a tab', href: server.shareUrl };
+      case 'create':
+        return { label: 'Create one', onclick: oncreate };
+      case 'demo':
+        return { label: 'Run the demo', onclick: ondemo };
+      case 'replay':
+        return {
+          label: 'Show me',
+          onclick: () => void (subject && replays.open(subject)),
+        };
+      case 'reopen':
+        return frames.stateOf(action.sid) === null && !room.isOneWindow
+          ? { label: 'Bring it back', href: formatSeatLink(server.shareUrl, action.sid) }
+          : { label: 'Bring it back', onclick: () => frames.open(action.sid) };
+      case 'learn':
+        return { label: 'Start learning', href: pageUrl('learn') };
+    }
+  }
+</script>
+
+<section
+  class={{ acting: control !== undefined, waiting: next === null, quiet: isQuiet }}
+  aria-label="Hint"
+  data-testid={next === null ? 'hint-waiting' : 'hint'}
+  data-step={step ?? 'done'}
+>
+  <div class="progress">
+    {#each hints.steps as name, index (name)}<i class={{ reached: index < number }}></i>{/each}
+    <span class="visually-hidden">
+      {step === null ? 'All done' : `Step ${number} of ${hints.steps.length}`}
+    </span>
+  </div>
+  <div class="text" role="status">
+    <strong>{hint.title}</strong>
+    {hint.text}
+  </div>
+  {#if control !== undefined && 'href' in control}
+    <a
+      class={['button action', { primary: !isQuiet }]}
+      href={control.href}
+      target="_blank"
+      rel="noopener"
+    >
+      {control.label}
+    </a>
+  {:else if control !== undefined}
+    <button class="primary action" onclick={control.onclick}>{control.label}</button>
+  {/if}
+  <span class="buttons">
+    {#if step !== null && next !== null}
+      <IconButton class="ghost small" icon={ChevronRight} label="Skip this step" onclick={skip} />
+    {/if}
+    <IconButton class="ghost small" icon={X} label="Hide hints" onclick={() => hints.hide()} />
+  </span>
+</section>
+
+<style>
+  section {
+    display: grid;
+    flex: none;
+    grid-template: 'progress buttons' auto 'text action' minmax(3lh, auto) / minmax(0, 1fr) auto;
+    align-items: center;
+    padding: var(--space-1) 0.375rem 0.625rem var(--space-3);
+    border-radius: var(--radius-lg);
+    background: var(--accent-soft);
+    font-size: var(--text-sm);
+  }
+
+  .waiting {
+    background: var(--surface-muted);
+    color: var(--text-muted);
+  }
+
+  section:not(.waiting, .quiet) + :global(.side .primary:not(.danger)) {
+    border-color: var(--border);
+    background: var(--surface);
+    color: var(--accent);
+  }
+
+  .progress {
+    display: flex;
+    grid-area: progress;
+    gap: 0.1875rem;
+    align-items: center;
+    white-space: nowrap;
+  }
+
+  i {
+    flex: none;
+    width: 0.875rem;
+    height: 0.25rem;
+    border-radius: 0.125rem;
+    background: var(--wire);
+  }
+
+  .reached {
+    background: var(--accent);
+  }
+
+  .text {
+    grid-area: text;
+    padding-right: var(--space-2);
+  }
+
+  section:not(.acting) .text {
+    grid-column: 1 / -1;
+  }
+
+  strong {
+    display: block;
+  }
+
+  .action {
+    grid-area: action;
+    margin-right: 0.375rem;
+    white-space: nowrap;
+  }
+
+  .buttons {
+    display: flex;
+    grid-area: buttons;
+    justify-self: end;
+  }
+
+  /* Above the diagram in a narrow window, where every line of height counts. */
+  @container (max-width: 48rem) {
+    section {
+      grid-template: 'text buttons' auto 'text action' auto / minmax(0, 1fr) auto;
+      padding-block: var(--space-1);
+    }
+
+    section:not(.acting) .text {
+      grid-column: 1;
+    }
+
+    .progress {
+      display: none;
+    }
+
+    .action {
+      min-height: 1.75rem;
+      padding-inline: var(--space-2);
+    }
+  }
+</style>

@@ -1,0 +1,84 @@
+<!-- Shown while a quorum needs servers of other browsers. Names the likely cause, and offers a way to go on without them. -->
+<script lang="ts">
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import Notice from '../../base/design/Notice.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { viewsLoader } from './viewsLoader.svelte.ts';
+
+  interface Props {
+    room: RoomState;
+    /** Names the cause, and whom the room waits for. */
+    text: string;
+  }
+
+  const { room, text }: Props = $props();
+
+  let isCopying = $state(false);
+  let error: string | null = $state(null);
+  let hasAskedToLeave = $state(false);
+
+  const cause = $derived(room.health.kind === 'lostData' ? room.health.cause.kind : null);
+  /** A speaker often loses the quorum on purpose, so viewers are not urged to leave. */
+  const isWaiting = $derived(
+    room.server.right === 'watch' && cause !== 'wiped' && !hasAskedToLeave,
+  );
+  /** Replaces the advice to reopen the servers, which would not work. */
+  const addressChange = $derived(cause === 'wiped' ? null : room.addressChange);
+  const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
+
+  const sharing = $derived(
+    viewsLoader.views === null ? null : new viewsLoader.views.SharingState(),
+  );
+  const hasRoomServer = $derived(room.roomServerProblem === null);
+  $effect(() => (hasRoomServer ? sharing?.connect(room.server.shareUrl) : undefined));
+  $effect(() => {
+    room.isSharingOff = sharing !== null && sharing.status !== null && sharing.guestUrl === null;
+  });
+
+  async function copy(): Promise<void> {
+    isCopying = true;
+    try {
+      const { continueInNewRoom } = await import('./continueInNewRoom.ts');
+      await continueInNewRoom(room.server);
+    } catch (caught) {
+      error = errorMessage(caught);
+      isCopying = false;
+    }
+  }
+</script>
+
+{#if isWaiting}
+  <Notice data-testid="missing-servers">
+    {#if cause === 'noRoomServer'}The host has stopped sharing, or is out of reach.{/if}
+    The room resumes by itself when this tab can reach enough of its servers again.
+    <button class="link" onclick={() => (hasAskedToLeave = true)}>Gone for good?</button>
+  </Notice>
+{:else}
+  <Notice tone="danger" data-testid="missing-servers">
+    {room.addressProblem ?? ''}
+    {addressChange ?? text}
+    {#if error !== null}
+      <strong>{error}</strong>
+    {:else if hasData}
+      If the others are gone for good, continue with this browser’s copy. The latest writes may be
+      missing from it.
+    {/if}
+    {#snippet actions()}
+      {#if cause === 'sharingStopped' && addressChange === null}
+        <button class="small primary" onclick={() => (room.isInviting = true)}>Share again…</button>
+      {/if}
+      {#if hasData}
+        <button
+          class="small"
+          disabled={isCopying}
+          onclick={copy}
+          data-testid="continue-in-new-room"
+        >
+          Continue in a new room with this data
+        </button>
+      {/if}
+      <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+    {/snippet}
+  </Notice>
+{/if}

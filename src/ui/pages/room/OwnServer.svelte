@@ -1,0 +1,54 @@
+<!-- This tab's server and its role, in the header. -->
+<script lang="ts">
+  import { zxidToString } from '../../../core/wire/ids.ts';
+  import type { TabServerStatus } from '../../../room/membership/admin.ts';
+  import RoleBadge from '../../base/design/RoleBadge.svelte';
+  import { HALT_LABELS } from '../../base/design/roles.ts';
+  import type { Present } from './roomPresent.ts';
+
+  interface Props {
+    status: TabServerStatus;
+    present: Present;
+    role: Present['ownRole'];
+    isPastShown: boolean;
+  }
+
+  const { status, present, role, isPastShown }: Props = $props();
+
+  const leader = $derived.by(() => {
+    if (status.leader === null) return 'none';
+    return status.leader === status.sid ? 'this server' : `server ${status.leader}`;
+  });
+</script>
+
+<section aria-label="This tab’s server" data-testid="who-am-i">
+  <strong data-testid="my-sid">Server {status.sid}</strong>
+  {#if isPastShown}<span class="muted">is now</span>{/if}
+  <span role="status" data-testid="my-state" data-state={status.state}>
+    <RoleBadge
+      state={role}
+      isFrozen={present.ownHalt === 'frozen'}
+      fallback={HALT_LABELS[present.ownHalt ?? 'stopped']}
+    />
+  </span>
+  <!-- Sighted users get these from the cluster view. -->
+  <dl class="visually-hidden">
+    <dt>Leader</dt>
+    <dd data-testid="my-leader">{leader}</dd>
+    <dt>Epoch</dt>
+    <dd data-testid="my-epoch">{status.epoch}</dd>
+    <dt>Last zxid</dt>
+    <dd data-testid="my-zxid" translate="no">{zxidToString(status.zxid)}</dd>
+  </dl>
+</section>
+
+<style>
+  section,
+  span {
+    position: relative;
+    display: flex;
+    gap: var(--space-2);
+    align-items: center;
+    white-space: nowrap;
+  }
+</style>

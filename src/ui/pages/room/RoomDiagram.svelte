@@ -1,0 +1,175 @@
+<!-- A room's cluster view, with the controls that start and close servers, and the way back to live. -->
+<script lang="ts">
+  import AppWindow from '@lucide/svelte/icons/app-window';
+  import Plus from '@lucide/svelte/icons/plus';
+  import X from '@lucide/svelte/icons/x';
+  import type { Snippet } from 'svelte';
+  import type { MembershipCommand } from '../../../core/ports/command.ts';
+  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import RoomClusterView from '../../views/cluster/RoomClusterView.svelte';
+  import type { ClientMark, SeatAction } from '../../views/cluster/types.ts';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import Quiz from '../../views/explain/Quiz.svelte';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import type { SessionSource } from '../../state/roomSessions.ts';
+  import { isSeatFree } from '../../base/util/isSeatFree.ts';
+  import BridgeList from './BridgeList.svelte';
+  import { spellNumber } from './healthMessage.ts';
+  import PastCard from './PastCard.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { formatSeatLink } from './seatLink.ts';
+  import VoterChangeDialog from './VoterChangeDialog.svelte';
+  import { voterMenu } from './voterChanges.ts';
+
+  interface Props {
+    room: RoomState;
+    cluster: ClusterState;
+    sessions: SessionSource;
+    /** Set while the demo runs. */
+    workers: readonly ClientMark[] | undefined;
+    /** More buttons below the diagram. */
+    children: Snippet;
+  }
+
+  const { room, cluster, sessions, workers, children }: Props = $props();
+
+  /** The change of the voters that awaits confirmation. */
+  let voterChange: MembershipCommand | null = $state.raw(null);
+
+  const { server, frames } = $derived(room);
+  const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
+  /** Seats whose tab this one saw close are left out: their cards offer to reopen them. */
+  const unusedSids = $derived(
+    room.members
+      .filter((member) => isSeatFree(member) && member.presence === 'absent')
+      .map(({ sid }) => Number(sid))
+      .filter((sid) => frames.stateOf(sid) === null),
+  );
+
+  const isInFrame = (sid: number): boolean => (frames.stateOf(sid) ?? 'closed') !== 'closed';
+
+  function seatActionOf(view: ServerView): SeatAction | null {
+    if (!mayOpenSeats || !isSeatFree(view)) return null;
+    const { sid } = view;
+    const frame = frames.stateOf(sid);
+    const isPrimary = room.message !== null;
+    if (frame === 'closed') {
+      return { label: 'Reopen', isPrimary, testid: 'open-frame', onselect: () => frames.open(sid) };
+    }
+    if (frame !== null) return null;
+    if (room.isOneWindow) {
+      return {
+        label: 'Run it here',
+        isPrimary,
+        testid: 'open-frame',
+        onselect: () => frames.open(sid),
+      };
+    }
+    const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
+    return { label, isPrimary, testid: 'open-tab', href: formatSeatLink(server.shareUrl, sid) };
+  }
+
+  function menuItemsOf(view: ServerView): readonly MenuItem[] {
+    // A room that has never had a leader has nothing to reconfigure yet.
+    if (server.right !== 'control' || room.status.epoch === 0n) return seatItemsOf(view);
+    const ask = (command: MembershipCommand): void => void (voterChange = command);
+    return [...seatItemsOf(view), ...voterMenu(view.sid, room.members, ask)];
+  }
+
+  function seatItemsOf(view: ServerView): readonly MenuItem[] {
+    if (!mayOpenSeats) return [];
+    const { sid } = view;
+    const frame = frames.stateOf(sid);
+    if (isInFrame(sid)) {
+      const description = room.isOneWindow
+        ? 'Its data stays in this browser'
+        : 'Like closing its tab';
+      const onselect = (): void => frames.close(sid);
+      return [{ label: 'Close', description, icon: X, testid: 'close-frame', onselect }];
+    }
+    if (!isSeatFree(view)) return [];
+    return frame === 'closed' && !room.isOneWindow
+      ? [
+          {
+            label: 'Open in a new tab',
+            href: formatSeatLink(server.shareUrl, sid),
+            target: '_blank',
+          },
+        ]
+      : [{ label: 'Run in this window', icon: AppWindow, onselect: () => frames.open(sid) }];
+  }
+
+  function openUnusedSeats(): void {
+    for (const sid of unusedSids) frames.open(sid);
+  }
+</script>
+
+{#snippet corner()}<PastCard onlive={() => cluster.playhead.live()} />{/snippet}
+
+{#snippet actions()}
+  {#if mayOpenSeats && room.faults.length === 0 && room.isOneWindow}
+    <button class="ghost small" onclick={() => frames.openNext()} data-testid="add-server">
+      <Plus />Add a server
+    </button>
+  {:else if mayOpenSeats && room.faults.length === 0}
+    <a
+      class="button ghost small"
+      href={server.shareUrl}
+      target="_blank"
+      rel="noopener"
+      title={room.members.some(isSeatFree)
+        ? 'Opens a tab that takes a free seat.'
+        : 'Opens a tab that joins as an observer. With full control, its ⋯ menu makes it a voter.'}
+      data-testid="add-server"
+    >
+      <Plus />Add a server
+    </a>
+  {/if}
+  {@render children()}
+{/snippet}
+
+<RoomClusterView
+  {actions}
+  {cluster}
+  {server}
+  members={room.present.members}
+  {sessions}
+  {seatActionOf}
+  {workers}
+  {menuItemsOf}
+  tagOf={({ sid }) => (isInFrame(sid) ? 'this window' : null)}
+  corner={room.isPastShown ? corner : undefined}
+/>
+{#if mayOpenSeats && unusedSids.length > 0}
+  <p class="muted">
+    <span>Want to see them all at once?</span>
+    <button class="link" onclick={openUnusedSeats} data-testid="run-in-window">
+      {unusedSids.length === 1
+        ? `Run server ${unusedSids[0]} in this window`
+        : `Run the other ${spellNumber(unusedSids.length)} in this window`}
+    </button>
+  </p>
+{/if}
+{#if voterChange !== null}
+  <VoterChangeDialog {room} command={voterChange} onclose={() => (voterChange = null)} />
+{/if}
+<BridgeList {server} />
+<Quiz {cluster} />
+
+<style>
+  p {
+    flex: none;
+    padding: var(--space-1) var(--space-4) var(--space-3);
+    text-align: center;
+  }
+
+  @container (max-width: 32rem) {
+    p {
+      padding-bottom: var(--space-1);
+    }
+
+    span {
+      display: none;
+    }
+  }
+</style>

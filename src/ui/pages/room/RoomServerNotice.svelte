@@ -1,0 +1,63 @@
+<!-- Shown while the room server cannot be used. Says who can still join, which address was tried, and what to check. -->
+<script lang="ts">
+  import { getSettingsProblem } from '../../../platform/browser/roomServerElsewhere.ts';
+  import { NOT_ALLOWED } from '../../../room/session/webSocketSignalling.ts';
+  import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../../room/transport/relayConnection.ts';
+  import Notice from '../../base/design/Notice.svelte';
+  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import { isForeignFrame } from '../../base/util/foreignFrame.ts';
+  import { isLocalHost, isLoopback } from '../../base/util/localNetwork.ts';
+
+  interface Props {
+    /** The room server's address, or null if this site has none. */
+    url: string | null;
+    /** A clause that says what went wrong. */
+    problem: string;
+    pageHost?: string;
+    ondismiss?: () => void;
+  }
+
+  const { url, problem, pageHost = location.hostname, ondismiss }: Props = $props();
+
+  const isUnreachable = $derived(problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON);
+  /** This page came from another computer's room server on the local network, so no proxy is to blame. */
+  const isLanGuest = $derived(
+    url !== null &&
+      new URL(url).hostname === pageHost &&
+      isLocalHost(pageHost) &&
+      !isLoopback(pageHost),
+  );
+</script>
+
+<Notice {ondismiss} data-testid="room-server-away">
+  {#if isLanGuest && isUnreachable}
+    <strong>The host has stopped sharing, or is out of reach.</strong>
+    Check your Wi-Fi, or ask them to share the room again. This tab keeps trying.
+  {:else if isUnreachable && pageHost.endsWith('.trycloudflare.com')}
+    <strong>The host has stopped sharing, or is out of reach.</strong>
+    This tab keeps trying, but if they share the room again, you need their new link.
+  {:else}
+    <strong>
+      {isForeignFrame()
+        ? 'Only servers in this window can join.'
+        : 'Only tabs of this browser can join.'}
+    </strong>
+    {#if url === null}
+      {getSettingsProblem() ?? 'This site has no room server.'}
+      <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>
+    {:else}
+      Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab
+      keeps trying.
+      {#if isUnreachable}
+        If the room server has restarted, the host may have to share the room again from Invite. A
+        proxy in between must allow WebSockets.
+        {#if isLocalHost(new URL(url).hostname) && !isLocalHost(pageHost)}
+          Chrome and Edge ask before a public page may connect to your local network: allow it when
+          asked, or in this site’s settings. The page must use HTTPS.
+        {/if}
+      {:else if problem.startsWith(NOT_ALLOWED)}
+        An HTTPS page needs an HTTPS room server.
+      {/if}
+    {/if}
+  {/if}
+</Notice>

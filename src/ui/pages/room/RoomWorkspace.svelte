@@ -1,0 +1,334 @@
+<!-- The live views of a room: the headline, the cluster, the tabs of the side panel and the timeline. -->
+<script lang="ts">
+  import { onMount, type Snippet, tick, untrack } from 'svelte';
+  import { Membership } from '../../../events/membership.ts';
+  import { parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
+  import SpeakerPanel from '../audience/SpeakerPanel.svelte';
+  import { SpeakerState } from '../audience/speakerState.svelte.ts';
+  import ConsolePanel from '../../panels/console/ConsolePanel.svelte';
+  import { DemoLoader } from '../../panels/demo/demoLoader.svelte.ts';
+  import DemoTab from '../../panels/demo/DemoTab.svelte';
+  import type { SuggestionPlace } from '../../panels/demo/suggestions.ts';
+  import LoadError from '../../base/design/LoadError.svelte';
+  import Notice from '../../base/design/Notice.svelte';
+  import type { Tab } from '../../base/design/tab.ts';
+  import EventList from '../../views/explain/EventList.svelte';
+  import Headline from '../../views/explain/Headline.svelte';
+  import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+  import type { Hints } from '../../panels/guide/hints.svelte.ts';
+  import HistoryDialog from '../../panels/history/HistoryDialog.svelte';
+  import type { HistoryStart } from '../../panels/history/historyState.svelte.ts';
+  import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
+  import { autoplayElections } from '../../views/replay/autoplay.svelte.ts';
+  import { frameBudget } from '../../base/scheduling/frameBudget.ts';
+  import { pacedDrawing } from '../../base/scheduling/pacedDrawing.ts';
+  import { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { RoomSessions } from '../../state/roomSessions.ts';
+  import StorageTab from '../../panels/storage/StorageTab.svelte';
+  import TimelineBar from '../../views/timeline/TimelineBar.svelte';
+  import DataPanel from '../../panels/data/DataPanel.svelte';
+  import { isUserBusy } from '../../base/util/isUserBusy.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import Workspace from '../../views/workspace/Workspace.svelte';
+  import HintCard from './HintCard.svelte';
+  import { holdDuringElection } from './holdDuringElection.ts';
+  import { prefetchRoomCode } from './prefetchRoomCode.svelte.ts';
+  import RoomDiagram from './RoomDiagram.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { recordSeats } from './seats.ts';
+  import { watchSharing } from '../../panels/invite/watchSharing.svelte.ts';
+
+  interface Props {
+    room: RoomState;
+    hints: Hints;
+    isFirstVisit: boolean;
+    isNewRoom: boolean;
+    /** Shown below the headline. */
+    notice: Snippet;
+  }
+
+  const { room, hints, isFirstVisit, isNewRoom, notice }: Props = $props();
+
+  const nowMs = (): number => performance.timeOrigin + performance.now();
+
+  // The page's room never changes.
+  // svelte-ignore state_referenced_locally
+  const { server } = room;
+  const cluster = new ClusterState(server.sid, new Membership(server.status().servers), nowMs);
+  const sessions = new RoomSessions(server.clients);
+  const link = parseRoomLink(server.shareUrl);
+  /** Only links that may vote have the secret that reads an audience's answers. */
+  const secret = link.kind === 'room' ? link.link.secret : null;
+  const speaker = secret && new SpeakerState(server.clients, server.sid, secret);
+  // svelte-ignore state_referenced_locally
+  const demo = new DemoLoader(room, cluster);
+
+  let dataPanel: DataPanel | undefined = $state();
+  let showsPolls = $state(false);
+  let activeTab: string | undefined = $state();
+  /** Whether the side panel is shown in projector mode too. */
+  let wantsPanel = $state(false);
+  let visibilityState: DocumentVisibilityState | undefined = $state(document.visibilityState);
+  /** The open history dialog, and the znode that it is about. */
+  let history: {
+    readonly path: string | null;
+    readonly opensAt?: HistoryStart | undefined;
+  } | null = $state.raw(null);
+
+  const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
+    if (cluster.playhead.isLive) return room.chooseMessage(demo.state?.story ?? null);
+    const isPartlyKnown =
+      cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
+    return isPartlyKnown
+      ? { title: 'This tab had not joined yet.', detail: 'It knows only a part of what happened.' }
+      : null;
+  });
+  /** A frozen server's last status still says that it serves. */
+  const status = $derived({ ...room.status, serving: room.present.isServing });
+  /** A new room has nothing to show before its first leader. */
+  const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
+  /** The guide gives way to advice, to the past, and to the two quorums of a change. */
+  const hint = $derived(
+    room.message !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
+  );
+  const mayEdit = $derived(server.right !== 'watch' || !room.viewersCannotEdit);
+  const { isOnProjector } = $derived(pageSize);
+  const isInFrame = (sid: number): boolean => room.frames.stateOf(sid) === 'running';
+  const holderWithLeader = $derived(demo.state?.findHolderWithLeader(isInFrame) ?? null);
+  const place: SuggestionPlace = $derived.by(() => {
+    if (hint === null || isOnProjector || server.right !== 'control') return 'panel';
+    return hint.step === null && (hints.recap === null || cluster.replays.comeback === null)
+      ? 'panel'
+      : 'quiet';
+  });
+  const openQuestionId = $derived(speaker?.question?.outcome === null && speaker.question.id);
+  const tabs: readonly Tab[] = $derived([
+    { id: 'data', label: 'Data', content: data },
+    // The id is part of a released test id. Lazy, because released tests expect one button with "Invite" in its name.
+    { id: 'audience', label: 'Demo', content: demoTab, isLazy: true },
+    { id: 'messages', label: 'Messages', content: messages },
+    { id: 'events', label: 'Events', content: events },
+    { id: 'console', label: 'Console', content: commandLine },
+    { id: 'storage', label: 'Storage', content: storage },
+  ]);
+
+  function showTab(id: string): void {
+    activeTab = id;
+    if (id === 'audience' || isOnProjector) wantsPanel = true;
+  }
+
+  function showPolls(): void {
+    showsPolls = true;
+    showTab('audience');
+  }
+
+  function startDemo(): void {
+    showsPolls = false;
+    showTab('audience');
+    void demo.start();
+  }
+
+  async function showZnode(path: string): Promise<void> {
+    showTab('data');
+    await tick();
+    dataPanel?.goTo(path);
+  }
+
+  async function openCreateDialog(): Promise<void> {
+    showTab('data');
+    await tick();
+    const button = document.querySelector<HTMLElement>('[data-testid=create]');
+    // The dialog returns the focus there when it closes.
+    button?.focus();
+    button?.click();
+  }
+
+  onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
+  prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
+  onMount(() => holdDuringElection(server, server.clients.clientWorld.clock, frameBudget));
+  cluster.followRoom(() => room.present);
+  onMount(() => {
+    const read = (): void => sessions.owners.read(server.members());
+    read();
+    return server.onChange(read);
+  });
+  $effect(() => void (cluster.listsPings = activeTab === 'messages'));
+  $effect(() => cluster.setVisible(visibilityState === 'visible'));
+  // svelte-ignore state_referenced_locally
+  watchSharing(room, isNewRoom);
+  // A replay would hide what an election does to the demo's workers.
+  autoplayElections(
+    cluster,
+    () => visibilityState === 'visible',
+    () => demo.exists,
+  );
+  $effect(() => {
+    const update = (): void => speaker?.update(server.status());
+    untrack(update);
+    return server.onChange(update);
+  });
+  $effect(() => {
+    room.isPastShown = !cluster.playhead.isLive;
+    room.hasPolls = speaker?.isOpen ?? false;
+  });
+  $effect(() => {
+    const view = {
+      present: room.present,
+      mayEdit,
+      hasDemo: demo.exists,
+      holderWithLeader,
+      isInFrame,
+    };
+    untrack(() => hints.update(view));
+  });
+  $effect(() => {
+    const { request } = cluster.replays;
+    if (request !== null && request.subject.kind !== 'write') untrack(() => hints.endRecap());
+  });
+  $effect(() => {
+    if (hints.step === null) demo.state?.skipLeaderCrash();
+  });
+  $effect(() => {
+    if (room.isInvitingAudience && speaker !== null) untrack(showPolls);
+  });
+  $effect(() => {
+    if (openQuestionId !== false && !isUserBusy()) untrack(showPolls);
+  });
+  $effect(() => {
+    if (demo.isExpected && !isUserBusy()) untrack(() => showTab('audience'));
+  });
+
+  onMount(() => {
+    room.pace(pacedDrawing);
+    const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
+    return () => {
+      for (const stop of stops) stop();
+      speaker?.close();
+    };
+  });
+</script>
+
+<svelte:document bind:visibilityState />
+
+{#snippet liveNote()}
+  {#if room.isPastShown}
+    <div class="live-note">
+      <Notice role="note" data-testid="still-live">This panel still shows the present.</Notice>
+    </div>
+  {/if}
+{/snippet}
+{#snippet data()}
+  {@render liveNote()}
+  <DataPanel
+    bind:this={dataPanel}
+    {server}
+    clients={server.clients}
+    members={room.present.members}
+    {sessions}
+    isServing={room.present.isServing}
+    isCutOff={(session) => !room.present.isCurrent || room.present.isSessionCutOff(session)}
+    isServerReadOnly={room.status.readOnly === true && room.present.ownHalt === null}
+    {mayEdit}
+    hasStoredData={room.status.zxid > 0n}
+    highlightedPaths={cluster.highlight.paths}
+    onhistory={(path) => (history = { path })}
+  />
+{/snippet}
+{#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
+{#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
+{#snippet commandLine()}
+  {@render liveNote()}
+  <ConsolePanel server={server.clients} />
+{/snippet}
+{#snippet storage(isActive: boolean)}
+  {@render liveNote()}
+  <StorageTab
+    {server}
+    {status}
+    members={room.members}
+    {isFirstVisit}
+    {isActive}
+    onhistory={(opensAt) => (history = { path: null, opensAt })}
+  />
+{/snippet}
+{#snippet demoTab()}
+  {@render liveNote()}
+  <DemoTab
+    {demo}
+    isServing={room.present.isCurrent}
+    {place}
+    polls={speaker && polls}
+    bind:showsPolls
+    isRoomServerAway={room.roomServerProblem !== null}
+    oninvite={() => (room.isInviting = room.isInvitingPhones = true)}
+    onpath={showZnode}
+  />
+{/snippet}
+{#snippet polls()}
+  {#if speaker !== null}
+    <SpeakerPanel
+      {speaker}
+      {status}
+      members={room.present.members}
+      isInviting={room.isInvitingAudience}
+      {holderWithLeader}
+    />
+  {/if}
+{/snippet}
+{#snippet why()}<p>{message?.why}</p>{/snippet}
+
+<Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
+  {#snippet headline()}
+    <div data-testid="standing" data-standing={room.health.kind}>
+      <Headline
+        {cluster}
+        hasCountdown={demo.state?.marks.some(
+          ({ hasLock, timeout }) => hasLock && timeout !== undefined,
+        ) ?? false}
+        {message}
+        why={message?.why === undefined ? undefined : why}
+      />
+      {@render notice()}
+      {#if cluster.hasLoadFailed}<LoadError />{/if}
+    </div>
+  {/snippet}
+  {#snippet guide(isBeside: boolean)}
+    {#if hint !== null || (isBeside && hints.isOn && !room.isPastShown)}
+      <HintCard
+        {hint}
+        {hints}
+        {room}
+        replays={cluster.replays}
+        oncreate={openCreateDialog}
+        ondemo={startDemo}
+        isQuiet={place === 'panel' && Boolean(demo.state?.suggestion) && hint?.step === null}
+      />
+    {/if}
+  {/snippet}
+  {#snippet diagram()}
+    <RoomDiagram {room} {cluster} {sessions} workers={demo.state?.marks}>
+      {#if isOnProjector}
+        <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
+          {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}
+        </button>
+      {/if}
+    </RoomDiagram>
+  {/snippet}
+  {#snippet timeline()}<TimelineBar {cluster} />{/snippet}
+</Workspace>
+{#if history !== null}
+  <HistoryDialog
+    {server}
+    status={room.status}
+    members={room.members}
+    {sessions}
+    {...history}
+    onclose={() => (history = null)}
+  />
+{/if}
+
+<style>
+  .live-note {
+    padding: var(--space-2) var(--space-3) 0;
+  }
+</style>

@@ -1,0 +1,114 @@
+<!-- Shows what a change of the voters does to the quorum, and asks for confirmation. -->
+<script lang="ts">
+  import type { MembershipCommand } from '../../../core/ports/command.ts';
+  import { FaultError } from '../../../faults/fault.ts';
+  import { formatMembershipCommand } from '../../../faults/membershipCommand.ts';
+  import type { VoterChangePreview } from '../../../room/membership/seats/voterChange.ts';
+  import Dialog from '../../base/design/Dialog.svelte';
+  import Notice from '../../base/design/Notice.svelte';
+  import type { RoomState } from './roomState.svelte.ts';
+  import { describeCommand, describeRisk } from './voterChangeText.ts';
+
+  interface Props {
+    room: RoomState;
+    command: MembershipCommand;
+    onclose: () => void;
+  }
+
+  const { room, command, onclose }: Props = $props();
+
+  /** The preview that the user confirmed. It stays in view while the room changes. */
+  let confirmed: VoterChangePreview | null = $state.raw(null);
+  let refusal: string | null = $state(null);
+
+  const { title, effect } = $derived(describeCommand(command));
+  /** Null if the command no longer applies, because somebody else has changed the voters. */
+  const preview: VoterChangePreview | null = $derived.by(() => {
+    if (confirmed !== null) return confirmed;
+    // Recomputed whenever a server comes or goes.
+    void room.members;
+    try {
+      return room.server.roomControl.preview(command);
+    } catch (error) {
+      if (error instanceof FaultError) return null;
+      throw error;
+    }
+  });
+  const obstacle = $derived(
+    preview === null ? 'The voters have changed already.' : (preview.obstacle?.text ?? null),
+  );
+  const risk = $derived(preview === null ? null : describeRisk(preview));
+
+  async function confirm(): Promise<void> {
+    confirmed = preview;
+    refusal = null;
+    refusal = await room.server.roomControl.fault(formatMembershipCommand(command));
+    if (refusal === null) onclose();
+    else confirmed = null;
+  }
+</script>
+
+<Dialog {title} {onclose} testid="voter-change">
+  <p>{effect}</p>
+  {#if preview !== null}
+    {const outlooks = $derived([preview.before, preview.after])}
+    <table>
+      <thead>
+        <tr><td></td><th scope="col">Now</th><th scope="col">After</th></tr>
+      </thead>
+      <tbody>
+        <tr>
+          <th scope="row">Voters</th>
+          {#each outlooks as { voters }, index (index)}<td>{voters.join(', ')}</td>{/each}
+        </tr>
+        <tr>
+          <th scope="row">Quorum</th>
+          {#each outlooks as { voters, quorumSize }, index (index)}
+            <td>{quorumSize} of {voters.length}</td>
+          {/each}
+        </tr>
+        <tr>
+          <th scope="row">Tolerated failures</th>
+          {#each outlooks as { spareCount }, index (index)}
+            <td>{spareCount < 0 ? 'no quorum' : spareCount}</td>
+          {/each}
+        </tr>
+      </tbody>
+    </table>
+  {/if}
+  {#if obstacle !== null || refusal !== null}
+    <Notice tone="danger" data-testid="voter-change-refused">{obstacle ?? refusal}</Notice>
+  {:else if risk !== null}
+    <Notice data-testid="voter-change-risk">{risk}</Notice>
+  {/if}
+  {#snippet footer()}
+    <span class="grow muted small">Clients keep their sessions.</span>
+    <button
+      class="primary"
+      disabled={obstacle !== null || confirmed !== null}
+      onclick={confirm}
+      data-testid="voter-change-confirm"
+    >
+      {confirmed === null ? 'Reconfigure' : 'Reconfiguring…'}
+    </button>
+  {/snippet}
+</Dialog>
+
+<style>
+  table {
+    width: 100%;
+    border-collapse: collapse;
+    font-variant-numeric: tabular-nums;
+  }
+
+  th,
+  td {
+    padding: var(--space-1) var(--space-3) var(--space-1) 0;
+    border: none;
+    text-align: left;
+  }
+
+  tbody th {
+    font-weight: inherit;
+  }
+</style>

@@ -1,0 +1,111 @@
+<!-- Shown while this tab cannot safely take a seat. It joins by itself as soon as it can. -->
+<script lang="ts">
+  import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
+  import type { RoomWait } from '../../pageState.svelte.ts';
+  import AppShell from '../../base/shell/AppShell.svelte';
+  import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../../base/util/pageUrl.ts';
+  import RoomServerNotice from './RoomServerNotice.svelte';
+
+  interface Props {
+    wait: RoomWait;
+  }
+
+  const { wait }: Props = $props();
+</script>
+
+<AppShell page="room" keepsOpen>
+  <section class="card stack" data-testid="waiting">
+    {#if wait.reason === 'noQuorum'}
+      <h1>Too few of this room’s servers are running</h1>
+      <p>
+        A new server can join only after a majority has let it in, or it could undo their writes.
+        Keep this tab open, and you will join as soon as they are back.
+      </p>
+      <p>If you ran one of them at another address, this browser has its data only there.</p>
+    {:else if wait.reason === 'noLeader'}
+      <h1>This room has no leader right now</h1>
+      <p>
+        Only a leader can give this tab a seat. Keep it open, and you will join as soon as the
+        room’s servers have elected one.
+      </p>
+    {:else if wait.reason === 'grant'}
+      <h1>Waiting for the leader to let this tab in</h1>
+      <p>
+        The voters are being changed, or one of them has yet to store your seat. Keep this tab open,
+        and you will join as soon as that is done.
+      </p>
+    {:else}
+      <h1>
+        {wait.serverProblem === null
+          ? 'Nobody is in this room right now'
+          : 'This tab cannot reach the room'}
+      </h1>
+      <p>
+        Its data is in its members’ browsers. Keep this tab open, and you will join as soon as they
+        are back.
+      </p>
+    {/if}
+    <span class="state" role="status">Waiting for the room</span>
+    {#if wait.serverProblem !== null}
+      <div class="problem">
+        <RoomServerNotice url={wait.signallingUrl} problem={wait.serverProblem} />
+      </div>
+    {/if}
+    <div class="row">
+      {#if wait.reason !== 'nobody'}
+        <a
+          class="button"
+          href={invitationUrl(location.href, toAudienceLink)}
+          data-testid="join-audience"
+        >
+          Join the audience
+        </a>
+      {/if}
+      <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a room of your own</a>
+      <a class="button" href={pageUrl('learn')} target="_blank">Learn ZooKeeper meanwhile</a>
+    </div>
+    {#if wait.reason === 'nobody'}
+      <span class="muted small" data-testid="unknown-room">
+        Is this your room? Open the link at the address and port where it was written. This one is
+        <span translate="no">{location.origin}</span>.
+      </span>
+    {/if}
+  </section>
+</AppShell>
+
+<style>
+  section {
+    gap: var(--space-4);
+    justify-items: center;
+    width: min(40rem, 100% - var(--space-8));
+    margin: 14vh auto var(--space-8);
+    padding: var(--space-8) var(--space-6);
+    text-align: center;
+  }
+
+  h1 {
+    font-size: var(--text-xl);
+  }
+
+  p {
+    color: var(--text-muted);
+    font-size: var(--text-prose);
+  }
+
+  .state {
+    padding: var(--space-1) var(--space-3);
+    border-radius: 1rem;
+    background: var(--looking-soft);
+    color: var(--looking);
+    font-size: var(--text-sm);
+    font-weight: 600;
+  }
+
+  .problem {
+    text-align: left;
+  }
+
+  .row {
+    justify-content: center;
+  }
+</style>

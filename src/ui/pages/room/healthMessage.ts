@@ -1,0 +1,259 @@
+/** What the page says while this tab's server cannot serve clients, and what it advises. Pure. */
+
+import type { Sid } from '../../../core/wire/ids.ts';
+import { majorityOf } from '../../../events/membership.ts';
+import { idList, serverList } from '../../../events/text/sentence.ts';
+import type { TabServerStatus } from '../../../room/membership/admin.ts';
+import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { RoomHealth } from './roomHealth.ts';
+
+export interface HealthMessage extends HeadlineMessage {
+  /** The paragraph behind "Why?". */
+  readonly why?: string;
+  /** Only for a stopped server or lost data. Shown in a notice below the headline. */
+  readonly trouble?: { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' };
+}
+
+type Health<Kind> = Extract<RoomHealth, { kind: Kind }>;
+type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers' | 'readOnly'>;
+
+interface Viewer {
+  readonly mayControl: boolean;
+  readonly isOneWindow: boolean;
+}
+
+const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
+export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
+
+/** `mayControl`: whether this tab's link may end faults. `isOneWindow`: a new tab could not reach the room. */
+export function describeHealth(
+  health: RoomHealth,
+  status: Status,
+  mayControl = true,
+  isOneWindow = false,
+): HealthMessage | null {
+  const message = describeProblem(health, status, { mayControl, isOneWindow });
+  if (health.kind === 'stopped') return message;
+  // A server that has never had a leader keeps its greeting.
+  if (message === null || status.readOnly !== true || status.epoch === 0n) return message;
+  return {
+    ...message,
+    title: 'No quorum. This server is read-only.',
+    why: `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`,
+  };
+}
+
+function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): HealthMessage | null {
+  switch (health.kind) {
+    case 'serving':
+      return null;
+    case 'electing':
+      return health.isSplit === true
+        ? describeSplit(status, viewer.mayControl)
+        : describeWait(health);
+    case 'lostQuorum':
+      return describeMissingQuorum(health, status, viewer);
+    case 'lostData':
+      return {
+        title: 'No quorum.',
+        detail: describeShortage(health, status),
+        tone: 'danger',
+        why: explainQuorum(status.servers.length),
+        trouble: {
+          text: describeAbsence(health),
+          action: 'continue',
+        },
+      };
+    case 'stopped':
+      return describeStoppedServer(health, status, viewer);
+  }
+}
+
+const adviseHeal = (mayControl: boolean): string =>
+  mayControl ? 'Press Heal.' : 'Ask the host to press Heal.';
+
+const describeSplit = ({ servers: { length } }: Status, mayControl: boolean): HealthMessage => ({
+  title: 'No quorum.',
+  detail: `The network is split, and no side has a majority of the ${length} servers. ${adviseHeal(mayControl)}`,
+  why: explainQuorum(length),
+});
+
+function describeStoppedServer(
+  health: Health<'stopped'>,
+  status: Status,
+  viewer: Viewer,
+): HealthMessage | null {
+  const { halt, quorum, isDiskFull } = health;
+  const advice = quorum === undefined ? null : describeProblem(quorum, status, viewer);
+  // The others take a while to notice these two, and the cluster's own headline follows that.
+  if (halt === 'frozen' || halt === 'poweredOff') return advice;
+  const stop = { title: 'This server has stopped.', tone: 'danger' } as const;
+  if (advice !== null) return { ...advice, ...stop, detail: `${advice.title} ${advice.detail}` };
+  const detail = 'It does not vote or serve clients.';
+  if (halt !== undefined) return { ...stop, detail };
+  return isDiskFull === true
+    ? { ...stop, detail: 'Its disk is full. Heal that fault, and then start it again.' }
+    : { ...stop, detail, trouble: describeStop(health) };
+}
+
+function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
+  if (waitsFor === undefined) return null;
+  const servers = serverList(waitsFor.sids);
+  return {
+    title: {
+      grant: `Waiting for ${servers} to let this server in.`,
+      link: `Connecting to ${servers}.`,
+      signalling: `The other voters may have no link to ${servers}.`,
+    }[waitsFor.kind],
+    detail: 'A server must be awake and connected to the room server to meet a new one.',
+  };
+}
+
+function describeAbsence({ sids, cause }: Health<'lostData'>): string {
+  const servers = serverList(sids);
+  switch (cause.kind) {
+    case 'noRoomServer':
+      return `This tab needs the room server to reach ${servers}, but ${cause.problem}. The room resumes when the host runs and shares it again, or the network is back.`;
+    case 'sharingStopped':
+      return `Sharing is off, so other devices cannot reach this room. It waits for ${servers}: share it again, and open the link where they ran.`;
+    case 'cutOff':
+      return `The room server has lost contact with ${servers}, so new tabs cannot connect there. Check the network, and that the room is still shared.`;
+    case 'wiped':
+      return `The data of ${servers} was deleted. Too few servers still have theirs, so this room cannot elect a leader again.`;
+    case 'away': {
+      const text = describeAway(sids, cause.unused);
+      return cause.isSharingOff
+        ? `${text} Other devices can connect only while you share the room.`
+        : text;
+    }
+  }
+}
+
+function describeAway(sids: readonly Sid[], unused: readonly Sid[]): string {
+  const used = sids.filter((sid) => !unused.includes(sid));
+  const ofUsed = `This browser does not have the data of ${serverList(used)}. The room resumes when enough servers are reopened in the browsers that have it.`;
+  const ofUnused = `Nobody is known to have run ${serverList(unused)}, but a new server needs a quorum or the browser that opened the room to let it in.`;
+  if (unused.length === 0) return ofUsed;
+  return used.length === 0 ? ofUnused : `${ofUsed} ${ofUnused}`;
+}
+
+function describeMissingQuorum(
+  health: Health<'lostQuorum'>,
+  status: Status,
+  { mayControl, isOneWindow }: Viewer,
+): HealthMessage {
+  const { missingCount, remedy, nextVoters } = health;
+  const { sid, epoch, servers, readOnly } = status;
+  const goal =
+    nextVoters !== undefined
+      ? 'a majority of both the old and the new voters'
+      : `${majorityOf(servers.length)} of ${servers.length}`;
+  const why = explainQuorum(servers.length);
+  const whyNewTab = isOneWindow
+    ? why
+    : `${why} If a new tab only observes, a frozen tab of its browser still holds the seat: switch to it or close it.`;
+  const more = spellNumber(missingCount);
+  const open = (what: string): string => (isOneWindow ? `Run ${what} here` : `Open ${what}`);
+  const openMore = open(`${more} more`);
+  switch (remedy.kind) {
+    case 'endHalt': {
+      const names = serverList(remedy.sids);
+      const own = remedy.areFrozen
+        ? `Resume ${names} to reach ${goal}.`
+        : `Bring ${names} back to reach ${goal}.`;
+      const advice = mayControl ? own : `Ask the host to bring ${names} back.`;
+      return { title: 'No quorum.', detail: `${describeShortage(health, status)} ${advice}`, why };
+    }
+    case 'heal': {
+      const cause =
+        remedy.cause === 'split'
+          ? 'The network is split.'
+          : 'A server with a full disk cannot vote.';
+      const rest = remedy.isEnough ? '' : ` Then more servers must come back to reach ${goal}.`;
+      return { title: 'No quorum.', detail: `${cause} ${adviseHeal(mayControl)}${rest}`, why };
+    }
+    case 'openTab':
+      if (remedy.sids !== undefined) {
+        const detail = `${describeShortage(health, status)} ${open(serverList(remedy.sids))} to reach ${goal}.`;
+        return { title: 'No quorum.', detail, why: whyNewTab };
+      }
+      // A server that has never had a leader has lost nothing, so it greets the user.
+      return epoch === 0n
+        ? {
+            title: `This tab is server ${sid}.`,
+            detail: `${openMore} to reach a quorum: ${goal}.`,
+            why,
+          }
+        : {
+            title: 'No quorum.',
+            detail:
+              readOnly === true
+                ? `${openMore} to resume writes.`
+                : `${describeShortage(health, status)} ${openMore} to resume reads and writes.`,
+            why: whyNewTab,
+          };
+    case 'resume':
+      if (remedy.hearsNobody && !isOneWindow) {
+        return {
+          title: 'This tab hears no other server.',
+          detail: `A quorum needs ${goal}. Check that the other tabs are awake${remedy.hasRoomServer ? ', or reload this one' : ', and that the room server runs'}.`,
+          why,
+        };
+      }
+      if (remedy.tabCount !== undefined) {
+        const detail = `A quorum of ${goal} needs ${serverList(remedy.sids)} running again, and ${spellNumber(remedy.tabCount)} more opened.`;
+        return { title: 'No quorum.', detail, why };
+      }
+      return {
+        title: 'No quorum.',
+        detail:
+          remedy.sids.length === 1
+            ? `Server ${remedy.sids[0]} is stopped or frozen. Bring it back to reach ${goal}.`
+            : `Servers ${idList(remedy.sids)} are stopped or frozen. Bring them back to reach ${goal}.`,
+        why,
+      };
+    case 'admitNewcomers':
+      return {
+        title: 'No quorum.',
+        detail: `The room is closed to newcomers. The host can switch that off in Invite; then open ${more} more.`,
+        why,
+      };
+    case 'askHost':
+      return {
+        title: 'No quorum.',
+        detail: `Your link can only watch. Ask the person who invited you to open ${more} more of the room’s servers.`,
+        why: whyNewTab,
+      };
+  }
+}
+
+function describeStop({
+  reason,
+  deletedData,
+}: Health<'stopped'>): NonNullable<HealthMessage['trouble']> {
+  switch (deletedData) {
+    case null:
+      return { text: reason, action: 'start' };
+    case 'recoverable':
+      return {
+        text: 'The browser has deleted this server’s data. If you start it again, it copies the data from the leader, and cannot vote until then.',
+        action: 'start',
+      };
+    case 'lost':
+      return {
+        text: 'The browser has deleted this server’s data. Too few servers still have theirs, so this room cannot recover.',
+        action: 'newRoom',
+      };
+  }
+}
+
+const describeShortage = (
+  { upCount, nextVoters }: Health<'lostQuorum' | 'lostData'>,
+  { servers }: Status,
+): string =>
+  nextVoters === undefined
+    ? `${upCount} of ${servers.length} ${servers.length === 1 ? 'server' : 'servers'} can vote.`
+    : `An unfinished change needs a majority of both the old voters (${idList(servers)}) and the new (${idList(nextVoters)}).`;
+
+const explainQuorum = (voterCount: number): string =>
+  `ZooKeeper elects a leader and serves clients only while a majority of its voting servers is up: here, ${majorityOf(voterCount)} of ${voterCount}. Such a majority is called a quorum. Any two quorums have a server in common, so they cannot make conflicting decisions.`;

@@ -1,0 +1,8 @@
+/** The parts of a room that load while its server starts. */
+
+export { quizMenuItem } from '../../views/explain/quizSetting.svelte.ts';
+export { Hints } from '../../panels/guide/hints.svelte.ts';
+export { autoplayMenuItem } from '../../views/replay/autoplay.svelte.ts';
+export { default as InviteDialog } from '../../panels/invite/InviteDialog.svelte';
+export { default as RoomWorkspace } from './RoomWorkspace.svelte';
+export { SharingState } from '../../panels/invite/sharingState.svelte.ts';

@@ -1,0 +1,16 @@
+/** Tells the user why this tab's server has no vote. Pure. */
+
+import type { Member } from '../../../room/membership/admin.ts';
+import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
+
+/** Null if this tab's server is a voter. */
+export function describeObserver(members: readonly Member[], right: RoomRight): string | null {
+  if (!members.some(({ isSelf, kind }) => isSelf && kind === 'observer')) return null;
+  if (right === 'watch')
+    return 'This tab has a watch-only link, so it is an observer: it copies the data but has no vote.';
+  if (right === 'control')
+    return 'This tab is an observer: it copies the data but has no vote. You can make it a voter in its ⋯ menu.';
+  return members.some(({ kind, disk }) => kind === 'participant' && disk === 'none')
+    ? 'This tab is an observer: it copies the data but has no vote.'
+    : 'Every voting seat is taken, so this tab is an observer: it copies the data but has no vote.';
+}

@@ -1,0 +1,96 @@
+/**
+ * Turns the room's members into `seat` events for the timeline. These also cover servers that send no events
+ * themselves.
+ */
+
+import type { Batch } from '../../../events/timeline/timeline.ts';
+import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
+import { compareStatus, pickStatus } from '../../../core/ports/serverStatus.ts';
+import type { Member } from '../../../room/membership/admin.ts';
+import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
+
+/** Minimum interval between a seat's events if only its zxids change, as they do with every write. */
+const ZXID_INTERVAL_MS = 500;
+
+interface MemberSource {
+  readonly sid: number;
+  members(): readonly Member[];
+  onChange(listener: () => void): () => void;
+}
+
+/**
+ * Reports each change when it happens, and returns a function that stops. It must read the server itself: the page's
+ * copy of the members lags on a busy machine, and would record a closed leader as still leading.
+ */
+export function recordSeats(
+  server: MemberSource,
+  nowMs: () => number,
+  add: (batch: Batch) => void,
+): () => void {
+  const seats = new Seats(sidOf(server.sid));
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const record = (): void => {
+    clearTimeout(timer);
+    const { batch, soonMs } = seats.changes(server.members(), nowMs());
+    if (batch !== null) add(batch);
+    if (soonMs !== null) timer = setTimeout(record, soonMs);
+  };
+  record();
+  const stopListening = server.onChange(record);
+  return () => {
+    stopListening();
+    clearTimeout(timer);
+  };
+}
+
+export class Seats {
+  readonly #self: Sid;
+  readonly #sent = new Map<Sid, { readonly seat: SeatView; readonly atMs: number }>();
+
+  constructor(self: Sid) {
+    this.#self = self;
+  }
+
+  /** Returns the changes as events. If some had to wait, `soonMs` is the time after which this must be called again. */
+  changes(
+    members: readonly Member[],
+    nowMs: number,
+  ): { readonly batch: Batch | null; readonly soonMs: number | null } {
+    const records: ProbeRecord[] = [];
+    let soonMs: number | null = null;
+    for (const member of members) {
+      const seat = toSeatView(member);
+      const before = this.#sent.get(member.sid);
+      const change = before === undefined ? 'urgent' : compareStatus(before.seat, seat);
+      if (change === 'same') continue;
+      const waitMs =
+        before === undefined || change === 'urgent' ? 0 : before.atMs + ZXID_INTERVAL_MS - nowMs;
+      if (waitMs > 0) {
+        soonMs = Math.max(soonMs ?? 0, waitMs);
+        continue;
+      }
+      this.#sent.set(member.sid, { seat, atMs: nowMs });
+      records.push(this.#record(member.sid, seat, nowMs));
+    }
+    for (const sid of this.#sent.keys()) {
+      if (members.some((member) => member.sid === sid)) continue;
+      this.#sent.delete(sid);
+      records.push(this.#record(sid, null, nowMs));
+    }
+    const batch = records.length === 0 ? null : { sid: this.#self, records, missedCount: 0 };
+    return { batch, soonMs };
+  }
+
+  #record(peer: Sid, seat: SeatView | null, timeMs: number): ProbeRecord {
+    const event = { topic: 'room', type: 'seat', peer, seat } as const;
+    return { sid: this.#self, timeMs, wallTimeMs: timeMs, sequence: 0, event };
+  }
+}
+
+export const toSeatView = (member: Member): SeatView => ({
+  kind: member.kind,
+  disk: member.disk,
+  presence: member.presence,
+  leader: member.leader,
+  ...pickStatus(member),
+});

@@ -1,0 +1,304 @@
+/** The state of the Data tab: the selected znode and the user's actions. It uses only the ZooKeeper client API. */
+
+import type { CreateOptions, ZooKeeper } from '../../../client/zooKeeper.ts';
+import { parentPath } from '../../../core/tree/paths.ts';
+import type { Stat } from '../../../core/wire/dataRecords.ts';
+import { frameBudget } from '../../base/scheduling/frameBudget.ts';
+import type { LongWork } from '../../base/scheduling/longWork.ts';
+import type { SessionSource } from '../../state/roomSessions.ts';
+import { shortSessionText } from '../../state/sessionOwners.ts';
+import { saveFile } from '../../base/util/saveFile.ts';
+import {
+  isConnectionLoss,
+  isNoNode,
+  isNotEmpty,
+  problemOf,
+  readProblemOf,
+} from '../../views/znodes/problemText.ts';
+import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../../views/znodes/treeRows.ts';
+import { nameOf } from '../../views/znodes/znodeNames.ts';
+import { type KnownTree, LiveTree } from './liveTree.svelte.ts';
+import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatches.svelte.ts';
+import { findMaskedUser } from './permissions.ts';
+import { deleteSubtree, readSubtree } from './subtree.ts';
+import { absolutePath, formatSubtree, type Subtree } from './subtreeFile.ts';
+import { OutdatedUndoError, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
+
+export interface SelectedZnode {
+  readonly path: string;
+  readonly data: Uint8Array | null;
+  readonly stat: Stat;
+  /** The znode was deleted after this was read. */
+  readonly isDeleted: boolean;
+}
+
+/** The state that carries over when a new session replaces an expired one. */
+export interface TreeSnapshot {
+  readonly selectedPath: string;
+  readonly tree: KnownTree;
+  readonly znode: SelectedZnode | null;
+  readonly undo: Undo | null;
+  readonly watches: PastWatches;
+}
+
+const INITIAL: TreeSnapshot = {
+  selectedPath: '/',
+  tree: { expanded: ['/'], children: new Map(), previews: new Map() },
+  znode: null,
+  undo: null,
+  watches: { fired: [], lostCount: 0 },
+};
+
+export class TreeState implements ShownTree {
+  selectedPath: string = $state('/');
+  znode: SelectedZnode | null = $state.raw(null);
+  /** Why the user's last action failed, or else why the tree could not be read. */
+  readonly problem: string | null = $derived.by(() => this.#actionProblem ?? this.#readProblem);
+  undo: Undo | null = $state.raw(null);
+  readonly watches: OneShotWatches;
+  readonly client: ZooKeeper;
+
+  #actionProblem: string | null = $state(null);
+  #readProblem: string | null = $state(null);
+  readonly #live: LiveTree;
+  readonly #sessions: SessionSource | undefined;
+  /** Reads of the selected znode are numbered, so that one that waits for a frame cannot replace a newer one. */
+  #readCount = 0;
+  #shownRead = 0;
+
+  constructor(client: ZooKeeper, snapshot = INITIAL, sessions?: SessionSource) {
+    this.client = client;
+    this.#sessions = sessions;
+    this.selectedPath = snapshot.selectedPath;
+    this.znode = snapshot.znode;
+    this.undo = snapshot.undo;
+    this.watches = new OneShotWatches(snapshot.watches);
+    this.#live = new LiveTree(client, snapshot.tree, {
+      isSelected: (path) => path === this.selectedPath,
+      onupdate: (isSelectedChanged) =>
+        this.#inBackground(async () => {
+          if (isSelectedChanged) await this.#readSelected((show) => frameBudget.draw(show));
+        }),
+      onproblem: (problem) => (this.#readProblem = problem),
+    });
+  }
+
+  get rows(): TreeRows {
+    return this.#live.rows;
+  }
+
+  get changed(): ReadonlySet<string> {
+    return this.#live.changed;
+  }
+
+  /** The znode that actions apply to. After a new selection it stays the previous one until the new one is read. */
+  get shownPath(): string {
+    return this.znode?.path ?? this.selectedPath;
+  }
+
+  get snapshot(): TreeSnapshot {
+    const { selectedPath, znode, undo, watches } = this;
+    return { selectedPath, tree: this.#live.known, znode, undo, watches: watches.past };
+  }
+
+  /** Reads the tree each time the client connects. Returns a function that unsubscribes. */
+  listen(): () => void {
+    const load = (): void =>
+      void this.#inBackground(async () => {
+        await this.#dropOutdatedUndo();
+        await this.#live.load();
+        await this.#readSelected();
+      });
+    const { client } = this;
+    const loadIfConnected = (): void => {
+      if (client.state === 'connected' || client.readOnly) load();
+    };
+    loadIfConnected();
+    const stops = [client.on('state', loadIfConnected), client.on('readOnly', loadIfConnected)];
+    return () => {
+      for (const stop of stops) stop();
+    };
+  }
+
+  summaryOf(path: string): RowSummary | null {
+    const known = this.#live.previews.byPath.get(path);
+    if (known === undefined) return null;
+    const { text: preview, stat } = known;
+    if (stat === null) return { preview, tag: 'no access' };
+    if (stat.ephemeralOwner === 0n) return { preview };
+    const owner = this.#sessions?.owners.of(stat.ephemeralOwner);
+    const name =
+      owner?.kind === 'page'
+        ? `tab ${owner.sid}`
+        : `session ${shortSessionText(stat.ephemeralOwner)}`;
+    return { preview, tag: `ephemeral · ${name}` };
+  }
+
+  setVisibleRows(rows: readonly TreeRow[]): void {
+    this.#live.setVisible(rows.map(({ path }) => path));
+  }
+
+  async toggle(path: string): Promise<void> {
+    this.#actionProblem = await readProblemOf(() => this.#live.toggle(path));
+  }
+
+  async select(path: string): Promise<void> {
+    this.selectedPath = path;
+    this.#actionProblem = await readProblemOf(() => this.#readSelected());
+  }
+
+  /** Expands a znode's ancestors and selects it. */
+  async reveal(path: string): Promise<void> {
+    await this.attempt(() => this.#live.expandAncestors(path));
+    if (this.#actionProblem === null) await this.select(path);
+  }
+
+  /** Call after a change of ACLs or credentials, which fires no watch. */
+  async refresh(): Promise<void> {
+    this.#live.refreshPreviews();
+    await this.select(this.selectedPath);
+  }
+
+  /** Runs an action of the user and resolves with whether it succeeded. Its error is the {@link problem}. */
+  async attempt(action: () => Promise<void>): Promise<boolean> {
+    this.#actionProblem = await problemOf(action);
+    return this.#actionProblem === null;
+  }
+
+  clearProblem(): void {
+    this.#actionProblem = this.#readProblem = null;
+  }
+
+  async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {
+    let created = path;
+    const isCreated = await this.attempt(async () => {
+      created = await this.client.create(path, data, options).catch((error: unknown) => {
+        // ZooKeeper's error names the new znode, although the parent is what is missing.
+        if (!isNoNode(error)) throw error;
+        throw new Error(`${parentPath(path)} does not exist. Create it first.`, { cause: error });
+      });
+    });
+    if (!isCreated) return false;
+    await this.reveal(created);
+    this.#live.flash([created]);
+    return true;
+  }
+
+  /** Saves the selected znode's data, unless its version has changed since it was read. */
+  async save(data: Uint8Array): Promise<boolean> {
+    const { znode } = this;
+    if (znode === null) return false;
+    return this.attempt(async () => {
+      const saved = await this.client.setData(znode.path, data, znode.stat.version);
+      this.undo = undoOfSave(znode.path, znode.data, saved);
+      await this.#readSelected();
+    });
+  }
+
+  async watch(kind: WatchKind): Promise<boolean> {
+    return this.attempt(() => this.watches.set(this.client, kind, this.shownPath));
+  }
+
+  /** Reads a znode and its descendants. Null after an error. */
+  async read(path: string, work: LongWork): Promise<Subtree | null> {
+    let subtree: Subtree | null = null;
+    await this.attempt(async () => {
+      subtree = await readSubtree(this.client, path, work);
+      if (subtree === null) throw new Error(`${path} no longer exists.`);
+    });
+    return subtree;
+  }
+
+  /** Downloads the selected subtree as a file. */
+  async export(work: LongWork): Promise<void> {
+    const subtree = await this.read(this.shownPath, work);
+    if (subtree === null) return;
+    const { root, znodes } = subtree;
+    await this.attempt(async () => {
+      saveFile(`${root === '/' ? 'tree' : nameOf(root)}.json`, await formatSubtree(subtree, work));
+      const masked = znodes.find(({ acl }) => findMaskedUser(acl) !== null);
+      if (masked === undefined) return;
+      throw new Error(
+        `This file cannot be imported, because the server hid a password hash in the ACL of ${absolutePath(root, masked.path)}. Sign in under “Edit ACL” as a user with admin permission, then export again.`,
+      );
+    });
+  }
+
+  /** Deletes the znodes of `subtree`. That can be undone even if it fails halfway. */
+  async remove(subtree: Subtree, work: LongWork): Promise<boolean> {
+    const path = subtree.root;
+    return this.attempt(async () => {
+      let deletedCount = 0;
+      const progress = (count: number): void => work.progress((deletedCount = count));
+      try {
+        await deleteSubtree(this.client, subtree, { ...work, progress });
+      } catch (error) {
+        if (deletedCount > 0 || isConnectionLoss(error)) {
+          this.undo = undoOfDeletion(subtree, `Part of ${path} may have been deleted.`);
+        }
+        if (!isNotEmpty(error)) throw error;
+        const message = `New znodes were created under ${path} in the meantime. Delete it again to remove them too.`;
+        throw new Error(message, { cause: error });
+      }
+      this.undo = undoOfDeletion(subtree);
+      this.#live.forget(path);
+      if (this.selectedPath === path) this.selectedPath = parentPath(path);
+      await this.#readSelected();
+    });
+  }
+
+  /** Runs {@link undo}, which stays available after an error that the user can fix. */
+  async runUndo(work: LongWork): Promise<boolean> {
+    const { undo } = this;
+    if (undo === null) return false;
+    return this.attempt(async () => {
+      await undo.run(this.client, work).catch((error: unknown) => {
+        if (error instanceof OutdatedUndoError) this.undo = null;
+        throw error;
+      });
+      this.undo = null;
+      await this.#readSelected();
+    });
+  }
+
+  /** The znode may have changed while the client was disconnected, or ended with its session. */
+  async #dropOutdatedUndo(): Promise<void> {
+    const { undo } = this;
+    if (undo === null) return;
+    if ((await undo.isOutdated(this.client)) && this.undo === undo) this.undo = null;
+  }
+
+  /** `schedule` decides when the result is shown: at once after an action, with the next frame after a watch event. */
+  async #readSelected(schedule: (show: () => void) => void = (show) => show()): Promise<void> {
+    const path = this.selectedPath;
+    const read = ++this.#readCount;
+    const show = (znode: SelectedZnode): void =>
+      schedule(() => {
+        if (path !== this.selectedPath || read < this.#shownRead) return;
+        this.#shownRead = read;
+        this.znode = znode;
+        if (!znode.isDeleted) this.#live.applyStat(path, znode.stat);
+      });
+    try {
+      show({ path, ...(await this.client.getData(path)), isDeleted: false });
+    } catch (error) {
+      if (!isNoNode(error)) {
+        // The previous znode's data must not appear under this path.
+        if (path === this.selectedPath && this.znode?.path !== path) this.znode = null;
+        throw error;
+      }
+      if (path !== this.selectedPath || path === '/') return;
+      // A deleted znode stays on screen, since the user may be reading or editing it.
+      if (this.znode?.path === path) {
+        show({ ...this.znode, isDeleted: true });
+        return;
+      }
+      this.selectedPath = parentPath(path);
+      await this.#readSelected();
+    }
+  }
+
+  async #inBackground(task: () => Promise<void>): Promise<void> {
+    this.#readProblem = await readProblemOf(task);
+  }
+}

@@ -1,0 +1,50 @@
+/** Gives a room's page the demo's state and panel while a demo exists. Create it while a component initialises. */
+
+import { untrack } from 'svelte';
+import { errorMessage } from '../../../core/base/errors.ts';
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import { demoLauncher } from './demoLauncher.svelte.ts';
+import type { DemoRoom, DemoState } from './demoState.svelte.ts';
+import type * as Views from './demoViews.ts';
+
+export class DemoLoader {
+  views: typeof Views | null = $state.raw(null);
+  state: DemoState | null = $state.raw(null);
+  error: string | null = $state(null);
+  readonly exists: boolean = $derived(demoLauncher.run > 0);
+  /** Also true while this tab's server cannot answer, if the room had a demo before. */
+  readonly isExpected: boolean = $derived(demoLauncher.isRemembered);
+  readonly room: DemoRoom;
+
+  constructor(room: DemoRoom, cluster: ClusterState) {
+    this.room = room;
+    $effect(() => {
+      if (!this.exists) return;
+      const { views } = this;
+      if (views === null)
+        return void this.#load().catch((error: unknown) => (this.error = errorMessage(error)));
+      const state = untrack(() => new views.DemoState(room, cluster));
+      this.state = state;
+      cluster.nameWrite = (label) => state.nameWrite(label);
+      return () => {
+        state.director.close();
+        this.state = null;
+        cluster.nameWrite = null;
+      };
+    });
+  }
+
+  async start(): Promise<void> {
+    this.error = await this.#load()
+      .then(({ createDemo }) => createDemo(this.room.server.clients.pageClient))
+      .then(() => null, errorMessage);
+  }
+
+  dismissError(): void {
+    this.error = null;
+  }
+
+  async #load(): Promise<typeof Views> {
+    return (this.views = await import('./demoViews.ts'));
+  }
+}

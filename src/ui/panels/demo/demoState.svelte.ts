@@ -1,0 +1,290 @@
+/** A page's view of the running demo: its znodes, combined with what the room knows of servers and faults. */
+
+import { SvelteMap } from 'svelte/reactivity';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { type SessionId, sessionIdToString } from '../../../core/wire/ids.ts';
+import { cutsLink } from '../../../events/state/recordedFaults.ts';
+import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
+import { formatFault } from '../../../faults/fault.ts';
+import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import { Director } from '../../../room/demo/director.ts';
+import type { DemoClient, DemoSnapshot } from '../../../room/demo/snapshot.ts';
+import type { RoomFault } from '../../../room/membership/admin.ts';
+import type { ClientMark } from '../../views/cluster/types.ts';
+import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { ClusterState, WriteName } from '../../state/clusterState.svelte.ts';
+import type { Present } from '../../state/present.ts';
+import { toCssColour } from './colours.ts';
+import { RoamingClients } from './roamingClients.ts';
+import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
+import { HEAL, suggest, type SuggestedAction, type Suggestion } from './suggestions.ts';
+import { nameDemoWrite } from './writeNames.ts';
+
+/** A new suggestion cannot be pressed at once, since that click was meant for the one before, perhaps in another tab. */
+const SETTLE_MS = 1_000;
+/** The log shows only recent writes. */
+const MAX_QUEUED_NAME_COUNT = 200;
+
+export interface DemoRoom {
+  readonly server: TabServer;
+  readonly present: Present;
+  readonly faults: readonly RoomFault[];
+  readonly viewersCannotEdit: boolean;
+}
+
+export class DemoState {
+  /** Null until it is read, and once the demo is removed. */
+  snapshot: DemoSnapshot | null = $state.raw(null);
+  error: string | null = $state(null);
+  /** The user has pressed Stop, and no server has confirmed that yet. */
+  isStopping = $state(false);
+  /** Those online, and those whose session expired while they were absent, until they return. */
+  workers: readonly DemoClient[] = $state.raw([]);
+  readonly room: DemoRoom;
+  readonly director: Director;
+  readonly #cluster: ClusterState;
+  readonly #tracker = new NewsTracker();
+  /** Who created each znode of the lock's queue. */
+  readonly #queuedNames = new SvelteMap<string, string>();
+  #firstStep = $state(0);
+  #isBusy = $state(false);
+  #settling: ReturnType<typeof setTimeout> | null = $state.raw(null);
+
+  /** The index of the next suggestion. */
+  readonly step: number = $derived.by(() => Math.max(this.snapshot?.step ?? 0, this.#firstStep));
+
+  readonly #scene: Scene | null = $derived.by(() => {
+    const { snapshot } = this;
+    if (snapshot === null || snapshot.colour === null) return null;
+    const [holder, ...waiting] = snapshot.queue;
+    const { leader, hasQuorum, members, reaches } = this.room.present;
+    return {
+      snapshot,
+      leader: leader && { sid: Number(leader.sid), epoch: leader.epoch ?? 0n },
+      hasMajority: hasQuorum,
+      isSplit: this.room.present.faults.some(cutsLink),
+      holderAbsence: holder === undefined ? null : this.absenceOf(holder),
+      successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
+      orphan:
+        waiting.find((contender) => (this.absenceOf(contender) ?? 'cutOff') !== 'cutOff') ?? null,
+      cutOffSids: members
+        .filter(({ sid }) => leader !== null && !reaches(leader.sid, sid))
+        .map(({ sid }) => Number(sid)),
+    };
+  });
+
+  /** Null under the faults that servers notice only later, which the cluster's own headline explains, unless they stall or move the lock. */
+  readonly story: HeadlineMessage | null = $derived.by(() => {
+    const scene = this.#scene;
+    if (scene === null) return null;
+    this.#tracker.update(scene);
+    if (this.#isLeftBehind) return null;
+    const isSilent = this.room.present.voters.some(({ presence }) => presence === 'silent');
+    const hasOtherFault = this.room.faults.some(
+      ({ part }) => part === 'sleep' || part.startsWith('from '),
+    );
+    const { news } = this.#tracker;
+    const hasMovedLock = news?.kind === 'partition' && scene.cutOffSids.includes(news.home);
+    const isStalled = scene.leader !== null && scene.holderAbsence === 'cutOff';
+    return (isSilent || hasOtherFault) && !hasMovedLock && !isStalled
+      ? null
+      : tellStory(scene, news);
+  });
+
+  readonly suggestion: Suggestion | null = $derived.by(() => {
+    const scene = this.#scene;
+    if (scene === null) return null;
+    const { faults, present } = this.room;
+    // Each suggestion first stores its step, which this tab could not do.
+    if (this.#isLeftBehind && faults.length > 0) return HEAL;
+    if (!scene.hasMajority && scene.isSplit === true) return HEAL;
+    const running = present.voters
+      .filter(({ presence, state }) => presence === 'here' && state !== null)
+      .toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf))
+      .map(({ sid }) => Number(sid));
+    const isRestarting = faults.some(({ part, isTimed }) => part === 'life' && isTimed === true);
+    // The step that was stored last may not have reached this page before the quorum was lost.
+    if (!scene.hasMajority && !isRestarting && faults.some(({ part }) => part === 'life'))
+      return HEAL;
+    return (
+      suggest(scene, { count: present.voters.length, running, isRestarting }, this.step) ??
+      (faults.length > 0 ? HEAL : null)
+    );
+  });
+
+  /** Unless its client reaches a quorum, the snapshot is only the last that this page has seen. */
+  readonly isStale: boolean = $derived.by(() => {
+    const { present, server } = this.room;
+    return !present.reachesQuorum(server.sid) || present.isSessionCutOff(this.director.sessionId);
+  });
+
+  /** The others can work on without this page, so the lock may have moved. */
+  readonly #isLeftBehind: boolean = $derived.by(
+    () => this.isStale && this.room.present.leader !== null,
+  );
+
+  /** The leader, if it would refuse the microphone to viewers. */
+  readonly outdatedLeader: number | null = $derived.by(() => {
+    const sid = this.#scene?.leader?.sid;
+    const worker = this.snapshot?.online.find(({ status }) => status?.home === sid);
+    if (!this.room.viewersCannotEdit || sid === undefined || !worker?.status) return null;
+    return worker.status.allowsMicrophone === true || this.absenceOf(worker) !== null ? null : sid;
+  });
+
+  readonly marks: readonly ClientMark[] = $derived.by(() =>
+    this.workers.flatMap((worker): ClientMark[] => {
+      const { name, session, status } = worker;
+      if (status === null) return [];
+      const isOnline = this.#isOnline(session);
+      if (!isOnline && !this.#isExpiryNews(worker) && this.absenceOf(worker) !== 'cutOff')
+        return [];
+      const isAway = this.absenceOf(worker) !== null;
+      const isServed = this.room.present.members.some(
+        ({ sid, serving }) => Number(sid) === status.server && serving,
+      );
+      const isHolder = this.snapshot?.queue[0]?.session === session;
+      return [
+        {
+          id: sessionIdToString(session),
+          label: name,
+          server: status.server,
+          isConnected: isOnline && isServed && !isAway,
+          status: isOnline ? (this.#isLeftBehind ? 'last known' : '') : 'expired',
+          isFailed: isAway,
+          colour: toCssColour(status.colour),
+          hasLock: isHolder && !this.#isLeftBehind,
+          timeout: isOnline && isAway ? this.#cluster.sessionTimeout(session) : undefined,
+          messages: [],
+        },
+      ];
+    }),
+  );
+
+  constructor(room: DemoRoom, cluster: ClusterState) {
+    const { server } = room;
+    const clients = new RoamingClients(server);
+    this.room = room;
+    this.#cluster = cluster;
+    this.director = new Director({
+      clock: server.clients.clientWorld.clock,
+      mayEdit: server.right !== 'watch',
+      open: () => clients.open('/'),
+      changed: (snapshot) => this.#show(snapshot),
+      failed: (error) => (this.error = errorMessage(error)),
+    });
+  }
+
+  absenceOf({ session, status }: DemoClient): Absence | null {
+    const { present } = this.room;
+    if (present.isSessionCutOff(session)) return 'cutOff';
+    if (status?.isAbandoned === true) return 'reloaded';
+    const presence = present.members.find(({ sid }) => Number(sid) === status?.home)?.presence;
+    // A page that has just loaded did not see the tab close.
+    const isClosed = presence === 'closed' || presence === 'crashed' || presence === 'absent';
+    if (isClosed) return 'tabClosed';
+    const isApart =
+      status !== null && present.leader !== null && !present.reachesQuorum(status.home);
+    return isApart ? 'cutOff' : null;
+  }
+
+  /** The lock's holder, if closing the leader's tab would end it too. `isInFrame` is true of the servers in this tab's frames. */
+  findHolderWithLeader(isInFrame: (sid: number) => boolean): string | null {
+    const [holder, leader] = [this.snapshot?.queue[0], this.#scene?.leader?.sid];
+    if (!holder?.status || this.absenceOf(holder) !== null) return null;
+    const { home } = holder.status;
+    const isFramedByLeader = leader === this.room.server.sid && isInFrame(home);
+    return home === leader || isFramedByLeader ? holder.name : null;
+  }
+
+  nameWrite(label: TxnLabel): WriteName | null {
+    return nameDemoWrite(label, this.#queuedNames);
+  }
+
+  /** Runs a user's request, and shows why it failed. */
+  async attempt(request: () => Promise<unknown>): Promise<void> {
+    // A refusal may go on with details for scripts, such as the open sessions.
+    this.error = await request().then(
+      () => null,
+      (error: unknown) => `That did not work: ${errorMessage(error).replace(/\. .*/s, '.')}`,
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.isStopping = true;
+    await this.attempt(() => this.director.stop());
+    this.isStopping = false;
+  }
+
+  /** Healing needs no quorum, so it must not wait for a suggestion that does. */
+  canFollow(suggestion: Suggestion): boolean {
+    const isReady = suggestion.action !== null && !this.#isBusy && this.#settling === null;
+    return suggestion === HEAL || isReady;
+  }
+
+  async follow(suggestion: Suggestion): Promise<void> {
+    const [{ action }, step] = [suggestion, this.snapshot?.step];
+    if (action === null || step === undefined || !this.canFollow(suggestion)) return;
+    if (suggestion === HEAL) return this.attempt(() => this.#carryOut(action));
+    const next = this.step + 1;
+    this.#isBusy = true;
+    await this.attempt(async () => {
+      // First, because afterwards there may be no quorum to store it.
+      if (!(await this.director.moveStep(step, next))) return;
+      await this.#carryOut(action).catch(async (error: unknown) => {
+        await this.director.moveStep(next, step);
+        throw error;
+      });
+    });
+    this.#isBusy = false;
+  }
+
+  /** Leaves out the first suggestion, because the guide has had the user do the same. */
+  skipLeaderCrash(): void {
+    this.#firstStep = 1;
+  }
+
+  startOver(): Promise<void> {
+    this.#firstStep = 0;
+    return this.attempt(() => this.director.moveStep(this.snapshot?.step ?? 0, 0));
+  }
+
+  async #carryOut(action: SuggestedAction): Promise<void> {
+    if ('colour' in action) return this.director.setColour(action.colour);
+    const refusal = await this.room.server.roomControl.fault(
+      formatFault(action.fault),
+      action.durationMs,
+    );
+    if (refusal !== null) throw new Error(refusal);
+  }
+
+  /** A worker stays in the picture while the headline reports its expiry. */
+  #isExpiryNews({ name }: DemoClient): boolean {
+    const news = this.story === null ? null : this.#tracker.news;
+    return news?.kind === 'expiry' && news.name === name;
+  }
+
+  #isOnline(session: SessionId): boolean {
+    return this.snapshot?.online.some((client) => client.session === session) === true;
+  }
+
+  #show(snapshot: DemoSnapshot | null): void {
+    if (this.snapshot !== null && this.snapshot.step !== snapshot?.step) {
+      clearTimeout(this.#settling ?? undefined);
+      this.#settling = setTimeout(() => (this.#settling = null), SETTLE_MS);
+    }
+    this.snapshot = snapshot;
+    for (const { path, name } of snapshot?.queue ?? []) this.#queuedNames.set(path, name);
+    for (const path of [...this.#queuedNames.keys()].slice(0, -MAX_QUEUED_NAME_COUNT))
+      this.#queuedNames.delete(path);
+    const online = snapshot?.online.filter(({ isPhone }) => !isPhone) ?? [];
+    const gone = this.workers.filter(
+      (worker) =>
+        (this.absenceOf(worker) !== null || this.#isExpiryNews(worker)) &&
+        !online.some(({ name }) => name === worker.name),
+    );
+    this.workers =
+      snapshot === null
+        ? []
+        : [...online, ...gone].sort((one, other) => (one.name < other.name ? -1 : 1));
+  }
+}

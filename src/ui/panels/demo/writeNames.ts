@@ -1,0 +1,50 @@
+/** Names the demo's writes in its own terms, for the transaction logs. Pure. */
+
+import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
+import {
+  COLOUR,
+  DEMO_PATH,
+  JOBS,
+  LOCK,
+  MICROPHONE,
+  STEP,
+  WORKERS,
+} from '../../../room/demo/layout.ts';
+import type { WriteName } from '../../state/clusterState.svelte.ts';
+
+/** Null for any other write. `queuedNames` says who created the znodes of the lock's queue. */
+export function nameDemoWrite(
+  { action, path, value, excerpt, laterCount = 0, session }: TxnLabel,
+  queuedNames: ReadonlyMap<string, string>,
+): WriteName | null {
+  if (path === null) return null;
+  const named = (text: string, isMinor = false): WriteName => ({ text, isMinor });
+  if (path === DEMO_PATH)
+    return action === 'create' && laterCount > 0 ? named('demo starts') : null;
+  const [isCreate, isSet] = [action === 'create', action === 'set'];
+  if (isSet && path === DEMO_PATH + STEP) return named('suggestion', true);
+  if (isSet && path === DEMO_PATH + COLOUR)
+    return named(value === null ? 'new colour' : `colour ${value}`);
+  if (isSet && path === DEMO_PATH + JOBS)
+    return named(
+      excerpt?.startsWith('done=') ? `job ${excerpt.slice('done='.length)}` : 'job count',
+    );
+  const slash = path.lastIndexOf('/');
+  const isRemoval = action === 'delete' || session === 'close';
+  switch (path.slice(0, slash)) {
+    case DEMO_PATH + WORKERS: {
+      const name = path.slice(slash + 1);
+      if (isSet) return named(`${name}’s status`, true);
+      return isCreate ? named(`${name} joins`) : isRemoval ? named(`${name} leaves`) : null;
+    }
+    case DEMO_PATH + LOCK: {
+      const name = queuedNames.get(path) ?? 'worker';
+      return isCreate ? named(`${name} queues`) : isRemoval ? named(`${name} leaves`) : null;
+    }
+    case DEMO_PATH + MICROPHONE:
+      if (session === 'close') return named('phone leaves');
+      return isCreate ? named('phone queues') : isRemoval ? named('turn ends') : null;
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * A newcomer's progress through the hints. The tabs of one browser share it, because one step closes a tab. Only the
+ * last room's progress is stored.
+ */
+
+import { KeeperError } from '../../../core/wire/errorCodes.ts';
+import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { MenuAction } from '../../base/design/menuItems.ts';
+import { isProjector } from '../../base/shell/theme.ts';
+import { tryToKeep } from '../../base/util/siteData.ts';
+import {
+  describeStep,
+  FINAL_HINT,
+  findDoneSteps,
+  hasPartition,
+  type HintText,
+  listSteps,
+  RECAP_STEPS,
+  type RecapStep,
+  type RoomView,
+  type StepName,
+} from './hintSteps.ts';
+
+/** Holds `hidden`, or the room's id followed by the steps that are done, separated by spaces. `heal:replay` and `heal:seen` track a step's recap. */
+const KEY = 'tabkeeper.tour';
+const HIDDEN = 'hidden';
+
+export interface Hint extends HintText {
+  /** Null after the last step. */
+  readonly step: StepName | null;
+}
+
+export class Hints {
+  readonly steps: readonly StepName[];
+  /** Null while hints are off, and until the room has had a leader. */
+  readonly current: Hint | null = $derived.by(() => {
+    if (!this.isOn || this.#view === null) return null;
+    const step = this.step;
+    return { step, ...(step === null ? FINAL_HINT : describeStep(step, this.#view)) };
+  });
+
+  /** The step that has just brought a server back, until its replay is opened or skipped in any tab. */
+  readonly recap: RecapStep | null = $derived.by(
+    () =>
+      RECAP_STEPS.findLast(
+        (step) => this.#done.includes(`${step}:replay`) && !this.#done.includes(`${step}:seen`),
+      ) ?? null,
+  );
+
+  readonly #server: TabServer;
+  #isHidden = $state(false);
+  #isProjector = $state(isProjector());
+  /** Observers and projectors get hints only on request, since their viewers follow a speaker. */
+  #isRequested = $state(false);
+  #done: readonly string[] = $state.raw([]);
+  #lastLeader: bigint | null = null;
+  #view: RoomView | null = $state.raw(null);
+  /** The zxid at which the tree was last read. */
+  #checkedZxid: bigint | null = null;
+  #isCheckingTree = false;
+
+  readonly isOn: boolean = $derived.by(() => {
+    const { sid, servers } = this.#server.status();
+    const isForViewers = this.#isProjector || !servers.includes(sid);
+    return !this.#isHidden && (this.#isRequested || !isForViewers);
+  });
+  readonly step: StepName | null = $derived.by(
+    () => this.steps.find((step) => !this.#done.includes(step)) ?? null,
+  );
+
+  constructor(server: TabServer) {
+    this.#server = server;
+    this.steps = listSteps(server.voterCount, server.right);
+  }
+
+  get menuItem(): MenuAction {
+    return {
+      label: 'Show hints',
+      testid: 'show-hints',
+      isChecked: this.isOn,
+      onselect: () => (this.isOn ? this.hide() : this.#show()),
+    };
+  }
+
+  /** Loads the stored progress and follows other tabs. Returns a function that stops listening. */
+  listen(): () => void {
+    this.#load();
+    const controller = new AbortController();
+    const { signal } = controller;
+    addEventListener('storage', ({ key }) => key === KEY && this.#load(), { signal });
+    // Projector mode announces itself with a resize.
+    addEventListener('resize', () => (this.#isProjector = isProjector()), { signal });
+    signal.onabort = this.#server.onChange(() => void this.#checkTree());
+    void this.#checkTree();
+    return () => controller.abort();
+  }
+
+  /** Call after each change of the room's members, faults or demo. */
+  update(room: Omit<RoomView, 'right'>): void {
+    const { present, hasDemo } = room;
+    if (hasDemo) this.complete('demo');
+    for (const step of findDoneSteps(present, this.#lastLeader, this.#done)) {
+      const hasRecap = RECAP_STEPS.some((each) => each === step);
+      this.#store(step, ...(hasRecap ? [`${step}:replay`] : []));
+    }
+    // The user has moved on. Only a new partition counts, since this tab may hear of a Heal later than another.
+    if (this.#view !== null && !hasPartition(this.#view.present) && hasPartition(present))
+      this.endRecap();
+    this.#lastLeader = present.leader?.sid ?? this.#lastLeader;
+    if (this.#lastLeader !== null) this.#view = { ...room, right: this.#server.right };
+  }
+
+  complete(step: StepName): void {
+    this.#store(step);
+  }
+
+  endRecap(): void {
+    if (this.recap !== null) this.#store(`${this.recap}:seen`);
+  }
+
+  #store(step: string, ...more: readonly string[]): void {
+    if (this.#isHidden || this.#done.includes(step)) return;
+    // Another tab may have stored progress that this one has not heard of yet.
+    this.#load();
+    if (localStorage.getItem(KEY) === HIDDEN) return;
+    this.#addDone([step, ...more]);
+    tryToKeep(KEY, [this.#server.room, ...this.#done].join(' '));
+    void this.#checkTree();
+  }
+
+  /** Hides the hints in every tab. When the user asks for them again, they start over. */
+  hide(): void {
+    tryToKeep(KEY, HIDDEN);
+    this.#isHidden = true;
+    this.#done = [];
+  }
+
+  #show(): void {
+    if (this.#isHidden) localStorage.removeItem(KEY);
+    this.#isRequested = true;
+    this.#load();
+    if (this.#view !== null) this.update(this.#view);
+  }
+
+  #load(): void {
+    const [first, ...done] = localStorage.getItem(KEY)?.split(' ') ?? [];
+    this.#isHidden = first === HIDDEN && done.length === 0;
+    if (this.#isHidden) this.#done = [];
+    // Another room in another tab may have replaced the stored progress.
+    else if (first === this.#server.room) this.#addDone(done);
+  }
+
+  #addDone(steps: readonly string[]): void {
+    this.#done = [...this.#done, ...steps.filter((step) => !this.#done.includes(step))];
+  }
+
+  /** Reads the root after each write, so a znode counts whichever tab or client creates it. */
+  async #checkTree(): Promise<void> {
+    if (!this.isOn || this.step !== 'replicated') return;
+    const { serving, zxid } = this.#server.status();
+    if (!serving || this.#isCheckingTree || zxid === this.#checkedZxid) return;
+    this.#isCheckingTree = true;
+    try {
+      const root = await this.#server.clients.pageClient.exists('/');
+      this.#checkedZxid = zxid;
+      // The root always has the child /zookeeper.
+      if (root !== null && root.numChildren > 1) this.complete('replicated');
+    } catch (error) {
+      // An election drops the connection. The next change of the room triggers another check.
+      if (error instanceof KeeperError) return;
+      throw error;
+    } finally {
+      this.#isCheckingTree = false;
+    }
+    // A write may have arrived in the meantime.
+    void this.#checkTree();
+  }
+}

@@ -1,0 +1,29 @@
+<!-- Opens a server's transaction history in a dialog, and loads its code on demand. -->
+<script lang="ts">
+  import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
+  import Dialog from '../../base/design/Dialog.svelte';
+  import LoadError from '../../base/design/LoadError.svelte';
+  import type { SessionSource } from '../../state/roomSessions.ts';
+  import type { HistoryStart } from './historyState.svelte.ts';
+
+  interface Props {
+    server: Admin;
+    status: TabServerStatus;
+    members: readonly Member[];
+    sessions: SessionSource;
+    /** The znode whose history is shown first. Null shows the whole log. */
+    path: string | null;
+    opensAt?: HistoryStart | undefined;
+    onclose: () => void;
+  }
+
+  const { onclose, ...view }: Props = $props();
+</script>
+
+<Dialog title="History of server {view.status.sid}" isWide {onclose}>
+  {#await import('./HistoryView.svelte') then { default: HistoryView }}
+    <HistoryView {...view} />
+  {:catch}
+    <LoadError />
+  {/await}
+</Dialog>

@@ -1,0 +1,67 @@
+/** The kinds of invite link that a tab can hand out. docs/security.md lists their rights. Pure. */
+
+import {
+  invitationUrl,
+  toAudienceLink,
+  toObserverLink,
+  withoutControl,
+} from '../../../room/membership/invites/invitations.ts';
+import { getRoomRight, parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
+
+export interface InviteRole {
+  readonly id: 'control' | 'server' | 'watch' | 'audience';
+  readonly label: string;
+  readonly description: string;
+  readonly url: string;
+}
+
+/** Returns the same invite link at another address of the app, if there is one. */
+export function moveLink(url: string, appUrl: string | null): string {
+  const { search, hash } = new URL(url);
+  return appUrl === null ? url : appUrl + search + hash;
+}
+
+/** The roles that can be derived from this tab's link. */
+export function listInviteRoles(
+  url: string,
+  viewersCannotEdit: boolean,
+  hasRoomServer = true,
+): readonly InviteRole[] {
+  const parsed = parseRoomLink(url);
+  const right = parsed.kind === 'room' ? getRoomRight(parsed.link) : 'watch';
+  const control: InviteRole = {
+    id: 'control',
+    label: 'Full control',
+    description: hasRoomServer
+      ? 'Also injects faults and deletes. Give it only to a co-host.'
+      : 'Also injects faults and deletes.',
+    url,
+  };
+  const server: InviteRole = {
+    id: 'server',
+    label: 'Can join as a server',
+    description:
+      right === 'unguarded'
+        ? 'Runs a server. In this room, every server’s page can delete znodes and restore data.'
+        : 'Runs a server and edits data.',
+    url: invitationUrl(url, withoutControl),
+  };
+  const watch: InviteRole = {
+    id: 'watch',
+    label: 'Watch only',
+    description: viewersCannotEdit
+      ? 'Sees the cluster and the data.'
+      : 'Has no vote, but can still edit until the host forbids it.',
+    url: invitationUrl(url, toObserverLink),
+  };
+  const audience: InviteRole = {
+    id: 'audience',
+    label: 'Audience',
+    description: hasRoomServer
+      ? 'A small page for phones, with the demo and polls.'
+      : 'A small page with the demo and polls.',
+    url: invitationUrl(url, toAudienceLink),
+  };
+  if (right === 'control') return [server, watch, audience, control];
+  return right === 'watch' ? [watch, audience] : [server, watch, audience];
+}

@@ -1,0 +1,83 @@
+/** Follows the room server's sharing while the Invite dialog is closed. Call it while a component initialises. */
+
+import { untrack } from 'svelte';
+import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { Member } from '../../../room/membership/admin.ts';
+import type { SharingStatus } from '../../../room/membership/signalling/sharingMessages.ts';
+import { GuestAddresses } from './guestAddresses.ts';
+import { SharingState } from './sharingState.svelte.ts';
+
+/** The part of a room's state that sharing reads and updates. */
+interface SharedRoom {
+  readonly server: TabServer;
+  readonly members: readonly Member[];
+  readonly roomServerProblem: string | null;
+  readonly isInviting: boolean;
+  readonly viewersCannotEdit: boolean;
+  hasSharingEnded: boolean;
+  addressProblem: string | null;
+  addressChange: string | null;
+}
+
+export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
+  const { server } = room;
+  if (server.right !== 'control') return;
+  const sharing = new SharingState();
+  const guests = new GuestAddresses(server.room);
+  /** The room was just created, and the room server has yet to say whether it is shared. */
+  let isUndecided = $state(isNewRoom);
+  let wasShared = false;
+  let mayBeShared = $state(guests.hasSeats);
+  const hasRoomServer = $derived(room.roomServerProblem === null);
+  // Other rooms need the control port only if the command line has made the server public.
+  const needsStatus = $derived(isUndecided || mayBeShared);
+  const addressProblem = $derived(sharing.status && describeDeadAddress(sharing.status));
+
+  $effect(() => {
+    // Sharing switches that setting on, also from another tab.
+    if (room.isInviting || room.viewersCannotEdit) mayBeShared = true;
+  });
+  $effect(() =>
+    hasRoomServer ? sharing.connect(server.shareUrl, { onlyIfPublic: !needsStatus }) : undefined,
+  );
+  $effect(() => {
+    const { isLoading, status, guestUrl, hasTunnel, publicUrl } = sharing;
+    if (isLoading) return;
+    untrack(() => {
+      // A co-host who comes through the tunnel must not undo the host's choice.
+      const isNewTunnel =
+        hasTunnel &&
+        publicUrl !== null &&
+        !location.href.startsWith(publicUrl) &&
+        guests.noteTunnel(publicUrl);
+      // The setting is in force even if this browser cannot store it.
+      if (isNewTunnel || (isUndecided && status?.isSetByPage === true))
+        server.roomControl.setViewersCannotEdit(true).catch(reportError);
+      isUndecided = false;
+      if (status === null) return;
+      const isShared = guestUrl !== null;
+      // A tunnel that has failed gets a notice with the cause instead.
+      if (isShared !== wasShared) room.hasSharingEnded = !isShared && status.tunnel === undefined;
+      wasShared = isShared;
+      mayBeShared ||= isShared;
+    });
+  });
+  $effect(() => {
+    room.addressProblem = addressProblem;
+  });
+  // Once the user has dismissed a tunnel's failure, the room server forgets it, or every new tab would show it again.
+  $effect(() => {
+    if (room.addressProblem === null && untrack(() => sharing.status?.tunnel?.state) === 'failed')
+      void sharing.change({ kind: 'stopTunnel' });
+  });
+  $effect(() => {
+    const { status } = sharing;
+    if (status !== null) guests.noteMembers(room.members, status);
+    room.addressChange = status && guests.explainEmptySeats(room.members, status);
+  });
+}
+
+function describeDeadAddress({ tunnel, check }: SharingStatus): string | null {
+  if (tunnel?.state === 'failed') return tunnel.problem;
+  return check?.hasWorked === true || tunnel !== undefined ? (check?.problem ?? null) : null;
+}

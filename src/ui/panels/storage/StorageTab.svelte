@@ -1,0 +1,47 @@
+<!-- A room's Storage tab. The persistence note is always in the page; the rest loads when the tab is first shown. -->
+<script lang="ts">
+  import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
+  import LoadError from '../../base/design/LoadError.svelte';
+  import type { HistoryStart } from '../history/historyState.svelte.ts';
+  import PersistenceNote from './PersistenceNote.svelte';
+
+  interface Props {
+    server: Admin;
+    status: TabServerStatus;
+    members: readonly Member[];
+    /** This browser had no data for the room at this origin. */
+    isFirstVisit: boolean;
+    isActive: boolean;
+    /** Opens the `HistoryDialog`. */
+    onhistory: (start?: HistoryStart) => void;
+  }
+
+  const { server, status, members, isFirstVisit, isActive, onhistory }: Props = $props();
+
+  let wasShown = $state(false);
+  $effect(() => {
+    if (isActive) wasShown = true;
+  });
+
+  const isAlone = $derived(
+    members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
+  );
+</script>
+
+<div class="grow">
+  {#if wasShown}
+    {#await import('./StorageView.svelte') then { default: StorageView }}
+      <StorageView {server} {status} {members} {isActive} {onhistory} />
+    {:catch}
+      <LoadError />
+    {/await}
+  {/if}
+</div>
+<PersistenceNote startedEmpty={isFirstVisit && isAlone} />
+
+<style>
+  /* Pushes the note to the bottom, and lets the panel scroll when the list is long. */
+  .grow {
+    flex: 1 0 auto;
+  }
+</style>

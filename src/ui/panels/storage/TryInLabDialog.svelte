@@ -1,0 +1,68 @@
+<!-- Copies an ensemble's data for the lab, says whose data is missing, and offers to open or save the copy. -->
+<script lang="ts" module>
+  let lastObjectUrl: string | null = null;
+
+  /** The lab fetches the file from this page, so the URL outlives the dialog. The next copy revokes it. */
+  function createLabUrl(content: Blob): string {
+    if (lastObjectUrl !== null) URL.revokeObjectURL(lastObjectUrl);
+    lastObjectUrl = URL.createObjectURL(content);
+    return `${pageUrl('lab')}#file=${encodeURIComponent(lastObjectUrl)}`;
+  }
+</script>
+
+<script lang="ts">
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import Dialog from '../../base/design/Dialog.svelte';
+  import ErrorText from '../../base/design/ErrorText.svelte';
+  import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
+  import { saveFile } from '../../base/util/saveFile.ts';
+  import { sizeText } from '../../base/util/sizeText.ts';
+  import type { LabFile } from './labFile.ts';
+
+  interface Props {
+    copy: () => Promise<LabFile>;
+    onclose: () => void;
+  }
+
+  const { copy, onclose }: Props = $props();
+
+  // svelte-ignore state_referenced_locally (one copy for each time the dialog opens)
+  const copying = copy();
+
+  const serverList = (sids: readonly number[]): string =>
+    `${sids.length === 1 ? 'server' : 'servers'} ${new Intl.ListFormat('en').format(sids.map(String))}`;
+</script>
+
+<Dialog title="Try this data in the lab" {onclose}>
+  <p>The lab starts a simulated cluster from a copy. Nothing you do there changes the original.</p>
+  {#await copying}
+    <p class="muted" role="status">Copying the data…</p>
+  {:then { sids, missing, content }}
+    <p class="muted" role="status" data-testid="taken-data">
+      Copied the data of {serverList(sids)} ({sizeText(content.size)}).
+      {#if missing.length > 0}The lab starts {serverList(missing)} without data.{/if}
+      {#if IS_ONE_FILE}Save the file, then drop it on the lab.{/if}
+    </p>
+    <div class="row actions">
+      <button onclick={() => saveFile('run.zip', content)}>Save as a file</button>
+      {#if !IS_ONE_FILE}
+        <a
+          class="button primary"
+          href={createLabUrl(content)}
+          target="_blank"
+          data-testid="open-in-lab"
+        >
+          Open the lab
+        </a>
+      {/if}
+    </div>
+  {:catch error}
+    <ErrorText testid="not-taken">{errorMessage(error)}</ErrorText>
+  {/await}
+</Dialog>
+
+<style>
+  .actions {
+    justify-content: end;
+  }
+</style>

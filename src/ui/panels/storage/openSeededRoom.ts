@@ -1,0 +1,39 @@
+/** Opens a new room in this tab that starts with given data, and with this room's size and settings. The old room keeps its data. */
+
+import { assert } from '../../../core/base/assert.ts';
+import { majorityOf } from '../../../events/membership.ts';
+import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
+import { ControlKey, newRoomLink } from '../../../room/membership/invites/control.ts';
+import {
+  formatRoomLink,
+  type RoomLink,
+  VOTER_COUNTS,
+} from '../../../room/membership/invites/roomLink.ts';
+import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
+import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
+import { voterSids } from '../../../room/membership/seats/seats.ts';
+import { signFirstSettings } from '../../../room/control/roomSettings.ts';
+import { saveFrames } from '../../base/util/savedFrames.ts';
+
+/** `seed` stores the new room's data. @throws Error with a message for the user */
+export async function openSeededRoom(
+  voterCount: number,
+  {
+    isDoorClosed: isClosed,
+    viewersCannotEdit,
+  }: { readonly isDoorClosed: boolean; readonly viewersCannotEdit: boolean },
+  seed: (link: RoomLink, settings: AdmissionSetting) => Promise<void>,
+): Promise<void> {
+  const servers = VOTER_COUNTS.find((count) => count >= voterCount) ?? 3;
+  const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));
+  assert(link.secret !== null, 'a new room has a control secret');
+  await seed(
+    link,
+    signFirstSettings(new ControlKey(link.secret.seed), { isClosed, viewersCannotEdit }),
+  );
+  // The new page runs the rest of the quorum in frames, so that the data shows without another step.
+  const framed = voterSids(majorityOf(servers)).slice(1);
+  saveFrames(link.room, Object.fromEntries(framed.map((sid) => [sid, 'starting'] as const)));
+  // The query stays, and with it read-only mode.
+  location.hash = formatRoomLink(link);
+}

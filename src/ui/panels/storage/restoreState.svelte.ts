@@ -1,0 +1,109 @@
+/** One restore: unpacks and checks the files in a Worker, then opens them as a new room or replaces the server's directory. */
+
+import { proxy } from 'comlink';
+import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
+import type { RestorePlan } from '../../../inspect/data/restorePlan.ts';
+import { openSeededRoom } from './openSeededRoom.ts';
+import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
+import { WorkState } from '../../base/scheduling/work.svelte.ts';
+import { problemOf } from '../../views/znodes/problemText.ts';
+import type { StorageState } from './storageState.svelte.ts';
+import type { StorageWorker } from './storageWorker.ts';
+
+export class RestoreState {
+  /** The directories to choose from, if the files contain several. */
+  folders: readonly string[] = $state.raw([]);
+  plan: RestorePlan | null = $state.raw(null);
+  error: string | null = $state(null);
+  readonly work = new WorkState();
+  readonly #storage: StorageState;
+  #worker: OwnWorker<StorageWorker> | null = null;
+  #isReplacing = false;
+
+  constructor(storage: StorageState) {
+    this.#storage = storage;
+  }
+
+  /** Cancels any work. A Worker that is replacing files keeps running until it has rolled back. */
+  close(): void {
+    this.work.cancel();
+    if (!this.#isReplacing) this.#worker?.end();
+    this.#worker = null;
+    this.folders = [];
+    this.plan = null;
+    this.error = null;
+  }
+
+  async load(files: Promise<readonly NamedBytes[]>): Promise<void> {
+    this.close();
+    const worker = new OwnWorker<StorageWorker>(this.#storage.makeWorker);
+    this.#worker = worker;
+    await this.#attempt(worker, async () => {
+      const folders = await this.work.run('Unpacking', null, async ({ signal, progress }) =>
+        worker.answer(worker.remote.unpack([...(await files)], proxy(progress)), signal),
+      );
+      if (folders.length > 1) this.folders = folders;
+      else await this.#makePlan(worker, 0);
+    });
+  }
+
+  async selectFolder(index: number): Promise<void> {
+    const worker = this.#worker;
+    if (worker === null) return;
+    this.plan = null;
+    await this.#attempt(worker, () => this.#makePlan(worker, index));
+  }
+
+  /** Opens the files as a new room in this tab. This room's data stays as it is. */
+  async openAsNewRoom(): Promise<void> {
+    const worker = this.#worker;
+    if (worker === null) return;
+    const { server } = this.#storage;
+    await this.#attempt(worker, () =>
+      this.work.run('Opening a new room', null, async ({ signal }) =>
+        openSeededRoom(server.voterCount, await server.control(), (link, settings) =>
+          worker.answer(worker.remote.restoreToNewRoom(link, settings), signal),
+        ),
+      ),
+    );
+  }
+
+  /** Stops the server and replaces its files. Resolves to whether they were replaced. */
+  async apply(shouldStart: boolean): Promise<boolean> {
+    const worker = this.#worker;
+    if (worker === null) return false;
+    const { directory } = this.#storage.server;
+    const replaced: (readonly NamedBytes[])[] = [];
+    this.#isReplacing = true;
+    await this.#attempt(worker, () =>
+      this.work.run('Replacing the files', null, ({ signal, progress }) =>
+        directory.whileStopped(async (owner) => {
+          signal.throwIfAborted();
+          // Terminating the Worker would leave it no chance to roll back.
+          signal.addEventListener('abort', () => void worker.remote.cancel());
+          const { databaseName, diskId } = directory;
+          const restoring = worker.remote.restore(databaseName, diskId, owner, proxy(progress));
+          replaced.push(await worker.answer(restoring));
+        }, shouldStart),
+      ),
+    );
+    this.#isReplacing = false;
+    if (worker !== this.#worker) worker.end();
+    const [files] = replaced;
+    if (files !== undefined) this.#storage.recordRestore(files, shouldStart);
+    return files !== undefined;
+  }
+
+  async #makePlan(worker: OwnWorker<StorageWorker>, index: number): Promise<void> {
+    const acceptedEpoch = this.#storage.listing?.acceptedEpoch ?? null;
+    this.plan = await this.work.run('Checking the files', null, ({ signal }) =>
+      worker.answer(worker.remote.plan(index, acceptedEpoch), signal),
+    );
+  }
+
+  async #attempt(worker: OwnWorker<StorageWorker>, task: () => Promise<void>): Promise<void> {
+    this.error = null;
+    const error = await problemOf(task);
+    if (worker === this.#worker) this.error = error;
+  }
+}

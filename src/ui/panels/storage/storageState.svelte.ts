@@ -1,0 +1,149 @@
+/** The state of the Storage tab: a listing of this server's data directory, and the actions on it. */
+
+import { proxy } from 'comlink';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { zxidToString } from '../../../core/wire/ids.ts';
+import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
+import { otherDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
+import type { StoredListing } from '../../../platform/browser/disk/storedDirectory.ts';
+import type { Admin } from '../../../room/membership/admin.ts';
+import type { LongWork } from '../../base/scheduling/longWork.ts';
+import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
+import { pollDirectory } from '../../base/scheduling/pollDirectory.ts';
+import { isCancelled, WorkState } from '../../base/scheduling/work.svelte.ts';
+import { saveFile } from '../../base/util/saveFile.ts';
+import { sizeText } from '../../base/util/sizeText.ts';
+import { committedZxid } from './committedZxid.ts';
+import type { LabFile } from './labFile.ts';
+import type { StorageWorker } from './storageWorker.ts';
+
+/** A copy for the lab fails if a server purges the files it needs in the meantime. */
+const MAX_COPY_ATTEMPTS = 3;
+
+export class StorageState {
+  listing: StoredListing | null = $state.raw(null);
+  listingError: string | null = $state(null);
+  /** The site's storage quota, or null if the browser does not report it. */
+  quotaBytes: number | null = $state(null);
+  /** The result of the last action. */
+  message: string | null = $state(null);
+  error: string | null = $state(null);
+  /** The files from before the last restore, which allow undoing it. */
+  replacedFiles: readonly NamedBytes[] | null = $state.raw(null);
+  readonly work = new WorkState();
+  readonly server: Admin;
+  readonly makeWorker: () => Worker;
+  readonly #lister: OwnWorker<StorageWorker>;
+
+  constructor(server: Admin, makeWorker: () => Worker) {
+    this.server = server;
+    this.makeWorker = makeWorker;
+    this.#lister = new OwnWorker(makeWorker);
+  }
+
+  /** Keeps the listing up to date until the returned function is called. */
+  poll(): () => void {
+    return pollDirectory(() => this.#refresh());
+  }
+
+  close(): void {
+    this.work.cancel();
+    this.#lister.end();
+  }
+
+  async takeSnapshot(): Promise<void> {
+    const { directory } = this.server;
+    await this.#run('Writing a snapshot', async ({ signal }) => {
+      signal.addEventListener('abort', () => directory.cancelSnapshot());
+      const result = await directory.takeSnapshot();
+      if (result.kind === 'refused') throw new Error(result.reason);
+      return result.kind === 'taken'
+        ? `Wrote ${result.file} (${sizeText(result.sizeBytes)}).`
+        : 'The snapshot was abandoned. Nothing was written.';
+    });
+  }
+
+  async download(): Promise<void> {
+    const { databaseName } = this.server.directory;
+    const { sid, zxid } = this.server.status();
+    await this.#run('Creating a zip', async ({ signal, progress }) => {
+      const worker = new OwnWorker<StorageWorker>(this.makeWorker);
+      try {
+        const zipping = worker.remote.zip(databaseName, Number(sid), proxy(progress));
+        const blob = await worker.answer(zipping, signal);
+        const name = `server-${sid}-${zxidToString(zxid)}.zip`;
+        saveFile(name, blob);
+        await this.server.directory.downloaded?.();
+        return `Saved ${name} (${sizeText(blob.size)}). Unzip it to get a dataDir for Apache ZooKeeper.`;
+      } finally {
+        worker.end();
+      }
+    });
+  }
+
+  /** Copies the data of every voting server whose disk is in this browser. */
+  async copyForLab(): Promise<LabFile> {
+    const worker = new OwnWorker<StorageWorker>(this.makeWorker);
+    const { directory, voterCount } = this.server;
+    try {
+      for (let attempt = 0; attempt < MAX_COPY_ATTEMPTS; attempt++) {
+        const members = this.server.members();
+        const databases = members
+          .filter(({ kind }) => kind === 'participant')
+          // The lab's voters are numbered from 1, and a reconfigured room's need not be.
+          .map((member, index) => ({ ...member, labSid: index + 1 }))
+          .filter(({ disk }) => disk === 'here')
+          .map(({ sid, labSid }) => ({
+            sid: labSid,
+            databaseName: otherDatabaseName(directory.databaseName, Number(sid)),
+          }));
+        const copying = worker.remote.copyForLab(databases, voterCount, committedZxid(members));
+        const file = await worker.answer(copying);
+        if (file !== null) return file;
+      }
+    } finally {
+      worker.end();
+    }
+    throw new Error('A server is synchronizing with the leader. Try again in a moment.');
+  }
+
+  recordRestore(replacedFiles: readonly NamedBytes[], isStarting: boolean): void {
+    this.replacedFiles = replacedFiles;
+    this.error = null;
+    this.message = isStarting
+      ? 'Restored the data directory and restarted the server.'
+      : 'Restored the data directory. The server stays stopped until you start it.';
+    void this.#refresh();
+  }
+
+  async #refresh(): Promise<void> {
+    const { databaseName } = this.server.directory;
+    try {
+      this.listing = await this.#lister.answer(this.#lister.remote.list(databaseName));
+      this.quotaBytes = await estimateQuota();
+      this.listingError = null;
+    } catch (error) {
+      this.listingError = errorMessage(error);
+    }
+  }
+
+  /** `task` resolves to the message for the user. */
+  async #run(label: string, task: (work: LongWork) => Promise<string>): Promise<void> {
+    this.message = null;
+    this.error = null;
+    try {
+      this.message = await this.work.run(label, null, task);
+    } catch (error) {
+      if (isCancelled(error)) this.message = 'Cancelled. Nothing was changed.';
+      else this.error = errorMessage(error);
+    }
+    await this.#refresh();
+  }
+}
+
+async function estimateQuota(): Promise<number | null> {
+  // `navigator.storage` is missing outside a secure context, although its type says otherwise.
+  const { storage } = navigator as { storage?: StorageManager };
+  if (storage === undefined || !('estimate' in storage)) return null;
+  return (await storage.estimate()).quota ?? null;
+}

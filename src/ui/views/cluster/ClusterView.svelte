@@ -1,0 +1,356 @@
+<!--
+  The diagram of a cluster at the shown moment: servers, peer links, clients and messages. Rooms, the lab, lessons, films
+  and incidents all use it. It fills the flex column that it is given.
+-->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { MessageRow } from '../../../events/timeline/rows.ts';
+  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import type { InsideReader } from '../inside/insideReader.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import ClientPills from './ClientPills.svelte';
+  import { Diagram } from './diagram.svelte.ts';
+  import { showFaults } from './faults.ts';
+  import FinalizeWait from './FinalizeWait.svelte';
+  import JointQuorum from './JointQuorum.svelte';
+  import Legend from './Legend.svelte';
+  import LinkDetails from './LinkDetails.svelte';
+  import LiveMessages from './LiveMessages.svelte';
+  import PartitionDialog from './PartitionDialog.svelte';
+  import PartitionGesture from './PartitionGesture.svelte';
+  import PausedMessages from './PausedMessages.svelte';
+  import PeerLinks from './PeerLinks.svelte';
+  import { describeCarriers } from './peerLinks.ts';
+  import SeatButton from './SeatButton.svelte';
+  import ServerCard from './ServerCard.svelte';
+  import ServerDetails from './ServerDetails.svelte';
+  import ServerMenu from './ServerMenu.svelte';
+  import Strands from './Strands.svelte';
+  import type * as View from './types.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    /** Replaces the faults that the events report. */
+    faults?: readonly View.ShownFault[];
+    /** Enables the fault menus and the partition gesture. */
+    controls?: View.FaultControls | null;
+    clients?: readonly View.ClientMark[];
+    seatActionOf?: View.SeatActionOf | undefined;
+    /** A button that asks the user to act on a server, running or not. It replaces any other. */
+    promptOf?: View.SeatActionOf | undefined;
+    /** Entries at the top of a server's menu. */
+    menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
+    /** A word or two for the title bar of a server that is not this tab. */
+    tagOf?: ((server: ServerView) => string | null) | undefined;
+    /** Replaces a server's state line, unless the result is empty. */
+    linesOf?: ((sid: number) => readonly string[]) | undefined;
+    /** Replaces the links that the events report. */
+    links?: readonly View.PeerLink[] | undefined;
+    inside?: InsideReader | undefined;
+    absenceLabels?: View.AbsenceLabels | undefined;
+    /** Shown in the top left corner. The diagram keeps clear of it. */
+    corner?: Snippet | undefined;
+    /** A row below the diagram, which also gets the legend. `partition` opens the dialog for that server. */
+    footer?: Snippet<[partition: (sid: number) => void]> | undefined;
+  }
+
+  const { cluster, controls = null, clients = [], ...page }: Props = $props();
+
+  type Selection =
+    | { readonly type: 'server' | 'partition'; readonly sid: number }
+    | { readonly type: 'link'; readonly low: number; readonly high: number };
+
+  const recordedFaults = $derived(cluster.picture.faults);
+  const faults = $derived(page.faults ?? showFaults(recordedFaults));
+  const diagram = new Diagram(
+    () => {
+      const { links, absenceLabels, linesOf } = page;
+      return { cluster, faults, links, absenceLabels, linesOf };
+    },
+    () => clients,
+  );
+  let selection = $state.raw<Selection | null>(null);
+  let countText = $state('');
+
+  const { layout, space } = $derived(diagram);
+  const isLive = $derived(cluster.playhead.isLive);
+  const needsRoomForFaults = $derived(
+    faults.length > 0 && (pageSize.isNarrow || pageSize.isOnProjector),
+  );
+  const note = $derived.by(() => {
+    if (!isLive || needsRoomForFaults) return '';
+    return countText || 'Messages are shown slowed down';
+  });
+  const selected = $derived(
+    diagram.servers.find(
+      ({ server }) => selection?.type === 'server' && server.sid === selection.sid,
+    ),
+  );
+  /** The servers that can receive a fault. */
+  const targets = $derived(
+    cluster.servers
+      .filter((server) => controls !== null && controls.processOf(server) !== 'unavailable')
+      .map(({ sid }) => sid),
+  );
+
+  const close = (): void => void (selection = null);
+  const askPartition = (sid: number): void => void (selection = { type: 'partition', sid });
+
+  function selectLink(a: number, b: number): void {
+    selection = { type: 'link', low: Math.min(a, b), high: Math.max(a, b) };
+  }
+
+  function selectMessage(row: MessageRow): void {
+    cluster.selectedRow = row;
+    if (row.sentMs !== null) cluster.playhead.show(row.sentMs);
+  }
+
+  function actionOf(server: ServerView, isRunning: boolean): View.SeatAction | null {
+    const prompt = page.promptOf?.(server) ?? null;
+    if (prompt !== null) return prompt;
+    if (isRunning) return null;
+    const process = controls?.processOf(server);
+    if (process !== 'down' && process !== 'frozen') return page.seatActionOf?.(server) ?? null;
+    const [verb, label] =
+      process === 'down' ? (['start', 'Start'] as const) : (['thaw', 'Resume'] as const);
+    return {
+      label,
+      testid: verb,
+      onselect: () => controls?.inject({ verb, servers: [server.sid] }),
+    };
+  }
+</script>
+
+{#snippet serverMenu(server: ServerView, hasText: boolean)}
+  <ServerMenu
+    {server}
+    {faults}
+    {controls}
+    {hasText}
+    pageItems={page.menuItemsOf?.(server) ?? []}
+    onpartition={targets.length > 1 ? () => askPartition(server.sid) : null}
+  />
+{/snippet}
+
+<!-- A dot has no room for its button and menu, so its details have them. -->
+{#snippet dotActions()}
+  {#if selected !== undefined}
+    {const action = $derived(actionOf(selected.server, selected.status.isRunning))}
+    {@render serverMenu(selected.server, true)}
+    {#if action !== null}<SeatButton {action} />{/if}
+  {/if}
+{/snippet}
+
+<div
+  class="frame"
+  bind:clientWidth={diagram.width}
+  bind:clientHeight={diagram.height}
+  data-testid="ring"
+>
+  <div
+    class="corner"
+    bind:offsetWidth={diagram.cornerWidth}
+    bind:offsetHeight={diagram.cornerHeight}
+  >
+    {@render page.corner?.()}
+    {#if cluster.nextVoters !== null}
+      <JointQuorum
+        old={cluster.membership}
+        next={cluster.nextVoters}
+        acks={cluster.picture.changeAcks}
+      />
+    {/if}
+  </div>
+  <div
+    class="canvas"
+    style:width="{layout.area.width}rem"
+    style:height="{layout.area.height}rem"
+    style:scale={layout.scale === 1 ? null : layout.scale}
+  >
+    <ClientPills
+      {clients}
+      {layout}
+      highlighted={cluster.highlight.clients ?? []}
+      now={() => cluster.nowMs}
+    />
+    <ul aria-label="Servers" data-testid="members">
+      {#each diagram.servers as { server, status, lines } (server.sid)}
+        {const box = $derived(layout.servers.find(({ sid }) => sid === server.sid))}
+        {const wait = $derived(server.picture?.finalizeWait ?? null)}
+        {#if box !== undefined}
+          <ServerCard
+            {server}
+            {status}
+            {box}
+            {lines}
+            action={actionOf(server, status.isRunning)}
+            tag={page.tagOf?.(server) ?? null}
+            timeout={cluster.leaderTimeout(server)}
+            now={() => cluster.nowMs}
+            isHighlighted={cluster.highlight.servers?.includes(server.sid) ?? false}
+            onselect={() => (selection = { type: 'server', sid: server.sid })}
+          >
+            {#snippet menu()}{@render serverMenu(server, false)}{/snippet}
+            {#if wait !== null}<FinalizeWait {cluster} {wait} />{/if}
+          </ServerCard>
+        {/if}
+      {/each}
+    </ul>
+    <Strands {...diagram.strands} />
+    <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
+    {#if isLive}
+      <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
+      <LiveMessages
+        {cluster}
+        servers={layout.servers}
+        links={diagram.links}
+        {space}
+        directionOf={diagram.directionOf}
+        onselect={({ from, to }) => selectLink(from, to)}
+        onnote={(text) => (countText = text)}
+      />
+    {:else}
+      <PausedMessages
+        {cluster}
+        {layout}
+        {clients}
+        links={diagram.links}
+        space={{ ...space, obstacles: [...space.obstacles, ...diagram.strands.labels] }}
+        onselect={selectMessage}
+      />
+    {/if}
+    {#if controls !== null && targets.length > 1}
+      <PartitionGesture
+        area={layout.area}
+        servers={layout.servers.filter(({ sid }) => targets.includes(sid))}
+        onpartition={(groups) => controls.inject({ verb: 'partition', groups })}
+      />
+    {/if}
+  </div>
+</div>
+{#if page.footer !== undefined}
+  <div class="footer">
+    <div class="row grow">{@render page.footer(askPartition)}</div>
+    <span class="count muted">
+      {#if cluster.scene === 'room' && !needsRoomForFaults && !cluster.isBeforeJoining}<span
+          data-testid="carriers"
+        >
+          {describeCarriers(cluster)}
+        </span>{/if}
+      <span class={{ usual: countText === '' }} data-testid="drawn">{note}</span>
+    </span>
+    <Legend canInjectFaults={controls !== null} {isLive} />
+  </div>
+{/if}
+
+{#if selected !== undefined}
+  {const { sid } = $derived(selected.server)}
+  <ServerDetails
+    {cluster}
+    server={selected.server}
+    status={selected.status}
+    inside={page.inside}
+    clients={clients
+      .filter((each) => each.server === sid && each.isConnected)
+      .map(({ label }) => label)}
+    onlink={(peer) => selectLink(sid, peer)}
+    onclose={close}
+    footer={layout.servers.some((box) => box.sid === sid && box.shape === 'dot')
+      ? dotActions
+      : undefined}
+  />
+{:else if selection?.type === 'link'}
+  {const { low, high } = $derived(selection)}
+  <LinkDetails
+    {cluster}
+    {low}
+    {high}
+    directionOf={diagram.directionOf}
+    {controls}
+    onclose={close}
+  />
+{:else if selection?.type === 'partition' && controls !== null}
+  <PartitionDialog
+    sids={targets}
+    first={selection.sid}
+    isRoom={cluster.scene === 'room'}
+    inject={controls.inject}
+    onclose={close}
+  />
+{/if}
+
+<style>
+  .frame {
+    position: relative;
+    flex: 1;
+    min-height: 8rem;
+    contain: strict;
+    container-type: size;
+  }
+
+  .corner {
+    position: absolute;
+    z-index: 1;
+    width: 15rem;
+    padding-left: var(--space-4);
+  }
+
+  @container (width < 32rem) {
+    .corner {
+      width: 100%;
+      padding-right: var(--space-4);
+    }
+  }
+
+  .canvas {
+    position: absolute;
+    isolation: isolate;
+    transform-origin: 0 0;
+    /* A finger that moves sideways draws a partition, and one that moves up or down scrolls. */
+    touch-action: pan-y pinch-zoom;
+    user-select: none;
+  }
+
+  /* Above the links, although it comes first for the keyboard. */
+  ul {
+    position: absolute;
+    z-index: 1;
+    inset: 0;
+    margin: 0;
+    padding: 0;
+    list-style: none;
+    pointer-events: none;
+  }
+
+  ul > :global(li) {
+    pointer-events: auto;
+  }
+
+  .footer {
+    display: flex;
+    flex: none;
+    gap: var(--space-2);
+    align-items: center;
+    min-height: 2.5rem;
+    padding: 0 var(--space-2) var(--space-2) var(--space-4);
+  }
+
+  .count {
+    display: grid;
+    line-height: 1.3;
+    max-width: max(50%, 100% - 16rem);
+    font-size: var(--text-xs);
+    font-variant-numeric: tabular-nums;
+    text-align: end;
+  }
+
+  /* A phone has room for one note. The legend also says that messages are slowed down. */
+  @container (width < 29rem) {
+    span + .usual,
+    .count > span:has(+ :not(.usual)) {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,134 @@
+<!-- The cluster view of a room, connected to the room's faults and audience. -->
+<script lang="ts">
+  import { onMount, type Snippet } from 'svelte';
+  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import { formatFault } from '../../../faults/fault.ts';
+  import type { Admin, ControlAdmin, Member, RoomFault } from '../../../room/membership/admin.ts';
+  import ErrorText from '../../base/design/ErrorText.svelte';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import type { InsideReader } from '../inside/insideReader.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import type { SessionSource } from '../../state/roomSessions.ts';
+  import ClusterView from './ClusterView.svelte';
+  import FaultList from './FaultList.svelte';
+  import { hasFault } from './faults.ts';
+  import { isPresent } from './peerLinks.ts';
+  import { markClientCounts, markCutOffClients, markDisconnectedClients } from './roomClients.ts';
+  import { UNKNOWN_LABEL } from './serverStatus.ts';
+  import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    server: Admin;
+    members: readonly Member[];
+    sessions: SessionSource;
+    /** The demo's workers, by session id. */
+    workers?: readonly ClientMark[] | undefined;
+    seatActionOf?: SeatActionOf | undefined;
+    /** Entries at the top of a server's menu. */
+    menuItemsOf?: ((server: ServerView) => readonly MenuItem[]) | undefined;
+    /** A word or two for the title bar of a server that is not this tab. */
+    tagOf?: ((server: ServerView) => string | null) | undefined;
+    corner?: Snippet | undefined;
+    /** Buttons below the diagram. */
+    actions?: Snippet | undefined;
+  }
+
+  const {
+    cluster,
+    server,
+    members,
+    sessions,
+    workers = [],
+    seatActionOf,
+    menuItemsOf,
+    tagOf,
+    corner,
+    actions,
+  }: Props = $props();
+
+  let control = $state.raw<ControlAdmin | null>(null);
+  let faults: readonly RoomFault[] = $state.raw([]);
+  /** Why the last fault was refused. */
+  let refusal: string | null = $state(null);
+
+  // Clients and buttons belong to the present. A past moment shows the faults that its events report.
+  const isLive = $derived(cluster.playhead.isLive);
+  const hasOwnFault = $derived(faults.some((fault) => fault.server === cluster.timeline.self));
+  const controls: FaultControls | null = $derived.by(() => {
+    const admin = control;
+    if (admin === null || server.right !== 'control') return null;
+    return {
+      inject: (fault) =>
+        void admin.fault(formatFault(fault), Infinity).then((reason) => (refusal = reason)),
+      processOf,
+      clientsOf: (sid) => admin.sessionsAt(sid),
+    };
+  });
+  // A session gets only its first pill, which says the most about it.
+  const clients = $derived(
+    [
+      ...workers,
+      ...markClientCounts(members, (sid) => cluster.picture.isLastKnown(sid)),
+      ...markCutOffClients(cluster),
+      ...markDisconnectedClients(cluster, members, sessions),
+    ].filter((mark, at, all) => all.findIndex(({ id }) => id === mark.id) === at),
+  );
+
+  const inside: InsideReader = {
+    canRead: (sid) => sid === cluster.timeline.self,
+    read: () => server.inside(),
+  };
+
+  function processOf(view: ServerView): ProcessStatus {
+    if (hasFault(faults, view.sid, 'sleep')) return 'frozen';
+    if (hasFault(faults, view.sid, 'life')) return 'down';
+    if (!isPresent(view)) return 'unavailable';
+    return view.presence === 'here' && view.state === null ? 'down' : 'running';
+  }
+
+  onMount(() => {
+    const update = (): void => {
+      const active = control?.faults ?? [];
+      if (active.length > 0 || faults.length > 0) faults = active;
+    };
+    void server.control().then((loaded) => {
+      control = loaded;
+      update();
+    });
+    return server.onChange(update);
+  });
+</script>
+
+<ClusterView
+  {cluster}
+  {corner}
+  absenceLabels={cluster.isBeforeJoining ? { absent: UNKNOWN_LABEL } : undefined}
+  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf, inside }}
+>
+  {#snippet footer()}
+    {@render actions?.()}
+    {#if refusal !== null}
+      <ErrorText testid="fault-refused">
+        {refusal}
+        <button class="link" onclick={() => (refusal = null)}>Dismiss</button>
+      </ErrorText>
+    {/if}
+    <FaultList
+      {faults}
+      nameOf={(session) => workers.find(({ id }) => id === session)?.label}
+      self={cluster.timeline.self}
+      isPastShown={!isLive}
+    >
+      {#if controls !== null}
+        <button class="small" onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
+          Heal
+        </button>
+      {:else if hasOwnFault}
+        <button class="small" onclick={() => control?.endOwnFaults()} data-testid="heal-own">
+          Heal this server
+        </button>
+      {/if}
+    </FaultList>
+  {/snippet}
+</ClusterView>

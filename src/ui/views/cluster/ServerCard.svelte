@@ -1,0 +1,330 @@
+<!-- A server as a small window, a chip or a dot. A click anywhere on it opens its details. -->
+<script lang="ts">
+  import Snowflake from '@lucide/svelte/icons/snowflake';
+  import type { Snippet } from 'svelte';
+  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import type { Timeout } from '../../../events/state/timeouts.ts';
+  import RoleBadge from '../../base/design/RoleBadge.svelte';
+  import { ROLES } from '../../base/design/roles.ts';
+  import TimeoutRing from '../../base/design/TimeoutRing.svelte';
+  import Zxid from '../../base/design/Zxid.svelte';
+  import { boxStyle } from './geometry.ts';
+  import type { ServerBox } from './layout.ts';
+  import SeatButton from './SeatButton.svelte';
+  import type { ServerStatus } from './serverStatus.ts';
+  import type { SeatAction } from './types.ts';
+
+  interface Props {
+    server: ServerView;
+    status: ServerStatus;
+    box: ServerBox;
+    /** The page's own state lines, which replace the default one. */
+    lines: readonly string[];
+    action: SeatAction | null;
+    /** Says where the server runs, if not in this tab. */
+    tag: string | null;
+    /** Set while it waits for a silent leader. */
+    timeout: Timeout | undefined;
+    now: () => number;
+    isHighlighted: boolean;
+    onselect: () => void;
+    menu: Snippet;
+    /** Drawn along the bottom edge. */
+    children: Snippet;
+  }
+
+  const {
+    server,
+    status,
+    box,
+    lines,
+    action,
+    tag,
+    timeout,
+    now,
+    isHighlighted,
+    onselect,
+    menu,
+    children,
+  }: Props = $props();
+
+  /** Longer labels leave no room for a badge beside the button. */
+  const MAX_SHORT_LABEL_LENGTH = 7;
+
+  const role = $derived(status.role === null ? null : ROLES[status.role]);
+  const label = $derived(role?.label ?? status.label);
+  const isActionWide = $derived(
+    action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
+  );
+  /** A wide button replaces the badge, which would make a closed server look like an unused seat. */
+  const shownTag = $derived(
+    tag ??
+      (isActionWide && server.presence === 'absent' && server.disk === 'here'
+        ? status.label
+        : null),
+  );
+  const chipLine = $derived.by(() => {
+    if (!status.isRunning) return label;
+    return (
+      lines[0] ??
+      status.chipLine ??
+      (server.isSelf && timeout === undefined ? `${label} · this tab` : label)
+    );
+  });
+  const description = $derived(
+    [label, status.fault, ...(lines.length > 0 ? lines : [status.line])].filter(Boolean).join(', '),
+  );
+</script>
+
+{#snippet ring()}{#if timeout !== undefined}<TimeoutRing
+      {...timeout}
+      {now}
+      label="Waiting for the leader"
+    />{/if}{/snippet}
+
+<li
+  class={[
+    `as-${box.shape}`,
+    { leader: status.role === 'LEADING', self: server.isSelf, absent: !status.isRunning },
+    { highlight: isHighlighted, faulty: status.fault !== null, frozen: status.isFrozen },
+  ]}
+  style={boxStyle(box)}
+  style:--role={role === null ? null : `var(${role.color})`}
+  style:--role-soft={role === null ? null : `var(${role.color}-soft)`}
+  data-testid="member"
+  data-sid={server.sid}
+  data-state={server.state ?? 'ABSENT'}
+  data-presence={server.presence}
+>
+  <div class="title">
+    <button
+      class="name"
+      title={box.shape === 'card' ? null : `Server ${server.sid}: ${description}`}
+      aria-haspopup="dialog"
+      onclick={onselect}
+      data-testid="explain-server"
+    >
+      {#if role !== null && box.shape !== 'card'}<role.icon />{/if}
+      {#if status.isFrozen && box.shape !== 'card'}<Snowflake />{/if}
+      <span>
+        <span class={{ 'visually-hidden': box.shape === 'dot' }}>Server</span>
+        {server.sid}
+      </span>
+    </button>
+    {#if box.shape === 'card' && (server.isSelf || shownTag !== null)}<span
+        class={['tag', { accent: server.isSelf }]}
+      >
+        {server.isSelf ? 'this tab' : shownTag}
+      </span>{/if}
+    {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
+  </div>
+  {#if box.shape === 'card'}
+    <div class="body">
+      {#if action !== null && isActionWide}
+        <SeatButton {action} class="wide" />
+      {:else}
+        <div class="badges">
+          <RoleBadge
+            state={status.role}
+            fallback={status.label}
+            isFrozen={status.isFrozen === true}
+          />
+          {#if action === null}{@render ring()}{/if}
+          {#if action !== null}<SeatButton {action} class="small" />{/if}
+        </div>
+        {#if status.fault !== null}<p class="error" data-testid="disk">{status.fault}</p>{/if}
+        {#each lines as line, index (index)}
+          <p class="truncate">{line}</p>
+        {:else}
+          {#if status.fault === null}
+            <p class="truncate">
+              {status.line}
+              {#if status.zxid !== undefined}<Zxid value={status.zxid} />{/if}
+            </p>
+          {/if}
+        {/each}
+      {/if}
+    </div>
+  {:else if box.shape === 'chip'}
+    <p class="caption">
+      {#if status.fault !== null}
+        <span class="error" data-testid="disk">{status.fault}</span>
+      {:else if !isActionWide}
+        <span class="truncate">{chipLine}</span>
+      {/if}
+      {#if action !== null}<SeatButton {action} class="link" />{:else}{@render ring()}{/if}
+    </p>
+    {#if status.isRunning}<span class="visually-hidden">{description}</span>{/if}
+  {:else}
+    <span class="visually-hidden">{server.isSelf ? `this tab, ${description}` : description}</span>
+  {/if}
+  {@render children()}
+</li>
+
+<style>
+  li {
+    position: absolute;
+    display: flex;
+    flex-direction: column;
+    border: 1px solid var(--border);
+    border-radius: 0.6875rem;
+    background: var(--surface);
+    box-shadow: var(--shadow);
+    white-space: nowrap;
+    transition: border-color 0.25s;
+  }
+
+  li:has(.name:hover) {
+    border-color: var(--accent);
+  }
+
+  .leader {
+    border-color: var(--leader);
+  }
+
+  .self {
+    box-shadow: 0 0 0 0.1875rem color-mix(in srgb, var(--accent) 22%, transparent);
+  }
+
+  .absent {
+    border: 1px dashed var(--wire);
+    box-shadow: none;
+    color: var(--text-muted);
+  }
+
+  .frozen {
+    --role: var(--danger);
+
+    border: 1px solid var(--danger);
+    background: var(--danger-soft);
+  }
+
+  .frozen .badges > :global(.badge) {
+    padding-inline: 0;
+  }
+
+  .title {
+    display: flex;
+    flex: none;
+    gap: 0.375rem;
+    align-items: center;
+    height: 1.875rem;
+    padding: 0 0.125rem 0 0.6875rem;
+    border-radius: 0.625rem 0.625rem 0 0;
+  }
+
+  .as-card:not(.absent) .title {
+    background: var(--surface-muted);
+  }
+
+  .tag {
+    padding: 0 0.3125rem;
+    font-size: 0.6875rem;
+  }
+
+  .tag:not(.accent) {
+    padding: 0;
+    background: none;
+  }
+
+  .name {
+    gap: 0.25rem;
+    min-height: 0;
+    padding: 0;
+    border: 0;
+    outline: none;
+    background: none;
+    box-shadow: none;
+    color: inherit;
+    font-weight: 650;
+  }
+
+  /* Makes the whole server the button's target. */
+  .name::after {
+    content: '';
+    position: absolute;
+    inset: -1px;
+    border-radius: 0.6875rem;
+  }
+
+  .name:focus-visible::after {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+
+  .name :global(svg) {
+    color: var(--role);
+  }
+
+  .menu {
+    position: relative;
+    display: flex;
+    margin-left: auto;
+  }
+
+  .body {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    justify-content: center;
+    padding: 0 0.6875rem 0.125rem;
+  }
+
+  .badges {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    height: 1.625rem;
+    margin-bottom: 0.25rem;
+  }
+
+  p {
+    min-height: 1.125rem;
+    margin: 0;
+    font-size: 0.78rem;
+    line-height: 1.125rem;
+  }
+
+  p:not(.error) {
+    color: var(--text-muted);
+  }
+
+  .as-chip .title {
+    height: 1.625rem;
+    padding-left: 0.5625rem;
+    font-size: var(--text-sm);
+  }
+
+  .as-chip.leader,
+  .as-dot:not(.absent) {
+    background: var(--role-soft, var(--surface));
+  }
+
+  .caption {
+    display: flex;
+    gap: 0.25rem;
+    justify-content: space-between;
+    margin-top: -0.1875rem;
+    padding: 0 0.5625rem;
+    font-size: var(--text-xs);
+  }
+
+  .as-dot:not(.absent) {
+    color: var(--role);
+  }
+
+  .as-dot.faulty {
+    border-color: var(--danger);
+  }
+
+  .as-dot .title {
+    justify-content: center;
+    height: 100%;
+    padding: 0;
+    font-size: var(--text-xs);
+  }
+
+  .as-dot .name {
+    gap: 0.125rem;
+  }
+</style>

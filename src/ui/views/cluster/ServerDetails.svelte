@@ -1,0 +1,169 @@
+<!-- Explains a server at the shown moment: a plain summary first, then its numbers and how it got there. -->
+<script lang="ts">
+  import { type Snippet, untrack } from 'svelte';
+  import { explainServerState, type StateAnswer } from '../../../events/text/explainServerState.ts';
+  import type { ServerMode } from '../../../core/ports/inside.ts';
+  import { isReadOnly, isServing, type ServerView } from '../../../events/state/serverViews.ts';
+  import Dialog from '../../base/design/Dialog.svelte';
+  import LoadError from '../../base/design/LoadError.svelte';
+  import RoleBadge from '../../base/design/RoleBadge.svelte';
+  import Zxid from '../../base/design/Zxid.svelte';
+  import Evidence from '../explain/Evidence.svelte';
+  import type { InsideReader } from '../inside/insideReader.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { isPresent } from './peerLinks.ts';
+  import { roleRows } from './roleRows.ts';
+  import type { ServerStatus } from './serverStatus.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    server: ServerView;
+    status: ServerStatus;
+    /** The labels of its clients. */
+    clients: readonly string[];
+    inside?: InsideReader | undefined;
+    onlink: (peer: number) => void;
+    onclose: () => void;
+    footer?: Snippet | undefined;
+  }
+
+  const { cluster, server, status, clients, inside, onlink, onclose, footer }: Props = $props();
+
+  const MODES = {
+    LEADING: 'leader',
+    FOLLOWING: 'follower',
+    OBSERVING: 'observer',
+    LOOKING: null,
+    none: 'standalone',
+  } as const;
+
+  const sid = $derived(server.sid);
+  const summary = $derived(status.summary);
+  const isRunning = $derived(status.isRunning);
+  const reader = $derived(inside?.canRead(sid) === true ? inside : undefined);
+  const mode: ServerMode | null = $derived.by(() => {
+    if (!isRunning || cluster.scene === 'logs') return null;
+    if (isReadOnly(server, cluster.picture)) return 'read-only';
+    return isServing(server, cluster.picture) ? MODES[server.state ?? 'none'] : null;
+  });
+  const hasInside = $derived(reader !== undefined || mode !== null);
+  // Text logs leave out too much, such as the learners that a leader has lost.
+  const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
+  let openQuestion: string | null = $state(null);
+  let lastAnswers: readonly StateAnswer[] = [];
+  // They change only with the summary, and not while the user is reading one.
+  const answers = $derived.by(() => {
+    if (openQuestion === null) lastAnswers = summary === '' ? [] : untrack(currentAnswers);
+    return lastAnswers;
+  });
+  const peers = $derived(
+    cluster.servers.filter(
+      (peer) =>
+        peer.sid !== sid &&
+        isPresent(peer) &&
+        (peer.kind === 'participant' || server.kind === 'participant'),
+    ),
+  );
+
+  /** A process can die without an event, so only its departure is certain to hold for a server that is not running. */
+  function currentAnswers(): readonly StateAnswer[] {
+    return explainServerState(cluster.explanations, sid).filter(
+      ({ why }) => isRunning || ['presence', 'stopped'].includes(why.record.event.type),
+    );
+  }
+</script>
+
+<Dialog title="Server {sid}" {onclose} {footer} isWide={hasInside} testid="why-server">
+  <p class="summary">{summary}</p>
+  <dl class={{ columns: hasInside }}>
+    <dt>State</dt>
+    <dd class="row">
+      <RoleBadge state={status.role} fallback={status.label} />
+      {#if status.zxid === undefined}<span class="muted">{status.line}</span>{/if}
+      {#if status.fault !== null}<span class="tag danger">{status.fault}</span>{/if}
+    </dd>
+    {#each rows as { label, text } (label)}
+      <dt>{label}</dt>
+      <dd>{text}</dd>
+    {/each}
+    {#if isRunning && server.saved !== null}
+      <dt>Last logged</dt>
+      <dd><Zxid value={server.saved} /></dd>
+    {/if}
+    {#if isRunning && server.applied !== null}
+      <dt>Last applied</dt>
+      <dd><Zxid value={server.applied} /></dd>
+    {/if}
+    {#if clients.length > 0}
+      <dt>Clients</dt>
+      <dd>{clients.join(', ')}</dd>
+    {/if}
+    {#if isPresent(server) && peers.length > 0}
+      <dt>Peer links</dt>
+      <dd class="row">
+        {#each peers as peer (peer.sid)}
+          <button class="small" onclick={() => onlink(peer.sid)}>Server {peer.sid}</button>
+        {/each}
+      </dd>
+    {/if}
+  </dl>
+  {#each answers as { question, why } (question)}
+    <details
+      name="why-server"
+      ontoggle={({ currentTarget }) => {
+        if (currentTarget.open) openQuestion = question;
+        else if (openQuestion === question) openQuestion = null;
+      }}
+    >
+      <summary>{question}</summary>
+      <div class="stack">
+        <p>{why.sentence}</p>
+        <Evidence reason={why} />
+      </div>
+    </details>
+  {/each}
+  {#if hasInside}
+    {#await import('../inside/ServerInside.svelte') then { default: ServerInside }}
+      <ServerInside {sid} {reader} {mode} sids={cluster.servers.map((each) => each.sid)} />
+    {:catch}
+      <LoadError />
+    {/await}
+  {/if}
+</Dialog>
+
+<style>
+  .summary {
+    font-size: var(--text-prose);
+  }
+
+  dl {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: var(--space-2) var(--space-4);
+    align-items: center;
+    margin: 0;
+  }
+
+  @media (width >= 52rem) {
+    .columns {
+      grid-template-columns: repeat(2, auto minmax(0, 1fr));
+    }
+  }
+
+  dt {
+    color: var(--text-muted);
+  }
+
+  dd {
+    margin: 0;
+  }
+
+  details {
+    padding-top: var(--space-3);
+    border-top: 1px solid var(--border);
+  }
+
+  details > div {
+    margin-top: var(--space-2);
+  }
+</style>

@@ -1,0 +1,141 @@
+/** Derives everything that the cluster view draws from the cluster's state and the available space. */
+
+import { untrack } from 'svelte';
+import { textWidth } from '../../base/util/textWidth.ts';
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import { pageSize } from '../../base/util/pageSize.svelte.ts';
+import { directionIn, type DirectionOf } from './faults.ts';
+import type { Box, Size } from './geometry.ts';
+import type { Space } from './labelLayout.ts';
+import { layOut, type Layout, type LayoutInput } from './layout.ts';
+import { drawnLinks, placeLinkTags } from './peerLinks.ts';
+import { serverStatus } from './serverStatus.ts';
+import {
+  hasRoomForStrands,
+  layOutStrands,
+  placeStrandLabels,
+  requestPortLabels,
+} from './strands.ts';
+import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
+
+interface DiagramInput {
+  readonly cluster: ClusterState;
+  readonly faults: readonly ShownFault[];
+  readonly links: readonly PeerLink[] | undefined;
+  readonly absenceLabels: AbsenceLabels | undefined;
+  readonly linesOf: ((sid: number) => readonly string[]) | undefined;
+}
+
+const MAX_LINE_COUNT = 3;
+const CLIENT_FONT_SIZE = 0.78;
+const CLIENT_PADDING = 1.4;
+const RING_WIDTH = 3.25;
+const WORKER_ICONS_WIDTH = 2.25;
+const MAX_CLIENT_WIDTH = 7;
+
+export class Diagram {
+  /** Measured sizes, in pixels. */
+  width = $state(0);
+  height = $state(0);
+  cornerWidth = $state(0);
+  cornerHeight = $state(0);
+
+  readonly #getInput: () => DiagramInput;
+  readonly #getClients: () => readonly ClientMark[];
+  readonly #input = $derived.by(() => this.#getInput());
+
+  /** `getClients` is separate because clients change in every frame of playback, and servers do not depend on them. */
+  constructor(getInput: () => DiagramInput, getClients: () => readonly ClientMark[]) {
+    this.#getInput = getInput;
+    this.#getClients = getClients;
+  }
+
+  readonly directionOf: DirectionOf = (from, to) => {
+    const recorded = this.#input.cluster.picture.cable(from, to);
+    return recorded === 'open' ? directionIn(this.#input.faults, from, to) : recorded;
+  };
+
+  readonly #context = $derived.by(() => {
+    const { cluster, faults, links, absenceLabels } = this.#input;
+    const { scene, picture, servers } = cluster;
+    const { directionOf } = this;
+    const { disabledRule } = cluster.timeline;
+    return { scene, picture, servers, faults, links, absenceLabels, directionOf, disabledRule };
+  });
+
+  readonly servers = $derived(
+    this.#context.servers.map((server) => ({
+      server,
+      status: serverStatus(server, this.#context),
+      lines: this.#input.linesOf?.(server.sid).slice(0, MAX_LINE_COUNT) ?? [],
+    })),
+  );
+
+  readonly #layoutInput: LayoutInput = $derived.by(() => {
+    const inRem = (width: number, height: number): Size => ({
+      width: width / pageSize.rem,
+      height: height / pageSize.rem,
+    });
+    const { picture, servers } = this.#context;
+    const voters = picture.membership.allVoters;
+    const lineCounts = this.servers.map(
+      ({ lines, status }) => lines.length + (status.fault === null ? 0 : 1),
+    );
+    return {
+      area: inRem(this.width, this.height),
+      corner: this.cornerHeight === 0 ? inRem(0, 0) : inRem(this.cornerWidth, this.cornerHeight),
+      voters,
+      observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
+      lineCount: Math.max(1, ...lineCounts),
+      clients: this.#getClients().map(({ id, label, server, status, timeout, colour }) => ({
+        id,
+        server,
+        width:
+          Math.min(textWidth(label, CLIENT_FONT_SIZE, true) + CLIENT_PADDING, MAX_CLIENT_WIDTH) +
+          (timeout === undefined ? 0 : RING_WIDTH) +
+          (colour === undefined ? 0 : WORKER_ICONS_WIDTH),
+        hasStatus: status !== null,
+        isWorker: colour !== undefined,
+      })),
+    };
+  });
+
+  /** Servers change with every write, but the layout is slow, so it depends only on this text. */
+  readonly #layoutKey = $derived(JSON.stringify(this.#layoutInput));
+  readonly layout: Layout = $derived.by(() => {
+    void this.#layoutKey;
+    return layOut(untrack(() => this.#layoutInput));
+  });
+
+  readonly links = $derived(
+    drawnLinks(
+      this.layout.servers,
+      this.#context,
+      !this.#input.cluster.hasPlainLinks &&
+        hasRoomForStrands(this.layout.servers, this.layout.area),
+    ),
+  );
+
+  readonly #boxes: readonly Box[] = $derived([
+    this.layout.corner,
+    ...this.layout.servers,
+    ...this.layout.clients.boxes.values(),
+  ]);
+
+  readonly linkTags = $derived(placeLinkTags(this.links, this.layout.area, this.#boxes));
+
+  /** Where messages may go. */
+  readonly space: Space = $derived({
+    area: this.layout.area,
+    obstacles: [...this.#boxes, ...this.linkTags.values()],
+  });
+
+  /** The links are new objects after every write, but their strands rarely change. */
+  readonly #strandsKey = $derived(JSON.stringify([this.links, this.space]));
+  readonly strands = $derived.by(() => {
+    void this.#strandsKey;
+    const [links, space] = untrack(() => [this.links, this.space] as const);
+    const strands = layOutStrands(links);
+    return { strands, labels: placeStrandLabels(requestPortLabels(strands), links, space) };
+  });
+}

@@ -1,0 +1,162 @@
+/** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
+
+import type { ActiveFault } from '../../../faults/faultState.ts';
+import { describeFault } from '../../../room/control/faultText.ts';
+import type { ClientNameOf, ShownFault } from './types.ts';
+
+export type Direction = 'open' | 'slow' | 'held';
+
+/** Returns the state of the traffic from one server to another. */
+export type DirectionOf = (from: number, to: number) => Direction;
+
+export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
+  readonly text: string;
+}
+
+/** A fault from the page lasts for an hour, and nobody waits for that. */
+const MAX_COUNTDOWN_MS = 120_000;
+const LIST = new Intl.ListFormat('en-GB');
+
+/** Such as "server 3" or "servers 1 and 2". */
+export const serversText = (sids: readonly number[]): string =>
+  `${sids.length === 1 ? 'server' : 'servers'} ${LIST.format(sids.map(String))}`;
+
+/** What a partition will do. In a room, a tab's clients use the same links as its server, and faults expire. */
+export function describePartition(
+  isolated: readonly number[],
+  others: readonly number[],
+  isRoom: boolean,
+): string {
+  const cut = `No messages will pass between ${serversText(isolated)} and ${serversText(others)}.`;
+  return isRoom
+    ? `${cut} A tab’s clients will reach only the servers on its side. The partition lasts until you heal it, at most an hour.`
+    : `${cut} Clients can still reach every server.`;
+}
+
+/** Who caused a fault, and how long it still lasts. `self` is this tab's server. */
+export function describeOrigin(by: number, self: number | undefined, leftMs: number): string {
+  const origin = by === self ? 'by you' : `by the user at server ${by}`;
+  if (leftMs > MAX_COUNTDOWN_MS) return origin;
+  return `${origin} · heals in ${Math.max(0, Math.ceil(leftMs / 1_000))} s`;
+}
+
+export function directionIn(faults: readonly ShownFault[], from: number, to: number): Direction {
+  const found = faults.filter(({ server, part }) => server === to && part === `from ${from}`);
+  if (found.length === 0) return 'open';
+  return found.some(({ state }) => state === 'held') ? 'held' : 'slow';
+}
+
+export function diskFaultOf(
+  faults: readonly ShownFault[],
+  sid: number,
+): 'slow' | 'full' | 'empty' | null {
+  const own = faults.filter(({ server }) => server === sid);
+  if (own.some(({ state }) => state === 'empty')) return 'empty';
+  const state = own.find(({ part }) => part === 'disk')?.state;
+  return state === 'slow' || state === 'full' ? state : null;
+}
+
+export const hasFault = (
+  faults: readonly ShownFault[],
+  sid: number,
+  part: ShownFault['part'],
+): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
+
+export const wasEnded = (
+  faults: readonly ShownFault[],
+  sid: number,
+  state: 'crashed' | 'poweredOff',
+): boolean =>
+  faults.some(
+    ({ server, active }) => server === sid && active?.kind === 'process' && active.state === state,
+  );
+
+export const showFaults = (active: readonly ActiveFault[]): readonly ShownFault[] =>
+  active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));
+
+/** The other end of a fault of a link, or null for other faults. */
+function peerOf({ part }: ShownFault): number | null {
+  const peer = /^(?:from|link) (\d+)$/.exec(part)?.[1];
+  return peer === undefined ? null : Number(peer);
+}
+
+/** Every affected server reports its own part of a fault. This merges the parts into one line for each fault. */
+export function summarizeFaults(
+  faults: readonly ShownFault[],
+  nameOf?: ClientNameOf,
+): readonly FaultLine[] {
+  const isCut = (a: number, b: number): boolean =>
+    directionIn(faults, a, b) === 'held' && directionIn(faults, b, a) === 'held';
+  const cutPeers = new Map<number, Set<number>>();
+  const lines = new Map<string, ShownFault>();
+  let firstCut: ShownFault | null = null;
+  for (const fault of faults) {
+    const peer = peerOf(fault);
+    if (peer !== null && fault.state === 'held' && isCut(fault.server, peer)) {
+      cutPeers.set(fault.server, (cutPeers.get(fault.server) ?? new Set<number>()).add(peer));
+      firstCut ??= fault;
+    } else lines.set(describe(fault, faults, nameOf), fault);
+  }
+  const cuts = describeCuts(cutPeers).map((text) => ({ ...firstCut, text }));
+  return [...cuts, ...[...lines].map(([text, fault]) => ({ ...fault, text }))];
+}
+
+/** Both ends of a link, and all servers that refuse a client, get the same text. */
+function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: ClientNameOf): string {
+  const { server, state, text } = fault;
+  const peer = peerOf(fault);
+  if (peer === null) {
+    const crashed = all.filter((other) => isSameCrash(fault, other)).map((other) => other.server);
+    if (crashed.length > 1)
+      return `Servers ${LIST.format(crashed.sort((a, b) => a - b).map(String))} were crashed`;
+    return fault.active?.kind === 'cutOff'
+      ? `${nameOf?.(fault.active.client) ?? `Client ${fault.active.client}`} is cut off from the servers`
+      : `Server ${server} ${text}`;
+  }
+  const ends = serversText([Math.min(server, peer), Math.max(server, peer)]);
+  if (state === 'broken') return `The connections between ${ends} were reset`;
+  if (state === 'held') return `Messages from server ${peer} do not reach server ${server}`;
+  return directionIn(all, server, peer) === 'slow'
+    ? `The link between ${ends} is slow`
+    : `Messages from server ${peer} to server ${server} are delayed`;
+}
+
+/** Each server of a room reports the end of one command by its own clock. */
+const SAME_END_MS = 1_000;
+
+const isCrash = ({ active }: ShownFault): boolean =>
+  active?.kind === 'process' && active.state === 'crashed';
+
+const isSameCrash = (one: ShownFault, other: ShownFault): boolean =>
+  isCrash(one) &&
+  isCrash(other) &&
+  one.by === other.by &&
+  Math.abs(Number(one.endsAtMs) - Number(other.endsAtMs)) < SAME_END_MS;
+
+function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): readonly string[] {
+  const sorted = (sids: Iterable<number>): number[] => [...sids].sort((a, b) => a - b);
+  // Servers that have lost the same peers are on the same side.
+  const sides = new Map<string, { readonly sids: number[]; readonly peers: readonly number[] }>();
+  for (const sid of sorted(cutPeers.keys())) {
+    const peers = sorted(cutPeers.get(sid) ?? []);
+    const side = sides.get(peers.join()) ?? { sids: [], peers };
+    side.sids.push(sid);
+    sides.set(peers.join(), side);
+  }
+  const groups = [...sides.values()].sort((a, b) => a.sids.length - b.sids.length);
+  const isPartition = groups.every(
+    ({ sids, peers }) => sids.length + peers.length === cutPeers.size,
+  );
+  if (isPartition && groups.length > 2) {
+    return [`The network is partitioned: ${groups.map(({ sids }) => sids.join(', ')).join(' | ')}`];
+  }
+  const described = new Set<number>();
+  return groups.flatMap(({ sids, peers }) => {
+    const rest = peers.filter((peer) => !described.has(peer));
+    for (const sid of sids) described.add(sid);
+    if (rest.length === 0) return [];
+    return sids.length === 1
+      ? `Server ${sids.join()} is cut off from ${serversText(rest)}`
+      : `Servers ${LIST.format(sids.map(String))} are cut off from ${serversText(rest)}`;
+  });
+}

@@ -1,0 +1,145 @@
+/**
+ * Places the pills on links so that they cover nothing. A pill gets the longest of its labels that fits, and shrinks to a
+ * dot if none does. Lengths are in rem. Pure.
+ */
+
+import { formatMessageLabel } from '../../../events/text/messageLabels.ts';
+import type { MessageRow } from '../../../events/timeline/rows.ts';
+import { textWidth } from '../../base/util/textWidth.ts';
+import {
+  angleOf,
+  type Box,
+  boxAt,
+  crosses,
+  distance,
+  inflate,
+  isInside,
+  overlaps,
+  pathBetween,
+  pointAt,
+  type Segment,
+  type Size,
+  stepAside,
+} from './geometry.ts';
+
+export interface Route {
+  readonly from: Box;
+  readonly to: Box;
+  /** Longest first. */
+  readonly labels: readonly string[];
+  /** On a link that is cut, a flight ends before the middle. */
+  readonly isCut?: boolean;
+  /** How far its strand is to the right of the link's middle. */
+  readonly aside?: number;
+}
+
+export interface Space {
+  readonly area: Size;
+  /** Servers, clients and everything else that a pill must not cover. */
+  readonly obstacles: readonly Box[];
+}
+
+export interface Pill extends Box {
+  /** Null for a dot. */
+  readonly label: string | null;
+  /** The direction of travel, in radians. */
+  readonly angle: number;
+}
+
+/** A pill that travels along `path`, starting at `startMs`. Its box is at the start of the path. */
+export interface MovingPill extends Pill {
+  readonly path: Segment;
+  readonly startMs: number;
+}
+
+const FONT_SIZE = 0.72;
+/** The padding and the arrow. */
+const LABEL_EXTRA_WIDTH = 1.75;
+const LABEL_HEIGHT = 1.3;
+const DOT: Size = { width: 0.65, height: 0.65 };
+const GAP = 0.1;
+/** A pill that stands still leaves this much of a strand's ends uncovered. */
+const ARROWHEAD = 0.8;
+const CUT_FRACTION = 0.35;
+/** A label needs this much travel to be seen moving. */
+const MIN_TRAVEL = 0.75;
+/** How far a pill may step aside from its link to pass another, to its right first. */
+const SIDESTEPS = [1, -1].flatMap((side) => Array.from({ length: 14 }, (_, i) => side * i * 0.2));
+/** The number of moments at which two moving pills are checked for a collision. */
+const COLLISION_SAMPLE_COUNT = 24;
+
+/** A message's whole label, then only its name. A vote has no shorter form, since its content is what matters. */
+export function pillLabels(row: MessageRow): readonly string[] {
+  const label = formatMessageLabel(row);
+  return row.kind === 'vote' ? [label] : [label, ...label.split(' ', 1)];
+}
+
+const sizeOf = (label: string | null): Size =>
+  label === null
+    ? DOT
+    : { width: textWidth(label, FONT_SIZE) + LABEL_EXTRA_WIDTH, height: LABEL_HEIGHT };
+
+function pathOf({ from, to, aside }: Route, label: string | null): Segment | null {
+  const { width, height } = sizeOf(label);
+  const path = pathBetween(from, to, { width: width + 2 * GAP, height: height + 2 * GAP }, aside);
+  return path !== null && label !== null && distance(...path) < MIN_TRAVEL ? null : path;
+}
+
+/** Places a pill that stands at `fraction` of its route. Returns null if not even a dot fits near there. */
+export function placePill(route: Route, fraction: number, { area, obstacles }: Space): Pill | null {
+  const angle = angleOf([route.from, route.to]);
+  for (const label of [...route.labels, null]) {
+    const path = pathOf(route, label);
+    if (path === null) continue;
+    const margin = route.aside ? Math.min(ARROWHEAD / distance(...path), 0.3) : 0;
+    const point = pointAt(path, margin + fraction * (1 - 2 * margin));
+    const size = sizeOf(label);
+    for (const aside of SIDESTEPS) {
+      const box = boxAt(stepAside(point, angle, aside), size);
+      if (isInside(box, area) && !obstacles.some((other) => overlaps(box, other, GAP))) {
+        return { ...box, label, angle };
+      }
+    }
+  }
+  return null;
+}
+
+/** Plans a whole flight. It gets a label only if that touches neither an obstacle nor a label in `others` on its way. */
+export function planFlight(
+  route: Route,
+  startMs: number,
+  durationMs: number,
+  others: readonly MovingPill[],
+  { area, obstacles }: Space,
+): MovingPill | null {
+  const angle = angleOf([route.from, route.to]);
+  for (const label of [...route.labels, null]) {
+    const whole = pathOf(route, label);
+    if (whole === null) continue;
+    const path: Segment = route.isCut === true ? [whole[0], pointAt(whole, CUT_FRACTION)] : whole;
+    const size = sizeOf(label);
+    const pill = { ...boxAt(path[0], size), label, angle, path, startMs };
+    // Dots pass behind whatever is in their way.
+    if (label === null) return pill;
+    const isClear =
+      path.every((end) => isInside(boxAt(end, size), area)) &&
+      !obstacles.some((other) => crosses(path, inflate(other, size))) &&
+      !others.some((other) => other.label !== null && collide(pill, other, durationMs));
+    if (isClear) return pill;
+  }
+  return null;
+}
+
+function collide(a: MovingPill, b: MovingPill, durationMs: number): boolean {
+  const fromMs = Math.max(a.startMs, b.startMs);
+  const sharedMs = Math.min(a.startMs, b.startMs) + durationMs - fromMs;
+  if (sharedMs <= 0) return false;
+  for (let sample = 0; sample <= COLLISION_SAMPLE_COUNT; sample++) {
+    const atMs = fromMs + (sharedMs * sample) / COLLISION_SAMPLE_COUNT;
+    const at = (pill: MovingPill): Box =>
+      boxAt(pointAt(pill.path, (atMs - pill.startMs) / durationMs), pill);
+    // The gap covers the movement between two samples.
+    if (overlaps(at(a), at(b), 0.5)) return true;
+  }
+  return false;
+}

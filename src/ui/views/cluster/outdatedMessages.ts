@@ -1,0 +1,23 @@
+/** Live messages are drawn far slower than they travel. This finds those that the cards have overtaken. Pure. */
+
+import { findMessageEvent } from '../../../events/text/messageLabels.ts';
+import type { MessageRow } from '../../../events/timeline/rows.ts';
+import type { ServerView } from '../../../events/state/serverViews.ts';
+import { counterOf } from '../../../core/wire/ids.ts';
+
+/** True for a vote whose election is decided, a step of a finished sync, and a message to a server that has left or from a halted one. */
+export function isOutdated(row: MessageRow, servers: readonly ServerView[]): boolean {
+  const find = (id: number): ServerView | undefined => servers.find(({ sid }) => sid === id);
+  const hasRole = (id: number): boolean => (find(id)?.state ?? 'LOOKING') !== 'LOOKING';
+  const presence = find(row.to)?.presence;
+  if (presence === 'closed' || presence === 'crashed') return true;
+  if (find(row.from)?.halt) return true;
+  const event = findMessageEvent(row);
+  if (event === null) return false;
+  if (event.topic === 'election') {
+    if (event.state !== 'LOOKING') return hasRole(row.to);
+    return hasRole(row.from) || find(Number(event.vote.leader))?.state === 'LEADING';
+  }
+  const isSync = row.kind === 'sync' || (row.kind === 'ack' && counterOf(event.zxid) === 0n);
+  return isSync && [row.from, row.to].every((id) => find(id)?.picture?.serving === true);
+}

@@ -1,0 +1,304 @@
+/** What the cluster view says about a server at the shown moment: its badge, its state line and a summary. Pure. */
+
+import type { ServerState } from '../../../core/wire/serverStates.ts';
+import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../../core/wire/ids.ts';
+import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
+import { tally } from '../../../events/state/serverPicture.ts';
+import { formatQuorum, formatTally, type Membership } from '../../../events/membership.ts';
+import { votesForNobody } from '../../../events/text/sentence.ts';
+import { isReadOnly, isServing, type ServerView } from '../../../events/state/serverViews.ts';
+import type { Timeline } from '../../../events/timeline/timeline.ts';
+import type { Scene } from '../../state/clusterState.svelte.ts';
+import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
+import { memberTexts } from './memberTexts.ts';
+import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
+
+export interface StatusContext {
+  readonly scene: Scene;
+  readonly picture: EnsemblePicture;
+  readonly servers: readonly ServerView[];
+  readonly faults: readonly ShownFault[];
+  readonly directionOf: DirectionOf;
+  readonly absenceLabels?: AbsenceLabels | undefined;
+  readonly disabledRule?: Timeline['disabledRule'];
+}
+
+export interface ServerStatus {
+  /** Null unless the server is running and reachable. */
+  readonly role: ServerState | null;
+  /** The badge's text if there is no role. */
+  readonly label: string;
+  readonly isRunning: boolean;
+  readonly isFrozen?: boolean;
+  readonly line: string;
+  /** What a chip shows instead of the role: its vote or its membership. */
+  readonly chipLine?: string;
+  /** Shown after `line`. */
+  readonly zxid?: Zxid;
+  /** A fault of the disk or the clock, which takes the place of `line`. */
+  readonly fault: string | null;
+  /** One or two plain sentences. */
+  readonly summary: string;
+}
+
+type Texts = Pick<ServerStatus, 'line' | 'chipLine' | 'zxid' | 'summary'>;
+
+const LABELS: Readonly<Record<Absence, string>> = {
+  absent: 'Empty seat',
+  here: 'Stopped',
+  closed: 'Closed',
+  crashed: 'Crashed',
+  silent: 'No answer',
+  cutOff: 'Unreachable',
+  elsewhere: 'Reserved',
+};
+
+/** For an empty seat at a moment of which a tab knows only a part. */
+export const UNKNOWN_LABEL = 'Unknown';
+
+/** Labels for the lab, which knows why a server is not responding. */
+const LAB_LABELS: AbsenceLabels = { absent: 'Stopped', closed: 'Stopped', silent: 'Frozen' };
+
+const FORMER_ROLES: Readonly<Record<ServerState, string>> = {
+  LEADING: 'was the leader',
+  FOLLOWING: 'was a follower',
+  OBSERVING: 'was an observer',
+  LOOKING: 'was looking for a leader',
+};
+
+export function serverStatus(server: ServerView, context: StatusContext): ServerStatus {
+  const { sid, state, presence } = server;
+  const { scene, faults, absenceLabels } = context;
+  const disk = diskFaultOf(faults, sid);
+  const clockFault = hasFault(faults, sid, 'clock') ? 'wrong clock' : null;
+  const fault = disk === null ? clockFault : `${disk} disk`;
+  const isFrozen = hasFault(faults, sid, 'sleep') || (scene === 'lab' && presence === 'silent');
+  // Like a frozen server, it cannot report this itself.
+  if (wasEnded(faults, sid, 'poweredOff')) {
+    const summary = `Server ${sid} has no power. Other servers notice only when their timeouts expire.`;
+    const line = formerRole(server, context);
+    return { role: null, label: 'No power', isRunning: false, fault, line, summary };
+  }
+  if (state !== null && !isFrozen) {
+    const texts = roleTexts(server, state, context);
+    const member = memberTexts(server, texts.summary, context.picture.membership);
+    const status = { role: state, label: '', isRunning: true, fault, summary: member.summary };
+    return member.line === null
+      ? { ...texts, ...status }
+      : { ...status, line: member.line, chipLine: member.line };
+  }
+  if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context.picture))) {
+    const texts = isServing(server, context.picture)
+      ? { line: 'standalone', summary: `Server ${sid} runs alone and serves clients.` }
+      : { line: 'starting', summary: `Server ${sid} is starting.` };
+    return { role: null, label: 'Running', isRunning: true, fault, ...texts };
+  }
+  const absence = absenceOf(server, faults);
+  const isOutside =
+    server.change === null && (server.standing === 'removed' || server.standing === 'none');
+  const labels = { ...LABELS, ...(scene === 'lab' && LAB_LABELS), ...absenceLabels };
+  return {
+    role: null,
+    label: isFrozen ? 'Frozen' : labels[absence],
+    isFrozen,
+    isRunning: false,
+    fault,
+    line: isOutside
+      ? 'not a member'
+      : absence === 'elsewhere'
+        ? 'for another browser'
+        : formerRole(server, context),
+    summary: isFrozen
+      ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
+      : scene === 'room' && labels[absence] === UNKNOWN_LABEL
+        ? `This tab has no record of what server ${sid} was doing at this moment.`
+        : isOutside
+          ? `Server ${sid} is not a member, so its absence does not affect the quorum.`
+          : absenceSummary(sid, absence, scene),
+  };
+}
+
+function absenceOf({ sid, presence, disk }: ServerView, faults: readonly ShownFault[]): Absence {
+  if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
+  if (presence !== 'absent') return presence;
+  // A tab that opened later has not seen the server leave, but its data shows that it has run.
+  if (disk === 'here') return 'closed';
+  return disk === 'elsewhere' ? 'elsewhere' : 'absent';
+}
+
+function absenceSummary(sid: number, absence: Absence, scene: Scene): string {
+  if (absence === 'crashed') return `Server ${sid} has crashed. It does not vote or serve clients.`;
+  if (absence === 'silent' || absence === 'cutOff') {
+    return `Server ${sid} does not answer. It may be paused, offline or cut off from the network.`;
+  }
+  if (scene === 'logs' && absence !== 'closed') {
+    return `The logs do not say what server ${sid} is doing at this moment.`;
+  }
+  if (scene !== 'room' || absence === 'here') {
+    return `Server ${sid} is stopped. It does not vote or serve clients.`;
+  }
+  if (absence === 'closed') {
+    return `The tab of server ${sid} is closed. It does not vote or serve clients until it is reopened.`;
+  }
+  return absence === 'elsewhere'
+    ? `Server ${sid} is not running. Its data is in another browser, so only that browser can start it.`
+    : `No tab is running server ${sid}. It still counts towards the size of the quorum.`;
+}
+
+function formerRole({ sid, state, lastState, epoch }: ServerView, context: StatusContext): string {
+  const current = state ?? lastState;
+  const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
+  if (last === undefined) return '';
+  return last.state === 'LEADING' && last.epoch !== null && !context.picture.isOnlyElected(sid)
+    ? `was the leader of epoch ${last.epoch}`
+    : FORMER_ROLES[last.state];
+}
+
+function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
+  if (server.isLastKnown) {
+    return {
+      line: state === 'LOOKING' ? 'last known' : withEpoch(server, 'last known'),
+      chipLine: 'last known',
+      summary: `This tab has no working peer link to server ${server.sid}, so it shows what that server last reported.`,
+    };
+  }
+  if (isReadOnly(server, context.picture)) {
+    return {
+      line: 'read-only',
+      summary: `Server ${server.sid} is read-only while it looks for a leader. It refuses writes, and answers reads from its own data, which may be stale.`,
+    };
+  }
+  if (state === 'LOOKING') return lookingTexts(server, context);
+  return state === 'LEADING' ? leaderTexts(server, context) : learnerTexts(server, context);
+}
+
+function withEpoch({ epoch }: ServerView, detail = ''): string {
+  return [epoch === null ? '' : `epoch ${epoch}`, detail].filter(Boolean).join(' · ');
+}
+
+function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
+  const { sid, picture, saved, knownMembership: known } = server;
+  const { voters } = known;
+  const vote = picture?.vote ?? null;
+  // Observers and servers with an empty disk send notifications too, but nobody counts them.
+  const isCounted = vote !== null && !votesForNobody(vote) && vote.zxid !== SUSPECT_ZXID;
+  if (picture === null || !known.allVoters.includes(sid) || !isCounted) {
+    const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
+    if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
+    // After a snapshot from the start of an epoch, a server has data but reports no transaction.
+    const isEmpty = scene !== 'logs' && (server.epoch ?? 0n) <= 1n;
+    return { line: isEmpty ? 'empty log' : '', summary };
+  }
+  const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
+  const chipLine = Number(vote.leader) === sid ? 'votes for itself' : `votes for S${vote.leader}`;
+  // Each server counts the votes that it has received itself, so the numbers can differ.
+  const count = tally(picture, voters);
+  if (known.nextVoters !== null) {
+    const agreeing = known.allVoters.filter((voter) => tally(picture, [voter]) === 1);
+    return {
+      line: `votes for ${candidate}`,
+      chipLine,
+      summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${formatTally(known, agreeing)} vote that way, and a leader needs ${formatQuorum(known)}.`,
+    };
+  }
+  return {
+    line: `votes for ${candidate}${count > 1 ? ` · ${count}/${voters.length}` : ''}`,
+    chipLine,
+    summary: `Server ${sid} is looking for a leader and votes for ${candidate}. It has seen ${count} of ${voters.length} servers vote that way, and a leader needs ${known.quorumSize}.`,
+  };
+}
+
+/** Whether network faults leave the server without a quorum of voters to talk to. */
+function isCutOff(
+  { sid, knownMembership: membership }: ServerView,
+  { directionOf }: StatusContext,
+): boolean {
+  const reachable = membership.allVoters.filter(
+    (voter) => directionOf(sid, voter) !== 'held' && directionOf(voter, sid) !== 'held',
+  );
+  return !membership.isQuorum(reachable);
+}
+
+function countNeededAcks(
+  { quorumSize, voterCount }: Membership,
+  { disabledRule }: StatusContext,
+): number {
+  if (disabledRule === 'everybody') return voterCount;
+  if (disabledRule === 'majority') return Math.ceil(voterCount / 2);
+  return disabledRule === 'quorum' ? 1 : quorumSize;
+}
+
+function leaderTexts(server: ServerView, context: StatusContext): Texts {
+  const { sid, saved, applied, epoch, knownMembership: known } = server;
+  const { scene, picture } = context;
+  if (scene !== 'logs' && !isServing(server, context.picture)) {
+    return {
+      line: 'waiting for followers',
+      summary: `Server ${sid} is the new leader. It will serve clients once a quorum has synchronized with it.`,
+    };
+  }
+  const { write } = picture;
+  const isPending =
+    write?.leader === sid &&
+    !write.isCommitted &&
+    epochOf(write.zxid) === epoch &&
+    write.zxid > (applied ?? 0n);
+  const ackCount = known.countVoters(write?.ackedBy ?? []);
+  const needed = countNeededAcks(known, context);
+  const isJoint = known.nextVoters !== null;
+  // Without the events of single writes, only the two zxids show that a write is waiting.
+  const isAhead =
+    scene !== 'logs' &&
+    countInEpoch(saved, epoch) > countInEpoch(applied, epoch) &&
+    write?.zxid !== saved;
+  const acks = isJoint ? 'awaiting ACKs' : `${Math.min(ackCount, needed)} of ${needed} ACKs`;
+  const detail = isPending ? acks : isAhead ? 'awaiting ACKs' : '';
+  // A card has room for two parts.
+  const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
+  return {
+    line: isCutOff(server, context) ? cutLine : withEpoch(server, detail),
+    summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have acknowledged it.`,
+  };
+}
+
+function learnerTexts(server: ServerView, context: StatusContext): Texts {
+  const { sid, state, epoch } = server;
+  const { scene, servers, directionOf } = context;
+  if (scene !== 'logs' && !isServing(server, context.picture)) {
+    return {
+      line: 'syncing with the leader',
+      summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
+    };
+  }
+  if (
+    server.picture?.hasDiverged === true ||
+    context.picture.seats.get(sid)?.hasDiverged === true
+  ) {
+    return {
+      line: withEpoch(server, 'data differs'),
+      chipLine: 'data differs',
+      summary: `Server ${sid} serves data that differs from its leader’s.`,
+    };
+  }
+  const leader = servers.find((each) => each.state === 'LEADING' && each.epoch === epoch);
+  const isComparable = leader !== undefined && scene !== 'logs';
+  const isCut = isComparable && directionOf(leader.sid, sid) === 'held';
+  const lag = isComparable ? lagText(server, leader) : '';
+  const cutLine = isCutOff(server, context) ? withEpoch(server, 'cut off') : 'leader unreachable';
+  return {
+    line: isCut ? cutLine : withEpoch(server, lag),
+    summary:
+      state === 'OBSERVING'
+        ? `Server ${sid} is an observer. It receives committed writes and serves clients, but does not vote.`
+        : `Server ${sid} is a follower. It answers reads from its own copy of the data and forwards writes to the leader.`,
+  };
+}
+
+/** A serving server has all transactions of earlier epochs, so only those of its own epoch can be missing. */
+const countInEpoch = (zxid: Zxid | null, epoch: ServerView['epoch']): bigint =>
+  zxid !== null && epochOf(zxid) === epoch ? counterOf(zxid) : 0n;
+
+function lagText({ applied, epoch }: ServerView, leader: ServerView): string {
+  const count = countInEpoch(leader.applied, epoch) - countInEpoch(applied, epoch);
+  return count > 0n ? `${count.toLocaleString('en')} behind` : 'in sync';
+}

@@ -1,0 +1,151 @@
+/** Lays out ZooKeeper's election and quorum connections as two strands of a link. Lengths are in rem. Pure. */
+
+import type { OpenConnection } from '../../../core/ports/serverOutline.ts';
+import type { MessageRow } from '../../../events/timeline/rows.ts';
+import { textWidth } from '../../base/util/textWidth.ts';
+import {
+  angleOf,
+  type Box,
+  boxAt,
+  crosses,
+  distance,
+  isInside,
+  overlaps,
+  pairsOf,
+  pathBetween,
+  pointAt,
+  type Segment,
+  type Size,
+  stepAside,
+} from './geometry.ts';
+import type { Space } from './labelLayout.ts';
+import { MAX_CARD_COUNT } from './layout.ts';
+
+type End = Box & { readonly sid: number };
+type StrandKind = OpenConnection['port'] | 'dropped';
+
+export interface StrandedLink {
+  /** The lower id. */
+  readonly from: End;
+  readonly to: End;
+  /** The open ones. Null draws a single line. */
+  readonly connections: readonly { readonly port: StrandKind; readonly opener: number }[] | null;
+  readonly fault: string | null;
+}
+
+export interface Strand {
+  readonly kind: StrandKind;
+  readonly opener: number;
+  readonly acceptor: number;
+  /** From the opener to the acceptor. */
+  readonly path: Segment;
+  readonly isFaulty: boolean;
+}
+
+export interface StrandLabel extends Box {
+  readonly kind: StrandKind;
+  readonly text: string;
+}
+
+/** A label for one of these strands, in the longest of its texts that fits. */
+export interface LabelRequest {
+  readonly strands: readonly Strand[];
+  readonly texts: readonly string[];
+}
+
+const ASIDE = 0.35;
+const MIN_AREA: Size = { width: 30, height: 13 };
+/** An arrowhead and a bit of line. */
+const MIN_LENGTH = 1;
+const LABEL = { fontSize: 0.72, height: 1, gap: 0.2, fractions: [0.5, 0.3, 0.7, 0.15, 0.85] };
+
+/** A strand keeps its side of the link, whichever way one looks along it. */
+const findAside = (kind: StrandKind, from: number, to: number): number =>
+  (kind === 'election') === from < to ? ASIDE : -ASIDE;
+
+export const hasRoomForStrands = (boxes: readonly Box[], area: Size): boolean =>
+  boxes.length <= MAX_CARD_COUNT &&
+  area.width >= MIN_AREA.width &&
+  area.height >= MIN_AREA.height &&
+  pairsOf(boxes).every((pair) => {
+    const path = pathBetween(...pair);
+    return path !== null && distance(...path) >= MIN_LENGTH;
+  });
+
+export const layOutStrands = (links: readonly StrandedLink[]): readonly Strand[] =>
+  links.flatMap(({ from, to, connections, fault }) =>
+    (connections ?? []).flatMap(({ port: kind, opener }) => {
+      const [start, end] = opener === from.sid ? [from, to] : [to, from];
+      const path = pathBetween(start, end, undefined, findAside(kind, start.sid, end.sid));
+      return path === null
+        ? []
+        : { kind, opener, acceptor: end.sid, path, isFaulty: fault !== null };
+    }),
+  );
+
+/** The `aside` of a message's route, which puts it on the strand of its port. */
+export function findMessageAside(
+  { from, to, sent, received }: MessageRow,
+  links: readonly StrandedLink[],
+): number {
+  const link = links.find(
+    (each) => each.from.sid === Math.min(from, to) && each.to.sid === Math.max(from, to),
+  );
+  if (!link?.connections?.length) return 0;
+  const event = (sent ?? received)?.event;
+  return findAside(
+    event?.topic === 'packet' && !event.onElectionPort ? 'quorum' : 'election',
+    from,
+    to,
+  );
+}
+
+export const requestPortLabels = (strands: readonly Strand[]): readonly LabelRequest[] =>
+  Object.entries({ election: 'election: from the higher id', quorum: 'quorum: to the leader' }).map(
+    ([port, text]) => ({
+      strands: strands.filter(({ kind }) => kind === port),
+      texts: [text, port],
+    }),
+  );
+
+/** Puts each label beside the most level strand that has room for it. */
+export function placeStrandLabels(
+  requests: readonly LabelRequest[],
+  links: readonly StrandedLink[],
+  { area, obstacles }: Space,
+): readonly StrandLabel[] {
+  const labels: StrandLabel[] = [];
+  const lines = [
+    ...layOutStrands(links).map(({ path }) => path),
+    ...links.map(({ from, to }) => [from, to] as const),
+  ];
+  const slopeOf = ({ path }: Strand): number => Math.abs(Math.sin(angleOf(path)));
+  const isClear = (box: Box): boolean =>
+    isInside(box, area) &&
+    ![...obstacles, ...labels].some((other) => overlaps(box, other, LABEL.gap)) &&
+    !lines.some((line) => crosses(line, box));
+  for (const { strands, texts } of requests) {
+    const levelFirst = strands.toSorted((one, other) => slopeOf(one) - slopeOf(other));
+    const label = texts
+      .flatMap((text) => levelFirst.flatMap((strand) => listPlaces(strand, text)))
+      .find(isClear);
+    if (label !== undefined) labels.push(label);
+  }
+  return labels;
+}
+
+function listPlaces(
+  { kind, opener, acceptor, path }: Strand,
+  text: string,
+): readonly StrandLabel[] {
+  const size = { width: textWidth(text, LABEL.fontSize), height: LABEL.height };
+  const angle = angleOf(path);
+  const reach =
+    (Math.abs(Math.sin(angle)) * size.width + Math.abs(Math.cos(angle)) * size.height) / 2;
+  const outward = Math.sign(findAside(kind, opener, acceptor)) * (reach + LABEL.gap);
+  return LABEL.fractions.map((fraction) => ({
+    ...boxAt(stepAside(pointAt(path, fraction), angle, outward), size),
+    kind,
+    text,
+  }));
+}

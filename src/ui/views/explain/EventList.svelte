@@ -1,0 +1,208 @@
+<!-- The Events tab: what has happened up to the shown moment, newest last. Each event opens its evidence. -->
+<script lang="ts">
+  import ArrowDown from '@lucide/svelte/icons/arrow-down';
+  import { untrack } from 'svelte';
+  import type { Explanation } from '../../../events/text/reasons.ts';
+  import { subjectOf } from '../../../events/state/serverHistory.ts';
+  import { serverList } from '../../../events/text/sentence.ts';
+  import EmptyState from '../../base/design/EmptyState.svelte';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { listKeys } from '../../base/util/listKeys.ts';
+  import { preciseTimeOfDay, virtualTimeText } from '../../base/util/timeText.ts';
+  import CommonQuestions from './CommonQuestions.svelte';
+  import EventRow from './EventRow.svelte';
+  import { findUnrecordedServers } from './unrecordedServers.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    /** False while another tab is in front. */
+    isActive?: boolean;
+  }
+
+  const { cluster, isActive = true }: Props = $props();
+
+  const MAX_ROW_COUNT = 100;
+  const ALL = 'all';
+  /** Within this distance of the end, the list keeps scrolling to new events. */
+  const FOLLOW_PIXELS = 40;
+
+  /** A sid, or `ALL`. */
+  let filter = $state(ALL);
+  const isWanted = (each: Explanation): boolean =>
+    (cluster.details || each.weight !== 'detail') &&
+    (filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)));
+  const matching = $derived(cluster.explanations.filter(isWanted));
+  let opened: readonly Explanation[] = $state.raw([]);
+  let focused: Explanation | null = $state.raw(null);
+  /** The newest events, after any older ones that the user has opened or focused. */
+  const shown = $derived.by(() => {
+    const newest = matching.slice(-MAX_ROW_COUNT);
+    const ids = new Set(newest.map(({ id }) => id));
+    const lastId = Math.max(...ids);
+    const held = new Map([...opened, ...(focused ? [focused] : [])].map((each) => [each.id, each]));
+    const older = [...held.values()].filter(
+      (each) => !ids.has(each.id) && each.id < lastId && isWanted(each),
+    );
+    return [...older.toSorted((one, other) => one.id - other.id), ...newest];
+  });
+  const tabStopId = $derived((shown.find(({ id }) => id === focused?.id) ?? shown.at(-1))?.id);
+  const unrecorded = $derived(
+    findUnrecordedServers(cluster.timeline, cluster.picture).filter(
+      (sid) => filter === ALL || sid === Number(filter),
+    ),
+  );
+
+  let log: HTMLElement;
+  /** Zero while the list is hidden and cannot scroll. */
+  let heightPixels = $state(0);
+  let isFollowing = $state(true);
+  /** An event that was just opened stays in view, even at the end of the list. */
+  let isReading = $state(false);
+  let lastScrollTop = 0;
+
+  function setOpen(reason: Explanation, isOpen: boolean): void {
+    const others = opened.filter(({ id }) => id !== reason.id);
+    opened = isOpen ? [...others, reason] : others;
+    isReading = isOpen || (isReading && others.length > 0);
+  }
+
+  function scrollToNewest(): void {
+    isReading = false;
+    log.scrollTo({ top: log.scrollHeight });
+    // The scroll event arrives later, possibly after the user has scrolled up again.
+    lastScrollTop = log.scrollTop;
+  }
+
+  /** Only scrolling up stops the following. A list that has just grown is also away from its end for a moment. */
+  function onscroll(): void {
+    const { scrollHeight, scrollTop, clientHeight } = log;
+    if (scrollHeight - scrollTop - clientHeight <= FOLLOW_PIXELS) isFollowing = true;
+    else if (scrollTop < lastScrollTop) isFollowing = false;
+    lastScrollTop = scrollTop;
+  }
+
+  $effect(() => {
+    if (
+      isActive &&
+      heightPixels > 0 &&
+      matching.length > 0 &&
+      untrack(() => isFollowing && !isReading)
+    )
+      scrollToNewest();
+  });
+
+  const summaries = (): readonly HTMLElement[] => [...log.querySelectorAll('summary')];
+
+  const onkeydown = listKeys({
+    at: () => summaries().findIndex((summary) => summary === document.activeElement),
+    count: () => summaries().length,
+    go: (index) => summaries()[index]?.focus(),
+  });
+
+  const timeOf = ({ record }: Explanation): string =>
+    cluster.timeline.isLab ? virtualTimeText(record.timeMs) : preciseTimeOfDay(record.wallTimeMs);
+
+  function jumpTo(reason: Explanation): void {
+    const entry = cluster.timeline.explained.findLast(({ why }) => why === reason);
+    if (entry !== undefined) cluster.playhead.show(entry.atMs);
+  }
+</script>
+
+<div class="toolbar">
+  <select bind:value={filter} aria-label="Filter events by server" data-testid="whose">
+    <option value={ALL}>All servers</option>
+    {#each cluster.servers as { sid, isSelf } (sid)}
+      <option value={String(sid)}>{isSelf ? `Server ${sid} (this tab)` : `Server ${sid}`}</option>
+    {/each}
+  </select>
+  <label class="check grow" title="Also list commits, sessions, watches and retries">
+    <input
+      type="checkbox"
+      checked={cluster.details}
+      onchange={(event) => cluster.setDetails(event.currentTarget.checked)}
+      data-testid="details"
+    />
+    Details
+  </label>
+  <CommonQuestions voterCount={cluster.membership.voterCount} />
+</div>
+
+<div class="events">
+  <!-- The headline announces changes. Reading out every event as well would drown it out. -->
+  <div
+    bind:this={log}
+    bind:clientHeight={heightPixels}
+    class="scroll"
+    role="log"
+    aria-live="off"
+    aria-label="Events"
+    {onscroll}
+  >
+    {#if matching.length > shown.length}
+      <p class="note muted small">To see earlier events, go back on the timeline.</p>
+    {/if}
+    <ol data-testid="reasons">
+      {#each shown as reason (reason.id)}
+        <EventRow
+          {reason}
+          time={timeOf(reason)}
+          tabindex={reason.id === tabStopId ? 0 : -1}
+          {onkeydown}
+          onfocus={() => (focused = reason)}
+          onopenchange={(isOpen) => setOpen(reason, isOpen)}
+          onjump={() => jumpTo(reason)}
+        />
+      {/each}
+    </ol>
+    {#if shown.length === 0}
+      <EmptyState title="No events yet">Elections, syncs and faults will appear here.</EmptyState>
+    {/if}
+  </div>
+  {#if !isFollowing || isReading}
+    <button class="newest small" onclick={scrollToNewest}><ArrowDown /> Newest</button>
+  {/if}
+</div>
+{#if unrecorded.length > 0}
+  <p class="note muted small" data-testid="unrecorded">
+    Earlier events of {serverList(unrecorded)} are missing. A tab cannot get the events of tabs that closed
+    before it opened.
+  </p>
+{/if}
+{#if cluster.missedCount > 0}
+  <p class="note muted small" data-testid="missed">
+    Events not recorded: {cluster.missedCount.toLocaleString('en')}. The servers are not affected.
+  </p>
+{/if}
+
+<style>
+  select {
+    width: auto;
+    margin-right: var(--space-1);
+  }
+
+  .events {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-height: 0;
+    container-type: inline-size;
+    border-top: 1px solid var(--border);
+  }
+
+  ol {
+    margin: 0;
+    padding: var(--space-2);
+    list-style: none;
+  }
+
+  .note {
+    padding: var(--space-2) var(--space-4);
+  }
+
+  .newest {
+    flex: none;
+    border-width: 1px 0 0;
+    border-radius: 0;
+    outline-offset: -2px;
+  }
+</style>

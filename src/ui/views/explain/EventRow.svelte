@@ -1,0 +1,106 @@
+<!-- One event in the Events tab: its time and sentence, which expand to its evidence. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { HTMLAttributes } from 'svelte/elements';
+  import type { Explanation } from '../../../events/text/reasons.ts';
+  import Evidence from './Evidence.svelte';
+
+  interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {
+    reason: Explanation;
+    time: string;
+    /** Shows the moment of this event. */
+    onjump: () => void;
+    onopenchange: (isOpen: boolean) => void;
+  }
+
+  const { reason, time, onjump, onopenchange, ...summaryProps }: Props = $props();
+
+  let isOpen = $state(false);
+  let item: HTMLElement;
+
+  $effect(() => {
+    if (!isOpen) return;
+    item.scrollIntoView({ block: 'nearest' });
+    untrack(() => onopenchange(true));
+    return () => onopenchange(false);
+  });
+</script>
+
+<li bind:this={item}>
+  <details bind:open={isOpen} data-testid="reason">
+    <summary class={['pick', reason.weight]} {...summaryProps}>
+      <time class="muted" translate="no">{time}</time>
+      <span>{reason.sentence}</span>
+    </summary>
+    {#if isOpen}
+      <div class="body">
+        <Evidence {reason} />
+        <button class="link" onclick={onjump}>Show this moment</button>
+      </div>
+    {/if}
+  </details>
+</li>
+
+<style>
+  li {
+    --time-width: 5.25rem;
+
+    font-size: var(--text-sm);
+  }
+
+  summary {
+    display: grid;
+    grid-template-columns: var(--time-width) minmax(0, 1fr) auto;
+    gap: var(--space-2);
+    align-items: baseline;
+    padding: 0.3125rem var(--space-2);
+    font-weight: 400;
+    overflow-wrap: anywhere;
+    text-wrap: pretty;
+    outline-offset: -2px;
+  }
+
+  summary::-webkit-details-marker {
+    display: none;
+  }
+
+  .turn span {
+    font-weight: 550;
+  }
+
+  .detail {
+    color: var(--text-muted);
+  }
+
+  time {
+    font-size: var(--text-xs);
+    font-variant-numeric: tabular-nums;
+  }
+
+  /* A chevron. An icon component would double the cost of a row. */
+  summary::after {
+    content: '';
+    align-self: start;
+    width: 0.45em;
+    height: 0.45em;
+    margin: 0.5em 0.35em 0;
+    border: solid var(--wire);
+    border-width: 1.5px 1.5px 0 0;
+    rotate: 45deg;
+    transition: rotate 0.15s;
+  }
+
+  [open] > summary::after {
+    rotate: 135deg;
+  }
+
+  .body {
+    display: grid;
+    gap: var(--space-2);
+    padding: var(--space-1) var(--space-2) var(--space-3);
+  }
+
+  button {
+    justify-self: start;
+  }
+</style>

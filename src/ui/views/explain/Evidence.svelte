@@ -1,0 +1,85 @@
+<!-- The evidence for an event: ZooKeeper's rule, the numbers, the messages that caused it, and the Java class. -->
+<script lang="ts">
+  import type { ProbeRecord } from '../../../core/ports/probe.ts';
+  import { isMessage, messageName } from '../../../events/timeline/messages.ts';
+  import type { Explanation } from '../../../events/text/reasons.ts';
+  import { voteText } from '../../../events/text/sentence.ts';
+  import { zxidText } from '../../../events/text/zxidText.ts';
+  import GlossaryText from '../../base/design/GlossaryText.svelte';
+  import { findInsideLesson } from '../inside/insideLessons.ts';
+  import LessonLink from '../inside/LessonLink.svelte';
+
+  interface Props {
+    reason: Explanation;
+  }
+
+  const { reason }: Props = $props();
+
+  const hasSource = $derived(reason.source !== 'none');
+  const lesson = $derived(findInsideLesson(reason.record.event));
+
+  function messageText({ event }: ProbeRecord): string {
+    if (!isMessage(event)) return '';
+    return event.topic === 'packet'
+      ? `${messageName(event)} ${zxidText(event.zxid)} from server ${event.peer}`
+      : `Server ${event.peer} (${event.state}, round ${event.round}) voted for ${voteText(event.vote)}`;
+  }
+</script>
+
+{#if reason.rule !== '' || reason.facts.length > 0 || hasSource}
+  <div class="evidence small">
+    {#if reason.rule !== ''}<p><GlossaryText text={reason.rule} /></p>{/if}
+    <dl>
+      {#each reason.facts as { label, value } (label)}
+        <dt>{label}</dt>
+        <dd translate="no">{value}</dd>
+      {/each}
+      {#if reason.messages.length > 0 || reason.lacksPackets}
+        <dt>Messages</dt>
+        {#each reason.messages as message (message)}
+          <dd translate="no">{messageText(message)}</dd>
+        {:else}
+          <dd>Not recorded</dd>
+        {/each}
+      {/if}
+      {#if hasSource}
+        <dt>In ZooKeeper</dt>
+        <dd><code translate="no" data-testid="source">{reason.source}</code></dd>
+      {/if}
+      {#if lesson !== null}
+        <dt>Lesson</dt>
+        <dd><LessonLink id={lesson} /></dd>
+      {/if}
+    </dl>
+  </div>
+{/if}
+
+<style>
+  .evidence {
+    display: grid;
+    gap: var(--space-2);
+    padding: var(--space-2) var(--space-3);
+    border-radius: var(--radius);
+    background: var(--surface-muted);
+    overflow-wrap: anywhere;
+  }
+
+  dl {
+    display: grid;
+    grid-template-columns: fit-content(40%) minmax(0, 1fr);
+    gap: var(--space-1) var(--space-3);
+  }
+
+  dl:not(:has(dt)) {
+    display: none;
+  }
+
+  dt {
+    color: var(--text-muted);
+    overflow-wrap: normal;
+  }
+
+  dd {
+    grid-column: 2;
+  }
+</style>

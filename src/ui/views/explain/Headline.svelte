@@ -1,0 +1,179 @@
+<!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { findLeaderTimeout } from '../../../events/state/serverViews.ts';
+  import type { Caption } from '../../../events/text/caption.ts';
+  import LoadError from '../../base/design/LoadError.svelte';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import type { HeadlineMessage } from './headlineMessage.ts';
+  import { HeadlineState } from './headlineState.svelte.ts';
+  import ReplayOffers from './ReplayOffers.svelte';
+
+  interface Props {
+    cluster: ClusterState;
+    /** Replaces the description of the cluster. */
+    message?: HeadlineMessage | null | undefined;
+    /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
+    why?: Snippet | undefined;
+    /** Smaller type. Narrow panels get this without asking. */
+    isCompact?: boolean;
+    /** Shows only the first sentence of the description, on one line. */
+    isBrief?: boolean;
+    /** The page counts down a timeout of its own, which keeps replays in their menu. */
+    hasCountdown?: boolean;
+  }
+
+  const {
+    cluster,
+    message: pageMessage = null,
+    why,
+    isCompact = false,
+    isBrief = false,
+    hasCountdown = false,
+  }: Props = $props();
+
+  const { replays } = $derived(cluster);
+  const message: HeadlineMessage | null = $derived(replays.narration ?? pageMessage);
+  const hasOffers = $derived(
+    !isBrief && !isCompact && cluster.scene !== 'logs' && replays.request === null,
+  );
+  /** The last election is old news while servers wait for the timeout that starts the next. */
+  const isCountingDown = $derived.by(() => {
+    const { servers, picture, timeline } = cluster;
+    return servers.some((server) => findLeaderTimeout(server, servers, picture, timeline) !== null);
+  });
+  const headline = new HeadlineState({
+    cluster: () => cluster,
+    // Nobody reads a caption behind the page's own message, and a brief one must keep up with a lesson's picture.
+    isPaced: () => message === null && !isBrief,
+  });
+  const shown = $derived(message ?? headline.caption);
+  let held: Caption | null = $state.raw(null);
+  const hasWhy = $derived(
+    held !== null ||
+      (message === null
+        ? headline.caption.why !== ''
+        : why !== undefined && replays.narration === null),
+  );
+
+  let button: HTMLElement | null = $state(null);
+  let isOpen = $state(false);
+  /** The popover's code loads on the first click. */
+  let isLoaded = $state(false);
+  /** Pressing the button closes an open popover, like any press outside it. The click must not reopen it. */
+  let wasOpenOnPress = false;
+
+  function toggle({ detail: clickCount }: MouseEvent): void {
+    isOpen = clickCount === 0 ? !isOpen : !wasOpenOnPress;
+    isLoaded = true;
+  }
+
+  $effect(() => {
+    if (!hasWhy) isOpen = false;
+    if (!isOpen) held = null;
+  });
+</script>
+
+<div
+  class={[
+    'headline',
+    { compact: isCompact || pageSize.isNarrow, brief: isBrief && replays.narration === null },
+  ]}
+>
+  <p>
+    <span aria-live="polite" aria-atomic="true" data-testid="why-now">
+      <strong class={{ error: message?.tone === 'danger' }}>{shown.title}</strong>
+      {isBrief && message === null ? '' : shown.detail}
+    </span>
+    {#if hasWhy}
+      <button
+        bind:this={button}
+        class="link"
+        aria-haspopup="dialog"
+        aria-expanded={isOpen}
+        onpointerdown={() => (wasOpenOnPress = isOpen)}
+        onclick={toggle}
+      >
+        Why?
+      </button>
+    {/if}
+  </p>
+  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={hasCountdown || isCountingDown} />{/if}
+</div>
+
+{#if isLoaded}
+  {#await import('./WhyPopover.svelte') then { default: WhyPopover }}
+    <WhyPopover
+      bind:isOpen
+      bind:held
+      anchor={button}
+      caption={headline.caption}
+      content={message === null ? undefined : why}
+    />
+  {:catch}
+    <LoadError />
+  {/await}
+{/if}
+
+<style>
+  .headline {
+    display: flex;
+    flex: none;
+    gap: var(--space-3);
+    container-type: inline-size;
+    padding: 0.875rem 1.125rem 0;
+  }
+
+  p {
+    flex: 1;
+    /* Room for the longest caption, so that the diagram below does not move. */
+    min-height: 2lh;
+    font-size: var(--text-lg);
+    line-height: 1.3;
+    letter-spacing: -0.01em;
+    overflow-wrap: anywhere;
+    text-wrap: pretty;
+  }
+
+  .compact p {
+    font-size: 1.0625rem;
+  }
+
+  /* Not a margin of the button, which would indent it at the start of a line. */
+  span {
+    margin-right: var(--space-1);
+  }
+
+  button.link {
+    position: relative;
+    font-size: var(--text-md);
+    line-height: 1;
+    letter-spacing: 0;
+    white-space: nowrap;
+  }
+
+  /* Enlarges the touch target without making the line taller. */
+  button::after {
+    position: absolute;
+    inset: calc(-1 * var(--space-2));
+    content: '';
+  }
+
+  @container (width < 36rem) {
+    .headline p {
+      font-size: 1.0625rem;
+    }
+  }
+
+  @container (width < 29rem) {
+    .headline p {
+      min-height: 3lh;
+      font-size: 1rem;
+    }
+  }
+
+  .headline.brief p {
+    min-height: 1lh;
+  }
+</style>

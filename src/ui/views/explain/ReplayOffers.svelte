@@ -1,0 +1,89 @@
+<!-- Beside the headline: one button for the latest election or join that has not been watched, with the other replays in its menu. -->
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import Play from '@lucide/svelte/icons/play';
+  import Menu from '../../base/design/Menu.svelte';
+  import type { Replays } from '../../state/replays.svelte.ts';
+
+  interface Props {
+    replays: Replays;
+    isMenuOnly: boolean;
+  }
+
+  const { replays, isMenuOnly }: Props = $props();
+
+  const { lastElection, lastWrite, lastJoin } = $derived(replays);
+  const offer = $derived(isMenuOnly ? null : replays.offer);
+  const items = $derived(
+    [
+      { label: 'Last election', subject: lastElection },
+      { label: 'Last write', subject: lastWrite },
+      { label: 'Last catch-up', subject: lastJoin },
+    ].map(({ label, subject }) => ({
+      label,
+      isDisabled: subject === null,
+      onselect: () => void (subject && replays.open(subject)),
+    })),
+  );
+</script>
+
+{#if offer !== null || items.some(({ isDisabled }) => !isDisabled)}
+  <div class={['offers', { split: offer !== null }]}>
+    {#if offer !== null}
+      <button onclick={() => replays.open(offer)} data-testid="watch-{offer.kind}">
+        <Play />
+        {offer.kind === 'join' ? `Watch server ${offer.sid} catch up` : 'Watch the election'}
+      </button>
+    {/if}
+    <Menu {items} class="replays" testid="replay-menu">
+      <span class={{ 'visually-hidden': offer !== null }}>Replay</span><ChevronDown />
+    </Menu>
+  </div>
+{/if}
+
+<style>
+  /* Takes no height, so that the diagram does not move when it appears. */
+  .offers {
+    position: relative;
+    z-index: 2;
+    display: grid;
+    flex: none;
+    grid-auto-flow: column;
+    grid-template-rows: max-content;
+    height: 0;
+    margin-top: -0.1875rem;
+  }
+
+  button {
+    border-start-end-radius: 0;
+    border-end-end-radius: 0;
+    color: var(--looking);
+  }
+
+  .split :global(.replays) {
+    margin-left: -1px;
+    padding: 0 0.375rem;
+    border-start-start-radius: 0;
+    border-end-start-radius: 0;
+  }
+
+  @container (width < 36rem) {
+    .offers:not(.split) :global(.replays) {
+      min-height: 1.625rem;
+      padding: 0 var(--space-2);
+      font-size: var(--text-sm);
+    }
+
+    button {
+      width: 5.75rem;
+      padding: var(--space-1);
+      font-size: var(--text-sm);
+      line-height: 1.2;
+      white-space: normal;
+    }
+
+    button :global(svg) {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,21 @@
+/** Finds the servers whose earlier events a tab lacks. A server's events are kept in its tab, and go with it. Pure. */
+
+import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
+import type { Timeline } from '../../../events/timeline/timeline.ts';
+
+/** Those that already had data at their first recorded start, and those with data that this tab has never met. */
+export function findUnrecordedServers(
+  { explained }: Timeline,
+  { seats }: EnsemblePicture,
+): readonly number[] {
+  return [...seats].flatMap(([sid, { presence, disk }]) => {
+    const first = explained.find(
+      ({ record }) => record.event.type === 'loaded' && Number(record.sid) === sid,
+    )?.record.event;
+    const hasRunBefore =
+      first?.type === 'loaded'
+        ? first.snapshot !== null
+        : presence === 'absent' && (disk === 'here' || disk === 'elsewhere');
+    return hasRunBefore ? sid : [];
+  });
+}

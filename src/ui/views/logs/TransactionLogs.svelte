@@ -1,0 +1,386 @@
+<!-- Each server's transaction log at the shown moment: one row per server and one column per zxid. -->
+<script lang="ts">
+  import { counterOf, epochOf, type Zxid } from '../../../core/wire/ids.ts';
+  import {
+    chooseColumns,
+    type GroupKind,
+    type LogColumn,
+    rangeOf,
+  } from '../../../events/txns/logGrid.ts';
+  import { lastZxid } from '../../../events/txns/logRuns.ts';
+  import { findIndexAtTime } from '../../../events/timeline/rows.ts';
+  import { findElection } from '../../../events/text/candidates.ts';
+  import { zxidText } from '../../../events/text/zxidText.ts';
+  import { epochColor } from '../../base/design/epochColor.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import { type EpochGroup, groupByEpoch } from './epochGroups.ts';
+  import LogCell from './LogCell.svelte';
+  import { chooseRows, findRowCell, type LogRow } from './logRows.ts';
+  import LogLegend from './LogLegend.svelte';
+
+  interface Props {
+    cluster: ClusterState;
+    /** Shows these rows and highlights these transactions, instead of the cluster's moment. */
+    excerpt?: { readonly rows: readonly LogRow[]; readonly zxids: readonly Zxid[] };
+    /** Shows only the rows. */
+    isBare?: boolean;
+  }
+
+  const { cluster, excerpt, isBare = false }: Props = $props();
+
+  /** Column widths, each including the gap after it. */
+  const NAME_REM = 4.25;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 0.625, unlabelled: 5.25 } as const;
+  const EPOCH_LABEL_REM = 4;
+  /** With the name of its leader. */
+  const FULL_EPOCH_LABEL_REM = 10;
+  /** If the log grows by more than this at once, nothing flashes. */
+  const MAX_FLASH_COUNT = 3;
+
+  /** How long after a gap in the events the rows count as approximate. */
+  const SAMPLED_MS = 2_000;
+
+  /** A write that waits this long for its commit is worth explaining. */
+  const STUCK_MS = 1_000;
+
+  let width = $state(0);
+  let showsSessions = $state(false);
+
+  const rows = $derived(excerpt?.rows ?? chooseRows(cluster.servers, cluster.txnLogs.logs));
+  const logs = $derived(rows.flatMap(({ log }) => log ?? []));
+  const highlighted = $derived(excerpt?.zxids ?? cluster.highlight.zxids ?? []);
+
+  /** The change in flight. It and the proposals after it need both quorums. */
+  const change = $derived(cluster.nextVoters?.version ?? null);
+  const isJoint = (zxid: Zxid): boolean =>
+    change !== null && zxid >= change && epochOf(zxid) === epochOf(change);
+
+  /** Skipped events make a server's row end earlier than its log does. */
+  const isSampled = $derived.by(() => {
+    if (cluster.version < 0) return false;
+    const { gaps } = cluster.timeline;
+    const gap = gaps[findIndexAtTime(gaps, cluster.nowMs - SAMPLED_MS)];
+    return gap !== undefined && gap.fromMs <= cluster.nowMs;
+  });
+
+  const place = $derived.by(() => {
+    if (cluster.scene !== 'room') return '';
+    const isLastKnown = cluster.playhead.isLive && rows.every(({ isStale }) => isStale);
+    return isLastKnown ? 'last known' : 'in each tab’s IndexedDB';
+  });
+
+  const newestEpoch = $derived(
+    Math.max(0, ...logs.map(({ runs }) => epochOf(lastZxid(runs))).map(Number)),
+  );
+
+  /** The transaction that won the leader its election, if one did. */
+  const decidingZxid = $derived.by(() => {
+    const leader = cluster.servers.find(({ state }) => state === 'LEADING');
+    const election = leader && findElection(cluster.explanations, leader.sid, leader.epoch);
+    return election?.decidedBy === 'zxid' ? election.winner.zxid : null;
+  });
+
+  function leaderOf(epoch: bigint): bigint | null {
+    const start = cluster.explanations.findLast(
+      ({ record: { event } }) => event.type === 'established' && event.epoch === epoch,
+    );
+    return start?.record.sid ?? null;
+  }
+
+  /** The labels of the newest transactions may still arrive, so these keep their columns. */
+  function kindOf(zxid: Zxid): GroupKind | null {
+    const label = cluster.timeline.labels.find(zxid);
+    if (label === null) {
+      const isOld =
+        Number(epochOf(zxid)) < newestEpoch || zxid < cluster.timeline.labels.reportedZxid;
+      return isOld ? 'unlabelled' : null;
+    }
+    // The end of a session has a path if it deletes ephemeral znodes.
+    const isSession = label.session !== null && label.path === null;
+    const isFolded = isSession || cluster.nameWrite?.(label)?.isMinor === true;
+    return isFolded && zxid !== decidingZxid ? 'sessions' : null;
+  }
+
+  /** Session transactions are thin marks, so that the user's writes stand out. */
+  const isMinor = (column: LogColumn): boolean =>
+    column.kind === 'txn'
+      ? !showsSessions && kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
+      : column.kind === 'sessions';
+
+  const widthOf = (column: LogColumn): number =>
+    COLUMN_REM[isMinor(column) ? 'sessions' : column.kind];
+
+  const hasEpochs = $derived(excerpt === undefined && !isBare);
+  const groupsOf = (all: readonly LogColumn[]): readonly EpochGroup[] =>
+    groupByEpoch(all, widthOf, hasEpochs ? EPOCH_LABEL_REM : 0);
+
+  const columns = $derived.by(() => {
+    const availableWidth = width / pageSize.rem - NAME_REM;
+    const pinned = change === null ? highlighted : [...highlighted, change];
+    const options = { availableWidth, widthOf, kindOf, pinned, showsSessions };
+    const first = chooseColumns(logs, options);
+    const padding = groupsOf(first).reduce((sum, group) => sum + group.padding, 0);
+    const chosen =
+      first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
+        ? first
+        : chooseColumns(logs, { ...options, availableWidth: availableWidth - padding });
+    return chosen.map((column) => ({
+      column,
+      isNarrow: isMinor(column),
+      last: rangeOf(column)[1],
+      zxid: column.kind === 'txn' ? column.zxid : null,
+    }));
+  });
+  const groups = $derived(groupsOf(columns.map(({ column }) => column)));
+  const grid = $derived(
+    rows.map((row) => ({
+      ...row,
+      cells: columns.map((shown) => ({
+        ...shown,
+        cell: findRowCell(row, shown.column, logs),
+      })),
+    })),
+  );
+
+  const paths = $derived(
+    columns.flatMap(({ zxid }) =>
+      zxid === null ? [] : (cluster.timeline.labels.find(zxid)?.path ?? []),
+    ),
+  );
+
+  const oldestLogged = $derived(
+    columns.find(
+      ({ isNarrow }, index) =>
+        !isNarrow && grid.some(({ cells }) => cells[index]?.cell?.state === 'logged'),
+    )?.last ?? null,
+  );
+  let isStuck = $state(false);
+  $effect(() => {
+    isStuck = false;
+    if (oldestLogged === null) return;
+    const timer = setTimeout(() => (isStuck = true), STUCK_MS);
+    return () => clearTimeout(timer);
+  });
+
+  /** Only the unusual marks that are on screen. The cluster view's legend has them all. */
+  const marks = $derived.by(() => {
+    const shown = grid.flatMap(({ cells }) => cells.filter(({ isNarrow }) => !isNarrow));
+    const states = new Set(shown.map(({ cell }) => cell?.state));
+    // Every write passes through this state, so its entry would flicker unless it waited. After a restart of all servers, nobody knows what was committed.
+    const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
+    const isPaused = !cluster.playhead.isLive && !cluster.playhead.isPlaying;
+    const showsLogged = isCommitKnown && (isPaused || isStuck);
+    const unusual = (['logged', 'earlier', 'snapshot', 'removed'] as const).filter(
+      (state) => states.has(state) && (state !== 'logged' || showsLogged),
+    );
+    return columns.some(({ last }) => isJoint(last)) ? [...unusual, 'joint' as const] : unusual;
+  });
+
+  const newestZxid = $derived(columns.at(-1)?.last ?? null);
+  let previousZxid: Zxid | null = null;
+  /** The transactions that the last step forward has added. */
+  const newZxids = $derived.by(() => {
+    const [before, newest] = [previousZxid, newestZxid];
+    previousZxid = newest;
+    if (before === null || newest === null) return null;
+    const isSmallStep = newest - before <= MAX_FLASH_COUNT || counterOf(newest) <= MAX_FLASH_COUNT;
+    return isSmallStep ? { after: before } : null;
+  });
+  const isNew = (zxid: Zxid | null): boolean =>
+    zxid !== null && newZxids !== null && zxid > newZxids.after;
+
+  const lastDigits = (zxid: Zxid): string => zxidText(zxid).slice(-2);
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
+<section
+  class="scroll"
+  tabindex="0"
+  aria-label="Transaction logs"
+  data-testid={excerpt === undefined ? 'logs' : 'replay-logs'}
+>
+  <div bind:clientWidth={width}></div>
+  <header hidden={isBare && !isSampled}>
+    <h2>Transaction logs</h2>
+    <p class="place small muted" data-testid="logs-place">{place}</p>
+    {#if isSampled}
+      <p class="small muted">Some events were skipped: rows may lag behind</p>
+    {:else if columns.length > 0}
+      <LogLegend {marks} />
+      {#if excerpt === undefined}
+        <button class="link" onclick={() => (showsSessions = !showsSessions)}>
+          {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
+        </button>
+      {/if}
+    {:else if cluster.isBeforeJoining || logs.some(({ end, isComplete }) => !isComplete && epochOf(end) > 1n)}
+      <p class="small muted">Not known: this tab joined later</p>
+    {:else}
+      <p class="small muted">No transactions yet</p>
+    {/if}
+  </header>
+  <table>
+    <colgroup>
+      <col style:width="{NAME_REM}rem" />
+      {#each columns as { column }, index (index)}
+        {const padding = $derived(
+          groups.find(({ lastIndex }) => lastIndex === index)?.padding ?? 0,
+        )}
+        <col style:width="{widthOf(column) + padding}rem" />
+      {/each}
+      <col />
+    </colgroup>
+    <thead hidden={isBare}>
+      {#if hasEpochs}
+        <tr class="epochs">
+          <td></td>
+          {#each groups as { epoch, columnCount, width: groupRem }, index (index)}
+            {#if epoch === null}
+              <td colspan={columnCount}></td>
+            {:else}
+              {const leader = $derived(groupRem < FULL_EPOCH_LABEL_REM ? null : leaderOf(epoch))}
+              <th scope="col" colspan={columnCount} style:color={epochColor(epoch)}>
+                Epoch {epoch}{leader === null ? '' : ` · led by server ${leader}`}
+              </th>
+            {/if}
+          {/each}
+          <td></td>
+        </tr>
+      {/if}
+      <tr>
+        <th scope="col">zxid</th>
+        {#each columns as { column, last, isNarrow }, index (index)}
+          <th scope="col" class={['zxid', { joint: isJoint(last) }]}>
+            {#if column.kind === 'collapsed' || epochOf(rangeOf(column)[0]) !== epochOf(last)}
+              <span class="visually-hidden">Earlier transactions</span>
+            {:else if isNarrow}
+              <span class="visually-hidden">Sessions</span>
+            {:else if column.kind !== 'txn'}
+              <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
+            {:else}
+              <span translate="no">{zxidText(column.zxid)}</span>
+            {/if}
+            {#if isJoint(last)}<span class="visually-hidden">needs both quorums</span>{/if}
+          </th>
+        {/each}
+        <td></td>
+      </tr>
+    </thead>
+    <tbody>
+      {#each grid as { sid, name, note, isStale, cells }, rowIndex (sid)}
+        <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
+          <th scope="row" title={note}>{name}</th>
+          <!-- Under load every column changes at once, so cells are reused. A new element restarts the flash. -->
+          {#each cells as { column, zxid, cell, isNarrow }, index (isNew(zxid) ? zxid : index)}
+            <td>
+              {#if cell !== null}
+                <LogCell
+                  {column}
+                  {isNarrow}
+                  {paths}
+                  state={cell.state}
+                  count={cell.count}
+                  label={zxid === null ? null : cluster.timeline.labels.find(zxid, cell.writtenMs)}
+                  nameWrite={cluster.nameWrite}
+                  isNew={isNew(zxid)}
+                  isHighlighted={zxid !== null && highlighted.includes(zxid)}
+                  isTabStop={grid.findIndex((row) => row.cells[index]?.cell) === rowIndex}
+                  onselect={zxid === null || excerpt !== undefined || cell.state === 'unknown'
+                    ? null
+                    : () =>
+                        cluster.replays.open({ kind: 'write', zxid, atMs: cluster.playhead.atMs })}
+                />
+              {/if}
+            </td>
+          {/each}
+          <td>
+            {#if columns.length === 0}<div class="slot"></div>{/if}
+          </td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</section>
+
+<style>
+  section {
+    flex: 0 1 auto;
+    padding: 0.625rem 1.125rem;
+    overflow-x: hidden;
+    outline-offset: -2px;
+  }
+
+  header {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--space-3);
+    align-items: center;
+  }
+
+  h2,
+  .place {
+    white-space: nowrap;
+  }
+
+  .place {
+    flex: 1;
+  }
+
+  header button {
+    font-size: var(--text-sm);
+  }
+
+  th.joint span {
+    border-bottom: 0.1875rem double;
+    color: var(--accent);
+    font-weight: 600;
+  }
+
+  table {
+    margin-top: 0.125rem;
+    table-layout: fixed;
+  }
+
+  th,
+  td {
+    height: 1.9375rem;
+    padding: 0 var(--space-1) 0 0;
+    font-weight: 550;
+    white-space: nowrap;
+  }
+
+  thead :is(th, td) {
+    height: 1rem;
+    border: 0;
+  }
+
+  .epochs th {
+    font-size: var(--text-xs);
+    line-height: 1rem;
+  }
+
+  .zxid {
+    font: 400 0.6875rem var(--font-mono);
+    text-align: center;
+  }
+
+  tr > td:last-child {
+    padding: 0;
+  }
+
+  .slot {
+    width: 6rem;
+    height: 1.625rem;
+    border-radius: 0.375rem;
+    background: var(--bg);
+  }
+
+  tbody tr:not([data-sid]) th {
+    font-size: var(--text-xs);
+  }
+
+  .stale th {
+    color: var(--text-muted);
+    font-weight: 400;
+  }
+</style>

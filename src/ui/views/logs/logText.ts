@@ -1,0 +1,73 @@
+/** The texts of the transaction log view. Pure. */
+
+import { pathText } from '../../../events/text/pathText.ts';
+import type { CellState } from '../../../events/txns/logGrid.ts';
+import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
+import { textWidth } from '../../base/util/textWidth.ts';
+
+export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
+  committed: 'committed',
+  logged: 'on disk, not committed yet',
+  earlier: 'on disk from earlier, commit not known',
+  snapshot: 'from a snapshot',
+  removed: 'removed',
+  unknown: 'not reported to this page',
+};
+
+const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1) || path;
+
+const KEPT_LENGTHS = [8, 6, 5, 4, 3, 2, 1, 0];
+
+/** Ever shorter forms of `name`. Those that could also stand for one of `others` come last. */
+function shortenName(name: string, others: readonly string[]): readonly string[] {
+  const characters = [...name];
+  const part = (from: number, to?: number): string => characters.slice(from, to).join('');
+  // A sequence number needs all its digits, apart from the leading zeros.
+  const end = /[1-9]\d{2,9}$/.exec(name)?.[0] ?? part(-2);
+  const withEnd = (count: number): string => `${part(0, count)}…${end}`;
+  // The name that shares the longest beginning is the hardest to tell from this one.
+  const common = Math.max(
+    -1,
+    ...others
+      .filter((other) => other !== name && other.endsWith(end))
+      .map((other) => [...other].findIndex((character, at) => character !== characters[at])),
+  );
+  const aroundDifference = (count: number): string =>
+    common + count + end.length < characters.length
+      ? `…${part(common, common + count)}…${end}`
+      : `…${part(common)}`;
+  return [
+    ...KEPT_LENGTHS.filter((count) => count > common).map(withEnd),
+    ...(common > 0 ? KEPT_LENGTHS.slice(0, -1).map(aroundDifference) : []),
+    ...KEPT_LENGTHS.map(withEnd),
+    `…${part(-2)}`,
+  ];
+}
+
+/**
+ * The longest form of a label that fits in `maxWidth`, given in multiples of the font size. Drops the value and the
+ * parent path first, and then the middle of the name, because sequential znodes differ at the end. If one of
+ * `otherPaths` would be shortened to the same text, it keeps the part in which they differ instead.
+ */
+export function fitLabel(
+  label: TxnLabel,
+  maxWidth: number,
+  otherPaths: readonly string[] = [],
+): string {
+  const { action, value, excerpt, laterCount = 0 } = label;
+  if (label.path === null) return action;
+  const path = pathText(label.path);
+  const name = nameOf(path);
+  const others = otherPaths.map((other) => nameOf(pathText(other)));
+  const shortened = shortenName(name, others);
+  const withValue = value === null ? [] : [`${path} ${value}`, `${name} ${value}`];
+  // Successive writes to a counter differ only in their excerpts.
+  const withExcerpt =
+    excerpt === undefined ? [] : [`${action} ${name} ${excerpt}`, `${name} ${excerpt}`, excerpt];
+  const later = laterCount === 0 ? '' : ` +${laterCount}`;
+  return (
+    [...withExcerpt, ...[...withValue, path, name, ...shortened].map((rest) => `${action} ${rest}`)]
+      .map((text) => text + later)
+      .find((text) => textWidth(text, 1) <= maxWidth) ?? action
+  );
+}

@@ -1,0 +1,125 @@
+/** Exports the message sequence as an SVG image, or its events as JSON Lines. */
+
+import { formatFilmRecord } from '../../../events/film/film.ts';
+import { formatMessageLabel } from '../../../events/text/messageLabels.ts';
+import type { MessageKind } from '../../../events/timeline/messages.ts';
+import type { MarkRow, MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
+import { inSlices } from '../../base/scheduling/inSlices.ts';
+import type { LongWork } from '../../base/scheduling/longWork.ts';
+import { TextFile } from '../../base/util/textFile.ts';
+import { textWidth } from '../../base/util/textWidth.ts';
+import {
+  FONT_REM,
+  INSET_REM,
+  Lanes,
+  LINE_REM,
+  type PlacedRow,
+  SequenceLayout,
+} from './sequenceLayout.ts';
+
+/** Image viewers are slow to open anything taller. */
+export const MAX_SVG_ROW_COUNT = 1_000;
+const PIXELS_PER_REM = 16;
+const LANE_REM = 14;
+const MIN_WIDTH_REM = 40;
+const HEAD_REM = 2.5;
+
+/** The design tokens that the image uses. */
+export type SvgColor = MessageKind | 'text' | 'text-muted' | 'border' | 'surface' | 'surface-muted';
+
+export interface SvgOptions {
+  readonly sids: readonly number[];
+  readonly remPerMs: number;
+  readonly colorOf: (token: SvgColor) => string;
+}
+
+const px = (rem: number): number => Math.round(rem * PIXELS_PER_REM);
+
+/** XML cannot hold control characters, even as references. */
+const escapeXml = (text: string): string =>
+  text
+    .replace(/[\p{Cc}\uFFFE\uFFFF]/gu, '\uFFFD')
+    .replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+
+const text = (content: string, x: number, y: number, color: string): string =>
+  `<text x="${px(x)}" y="${px(y)}" fill="${color}">${escapeXml(content)}</text>`;
+
+export async function rowsAsSvg(
+  rows: readonly TimelineRow[],
+  { sids, remPerMs, colorOf }: SvgOptions,
+  work: LongWork,
+): Promise<Blob> {
+  const lanes = new Lanes(sids, Math.max(MIN_WIDTH_REM, sids.length * LANE_REM));
+  const layout = new SequenceLayout(rows, lanes, remPerMs);
+  const bottom = layout.heightOf(rows.length) + LINE_REM;
+  const [width, height] = [px(lanes.width), px(bottom + HEAD_REM)];
+
+  /** Centred lines of text on a background that hides the lanes. */
+  function box(lines: readonly string[], x: number, top: number, ink: SvgColor, fill: SvgColor) {
+    const boxWidth = Math.max(...lines.map((line) => textWidth(line, FONT_REM))) + 2 * INSET_REM;
+    const left = lanes.centre(x, boxWidth);
+    const size = `width="${px(boxWidth)}" height="${px(lines.length * LINE_REM + 0.25)}"`;
+    return [
+      `<rect x="${px(left)}" y="${px(top)}" ${size} rx="5" fill="${colorOf(fill)}"/>`,
+      ...lines.map((line, index) =>
+        text(line, left + boxWidth / 2, top + (index + 0.875) * LINE_REM, colorOf(ink)),
+      ),
+    ].join('');
+  }
+
+  function arrow(row: MessageRow, { top }: PlacedRow): string {
+    const [from, to] = [lanes.x(row.from), lanes.x(row.to)];
+    const [y, back] = [px(top + 1.4), to > from ? -7 : 7];
+    const color = colorOf(row.kind);
+    const dashes = row.sent === null || row.received === null ? ' stroke-dasharray="4 3"' : '';
+    return (
+      box([formatMessageLabel(row)], (from + to) / 2, top, row.kind, 'surface') +
+      `<path d="M${px(from)} ${y}H${px(lanes.endOf(row))}" stroke="${color}" stroke-width="1.5"${dashes}/>` +
+      (row.received === null ? '' : `<path d="M${px(to)} ${y}l${back} -4v8z" fill="${color}"/>`)
+    );
+  }
+
+  const note = (row: MarkRow, { top }: PlacedRow): string =>
+    box(lanes.noteLines(row), lanes.x(row.sid), top + 0.25, 'text', 'surface-muted');
+
+  const file = new TextFile();
+  file.add(
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" ` +
+      `viewBox="0 ${-px(HEAD_REM)} ${width} ${height}" text-anchor="middle" ` +
+      `font-family="Inter, system-ui, sans-serif" font-size="${FONT_REM * PIXELS_PER_REM}">` +
+      `<rect y="${-px(HEAD_REM)}" width="${width}" height="${height}" fill="${colorOf('surface')}"/>`,
+  );
+  for (const sid of sids) {
+    const x = lanes.x(sid);
+    file.add(text(`Server ${sid}`, x, -LINE_REM, colorOf('text')));
+    file.add(`<path d="M${px(x)} 0V${px(bottom)}" stroke="${colorOf('border')}"/>`);
+  }
+  await inSlices(layout.place(0, rows.length), work, (placed) => {
+    const { row, top, pauseText } = placed;
+    if (pauseText !== null) {
+      file.add(box([pauseText], lanes.width / 2, top - 1.5, 'text-muted', 'surface'));
+    }
+    file.add(row.type === 'message' ? arrow(row, placed) : note(row, placed));
+  });
+  file.add('</svg>');
+  return file.blob('image/svg+xml');
+}
+
+export async function rowsAsJsonLines(
+  rows: readonly TimelineRow[],
+  work: LongWork,
+): Promise<{ readonly file: Blob; readonly count: number }> {
+  const records = rows
+    .flatMap((row) => (row.type === 'mark' ? [row.record] : [row.sent, row.received]))
+    .filter((record) => record !== null)
+    .sort((one, other) => one.timeMs - other.timeMs);
+  const file = new TextFile();
+  let count = 0;
+  await inSlices(records, work, (record) => {
+    const line = formatFilmRecord(record);
+    if (line === null) return;
+    file.add(`${line}\n`);
+    count += 1;
+  });
+  return { file: file.blob('application/x-ndjson'), count };
+}

@@ -1,0 +1,104 @@
+/** The state of the Messages tab: its filters, the rows that pass them, and the selected row. */
+
+import { MESSAGE_KINDS, type MessageKind } from '../../../events/timeline/messages.ts';
+import { findIndexAtTime, type TimelineRow } from '../../../events/timeline/rows.ts';
+import { MIN_EVENT_GAP_MS } from '../../../events/timeline/causalOrder.ts';
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import { filterRows, type SequenceFilter, setOf, toggled } from './sequenceFilter.ts';
+
+/** Further servers start out hidden, since their lanes would be too narrow. */
+const MAX_LANE_COUNT = 9;
+
+export class SequenceState {
+  readonly cluster: ClusterState;
+  rows: readonly TimelineRow[] = $state.raw([]);
+  /** Every server that occurs in the events. */
+  sids: readonly number[] = $state.raw([]);
+
+  session = $state('');
+  path = $state('');
+  /** Whether events inside the servers are shown. */
+  showsEvents = $state(true);
+  showsMinorEvents = $state(false);
+  /** The time scale, or 0 for even spacing. */
+  remPerMs = $state(0);
+  hiddenKinds: ReadonlySet<MessageKind> = $state.raw(setOf<MessageKind>(['ping']));
+  /** The servers that the user has switched from their default. */
+  #toggledSids: ReadonlySet<number> = $state.raw(setOf<number>([]));
+  #allRows: readonly TimelineRow[] = $state.raw([]);
+
+  readonly shownSids = $derived(
+    this.sids.filter((sid, index) => {
+      const isShownByDefault = index < MAX_LANE_COUNT || sid === this.cluster.timeline.self;
+      return isShownByDefault !== this.#toggledSids.has(sid);
+    }),
+  );
+  readonly filter: SequenceFilter = $derived({
+    kinds: setOf(MESSAGE_KINDS.filter((kind) => !this.hiddenKinds.has(kind))),
+    marks: this.showsEvents,
+    details: this.showsMinorEvents,
+    sids: setOf(this.shownSids),
+    session: this.session.trim(),
+    path: this.path.trim(),
+  });
+
+  /** The lab simulates ahead of its timeline. Those rows must not give away what happens next. */
+  readonly #endMs = $derived.by(() => {
+    const { playhead, timeControls } = this.cluster;
+    return playhead.hasPresent ? Infinity : (timeControls?.seenMs ?? Infinity);
+  });
+  /** The number of `rows` to list. */
+  readonly count = $derived(countUntil(this.rows, this.#endMs));
+  /** The same without filters. */
+  readonly totalCount = $derived(countUntil(this.#allRows, this.#endMs));
+  /** The number of `rows` up to the shown moment. */
+  readonly pastCount = $derived.by(() => countUntil(this.rows, this.cluster.playhead.viewMs));
+  /** -1 if no row is selected or it is filtered out. */
+  readonly selectedIndex = $derived.by(() => {
+    const { selectedRow } = this.cluster;
+    return selectedRow === null ? -1 : this.rows.findLastIndex(({ id }) => id === selectedRow.id);
+  });
+
+  constructor(cluster: ClusterState) {
+    this.cluster = cluster;
+  }
+
+  /** Selects a row and moves the whole page to its moment. */
+  select(index: number): void {
+    const { cluster } = this;
+    const row = this.rows[index];
+    if (row === undefined) return;
+    (cluster.timeControls ?? cluster.playhead).show(row.atMs);
+    cluster.selectedRow = row;
+  }
+
+  /** Reads the timeline again. */
+  refresh(): void {
+    const { timeline } = this.cluster;
+    const sids = timeline.sids.filter((sid) => sid > 0);
+    if (sids.join() !== this.sids.join()) this.sids = sids;
+    this.rows = filterRows(timeline, this.filter);
+    this.#allRows = timeline.rows.slice();
+  }
+
+  /** Removes every filter. */
+  showAll(): void {
+    this.session = '';
+    this.path = '';
+    this.showsEvents = true;
+    this.showsMinorEvents = true;
+    this.hiddenKinds = setOf([]);
+    for (const sid of this.sids) if (!this.shownSids.includes(sid)) this.toggleSid(sid);
+  }
+
+  toggleKind(kind: MessageKind): void {
+    this.hiddenKinds = toggled(this.hiddenKinds, kind);
+  }
+
+  toggleSid(sid: number): void {
+    this.#toggledSids = toggled(this.#toggledSids, sid);
+  }
+}
+
+const countUntil = (rows: readonly TimelineRow[], atMs: number): number =>
+  findIndexAtTime(rows, atMs + MIN_EVENT_GAP_MS / 2);

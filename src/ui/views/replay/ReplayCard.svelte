@@ -1,0 +1,296 @@
+<!-- A server in a replay: its role, its vote and its ballot box. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { majorityOf } from '../../../events/membership.ts';
+  import type { Absence, ReplayServer } from '../../../events/replay/replay.ts';
+  import { type Box, boxStyle } from '../cluster/geometry.ts';
+  import RoleBadge from '../../base/design/RoleBadge.svelte';
+
+  interface Props {
+    server: ReplayServer;
+    servers: readonly ReplayServer[];
+    voters: readonly number[];
+    box: Box;
+    isSelf: boolean;
+    isActing: boolean;
+    isCompact: boolean;
+    /** The servers from which a fault of the network separates it. */
+    cutOffFrom: readonly number[];
+    /** Replaces the state line. */
+    timeout: Snippet | undefined;
+  }
+
+  const { server, servers, voters, box, isSelf, isActing, isCompact, cutOffFrom, timeout }: Props =
+    $props();
+
+  const ABSENCES: Readonly<Record<Absence, { label: string; presence: string }>> = {
+    closed: { label: 'Closed', presence: 'closed' },
+    crashed: { label: 'Crashed', presence: 'crashed' },
+    stopped: { label: 'Stopped', presence: 'closed' },
+    poweredOff: { label: 'No power', presence: 'crashed' },
+    frozen: { label: 'Frozen', presence: 'silent' },
+    silent: { label: 'No answer', presence: 'silent' },
+    notStarted: { label: 'Not started', presence: 'absent' },
+    unknown: { label: 'Unknown', presence: 'absent' },
+  };
+  const MAX_OLD_VOTE_COUNT = 2;
+
+  const { sid, state, absence, isServing, leader, round, votes, ballots } = $derived(server);
+  const role = $derived(absence === null ? state : null);
+  const choice = $derived(role === 'LOOKING' ? votes.at(-1) : leader);
+  const line = $derived.by(() => {
+    if (absence === 'unknown') return 'nothing recorded';
+    if (role === null) return state === 'LEADING' ? 'was the leader' : '';
+    if (role === 'LOOKING') return 'has no leader';
+    if (role !== 'LEADING') {
+      if (leader === null) return '';
+      if (
+        cutOffFrom.includes(leader) ||
+        servers.some(
+          (other) => other.sid === leader && other.absence !== null && other.absence !== 'unknown',
+        )
+      ) {
+        return 'has not noticed yet';
+      }
+      return isServing ? `follows server ${leader}` : `joining server ${leader}`;
+    }
+    if (!isServing) return 'not serving yet';
+    const mayFollow = (other: ReplayServer): boolean =>
+      other.absence === 'unknown' ||
+      (other.absence === null && other.state !== 'LOOKING' && (other.leader ?? sid) === sid);
+    const count = servers.filter(
+      (other) => voters.includes(other.sid) && !cutOffFrom.includes(other.sid) && mayFollow(other),
+    ).length;
+    return count >= majorityOf(voters.length) ? 'puts writes in order' : 'has lost its majority';
+  });
+</script>
+
+<li
+  class={{
+    absent: absence !== null,
+    acting: isActing,
+    frozen: absence === 'frozen',
+    compact: isCompact,
+    leader: role === 'LEADING',
+  }}
+  style={boxStyle(box)}
+  data-testid="member"
+  data-sid={sid}
+  data-presence={absence === null ? 'here' : ABSENCES[absence].presence}
+  data-state={role ?? 'ABSENT'}
+>
+  {#snippet badge()}<RoleBadge
+      state={role}
+      isFrozen={absence === 'frozen'}
+      fallback={absence === null ? 'Running' : ABSENCES[absence].label}
+    />{/snippet}
+  {#snippet roundText()}
+    {#if role === 'LOOKING' && round !== null}<span class="round muted" data-testid="round">
+        round {round}
+      </span>{/if}
+  {/snippet}
+  <div class="title">
+    <strong>Server {sid}</strong>
+    {#if isCompact}{@render badge()}{:else if isSelf}<span class="tag accent">this tab</span>{/if}
+  </div>
+  <div class="body">
+    {#if !isCompact}<div class="role">{@render badge()}{@render roundText()}</div>{/if}
+    <div class="role">
+      <p class="muted" data-testid="vote">
+        {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
+          votes for
+          {#each isCompact ? [] : votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>
+              S{old}
+            </s>{/each}
+          <b>
+            {choice === sid
+              ? 'itself'
+              : isCompact || votes.length > 2
+                ? `S${choice}`
+                : `server ${choice}`}
+          </b>
+        {:else}
+          {line}
+        {/if}
+      </p>
+      {#if isCompact}{@render roundText()}{/if}
+    </div>
+    {#if ballots !== null}
+      <ul
+        aria-label="Ballot box"
+        title="Its ballot box: the latest vote that it has from each server"
+      >
+        {#each voters as voter (voter)}
+          {const candidate = $derived(ballots.get(voter))}
+          {#key candidate}
+            <li
+              class={{
+                empty: candidate === undefined,
+                agrees: candidate !== undefined && candidate === choice,
+              }}
+              data-testid="ballot"
+            >
+              <small>
+                <span class={{ 'visually-hidden': voters.length > 3 }}>from</span>
+                S{voter}
+              </small>
+              <b>{candidate === undefined ? '–' : `S${candidate}`}</b>
+            </li>
+          {/key}
+        {/each}
+      </ul>
+    {/if}
+  </div>
+</li>
+
+<style>
+  [data-sid] {
+    position: absolute;
+    overflow: hidden;
+    border: 1px solid var(--border);
+    border-radius: 0.6875rem;
+    background: var(--surface);
+    box-shadow: var(--shadow);
+    white-space: nowrap;
+    transition:
+      top 0.25s,
+      height 0.25s,
+      box-shadow 0.25s;
+  }
+
+  .leader {
+    border-color: var(--leader);
+  }
+
+  .absent {
+    border: 1px dashed var(--wire);
+    box-shadow: none;
+    color: var(--text-muted);
+  }
+
+  .frozen {
+    border: 1px solid var(--danger);
+    background: var(--danger-soft);
+  }
+
+  .acting {
+    box-shadow: 0 0 0 0.1875rem color-mix(in srgb, var(--looking) 35%, transparent);
+  }
+
+  .title {
+    display: flex;
+    gap: 0.375rem;
+    align-items: center;
+    height: 1.875rem;
+    padding: 0 0.6875rem;
+  }
+
+  :not(.absent, .compact) > .title {
+    background: var(--surface-muted);
+  }
+
+  .body {
+    display: grid;
+    gap: 0.3125rem;
+    padding: 0.5rem 0.6875rem 0;
+  }
+
+  .role {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+  }
+
+  .round {
+    font-size: var(--text-sm);
+  }
+
+  .compact .role:has(.round) {
+    --text-sm: 0.6875rem;
+  }
+
+  p {
+    height: 1.125rem;
+    font-size: var(--text-sm);
+    line-height: 1.125rem;
+  }
+
+  p :global([role='timer']) {
+    font-size: 0.9375rem;
+  }
+
+  p b {
+    color: var(--text);
+  }
+
+  s {
+    margin-inline: 0.125rem;
+  }
+
+  ul {
+    display: flex;
+    gap: 0.25rem;
+    margin: 0;
+    padding: 0;
+  }
+
+  ul li {
+    display: grid;
+    flex: 1;
+    place-content: center;
+    height: 3rem;
+    border-radius: 0.375rem;
+    background: var(--surface-muted);
+    font-size: 1.0625rem;
+    line-height: 1.25;
+    text-align: center;
+    animation: counted 0.5s;
+  }
+
+  small {
+    font-size: 0.6875rem;
+  }
+
+  ul .agrees {
+    background: var(--looking-soft);
+    color: var(--looking);
+  }
+
+  ul .empty {
+    border: 1px dashed var(--wire);
+    background: none;
+    color: var(--text-muted);
+    animation: none;
+  }
+
+  @keyframes counted {
+    from {
+      box-shadow: 0 0 0 0.125rem var(--looking);
+    }
+  }
+
+  .compact .title {
+    --text-sm: 0.6875rem;
+
+    gap: 0;
+    justify-content: space-between;
+    height: 1.625rem;
+    padding: 0.125rem 0.25rem 0 0.5rem;
+    font-size: 0.8125rem;
+  }
+
+  .compact .body {
+    gap: 0.0625rem;
+    padding: 0 0.5rem;
+  }
+
+  .compact ul {
+    gap: 0.125rem;
+  }
+
+  .compact ul li {
+    height: 2rem;
+    font-size: var(--text-sm);
+    line-height: 1.15;
+  }
+</style>

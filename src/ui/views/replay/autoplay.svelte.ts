@@ -1,0 +1,53 @@
+/** The setting that replays each election of a room by itself. It belongs to the tab, and follows projector mode until it is set. */
+
+import { untrack } from 'svelte';
+import type { MenuItem } from '../../base/design/menuItems.ts';
+import { isProjector } from '../../base/shell/theme.ts';
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import { isUserBusy } from '../../base/util/isUserBusy.ts';
+import { mayKeepData } from '../../base/util/siteData.ts';
+
+const KEY = 'tabkeeper.autoplay';
+/** Time to see the result, and for the followers' last events to arrive. */
+const DELAY_MS = 1_000;
+
+let choice: string | null = null;
+
+function isOn(): boolean {
+  choice ??= mayKeepData() ? sessionStorage.getItem(KEY) : null;
+  return choice === null ? isProjector() : choice === 'on';
+}
+
+export const autoplayMenuItem: MenuItem = {
+  label: 'Replay elections automatically',
+  testid: 'autoplay',
+  get isChecked(): boolean {
+    return isOn();
+  },
+  onselect() {
+    choice = isOn() ? 'off' : 'on';
+    if (mayKeepData()) sessionStorage.setItem(KEY, choice);
+  },
+};
+
+/** Call while a component initialises. An election waits until the tab is visible and live. */
+export function autoplayElections(
+  cluster: ClusterState,
+  isVisible: () => boolean,
+  isSuspended: () => boolean,
+): void {
+  const { replays, playhead } = cluster;
+  /** Elections that started earlier are old news. */
+  let sinceMs = cluster.liveMs;
+  $effect(() => {
+    const { election } = replays;
+    if (election === null || election.fromMs <= sinceMs) return;
+    if (!untrack(isOn) || isSuspended()) return void (sinceMs = cluster.liveMs);
+    if (!isVisible() || !playhead.isLive) return;
+    const timer = setTimeout(() => {
+      if (isUserBusy()) sinceMs = cluster.liveMs;
+      else replays.open(election, true);
+    }, DELAY_MS);
+    return () => clearTimeout(timer);
+  });
+}

@@ -1,0 +1,140 @@
+/** An open replay: its steps, the one that is shown, and playback. Create it inside an effect, which then owns it. */
+
+import { untrack } from 'svelte';
+import { prefersReducedMotion } from 'svelte/motion';
+import { briefReplay } from '../../../events/replay/briefReplay.ts';
+import { buildReplay, durationText } from '../../../events/replay/buildReplay.ts';
+import type { Replay, ReplayStep } from '../../../events/replay/replay.ts';
+import { readingMs } from '../explain/captionPacer.ts';
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import type { ReplayRequest } from '../../state/replays.svelte.ts';
+import { eachFrame } from '../../base/util/eachFrame.ts';
+
+/** A hidden tab has no frames, and playback continues where it stopped. */
+const MAX_FRAME_MS = 1_000;
+/** A replay that is opened at once is built again after this time, with the reports that were still on their way. */
+const LATE_REPORTS_MS = 1_000;
+/** A press of Next this soon after playback has moved on was meant for the step before. */
+const REACTION_MS = 2_000;
+
+export class ReplayPlayer {
+  readonly cluster: ClusterState;
+  readonly request: ReplayRequest;
+  replay: Replay;
+  index = $state(0);
+  isPlaying = $state(false);
+
+  readonly step: ReplayStep = $derived.by(() => {
+    const step = this.replay.steps[this.index];
+    if (step === undefined) throw new Error(`The replay has no step ${this.index}`);
+    return step;
+  });
+  readonly isAtEnd: boolean = $derived.by(() => this.index === this.replay.steps.length - 1);
+  readonly stepMs: number = $derived.by(() => {
+    const { title, detail, evidence } = this.step;
+    const note =
+      evidence.kind === 'logs'
+        ? (evidence.reason?.text ?? '')
+        : 'text' in evidence
+          ? evidence.text
+          : '';
+    return readingMs({ title, detail: `${detail} ${note}`, claims: [] });
+  });
+
+  /** Where the page was before the replay. Null is live. */
+  readonly #origin: { readonly momentMs: number | null; readonly isPlaying: boolean };
+  #shownMs: number | null = null;
+  #advancedMs = -Infinity;
+
+  /** `previous` is a replay that this one replaces. */
+  constructor(
+    cluster: ClusterState,
+    request: ReplayRequest,
+    previous?: ReplayPlayer,
+    isBrief = false,
+  ) {
+    const { playhead, replays, timeline } = cluster;
+    const build = (): Replay => {
+      const replay = buildReplay(timeline, request.subject, cluster.timeControls?.seenMs);
+      return isBrief ? briefReplay(replay) : replay;
+    };
+    this.cluster = cluster;
+    this.request = request;
+    this.#origin = previous
+      ? previous.#origin
+      : { momentMs: playhead.momentMs, isPlaying: playhead.isPlaying };
+    this.replay = $state.raw(build());
+    this.isPlaying = request.isAutomatic || !prefersReducedMotion.current;
+
+    $effect(() => {
+      const { title, detail, atMs } = this.step;
+      replays.narration = { title: `${title}.`, detail };
+      untrack(() => this.#seek(atMs));
+      return () => (replays.narration = null);
+    });
+    // Whoever else moves through time takes over from the replay.
+    $effect(() => {
+      if (playhead.momentMs !== this.#shownMs || playhead.isPlaying) replays.request = null;
+    });
+    $effect(() => {
+      if (!this.isPlaying || this.index < 0) return;
+      let playedMs = 0;
+      return eachFrame((elapsedMs) => {
+        playedMs += Math.min(elapsedMs, MAX_FRAME_MS);
+        if (playedMs >= this.stepMs) this.#advance();
+      });
+    });
+    $effect(() => {
+      const timer = setTimeout(() => {
+        if (this.index === 0) this.replay = build();
+      }, LATE_REPORTS_MS);
+      return () => clearTimeout(timer);
+    });
+  }
+
+  /** The step's real time since the first one. */
+  timeOf({ atMs }: ReplayStep): string {
+    return durationText(atMs - (this.replay.steps[0]?.atMs ?? atMs));
+  }
+
+  /** Pauses at that step. */
+  show(index: number): void {
+    this.isPlaying = false;
+    this.#advancedMs = -Infinity;
+    this.index = Math.max(0, Math.min(index, this.replay.steps.length - 1));
+  }
+
+  next(): void {
+    if (this.isPlaying && performance.now() - this.#advancedMs < REACTION_MS) this.show(this.index);
+    else if (this.isAtEnd) this.close();
+    else this.show(this.index + 1);
+  }
+
+  toggle(): void {
+    if (!this.isPlaying && this.isAtEnd) this.index = 0;
+    this.isPlaying = !this.isPlaying;
+  }
+
+  /** Returns to where the page was. A simulation that opened the replay by itself continues after it. */
+  close(): void {
+    const { playhead, replays } = this.cluster;
+    const { momentMs, isPlaying } = this.#origin;
+    replays.request = null;
+    if (playhead.hasPresent || momentMs === null) return playhead.live();
+    this.#seek(this.request.isAutomatic ? (this.replay.steps.at(-1)?.atMs ?? momentMs) : momentMs);
+    if (isPlaying) playhead.play();
+  }
+
+  #advance(): void {
+    this.#advancedMs = performance.now();
+    if (!this.isAtEnd) this.index++;
+    else if (this.request.isAutomatic) this.close();
+    else this.isPlaying = false;
+  }
+
+  #seek(atMs: number): void {
+    const { timeControls, playhead } = this.cluster;
+    (timeControls ?? playhead).show(atMs);
+    this.#shownMs = playhead.momentMs;
+  }
+}

@@ -1,0 +1,118 @@
+/** The actions behind the timeline's buttons and keys, for a live room, a finished recording and a limited range. */
+
+import type { ClusterState } from '../../state/clusterState.svelte.ts';
+import type { Playhead } from '../../state/playhead.svelte.ts';
+
+export interface TimeControls {
+  /** The time at the right end of the timeline. */
+  readonly seenMs: number;
+  /** The time of a run's next command, which may not have been simulated yet. */
+  readonly nextCommandMs?: number | undefined;
+  /** Pauses at that time. */
+  show(atMs: number): void;
+  /** Advances playback by `elapsedMs` of real time. */
+  frame(elapsedMs: number): void;
+  toStart(): void;
+  /** Pauses at the nearest event or decision in that direction. */
+  step(way: 'next' | 'back', by: 'event' | 'decision'): void;
+  /** Plays or pauses. */
+  toggle(): void;
+}
+
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** A room, whose right end is the present. */
+export class LiveControls implements TimeControls {
+  readonly #cluster: ClusterState;
+  /** Where the live view was paused. Playing from there returns to live, since slow motion would never catch up. */
+  #pausedMs: number | null = null;
+
+  constructor(cluster: ClusterState) {
+    this.#cluster = cluster;
+  }
+
+  get seenMs(): number {
+    const { version, timeline, liveMs } = this.#cluster;
+    return version >= 0 ? Math.max(timeline.span?.toMs ?? 0, liveMs) : 0;
+  }
+
+  show(atMs: number): void {
+    this.#cluster.playhead.show(atMs);
+  }
+
+  frame(elapsedMs: number): void {
+    this.#cluster.playhead.frame(elapsedMs);
+  }
+
+  toStart(): void {
+    this.show(this.#cluster.timeline.span?.fromMs ?? this.seenMs);
+  }
+
+  step(way: 'next' | 'back', by: 'event' | 'decision'): void {
+    this.#cluster.playhead.step(way, by);
+  }
+
+  toggle(): void {
+    const { playhead } = this.#cluster;
+    if (playhead.isLive) {
+      playhead.show(this.seenMs);
+      this.#pausedMs = playhead.momentMs;
+    } else if (playhead.isPlaying) playhead.pause();
+    else if (playhead.momentMs === this.#pausedMs) playhead.live();
+    else playhead.play();
+  }
+}
+
+/** Keeps other controls within a range. Playback stops at its end, and Play then restarts from its beginning. */
+export class RangeControls implements TimeControls {
+  readonly #playhead: Playhead;
+  readonly #inner: Pick<TimeControls, 'show' | 'frame'>;
+  readonly #range: TimeRange;
+
+  constructor(
+    playhead: Playhead,
+    range: TimeRange,
+    inner: Pick<TimeControls, 'show' | 'frame'> = playhead,
+  ) {
+    this.#playhead = playhead;
+    this.#range = range;
+    this.#inner = inner;
+  }
+
+  get seenMs(): number {
+    return this.#range.toMs;
+  }
+
+  show(atMs: number): void {
+    this.#inner.show(Math.max(this.#range.fromMs, Math.min(atMs, this.#range.toMs)));
+  }
+
+  frame(elapsedMs: number): void {
+    this.#inner.frame(elapsedMs);
+    if (this.#playhead.atMs >= this.seenMs) this.show(this.seenMs);
+  }
+
+  toStart(): void {
+    this.show(this.#range.fromMs);
+  }
+
+  step(way: 'next' | 'back', by: 'event' | 'decision'): void {
+    this.show(this.#playhead.findStep(way, by) ?? (way === 'next' ? Infinity : -Infinity));
+  }
+
+  toggle(): void {
+    const playhead = this.#playhead;
+    if (playhead.isPlaying) playhead.pause();
+    else playhead.play(playhead.atMs >= this.seenMs ? this.#range.fromMs : playhead.atMs);
+  }
+}
+
+/** A finished recording, such as a film or an incident. */
+export class RecordingControls extends RangeControls {
+  constructor(playhead: Playhead, fromMs: number, toMs: number) {
+    super(playhead, { fromMs, toMs });
+  }
+}

@@ -1,0 +1,273 @@
+<!-- A virtualised tree of znodes that fills its flex column. Follows the ARIA tree pattern for the keyboard. -->
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import { untrack } from 'svelte';
+  import { parentPath } from '../../../core/tree/paths.ts';
+  import { pathText } from '../../../events/text/pathText.ts';
+  import { listKeys } from '../../base/util/listKeys.ts';
+  import { uniformRows, VirtualList } from '../../base/util/virtualList.svelte.ts';
+  import { splitName } from './nameParts.ts';
+  import type { ShownTree } from './treeRows.ts';
+  import ZnodeName from './ZnodeName.svelte';
+
+  interface Props {
+    tree: ShownTree;
+    /** The tree's name for screen readers. */
+    label?: string;
+    highlightedPaths?: readonly string[] | undefined;
+    testid?: string;
+  }
+
+  const { tree, label = 'Znodes', highlightedPaths = [], testid = 'tree' }: Props = $props();
+  const uid = $props.id();
+
+  const ROW_HEIGHT_REM = 1.875;
+  /** Rows rendered above and below the visible ones. */
+  const OVERSCAN_ROWS = 10;
+  /** Rows that scroll past faster than this cost no requests. */
+  const SETTLE_MS = 150;
+  const MARK_CLASSES = {
+    added: 'accent',
+    changed: 'accent',
+    removed: 'danger',
+    recreated: 'accent',
+  } as const;
+
+  const list = new VirtualList({
+    layout: () => uniformRows(ROW_HEIGHT_REM),
+    count: () => tree.rows.length,
+    overscan: OVERSCAN_ROWS * ROW_HEIGHT_REM,
+  });
+  let scrolledToPath = '/';
+
+  const { from: firstIndex, height } = $derived(list);
+  const rows = $derived(tree.rows.slice(list.from, list.to));
+  const names = $derived(rows.map(({ name }) => pathText(name)));
+  const selectedIndex = $derived(tree.rows.indexOf(tree.selectedPath));
+  const selectedRow = $derived(tree.rows.at(selectedIndex));
+
+  // Only once per selection, so that the user can scroll away from it.
+  $effect(() => {
+    if (tree.selectedPath === scrolledToPath || selectedIndex < 0) return;
+    scrolledToPath = tree.selectedPath;
+    untrack(() => list.reveal(selectedIndex));
+  });
+
+  // When something below the tree takes its space, a selected row that was in view stays in view.
+  let previousHeight = 0;
+  $effect(() => {
+    const oldHeight = previousHeight;
+    previousHeight = height;
+    untrack(() => {
+      // A scroll event may still be pending.
+      list.onscroll();
+      const offset = selectedIndex * ROW_HEIGHT_REM - list.top;
+      if (height > 0 && offset >= 0 && offset < oldHeight) list.reveal(selectedIndex);
+    });
+  });
+
+  // A throttle, not a debounce: constant writes must not postpone it forever.
+  let settleTimer: ReturnType<typeof setTimeout> | undefined;
+  function reportRowsSoon(): void {
+    if (rows.length === 0) return;
+    settleTimer ??= setTimeout(() => {
+      settleTimer = undefined;
+      tree.setVisibleRows?.(rows);
+    }, SETTLE_MS);
+  }
+  $effect(reportRowsSoon);
+  $effect(() => () => clearTimeout(settleTimer));
+
+  export function focus(): void {
+    list.element?.focus({ preventScroll: true });
+  }
+
+  function onscroll(): void {
+    clearTimeout(settleTimer);
+    settleTimer = undefined;
+    list.onscroll();
+    // A short scroll renders no other rows.
+    reportRowsSoon();
+  }
+
+  async function go(index: number): Promise<void> {
+    const row = tree.rows.at(index);
+    if (row === null) return;
+    list.reveal(index);
+    await tree.select(row.path);
+  }
+
+  /** The selected row, or its nearest visible ancestor. */
+  function currentIndex(): number {
+    let path = tree.selectedPath;
+    while (tree.rows.indexOf(path) < 0) path = parentPath(path);
+    return tree.rows.indexOf(path);
+  }
+
+  const toggle = (): unknown => selectedRow && tree.toggle(selectedRow.path);
+  const expand = (): unknown => (selectedRow?.expanded === true ? go(selectedIndex + 1) : toggle());
+
+  function collapse(): unknown {
+    if (selectedRow === null) return go(currentIndex());
+    return selectedRow.expanded ? toggle() : go(tree.rows.indexOf(parentPath(selectedRow.path)));
+  }
+
+  const onkeydown = listKeys(
+    {
+      at: currentIndex,
+      count: () => tree.rows.length,
+      go,
+      pageLength: () => Math.max(1, Math.floor(height / ROW_HEIGHT_REM) - 1),
+    },
+    { ArrowRight: expand, ArrowLeft: collapse, Enter: toggle, Space: toggle },
+  );
+</script>
+
+<!-- The list keeps the focus, since scrolling can remove a focused row. -->
+<div
+  bind:this={list.element}
+  bind:clientHeight={list.heightPixels}
+  class="scroll"
+  role="tree"
+  tabindex="0"
+  aria-label={label}
+  aria-activedescendant={rows.some(({ path }) => path === tree.selectedPath)
+    ? `${uid}-${selectedIndex}`
+    : undefined}
+  data-testid={testid}
+  {onkeydown}
+  {onscroll}
+  onfocusin={focus}
+>
+  <div class="rows" style:height="{list.totalHeight}rem">
+    {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
+      {const mark = $derived(tree.markOf?.(path) ?? null)}
+      {const summary = $derived(tree.summaryOf?.(path) ?? null)}
+      {const shownName = $derived(pathText(name))}
+      {const parts = $derived(splitName(shownName, names))}
+      {const count = $derived(childCount ? childCount.toLocaleString('en') : null)}
+      <!-- svelte-ignore a11y_click_events_have_key_events (the tree handles the keys) -->
+      <div
+        id="{uid}-{firstIndex + index}"
+        class={[
+          'znode pick',
+          {
+            flash: tree.changed.has(path),
+            highlight: highlightedPaths.includes(path),
+            removed: mark === 'removed',
+          },
+        ]}
+        role="treeitem"
+        tabindex="-1"
+        aria-label={parts.length > 1 ? [shownName, count, mark].filter(Boolean).join(' ') : null}
+        aria-describedby="{uid}-{firstIndex + index}-tag {uid}-{firstIndex + index}-preview"
+        aria-level={level}
+        aria-setsize={row.setSize}
+        aria-posinset={row.positionInSet}
+        aria-selected={path === tree.selectedPath}
+        aria-expanded={childCount === 0 ? undefined : expanded}
+        data-testid="znode"
+        data-path={path}
+        style:top="{(firstIndex + index) * ROW_HEIGHT_REM}rem"
+        style:height="{ROW_HEIGHT_REM}rem"
+        style:--depth={level - 1}
+        onclick={() => void tree.select(path)}
+        ondblclick={() => void tree.toggle(path)}
+      >
+        <button
+          class="ghost twist"
+          tabindex="-1"
+          aria-hidden="true"
+          onclick={(event) => {
+            event.stopPropagation();
+            void tree.toggle(path);
+          }}
+          ondblclick={(event) => event.stopPropagation()}
+        >
+          {#if childCount !== 0}<ChevronRight />{/if}
+        </button>
+        <ZnodeName {parts} class="name" />
+        {#if count !== null}<span class="count muted" title="Children">{count}</span>{/if}
+        <!-- The tag and the preview describe the row, but are not part of its name. -->
+        <span
+          id="{uid}-{firstIndex + index}-tag"
+          class="tag truncate"
+          hidden={summary?.tag === undefined}
+          aria-hidden="true"
+        >
+          {summary?.tag}
+        </span>
+        {#if mark !== null}
+          <span class={['tag', MARK_CLASSES[mark]]} data-testid="mark">{mark}</span>
+        {/if}
+        <span
+          id="{uid}-{firstIndex + index}-preview"
+          class="preview mono muted truncate"
+          translate="no"
+          aria-hidden="true"
+        >
+          {summary?.preview}
+        </span>
+      </div>
+    {/each}
+  </div>
+</div>
+
+<style>
+  [role='tree'] {
+    min-height: 5.625rem;
+    padding-inline: var(--space-2);
+    overflow-x: hidden;
+    outline-offset: -2px;
+    /* The rows must not give the list its height, or all of them would be rendered. */
+    contain: size;
+  }
+
+  .rows {
+    position: relative;
+  }
+
+  .znode {
+    position: absolute;
+    display: flex;
+    gap: 0.375rem;
+    align-items: center;
+    width: 100%;
+    padding-inline: min(var(--depth) * 1.125rem, 50%) var(--space-3);
+    outline-offset: -0.1875rem;
+    user-select: none;
+  }
+
+  button.twist {
+    flex: none;
+    width: 1.625rem;
+    min-height: 100%;
+    margin-inline-end: -0.375rem;
+    padding: 0;
+    box-shadow: none;
+  }
+
+  [aria-expanded='true'] .twist {
+    rotate: 90deg;
+  }
+
+  .znode :global(.name) {
+    font-weight: 550;
+  }
+
+  .removed :global(.name) {
+    color: var(--danger);
+    text-decoration: line-through;
+  }
+
+  .count {
+    font-size: var(--text-xs);
+  }
+
+  .preview {
+    flex: 1;
+    padding-inline-start: var(--space-2);
+    font-size: 0.75rem;
+    text-align: end;
+  }
+</style>

@@ -1,0 +1,223 @@
+import { describe, expect, it } from 'vitest';
+import type { Member, TabServerStatus } from '../../../../../src/room/membership/admin.ts';
+import { describeStep } from '../../../../../src/ui/panels/guide/hintSteps.ts';
+import { describeHealth } from '../../../../../src/ui/pages/room/healthMessage.ts';
+import { assessHealth, listNeededGuests } from '../../../../../src/ui/pages/room/roomHealth.ts';
+import { describePresent } from '../../../../../src/ui/pages/room/roomPresent.ts';
+import { epoch, sid, zxid } from '../../../../../src/core/wire/ids.ts';
+
+const looking: TabServerStatus = {
+  sid: sid(4),
+  state: 'LOOKING',
+  leader: null,
+  epoch: epoch(0),
+  zxid: zxid(0n),
+  serving: false,
+  servers: [sid(1), sid(2), sid(3)],
+  stopped: null,
+};
+
+function voter(number: number, member: Partial<Member>): Member {
+  return {
+    sid: sid(number),
+    kind: 'participant',
+    isSelf: false,
+    disk: 'here',
+    presence: 'here',
+    state: 'LOOKING',
+    serving: false,
+    zxid: zxid(0n),
+    loggedZxid: null,
+    epoch: null,
+    clientCount: 0,
+    link: null,
+    ...member,
+  };
+}
+
+const gone = { presence: 'absent', state: null, zxid: null } as const;
+
+const assess = (...voters: readonly Partial<Member>[]) =>
+  assessHealth(
+    looking,
+    describePresent(
+      voters.map((member, index) => voter(index + 1, member)),
+      [],
+    ),
+    true,
+  );
+
+describe('without a leader', () => {
+  it('a quorum of present servers elects a leader', () => {
+    expect(assess({}, {}, gone)).toEqual({ kind: 'electing' });
+  });
+
+  it('another tab helps if a missing server’s data is in this browser, or if that server never had any', () => {
+    const expected = {
+      kind: 'lostQuorum',
+      upCount: 1,
+      missingCount: 1,
+      remedy: { kind: 'openTab' },
+    };
+    expect(assess({}, { ...gone, disk: 'here' }, { ...gone, disk: 'elsewhere' })).toEqual(expected);
+    expect(assess({}, { ...gone, disk: 'none' }, { ...gone, disk: 'elsewhere' })).toEqual(expected);
+  });
+
+  it('another tab does not help if the data of too many servers is in other browsers', () => {
+    const away = { ...gone, disk: 'elsewhere' } as const;
+    expect(assess(away, away, away)).toEqual({
+      cause: { kind: 'away', isSharingOff: false, unused: [] },
+      kind: 'lostData',
+      upCount: 0,
+      sids: [sid(1), sid(2), sid(3)],
+    });
+    expect(assess({}, away, away)).toEqual({
+      cause: { kind: 'away', isSharingOff: false, unused: [] },
+      kind: 'lostData',
+      upCount: 1,
+      sids: [sid(2), sid(3)],
+    });
+  });
+
+  it('a running server that lost its data counts as missing', () => {
+    const empty = { disk: 'here', zxid: zxid(-1n) } as const;
+    expect(assess({}, empty, empty)).toEqual({
+      cause: { kind: 'wiped' },
+      kind: 'lostData',
+      upCount: 1,
+      sids: [sid(2), sid(3)],
+    });
+    expect(assess({}, empty, { ...gone, disk: 'here' })).toEqual({
+      kind: 'lostQuorum',
+      upCount: 1,
+      missingCount: 1,
+      remedy: { kind: 'openTab' },
+    });
+  });
+
+  it.each([
+    ['stopped', { state: null, zxid: null }],
+    ['frozen in this browser', { presence: 'silent' }],
+  ] as const)('a server that is %s must be resumed, since its seat is taken', (_how, stalled) => {
+    const found = assess({}, stalled, { ...gone, disk: 'elsewhere' });
+    expect(found).toMatchObject({ upCount: 1, remedy: { kind: 'resume', sids: [sid(2)] } });
+    expect(describeHealth(found, looking)?.detail).toBe(
+      'Server 2 is stopped or frozen. Bring it back to reach 2 of 3.',
+    );
+  });
+
+  it('a tab that hears nobody says that, and does not blame the others', () => {
+    const found = assess({ isSelf: true }, { presence: 'silent' }, { presence: 'silent' });
+    expect(describeHealth(found, looking)).toMatchObject({
+      title: 'This tab hears no other server.',
+      detail: 'A quorum needs 2 of 3. Check that the other tabs are awake, or reload this one.',
+    });
+    const silent = [2, 3].map((each) => voter(each, { presence: 'silent' }));
+    const alone = assessHealth(
+      looking,
+      describePresent([voter(1, { isSelf: true }), ...silent], []),
+      true,
+      {
+        roomServerProblem: 'it does not answer',
+      },
+    );
+    expect(describeHealth(alone, looking)?.detail).toMatch(/awake, and that the room server runs/);
+  });
+
+  it('a link that cannot vote is not offered another tab', () => {
+    const free = { ...gone, disk: 'none' } as const;
+    const found = assessHealth(
+      looking,
+      describePresent([voter(1, {}), voter(2, free), voter(3, free)], []),
+      false,
+    );
+    expect(found).toMatchObject({ remedy: { kind: 'askHost' } });
+    expect(describeHealth(found, looking)?.detail).toContain('Ask the person who invited you');
+  });
+});
+
+describe('the headline of a server without a quorum', () => {
+  const free = { ...gone, disk: 'none' } as const;
+
+  it.each([
+    [3, 'Open one more to reach a quorum: 2 of 3.'],
+    [5, 'Open two more to reach a quorum: 3 of 5.'],
+    [7, 'Open three more to reach a quorum: 4 of 7.'],
+  ])('welcomes the user to a new room of %i, and reports no trouble', (count, detail) => {
+    const servers = Array.from({ length: count }, (_, index) => sid(index + 1));
+    const health = assess({}, ...servers.slice(1).map(() => free));
+    expect(describeHealth(health, { ...looking, sid: sid(1), servers })).toEqual({
+      title: 'This tab is server 1.',
+      detail,
+      why: expect.stringContaining('majority') as string,
+    });
+  });
+
+  it('says that the quorum is gone once the server has had a leader', () => {
+    expect(describeHealth(assess({}, gone, gone), { ...looking, epoch: epoch(1) })).toMatchObject({
+      title: 'No quorum.',
+      detail: '1 of 3 servers can vote. Open one more to resume reads and writes.',
+    });
+  });
+});
+
+describe('a server whose data was deleted', () => {
+  const actionWith = (second: Partial<Member>, third: Partial<Member>) => {
+    const self = voter(1, { isSelf: true, disk: 'elsewhere', state: null });
+    const members = [self, voter(2, second), voter(3, third)];
+    const health = assessHealth(
+      { ...looking, stopped: 'Failed.' },
+      describePresent(members, []),
+      true,
+    );
+    return describeHealth(health, looking)?.trouble?.action;
+  };
+
+  it('can start again if the voters of other browsers are a quorum, present or not', () => {
+    expect(actionWith({ disk: 'elsewhere' }, { ...gone, disk: 'elsewhere' })).toBe('start');
+  });
+
+  it('needs a new room if half of the voters or more have lost their data', () => {
+    expect(actionWith({}, {})).toBe('newRoom');
+    expect(actionWith({}, { disk: 'elsewhere' })).toBe('newRoom');
+    expect(actionWith({ disk: 'elsewhere', zxid: zxid(-1n) }, { disk: 'elsewhere' })).toBe(
+      'newRoom',
+    );
+  });
+});
+
+it.each([
+  ['here', 'Start one more server'],
+  ['elsewhere', 'Bring server 3 back'],
+] as const)('the hint for a missing voter whose data is %s is "%s"', (disk, title) => {
+  const members = [
+    voter(1, { state: 'FOLLOWING', serving: true }),
+    voter(2, { state: 'LEADING', serving: true }),
+    voter(3, { ...gone, disk }),
+  ];
+  const room = {
+    present: describePresent(members, []),
+    right: 'control' as const,
+    mayEdit: true,
+    hasDemo: false,
+    holderWithLeader: null,
+    isInFrame: () => false,
+  };
+  expect(describeStep('company', room).title).toBe(title);
+});
+
+it('guests are needed only if the running voters of this browser are no majority', () => {
+  const guest = voter(3, { disk: 'elsewhere' });
+  expect(listNeededGuests([voter(1, {}), voter(2, {}), guest])).toEqual([]);
+  expect(listNeededGuests([voter(1, {}), voter(2, gone), guest])).toEqual([sid(3)]);
+});
+
+it.each([0, 1])(
+  'a room in one window does not advise opening or closing tabs in epoch %i',
+  (at) => {
+    const status = { ...looking, epoch: epoch(at) };
+    const message = describeHealth(assess({}, gone, gone), status, true, true);
+    expect(message?.detail).toContain('Run one more here to');
+    expect(`${message?.detail} ${message?.why}`).not.toMatch(/open|tab/i);
+  },
+);
