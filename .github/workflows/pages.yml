@@ -18,6 +18,8 @@ concurrency:
 
 jobs:
   publish:
+    # Skipped in a fork that has not switched Pages on. A run that is started by hand says what is missing.
+    if: github.event.repository.has_pages || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     environment:
       name: github-pages

@@ -20,3 +20,9 @@ test('GitHub Pages builds the site as the browser tests do, and publishes the sa
     `PlainHost.start({ [FOLDER]: '${folder}' })`,
   );
 });
+
+test('a push to a repository without Pages skips every job', () => {
+  expect(valuesOf('if')).toEqual(
+    valuesOf('runs-on').map(() => expect.stringMatching(/^github\.event\.repository\.has_pages\b/)),
+  );
+});
