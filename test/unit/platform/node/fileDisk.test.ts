@@ -135,8 +135,10 @@ test('only logs are preallocated', async () => {
 
 test('every flush fails after a failed write', async () => {
   const disk = open(0);
-  mkdirSync(join(folder, 'version-2', 'log.1'));
+  // No system creates a file in a folder that is missing.
+  rmSync(join(folder, 'version-2'), { recursive: true });
   disk.append('log.1', Uint8Array.of(1));
+  mkdirSync(join(folder, 'version-2'));
   const first = await flush(disk);
   expect(first.ok ? null : first.error.file).toBe('log.1');
   disk.append('log.2', Uint8Array.of(1));

@@ -16,7 +16,7 @@ import {
 import { open, rename, stat as statFile, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, type TestContext, vi } from 'vitest';
 import { makePeerConfig } from '../../../../src/core/config/makePeerConfig.ts';
 import type { Disk } from '../../../../src/core/ports/disk.ts';
 import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
@@ -27,6 +27,7 @@ import type { StorageDone } from '../../../../src/core/storage/storageError.ts';
 import { ZKDatabase } from '../../../../src/core/storage/zkDatabase.ts';
 import { DEFAULT_DATABASE_OPTIONS } from '../../../../src/core/storage/zkDatabaseOptions.ts';
 import { decodeTxn } from '../../../../src/core/wire/txns.ts';
+import { errorCodeOf } from '../../../../src/platform/node/errorCode.ts';
 import { FileDisk } from '../../../../src/platform/node/fileDisk.ts';
 import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
@@ -270,6 +271,16 @@ it('a folder with moved files stays if the leader’s snapshot is deleted by han
   expect(list('data', 'superseded-1', 'version-2')).toEqual(['snapshot.100000002']);
 });
 
+function skipWithoutLinks({ skip }: TestContext): void {
+  try {
+    symlinkSync('target', join(root, 'link'));
+  } catch (error) {
+    if (errorCodeOf(error) !== 'EPERM') throw error;
+    skip('this account cannot create symbolic links; on Windows, that needs Developer Mode');
+  }
+  rmSync(join(root, 'link'));
+}
+
 /** Leaves a relative symbolic link in its place. */
 function moveAndLink(from: string, to: string): void {
   renameSync(join(root, from), join(root, to));
@@ -277,6 +288,8 @@ function moveAndLink(from: string, to: string): void {
 }
 
 describe('linked logs and snapshots', () => {
+  beforeEach(skipWithoutLinks);
+
   async function writeLinked(logCount = 2) {
     const written = await writeHistory(1, logCount);
     mkdirSync(join(root, 'moved'));
@@ -445,7 +458,8 @@ describe('autopurge', () => {
     expect(await call((done) => db.purge(3, done))).toEqual([]);
   });
 
-  it('leaves a folder to whose files the data directory links', async () => {
+  it('leaves a folder to whose files the data directory links', async (context) => {
+    skipWithoutLinks(context);
     const written = await writeHistory(1);
     makeFolders({ 'superseded-1': 99 });
     moveAndLink('logs/version-2/log.100000003', 'logs/superseded-1/version-2/log.100000003');
@@ -453,9 +467,10 @@ describe('autopurge', () => {
     expect(zxidsIn(await load())).toEqual(written);
   });
 
-  it.each(['superseded-1', 'superseded-1/version-2'])(
+  it.for(['superseded-1', 'superseded-1/version-2'])(
     'and a SNAP leave a linked %s alone',
-    async (folder) => {
+    async (folder, context) => {
+      skipWithoutLinks(context);
       const written = await writeHistory(1);
       await install(await load(), 2);
       for (const directory of ['data', 'logs'])
