@@ -43,6 +43,8 @@ const project = (name: string, options: Project): Project => ({
   ...options,
 });
 
+const report = process.env['TEST_REPORT'] ?? 'test-results/browser.json';
+
 export default defineConfig({
   testDir: 'test',
   testMatch: ['chaos/**/*.spec.ts', 'browser/**/*.spec.ts'],
@@ -68,7 +70,8 @@ export default defineConfig({
   retries: process.env['CI'] === 'true' ? 1 : 0,
   reporter: [
     ['list'],
-    ['json', { outputFile: process.env['TEST_REPORT'] ?? 'test-results/browser.json' }],
+    ['json', { outputFile: report }],
+    ['./scripts/suites/progressReporter.mjs', { report }],
   ],
   use: {
     browserName: 'chromium',

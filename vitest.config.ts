@@ -224,6 +224,14 @@ export default defineConfig({
     },
     ...(reportFile === undefined
       ? {}
-      : { reporters: ['dot', 'json'], outputFile: reportFile, silent: 'passed-only' }),
+      : {
+          reporters: [
+            'dot',
+            'json',
+            ['./scripts/suites/progressReporter.mjs', { report: reportFile }],
+          ],
+          outputFile: reportFile,
+          silent: 'passed-only',
+        }),
   },
 });

@@ -36,7 +36,10 @@ jobs:
       matrix:
         # Together, the tier `all` of scripts/suites/suites.mjs. A unit test compares them.
         include:
-          - { name: checks, suites: 'svelte,imports,unused,compat,compat-css,size,sim-rooms,clone' }
+          - {
+              name: checks,
+              suites: 'svelte,imports,unused,compat,compat-css,size,sim-rooms,unit-slow',
+            }
           - { name: durability, suites: 'durability,network' }
           - { name: rooms-1, suites: 'rooms --shard=1/3' }
           - { name: rooms-2, suites: 'rooms --shard=2/3' }

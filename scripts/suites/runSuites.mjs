@@ -8,6 +8,7 @@ import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { ensureChromium } from '../setup/chromium.mjs';
 import { ensureDependencies } from '../setup/dependencies.mjs';
+import { describePlan, progressFile, showProgress } from './progress.mjs';
 import { SUITES, TIERS } from './suites.mjs';
 import { printSummary, reportFile, resultOf, saveResults, summaryFile } from './testResults.mjs';
 
@@ -26,7 +27,7 @@ ${SUITES.map(describeSuite).join('\n')}
 
 Tiers:
 ${Object.entries(TIERS)
-  .map(([tier, command]) => `  ${tier.padEnd(13)}${command}`)
+  .map(([tier, { command }]) => `  ${tier.padEnd(13)}${command}`)
   .join('\n')}`;
 
 /** Makes the suites search fresh seeds, and run in full what they otherwise sample. */
@@ -67,7 +68,7 @@ async function runSuite(suite, env, isAlone) {
   const { name } = suite;
   const report = reportFile(name);
   const logFile = report.replace(/json$/, 'log');
-  for (const file of [report, logFile]) rmSync(file, { force: true });
+  for (const file of [report, logFile, progressFile(report)]) rmSync(file, { force: true });
   const startMs = performance.now();
   console.log(`== ${name}: started`);
   const { status, output } = await prepareAndRun(
@@ -96,10 +97,20 @@ async function runSuite(suite, env, isAlone) {
 async function runStage(stage, env) {
   const queue = [...stage];
   const results = [];
+  const isAlone = stage.length === 1;
+  const running = new Map();
   const work = async () => {
-    while (queue.length > 0) results.push(await runSuite(queue.shift(), env, stage.length === 1));
+    while (queue.length > 0) {
+      const suite = queue.shift();
+      running.set(suite.name, reportFile(suite.name));
+      results.push(await runSuite(suite, env, isAlone));
+      running.delete(suite.name);
+    }
   };
+  // A suite that runs alone writes to the terminal itself.
+  const stopProgress = isAlone ? null : showProgress(running);
   await Promise.all(Array.from({ length: availableParallelism() }, work));
+  stopProgress?.();
   return results;
 }
 
@@ -139,6 +150,9 @@ if (args.length > 0 && !isSuite(list)) {
   refuse(`Only a single suite takes arguments, so "${args.join(' ')}" cannot follow ${list}.`);
 }
 
+for (const tier of names.filter((name) => Object.hasOwn(TIERS, name))) {
+  console.log(describePlan(TIERS[tier], stagesOfTier(tier).flat()));
+}
 mkdirSync('test-results', { recursive: true });
 for (const name of names) rmSync(summaryFile(name), { force: true });
 ensureDependencies();

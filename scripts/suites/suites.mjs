@@ -7,12 +7,13 @@
  * - `isOneTest` counts its exit status. Any other suite must write a JSON report to `TEST_REPORT`.
  */
 
+/** Each `duration` is for two idle cores. */
 export const TIERS = {
-  check: 'npm run check',
-  quick: 'npm test',
-  gate: '.ci/run, after npm test',
-  all: 'npm run test:all, after npm test',
-  release: 'npm run test:release',
+  check: { command: 'npm run check', duration: 'about a minute' },
+  quick: { command: 'npm test', duration: 'about 3 minutes' },
+  gate: { command: '.ci/run, after npm test', duration: 'about 15 minutes' },
+  all: { command: 'npm run test:all, after npm test', duration: 'an hour or more' },
+  release: { command: 'npm run test:release', duration: 'an hour or more' },
 };
 
 const QUICK = { quick: '' };
@@ -34,7 +35,7 @@ const check = (purpose, tiers, command) => ({
 });
 
 const TABLE = {
-  memory: {
+  'unit-fast': {
     purpose: 'the unit tests that need no real sockets or timers, and simulated ensembles',
     tiers: QUICK,
     command: vitest('unit'),
@@ -127,7 +128,7 @@ const TABLE = {
     needs: BROWSER,
     command: playwright('--project=pages --workers=50%'),
   },
-  clone: {
+  'unit-slow': {
     purpose: 'the slow unit tests, in an unbuilt copy whose path has a space',
     tiers: {
       gate: 'unit/room/ unit/faults/ unit/testing/fa unit/testing/contract/ unit/platform/node/ unit/platform/sim/recovery',

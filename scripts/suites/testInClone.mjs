@@ -1,5 +1,5 @@
 /**
- * `npm run suite -- clone`: runs the slow unit tests in an unbuilt copy of the sources, under a path with a space. They include
+ * `npm run suite -- unit-slow`: runs the slow unit tests in an unbuilt copy of the sources, under a path with a space. They include
  * those that start processes and builds. Arguments go to Vitest.
  */
 import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';

@@ -51,7 +51,7 @@ function readVitest({ testResults, numPassedTests, numPendingTests, numTodoTests
     failures,
     flaky,
     files: testResults.map(({ name = '', startTime, endTime }) => ({
-      // The suite `clone` runs in a copy of the project.
+      // The suite `unit-slow` runs in a copy of the project.
       name: name.slice(name.lastIndexOf('/test/') + 1),
       durationMs: endTime - startTime,
     })),

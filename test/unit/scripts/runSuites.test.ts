@@ -86,6 +86,16 @@ test('the gate runs every check, and only parts of what test:all runs', () => {
   expect(gate['rooms']).toBe(`${all['rooms']} --grep @gate`);
 });
 
+test('npm test first says what it runs, and how long that takes', () => {
+  const { stdout, commands } = createProject().npmRun('test');
+  const [heading, ...lines] = stdout.slice(0, stdout.indexOf('\n\n== ')).split('\n');
+  expect(heading).toMatch(/^npm test: these \d+ suites take about \d+ minutes/);
+  const ran = SUITES.filter(({ name }) => name in commands);
+  expect(lines.map((line) => line.trim().split(/ {2,}/))).toEqual(
+    ran.map(({ name, purpose }) => [name, purpose]),
+  );
+});
+
 test('a type error fails npm test', () => {
   const { status, commands } = createProject().npmRun('test', 'types');
   expect([status, commands['types']]).toEqual([1, expect.stringMatching(/^svelte-check /)]);
@@ -110,11 +120,11 @@ test.each(['gate', 'all'])(
 );
 
 test('it continues after a failure and repeats every failure at the end', () => {
-  const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'lint,memory');
+  const { status, stdout } = createProject()('runSuites.mjs', ['quick'], 'lint,unit-fast');
   expect(suitesIn(stdout)).toContain('format');
   expect(stdout).not.toContain('output of format');
   expect(stdout).toContain('Failed: lint: exit status 1\noutput of lint');
-  expect(stdout).toContain('Failed: memory: exit status 1 and no readable report');
+  expect(stdout).toContain('Failed: unit-fast: exit status 1 and no readable report');
   expect(stdout).toMatch(/\n\d+ passed, 2 failed\n$/);
   expect(status).toBe(1);
 });

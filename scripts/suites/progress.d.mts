@@ -1,0 +1,4 @@
+export function showProgress(
+  running: ReadonlyMap<string, string>,
+  print?: (line: string) => void,
+): () => void;
