@@ -15,61 +15,21 @@ const reportFile = process.env['TEST_REPORT'];
 
 /**
  * The unit tests that `npm test` leaves to CI: they wait for real sockets, processes and timers, or search many seeds, or
- * use very large inputs. The longest start first, so that no core sits idle at the end.
+ * use very large inputs. The gate runs those named `*.gate.slow.test.ts`.
  */
-const SLOW_FILES = [
-  'faults/contract/room',
-  'room/course',
-  'room/membership/seats/seatReuse',
-  'platform/sim/runs',
-  'platform/node/room/*',
-  'platform/sim/{largeNodes,operatorMistakes}',
-  'faults/contract/node',
-  'cli/serverProcess',
-  'scripts/ruleSwitches',
-  'simulate/search',
-  'testing/{ensemble*,events,failpoints,faults}',
-  'testing/contract/node',
-  'testing/playwright/launch',
-  'cli/monitoring/monitoringPorts',
-  'simulate/exercises/exercises',
-  'lab/incrementalRun',
-  'platform/node/{acceptance,directoryLock,renameFile,soak}',
-  'platform/node/tls/{clientPort,quorum}',
-  'roomServer/streamRelay',
-  'core/tree/manyNodes',
-  'room/transport/movingSockets',
-  'inspect/logs/scaling',
-  'lab/lessons/lessons',
-  'room/control/commandOrder',
-  'room/session/{joiningAtOnce,roomClient}',
-  'events/replay/consistency',
-  'room/membership/seats/claimSeat',
-  'room/wholeRooms',
-  'lab/rules/{rules,clientChecker}',
-  'ui/panels/console/console',
-  'platform/node/tls/stores',
-  'simulate/{handOver,mistakes}',
-  'inspect/logs/layouts',
-  'events/describeCluster',
-  'platform/sim/{observerMaster,recovery,startOrders}',
-  'room/transport/migratablePipe',
-  'lab/challenges/checkChallenge',
-  'ui/views/cluster/layout',
-  'lab/{scenes,clientSegments}',
-  'roomServer/roomServerFuzz',
-  'client/recipes/simulated',
-  'scripts/runSuites',
-].map((name) => `test/unit/${name}.test.ts`);
+const SLOW_FILES = ['test/unit/**/*.slow.test.ts'];
 
-/** The longest interop files, which start first for the same reason. */
-const LONG_INTEROP_FILES = [
-  'clients/curator/recipeTests',
-  'differential/differential',
-  'explore/explore',
-  'clients/kazooTests',
-].map((name) => `test/interop/${name}.test.ts`);
-const FIRST_FILES = [...SLOW_FILES, ...LONG_INTEROP_FILES];
+/** The longest files start first, so that no core sits idle at the end. */
+const FIRST_FILES = [
+  'unit/faults/contract/room.gate.slow',
+  'unit/room/course.gate.slow',
+  'unit/room/membership/seats/seatReuse.gate.slow',
+  'unit/platform/sim/runs.slow',
+  'interop/clients/curator/recipeTests',
+  'interop/differential/differential',
+  'interop/explore/explore',
+  'interop/clients/kazooTests',
+].map((name) => `test/${name}.test.ts`);
 
 function rank({ moduleId }: TestSpecification): number {
   const index = FIRST_FILES.findIndex((file) => moduleId.endsWith(file));

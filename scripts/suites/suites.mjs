@@ -130,10 +130,7 @@ const TABLE = {
   },
   'unit-slow': {
     purpose: 'the slow unit tests, in an unbuilt copy whose path has a space',
-    tiers: {
-      gate: 'unit/room/ unit/faults/ unit/testing/fa unit/testing/contract/ unit/platform/node/ unit/platform/sim/recovery',
-      all: '',
-    },
+    tiers: { gate: '.gate.slow.test.ts', all: '' },
     command: 'node scripts/suites/testInClone.mjs --maxWorkers 2',
   },
   components: {

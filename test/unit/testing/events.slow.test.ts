@@ -45,7 +45,7 @@ it('a wait that times out points at the line of the test', async () => {
     .waitForEvent('zab.syncChosen', { timeout: 1 })
     .catch((e: Error) => e);
   expect(error).toMatchObject({
-    stack: expect.stringMatching(/^Error: timed out after 1 ms[^]*\n +at .*events.test.ts/),
+    stack: expect.stringMatching(/^Error: timed out after 1 ms[^]*\n +at .*events.slow.test.ts/),
   });
 });
 
