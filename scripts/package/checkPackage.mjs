@@ -38,7 +38,15 @@ const PROGRAM_LIMIT_MS = 30_000;
 const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
 /** Each has a folder in test/package/released. The files of the first release are beside them. */
-const LATER_RELEASES = ['11b265f', 'bd0756a', '910d92a', '1e8bc8e', 'b16acf6', 'baacdfc'];
+const LATER_RELEASES = [
+  '11b265f',
+  'bd0756a',
+  '910d92a',
+  '1e8bc8e',
+  'b16acf6',
+  'baacdfc',
+  '507b058',
+];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';
 /** The room server's address in the recipes. */

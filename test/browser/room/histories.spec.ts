@@ -73,6 +73,8 @@ for (const [release, starter] of [
   ['365a8b7', 'this version'],
   ['baacdfc', 'that release'],
   ['baacdfc', 'this version'],
+  ['507b058', 'that release'],
+  ['507b058', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
