@@ -135,6 +135,7 @@ export class ServerSearch {
  * Picks two servers at random and returns the first, unless the second has significantly fewer clients. Always picking
  * the least loaded would send all concurrent clients to one server. Servers in `avoided` are a last resort.
  *
+ * Followers come first, because an observer is often a viewer's tab, which is far away and may close at any time.
  * The leader is picked only if every other server is full or avoided. It has the most work already, and when it fails
  * its clients would need new links in the middle of an election.
  */
@@ -148,7 +149,8 @@ export function pickServer(
   );
   const good = free.filter(({ tab }) => !avoided.has(tab));
   const learners = good.filter((server) => !isLeader(server));
-  const choice = [learners, good].find(({ length }) => length > 0) ?? free;
+  const followers = learners.filter(({ report }) => report?.state === 'FOLLOWING');
+  const choice = [followers, learners, good].find(({ length }) => length > 0) ?? free;
   const [first, second] = [one(choice, random), one(choice, random)];
   if (first === null || second === null) return null;
   const totalCount = choice.reduce((sum, { report }) => sum + clientCountOf(report), 0);

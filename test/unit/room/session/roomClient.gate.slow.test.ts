@@ -240,6 +240,15 @@ describe('the choice of a server for a new client', () => {
     expect(picks([leader, server(2, 300)])).toEqual(new Set([1]));
   });
 
+  it('falls on an observer only if no follower has room', () => {
+    const observer: FoundServer = {
+      ...server(4),
+      report: { state: 'OBSERVING', serving: true, zxid: '0', clientCount: 0 },
+    };
+    expect(picks([observer, server(2, 299)])).toEqual(new Set([2]));
+    expect(picks([observer, server(2, 300)])).toEqual(new Set([4]));
+  });
+
   it('avoids a server that the client lost before, unless it is the only one', () => {
     expect(picks([server(1, 0), server(2, 200)], ['1'])).toEqual(new Set([2]));
     expect(picks([server(1, 0)], ['1'])).toEqual(new Set([1]));
