@@ -10,9 +10,19 @@ import { asBuffer } from './webSocketRequest.ts';
 export const CHECK_PATH = `/${SHARING_PATH}/check`;
 /** The status of a request for a WebSocket that arrives as plain HTTP. */
 export const UPGRADE_REQUIRED = 426;
+export const TOO_MANY_REQUESTS = 429;
 const CHECK_TIMEOUT_MS = 5_000;
 const MAX_MESSAGE_BYTES = 1024;
-const OTHER_SERVER = 'Another server answers there. Check the port that your tunnel forwards to.';
+
+export type CheckFailure =
+  | { readonly kind: 'timeout' | 'otherServer' }
+  | { readonly kind: 'status'; readonly status: number }
+  | { readonly kind: 'error'; readonly code: string | undefined; readonly message: string };
+
+/** Resolves with null if the address reaches this server. */
+export type CheckAddress = (publicUrl: string) => Promise<CheckFailure | null>;
+
+const OTHER_SERVER: CheckFailure = { kind: 'otherServer' };
 
 export class PublicUrlCheck {
   readonly #serverId = randomUUID();
@@ -29,44 +39,27 @@ export class PublicUrlCheck {
     return true;
   }
 
-  /** Resolves with null if `publicUrl` reaches this server, and otherwise with a message for the user. */
-  run(publicUrl: string): Promise<string | null> {
+  /** Resolves with null if `publicUrl` reaches this server. */
+  run(publicUrl: string): Promise<CheckFailure | null> {
     const url = new URL(`.${CHECK_PATH}`, publicUrl);
     const socket = new WebSocket(url, { origin: url.origin, maxPayload: MAX_MESSAGE_BYTES });
     return new Promise((resolve) => {
-      const finish = (problem: string | null): void => {
+      const finish = (failure: CheckFailure | null): void => {
         clearTimeout(timer);
-        resolve(problem);
+        resolve(failure);
         socket.terminate();
       };
-      const timer = setTimeout(
-        () => finish('The address does not answer. Check that your tunnel is running.'),
-        CHECK_TIMEOUT_MS,
-      );
+      const timer = setTimeout(() => finish({ kind: 'timeout' }), CHECK_TIMEOUT_MS);
       socket.on('message', (data) =>
         finish(asBuffer(data).toString() === this.#serverId ? null : OTHER_SERVER),
       );
       socket.on('unexpected-response', (_, { statusCode = 0 }) =>
-        finish(explainStatus(statusCode)),
+        finish({ kind: 'status', status: statusCode }),
       );
-      socket.on('error', (error) => finish(explainError(error)));
+      socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+        finish({ kind: 'error', code, message }),
+      );
       socket.on('close', () => finish(OTHER_SERVER));
     });
   }
-}
-
-function explainStatus(status: number): string {
-  if (status === UPGRADE_REQUIRED) {
-    return 'The proxy does not forward WebSockets. It must pass on the Upgrade and Connection headers.';
-  }
-  if (status === 401 || status === 403 || (status >= 300 && status < 400)) {
-    return `The address redirects or asks for a login (HTTP ${status}). Use the final address, and make the tunnel public.`;
-  }
-  return `The address answers with HTTP ${status}. Check the port that your tunnel forwards to, and that it strips any path prefix.`;
-}
-
-function explainError({ code, message }: NodeJS.ErrnoException): string {
-  return /CERT|SIGNATURE/.test(code ?? '')
-    ? `The address’s certificate is not trusted (${message}), so guests may see a warning.`
-    : `The address cannot be reached (${code ?? message}). Check its spelling, and that your tunnel is running.`;
 }

@@ -135,6 +135,7 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
       isAlwaysOnLan: options.host === '0.0.0.0',
       listen: (host) => listen(createAppServer(), { host, port, nextIfTaken: true }),
       check: (url) => check.run(url),
+      hasPageFrom: (origin) => relay.hasPageFrom(origin),
     };
     sharing = new Sharing(world, options.sharing.publicUrl(port));
     control = await openControlPort(world, sharing, (room) => relay.countDevices(room));

@@ -11,10 +11,9 @@ import type {
 } from '../room/membership/signalling/sharingMessages.ts';
 import type { Listener } from './listener.ts';
 import { PublicAddress } from './publicAddress.ts';
+import type { CheckAddress } from './publicUrlCheck.ts';
 import { QuickTunnel } from './quickTunnel.ts';
-
-/** A new tunnel's name takes a moment to appear in the DNS, and resolvers cache a failure. */
-const NEW_NAME_DELAY_MS = 5_000;
+import { TunnelAddress } from './tunnelAddress.ts';
 
 export interface SharingWorld {
   readonly scheme: 'http' | 'https';
@@ -25,7 +24,9 @@ export interface SharingWorld {
   readonly listAddresses: () => readonly LanAddress[];
   readonly isolation?: Isolation | undefined;
   readonly listen: (address: string) => Promise<Listener>;
-  readonly check: (publicUrl: string) => Promise<string | null>;
+  readonly check: CheckAddress;
+  /** Whether a page of this origin is connected. */
+  readonly hasPageFrom: (origin: string) => boolean;
   /** The environment in which `cloudflared` is looked up and run (default: no tunnel can start). */
   readonly tunnelEnv?: NodeJS.ProcessEnv;
   /** Prints a line in the terminal. */
@@ -34,7 +35,7 @@ export interface SharingWorld {
 
 export class Sharing {
   readonly #world: SharingWorld;
-  #public: PublicAddress | null;
+  #public: PublicAddress | TunnelAddress | null;
   #tunnel: QuickTunnel | null = null;
   /** The address that the user has chosen. It needs no listener of its own if the server is always on the LAN. */
   #lan: { readonly address: string; readonly listener: Listener | null } | null = null;
@@ -72,7 +73,7 @@ export class Sharing {
       lanUrl: address === undefined ? null : `${scheme}://${address}:${port}/`,
       publicUrl: this.publicUrl,
       check: this.#public?.result,
-      tunnel: this.#tunnel?.status,
+      tunnel: this.#tunnelStatus(),
       isAlwaysOnLan,
       isSetByPage: this.#isSetByPage,
     };
@@ -104,6 +105,13 @@ export class Sharing {
     await this.#lan?.listener?.close();
   }
 
+  #tunnelStatus(): TunnelStatus | undefined {
+    const status = this.#tunnel?.status;
+    return status?.state === 'connected' && this.#public instanceof TunnelAddress
+      ? { ...status, isReconnecting: this.#public.isReconnecting }
+      : status;
+  }
+
   #enqueue(change: () => Promise<void> | void): Promise<string | null> {
     const result = this.#lastChange.then(change).then(() => null, errorMessage);
     this.#lastChange = result;
@@ -131,7 +139,8 @@ export class Sharing {
   async #startTunnel(): Promise<void> {
     const { scheme, port, tunnelEnv, report } = this.#world;
     if (tunnelEnv === undefined) throw new Error('This room server cannot run a tunnel.');
-    if (this.#tunnel?.isRunning === true) return;
+    const hasProblem = (this.#public?.result?.problem ?? null) !== null;
+    if (this.#tunnel?.isRunning === true && !hasProblem) return;
     await this.#stopTunnel();
     report(
       'Starting cloudflared. Anybody with its address will reach this room server through Cloudflare.',
@@ -143,14 +152,18 @@ export class Sharing {
   }
 
   #tunnelChanged(status: TunnelStatus): void {
-    const { check, report } = this.#world;
-    if (status.state === 'connected') {
-      this.#public = new PublicAddress(status.url, check, NEW_NAME_DELAY_MS);
+    const { check, hasPageFrom, report } = this.#world;
+    if (status.state === 'connected' && this.#public instanceof TunnelAddress) {
+      this.#public.setConnected(status.isReconnecting !== true);
+    } else if (status.state === 'connected') {
+      const { origin } = new URL(status.url);
+      this.#public = new TunnelAddress(status.url, check, () => hasPageFrom(origin));
       report(`Sharing on the internet at ${status.url} (Invite has the link to your room).`);
     } else if (status.state === 'failed') {
       this.#public = null;
       report(status.problem);
-      if (status.installCommand !== undefined) report(`  ${status.installCommand}`);
+      const detail = status.installCommand ?? this.#tunnel?.lastError ?? null;
+      if (detail !== null) report(`  ${detail}`);
     }
   }
 
@@ -167,7 +180,7 @@ export class Sharing {
     if (url === null) throw new Error('Enter an address such as https://rooms.example.org.');
     // Entering the tunnel's own address must not end it.
     if (url !== this.publicUrl) await this.#stopTunnel();
-    this.#public = new PublicAddress(url, this.#world.check);
+    if (this.#tunnel === null) this.#public = new PublicAddress(url, this.#world.check);
     this.#isSetByPage = true;
     this.#world.report(`Invite links now use the public address ${url}`);
   }

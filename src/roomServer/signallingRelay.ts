@@ -102,6 +102,7 @@ export class SignallingRelay {
     const caller = {
       address: this.#callers.addressOf(request),
       device: this.#callers.deviceOf(request),
+      origin: request.headers.origin,
       isPage: this.#callers.isPage(request),
       isClient: client !== undefined,
       isHub: client === '/hub',
@@ -123,6 +124,12 @@ export class SignallingRelay {
     const guests = callers.filter(({ device, isHub }) => device !== null && !isHub);
     return new Set(guests.map((guest) => (guest.isClient && guest.isPage ? guest : guest.device)))
       .size;
+  }
+
+  hasPageFrom(origin: string): boolean {
+    return [...this.#rooms.values()].some((room) =>
+      connectionsOf(room).some(({ caller }) => caller.origin === origin),
+    );
   }
 
   /** Asks every tab to reconnect later and refuses new connections. Resolves when all have left. */
@@ -224,6 +231,7 @@ interface Caller {
   readonly address: string;
   /** Null on this machine. */
   readonly device: string | null;
+  readonly origin: string | undefined;
   readonly isPage: boolean;
   /** Whether it is a member without a seat. */
   readonly isClient: boolean;

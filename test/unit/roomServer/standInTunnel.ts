@@ -12,12 +12,23 @@ interface Run {
   readonly url: string;
 }
 
+/** `slow` and `refused` print an address, and then wait for `connect`. All but these and `works` exit at once. */
+export type Behaviour =
+  | 'works'
+  | 'slow'
+  | 'refused'
+  | 'offline'
+  | 'rateLimited'
+  | 'outage'
+  | 'intercepted'
+  | 'filteredDns'
+  | 'unheardOf';
+
 export class StandInTunnel {
   readonly env = { PATH: mkdtempSync(join(tmpdir(), 'tabkeeper-tunnel-')) };
   readonly #runsFile = join(this.env.PATH, 'runs');
 
-  /** A `slow` one prints its address, and then waits for {@link connect}. */
-  install(behaviour: 'works' | 'slow' | 'fails'): void {
+  install(behaviour: Behaviour): void {
     const program = JSON.stringify(new URL('standInProgram.mjs', import.meta.url));
     const call = `run('${behaviour}', ${JSON.stringify(this.#runsFile)})`;
     const script = `#!${process.execPath}\nimport(${program}).then(({ run }) => ${call});\n`;
@@ -37,6 +48,16 @@ export class StandInTunnel {
 
   connect(): void {
     process.kill(this.last.pid, 'SIGUSR2');
+  }
+
+  /** As when the Wi-Fi drops, until {@link connect}. */
+  drop(): void {
+    process.kill(this.last.pid, 'SIGHUP');
+  }
+
+  /** As after a laptop's sleep: it keeps running, but Cloudflare has forgotten its tunnel. */
+  expire(): void {
+    process.kill(this.last.pid, 'SIGALRM');
   }
 
   die(): void {

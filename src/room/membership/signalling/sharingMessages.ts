@@ -37,7 +37,11 @@ export type Isolation = 'wsl' | 'container';
 export type TunnelStatus =
   | { readonly state: 'requesting' }
   | { readonly state: 'connecting' }
-  | { readonly state: 'connected'; readonly url: string }
+  | {
+      readonly state: 'connected';
+      readonly url: string;
+      readonly isReconnecting?: boolean | undefined;
+    }
   | {
       readonly state: 'failed';
       readonly problem: string;
@@ -50,6 +54,8 @@ export interface AddressCheck {
   readonly problem: string | null;
   /** Some addresses work for guests but never for the server itself, as inside a container. */
   readonly hasWorked: boolean;
+  /** The problem may affect only this computer. */
+  readonly isUncertain?: boolean | undefined;
 }
 
 /** The control port sends this whenever it changes. */
@@ -75,7 +81,7 @@ export type SharingCommand =
   | { readonly kind: 'shareOnLan'; readonly address: string | null }
   | { readonly kind: 'setPublicUrl'; readonly url: string }
   | { readonly kind: 'checkPublicUrl' }
-  /** Answered at once. The status then shows the progress. */
+  /** Answered at once. The status then shows the progress. It replaces a running tunnel only if that has a problem. */
   | { readonly kind: 'startTunnel' }
   | { readonly kind: 'stopTunnel' }
   | { readonly kind: 'stop' };
@@ -107,12 +113,18 @@ export const sharingMessageField = variants<'kind', SharingMessage>('kind', {
       isolation: maybe(oneOf('wsl', 'container')),
       lanUrl: nullable(anyText),
       publicUrl: nullable(anyText),
-      check: maybe(shape<AddressCheck>({ problem: nullable(anyText), hasWorked: flag })),
+      check: maybe(
+        shape<AddressCheck>({
+          problem: nullable(anyText),
+          hasWorked: flag,
+          isUncertain: maybe(flag),
+        }),
+      ),
       tunnel: maybe(
         variants<'state', TunnelStatus>('state', {
           requesting: {},
           connecting: {},
-          connected: { url: anyText },
+          connected: { url: anyText, isReconnecting: maybe(flag) },
           failed: { problem: anyText, installCommand: maybe(anyText) },
         }),
       ),
