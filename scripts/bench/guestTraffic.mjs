@@ -27,7 +27,8 @@ async function startDemo(context, appUrl) {
   await host.getByRole('tab', { name: 'Demo' }).click();
   await host.getByTestId('start-demo').click();
   await host.getByTestId('share').click();
-  await host.getByTestId('invite-watch').check();
+  await host.getByText('More options', { exact: true }).click();
+  await host.getByTestId('invite-role').selectOption('watch');
   return host.getByTestId('room-link').inputValue();
 }
 

@@ -14,6 +14,9 @@ const LAN = 'http://192.168.1.7:8080';
 const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
 const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
+const menu = page.getByRole('combobox', { name: 'What the link allows' });
+const showMoreOptions = (): Promise<void> =>
+  page.getByText('More options', { exact: true }).click();
 
 function invite(
   shareUrl: string,
@@ -80,7 +83,7 @@ test('each role has its own link and QR code, with only that role’s secrets', 
     ['Watch only', /^&observer$/],
     ['Audience', /^&audience$/],
   ] as const) {
-    await page.getByRole('radio', { name }).click();
+    await menu.selectOptions(name);
     const { value } = field.element() as HTMLInputElement;
     expect(value.replace(`${LAN}/${ROOM}`, '')).toMatch(ending);
     codes.add(code.element().getAttribute('src') ?? '');
@@ -96,17 +99,44 @@ test('projector mode starts with the watch-only link', async () => {
 
 test('the dialog says whether viewers can edit, and names a voter that cannot stop them', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, [2]);
-  await expect.element(page.getByRole('dialog')).toHaveTextContent('can still edit');
+  await menu.selectOptions('Watch only');
+  await expect.element(page.getByTestId('edit-warning')).toBeVisible();
+  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can still edit');
   await expect.element(page.getByRole('alert')).not.toBeInTheDocument();
-  await page.getByRole('checkbox', { name: 'Viewers cannot edit' }).click();
+  await page.getByRole('button', { name: 'Forbid editing' }).click();
   await expect.element(page.getByRole('alert')).toHaveTextContent('Server 2 runs an older version');
   await expect.element(page.getByRole('dialog')).not.toHaveTextContent('can still edit');
 });
 
+test('a viewer is told that its link can edit, but cannot forbid that', async () => {
+  invite(`${LAN}/${ROOM}&observer`);
+  await expect.element(page.getByTestId('edit-warning')).toBeVisible();
+  expect(page.getByRole('button', { name: 'Forbid editing' }).elements()).toEqual([]);
+});
+
+test.each([
+  ['http://127.0.0.1:8080', false, 'Works only on this computer'],
+  [LAN, false, 'Shared on this network'],
+  ['https://rooms.example', false, 'Shared on the internet'],
+  ['https://rooms.example', true, 'Works only in this browser'],
+])(
+  'the link at %s (without a room server: %s) is labelled “%s”',
+  async (origin, isRoomServerAway, label) => {
+    const link = `${origin}/${ROOM}&control=${SECRET}`;
+    invite(link, { isRoomServerAway });
+    await expect.element(page.getByTestId('share-panel')).toHaveTextContent(label);
+    await expect.element(field).toHaveValue(link);
+    await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeVisible();
+    expect(page.getByTestId('control-warning').elements()).toHaveLength(
+      label.includes('internet') ? 1 : 0,
+    );
+  },
+);
+
 test('polls start only on request, after the dialog has named the znodes that they create', async () => {
   const onstartpolls = vi.fn<() => void>();
   invite(`${LAN}/${ROOM}&control=${SECRET}`, { onstartpolls });
-  await page.getByRole('radio', { name: 'Audience' }).click();
+  await menu.selectOptions('Audience');
   await expect.element(page.getByRole('dialog')).toHaveTextContent('/hall and /hall/counter');
   expect(onstartpolls).not.toHaveBeenCalled();
   await page.getByRole('button', { name: 'Start polls' }).click();
@@ -114,21 +144,23 @@ test('polls start only on request, after the dialog has named the znodes that th
 });
 
 test.each([
-  [`${ROOM}&vote=${SECRET}`, 'Can join as a server', 3],
-  [`${ROOM}&observer`, 'Watch only', 2],
+  [`${ROOM}&vote=${SECRET}`, 'Runs a server and edits data', 3],
+  [`${ROOM}&observer`, 'Sees the cluster', 2],
   [`#room=old&servers=3&key=${SECRET}`, 'every server’s page can delete', 3],
 ])('the link %s offers no more rights than it has', async (link, first, count) => {
   invite(`${LAN}/${link}`);
-  await expect.element(page.getByRole('radio', { name: first })).toBeChecked();
+  await expect.element(menu).toHaveAccessibleDescription(new RegExp(first));
   await expect.element(field).toHaveValue(`${LAN}/${link}`);
-  expect(page.getByRole('radio').elements()).toHaveLength(count);
+  expect(page.getByRole('option').elements()).toHaveLength(count);
 });
 
 test('a tab with full control can close the room and open it again', async () => {
   const setDoor = vi.spyOn(invite(`${LAN}/${ROOM}&control=${SECRET}`), 'setDoor');
   const box = page.getByRole('checkbox', { name: 'Close the room to newcomers' });
+  await showMoreOptions();
   await box.click();
   await expect.element(box).toBeChecked();
+  await expect.element(page.getByTestId('closed-warning')).toBeVisible();
   await box.click();
   await expect.element(box).not.toBeChecked();
   expect(setDoor.mock.calls).toEqual([[true], [false]]);
@@ -138,7 +170,7 @@ test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'
   'at %s the dialog says that no other machine can open the link, and shows no code',
   async (origin) => {
     invite(`${origin}/${ROOM}`);
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('only on this machine');
+    await expect.element(page.getByRole('dialog')).toHaveTextContent('only on this computer');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('npm start -- --host');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('--public-url');
     await expect.element(code).not.toBeInTheDocument();

@@ -21,6 +21,7 @@ import { onNetwork, type Stage } from './frame/onNetwork.ts';
 import { HostProcess } from './frame/processes.ts';
 import { scanQrCode } from './frame/qrCode.ts';
 import { launchOn } from './frame/room.ts';
+import { chooseRole, showMoreOptions } from '../browser/harness/invite.ts';
 
 const expect = baseExpect.configure({ timeout: PATIENCE_MS });
 const LOCAL_URL = 'http://127.0.0.1:8080/';
@@ -40,6 +41,7 @@ test('a running room is shared on the network with two clicks', () =>
     const front = await giveTalk(talk, guestUrl);
 
     await press(front, 'Invite');
+    await showMoreOptions(front);
     await front.getByLabel('Network address').selectOption('172.17.0.1');
     await expect(front.getByTestId('room-link')).toHaveValue(
       /^http:\/\/172.17.0.1:8080\/#.*&observer$/,
@@ -55,6 +57,7 @@ test('a running room is shared through a proxy with TLS that rewrites Host', () 
     const talk = await prepareTalk(stage);
     await startNginx(stage, talk.host);
     await press(talk.front, 'Invite');
+    await showMoreOptions(talk.front);
     await press(talk.front, 'Use a public address…');
     await talk.front.getByLabel('Public address').fill(`https://${SPEAKER}/zk`);
     await press(talk.front, 'Use this address');
@@ -110,7 +113,7 @@ async function giveTalk(
   await serving(viewer);
   await expect(viewer.getByRole('treeitem', { name: 'talk' })).toBeVisible();
   await expect(front.getByRole('dialog')).toContainText('1 device joined');
-  await front.getByTestId('invite-audience').check();
+  await chooseRole(front, 'audience');
   await press(front, 'Start polls');
   const phone = await openTab(talk.phone, await scanQrCode(front));
   await expect(front.getByRole('dialog')).toContainText('2 devices joined');
@@ -168,7 +171,8 @@ async function expectRefusedWrite(viewer: Page): Promise<void> {
 /** A guest can pass the link on, even without HTTPS, but cannot change sharing. */
 async function expectGuestCanOnlyCopy(viewer: Page, link: string): Promise<void> {
   await press(viewer, 'Invite');
-  await expect(viewer.getByTestId('share-panel')).toHaveText('Click to enlarge');
+  await expect(viewer.getByRole('img', { name: 'QR code' })).toBeVisible();
+  await expect(viewer.getByRole('button', { name: /Stop sharing|Share on/ })).toHaveCount(0);
   await press(viewer, 'Copy');
   await expect(viewer.getByText('Copied.')).toBeVisible();
   await press(viewer, 'Close');

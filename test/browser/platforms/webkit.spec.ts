@@ -10,6 +10,7 @@ import {
   write,
 } from '../../../src/testing/playwright/tabs.ts';
 import { expect, test } from '../harness/servers.ts';
+import { chooseRole } from '../harness/invite.ts';
 
 /** Keeps the page's next read open, as on a busy device. Resolves when it has started. */
 const prolongNextRead = (): Promise<void> =>
@@ -74,7 +75,7 @@ test('WebKit runs a server through a failover, a reload and Back, and shows the 
   await write(follower, '/back', 'Chromium');
 
   await follower.getByTestId('share').click();
-  await follower.getByTestId('invite-audience').check();
+  await chooseRole(follower, 'audience');
   await follower.getByTestId('start-polls').click();
   await tab.openTab(await follower.getByTestId('room-link').inputValue());
   await eventually(() =>

@@ -9,13 +9,14 @@ import { expectAccessible } from '../harness/axe.ts';
 import { openRoom, showViews, splitByLeader } from '../harness/ensemble.ts';
 import { newLink, openTab, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { chooseRole } from '../harness/invite.ts';
 
 const PHONE = { viewport: { width: 390, height: 844 }, permissions: ['microphone'] };
 
 /** Returns the invite link for phones from the speaker's page. */
 async function invite(speaker: Page): Promise<string> {
   await speaker.getByTestId('share').click();
-  await speaker.getByTestId('invite-audience').check();
+  await chooseRole(speaker, 'audience');
   await speaker.getByTestId('start-polls').click();
   const link = await speaker.getByTestId('room-link').inputValue();
   await speaker.getByRole('button', { name: 'Close', exact: true }).click();

@@ -6,6 +6,7 @@ import { withReleasedApp } from '../harness/releasedApp.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
 import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { showMoreOptions } from '../harness/invite.ts';
 
 const DURABILITY = { tag: '@durability' };
 
@@ -133,6 +134,7 @@ test(
     await write(page, '/kept', 'yes');
     const settings = [page.getByLabel('Viewers cannot edit'), page.getByTestId('close-room')];
     await page.getByTestId('share').click();
+    await showMoreOptions(page);
     for (const setting of settings) await setting.click();
     for (const setting of settings) await expect(setting).toBeChecked();
     await page.keyboard.press('Escape');

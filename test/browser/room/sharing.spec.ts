@@ -12,6 +12,7 @@ import {
 } from '../../../src/testing/playwright/tabs.ts';
 import { startProxy } from '../../unit/roomServer/testProxy.ts';
 import { expect, test as base } from '../harness/servers.ts';
+import { chooseRole, showMoreOptions } from '../harness/invite.ts';
 
 const test = base.extend<{ urls: { local: string; proxy: string } }>({
   urls: async ({}, use) => {
@@ -114,6 +115,7 @@ test('after all tabs have closed, the speaker’s observer can write and a viewe
   await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
   await speaker.bringToFront();
   await press(speaker, 'Invite');
+  await showMoreOptions(speaker);
   await speaker.getByLabel('Viewers cannot edit').uncheck();
   expect(await write(guest, '/guest', '')).toBe('/guest');
   await expect(guest.getByTestId('create')).toBeEnabled();
@@ -144,6 +146,7 @@ test('a public address that does not reach this server gets an explanation inste
   appUrl,
 }) => {
   await openInvite(page, urls.local);
+  await showMoreOptions(page);
   await press(page, 'Use a public address…');
   await page.getByLabel('Public address').fill(appUrl);
   await press(page, 'Use this address');
@@ -188,7 +191,7 @@ test('a host is warned before Stop sharing costs the quorum, and is then told to
   await page.goto(urls.local + newLink(3));
   await press(page, 'Invite');
   await share(page);
-  await page.getByTestId('invite-server').check();
+  await chooseRole(page, 'server');
   const join = async (): Promise<Page> =>
     openTab(context, await page.getByTestId('room-link').inputValue());
   for (const guest of [await join(), await join()]) await serving(guest);
@@ -209,6 +212,7 @@ test('a host is warned before Stop sharing costs the quorum, and is then told to
 test('a visitor who cannot get a seat can join the audience', async ({ page, context, urls }) => {
   await openInvite(page, urls.local);
   const link = await share(page);
+  await showMoreOptions(page);
   await page.getByTestId('close-room').click();
   await expect(page.getByTestId('close-room')).toBeChecked();
   const guest = await openTab(context, link);
@@ -224,12 +228,12 @@ test('a public address keeps the chosen role, and the room says when it has died
 }) => {
   const proxy = await startProxy(Number(new URL(urls.local).port));
   await openInvite(page, urls.local);
-  await page.getByTestId('invite-server').check();
+  await chooseRole(page, 'server');
   await press(page, 'Use a public address…');
   await page.getByLabel('Public address').fill(proxy.url);
   await press(page, 'Use this address');
   await expect(page.getByRole('dialog')).toContainText('reaches this server');
-  await expect(page.getByTestId('invite-server')).toBeChecked();
+  await expect(page.getByTestId('invite-role')).toHaveValue('server');
   await proxy.close();
   // The next check is due within 20 s.
   await expect(page.getByTestId('address-dead')).toContainText('cannot be reached', {

@@ -13,10 +13,21 @@ import {
 } from '../../../src/testing/playwright/tabs.ts';
 import { StandInTunnel } from '../../unit/roomServer/standInTunnel.ts';
 import { expect, test as base } from '../harness/servers.ts';
+import { chooseRole } from '../harness/invite.ts';
 
 type Serve = (...flags: string[]) => Promise<{ url: string; child: ChildProcess }>;
 
+/** The browser resolves it to this machine. A page tells by the name that its address is a quick tunnel's. */
+const TUNNEL_NAME = 'stand-in.trycloudflare.com';
+
 const test = base.extend<{ standIn: StandInTunnel; serve: Serve }>({
+  launchOptions: [
+    async ({ launchOptions }, use) => {
+      const local = [`--host-resolver-rules=MAP ${TUNNEL_NAME} 127.0.0.1`, '--no-proxy-server'];
+      await use({ ...launchOptions, args: [...(launchOptions.args ?? []), ...local] });
+    },
+    { scope: 'worker' },
+  ],
   standIn: async ({}, use) => {
     const standIn = new StandInTunnel();
     await use(standIn);
@@ -75,8 +86,8 @@ test('a guest watches a failover through the tunnel of a running room', async ({
     'Anybody with the address reaches this room server through Cloudflare',
   );
   await photograph(host, 'offer');
-  await host.getByTestId('invite-server').check();
-  await host.getByTestId('invite-control').check();
+  await chooseRole(host, 'server');
+  await chooseRole(host, 'control');
   await press(host, 'Share on the internet');
   await expect(host.getByTestId('install-command')).toBeVisible();
   await photograph(host, 'missing');
@@ -88,8 +99,9 @@ test('a guest watches a failover through the tunnel of a running room', async ({
   await expect(host.getByRole('button', { name: 'Copy' })).toBeDisabled();
   await photograph(host, 'connecting');
   standIn.connect();
-  const guest = await openGuest(browser, await readLink(host));
-  expect(guest.url()).toContain(standIn.last.url);
+  const guestLink = await readLink(host);
+  expect(guestLink).toContain(standIn.last.url);
+  const guest = await openGuest(browser, guestLink.replace('127.0.0.1', TUNNEL_NAME));
   await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
   await expect(host.getByTestId('address-bar-warning')).toBeVisible();
   await photograph(host, 'shared');
@@ -100,11 +112,12 @@ test('a guest watches a failover through the tunnel of a running room', async ({
   await expect(guest.getByRole('treeitem', { name: 'after' })).toBeVisible();
   await expect(guest.getByTestId('standing')).toContainText(/leader/);
   await press(host, 'Stop sharing');
-  await expect(panel).toContainText('The tunnel has ended');
-  await expect(guest.getByTestId('missing-servers')).toContainText('stopped sharing');
+  await expect(host.getByRole('dialog')).toContainText('The tunnel has ended');
+  await expect(guest.getByTestId('missing-servers')).toContainText('you need their new link');
+  await expect(guest.getByTestId('missing-servers')).not.toContainText('resumes');
 });
 
-test('a chosen role stays, and a new address is named as the cause of empty seats', async ({
+test('an expired tunnel is shared again with the chosen role, and its new address explains empty seats', async ({
   page,
   browser,
   standIn,
@@ -113,18 +126,22 @@ test('a chosen role stays, and a new address is named as the cause of empty seat
   standIn.install('works');
   await page.goto((await serve()).url + newLink(3));
   await press(page, 'Invite');
-  await page.getByTestId('invite-server').check();
+  await chooseRole(page, 'server');
   expect(standIn.runs).toEqual([]);
   await press(page, 'Share on the internet');
   await expect(page.getByTestId('seat-warning')).toContainText('This address is temporary');
   await photograph(page, 'seats');
   const link = await readLink(page);
-  await press(page, 'Close');
   await openGuest(browser, link);
-  standIn.die();
-  await expect(page.getByTestId('address-dead')).toContainText('cloudflared stopped');
+  standIn.drop();
+  await expect(page.getByTestId('share-panel')).toContainText('Reconnecting');
+  await expect(page.getByTestId('address-dead')).toBeHidden();
+  standIn.connect();
+  await expect(page.getByTestId('share-panel')).toContainText('1 device joined');
+  await press(page, 'Close');
+  standIn.expire();
+  await expect(page.getByTestId('address-dead')).toContainText('Cloudflare has ended the tunnel');
   await press(page, 'Share again…');
-  await press(page, 'Try again');
   expect(await readLink(page)).toBe(standIn.last.url + new URL(link).hash);
   await expect(page.getByTestId('address-bar-warning')).toBeHidden();
   await expect(page.getByTestId('address-changed')).toContainText(
@@ -139,11 +156,11 @@ test('the room says why --tunnel has failed, until that is dismissed in any tab'
   standIn,
   serve,
 }) => {
-  standIn.install('fails');
+  standIn.install('offline');
   const link = (await serve('--tunnel')).url + newLink(3);
   const [first, second] = [await openTab(context, link), await openTab(context, link)];
   for (const tab of [first, second])
-    await expect(tab.getByTestId('address-dead')).toContainText('no such host');
+    await expect(tab.getByTestId('address-dead')).toContainText('cannot reach Cloudflare');
   await second.getByTestId('address-dead').getByRole('button', { name: 'Dismiss' }).click();
   await expect(first.getByTestId('address-dead')).toBeHidden();
 });
@@ -161,7 +178,7 @@ test('--tunnel starts with viewers who cannot edit, and ends when the room serve
   expect(await readLink(page)).toMatch(/&observer$/);
   await expect(page.getByLabel('Viewers cannot edit')).toBeChecked();
   await expect(page.getByTestId('control-warning')).toBeHidden();
-  await page.getByTestId('invite-control').check();
+  await chooseRole(page, 'control');
   await expect(page.getByTestId('control-warning')).toContainText('cannot be revoked');
   await photograph(page, 'control');
 

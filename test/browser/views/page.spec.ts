@@ -3,6 +3,7 @@
 import { openSingleServer } from '../harness/ensemble.ts';
 import { newLink, openTab, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { chooseRole } from '../harness/invite.ts';
 
 test('a user opens a room from the front page, copies its link, and finds it there again', async ({
   context,
@@ -17,7 +18,7 @@ test('a user opens a room from the front page, copies its link, and finds it the
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await page.getByRole('button', { name: 'Invite' }).click();
   // The tests' room server is reachable from this machine only.
-  await expect(page.getByRole('dialog')).toContainText('works only on this machine');
+  await expect(page.getByRole('dialog')).toContainText('Works only on this computer');
   await page.getByRole('button', { name: 'Copy' }).click();
   await expect(page.getByText('Copied.')).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());
@@ -35,7 +36,7 @@ test('a tab that is invited to watch observes, even while voting seats are free'
   const page = await openTab(context, appUrl);
   await page.getByRole('button', { name: 'Open a room' }).click();
   await page.getByRole('button', { name: 'Invite' }).click();
-  await page.getByTestId('invite-watch').check();
+  await chooseRole(page, 'watch');
   const link = await page.getByRole('textbox', { name: 'Room link' }).inputValue();
   expect(await seated(await openTab(context, link))).toBe(4);
 });

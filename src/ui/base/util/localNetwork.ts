@@ -19,3 +19,7 @@ export const isLocalHost = (hostname: string): boolean =>
 
 export const isLoopback = (hostname: string): boolean =>
   /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+
+/** Cloudflare gives each quick tunnel a new name, so a link with such a host dies when its tunnel ends. */
+export const isQuickTunnelHost = (hostname: string): boolean =>
+  hostname.endsWith('.trycloudflare.com');

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { getSettingsProblem } from '../../../platform/browser/roomServerElsewhere.ts';
   import { errorMessage } from '../../../core/base/errors.ts';
+  import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../../room/transport/relayConnection.ts';
   import type PhoneDemo from '../../panels/demo/PhoneDemo.svelte';
   import Logo from '../../base/shell/Logo.svelte';
@@ -91,6 +92,9 @@
         {:else if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
           The speaker has stopped sharing, or is out of reach. Check this phone’s network. This page
           keeps trying.
+          {#if isQuickTunnelHost(location.hostname)}
+            If they share the room again, you need their new link.
+          {/if}
         {:else if roomServerProblem !== null}
           This page needs the room server, but {roomServerProblem}. This page keeps trying.
         {:else if leader !== null}

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { errorMessage } from '../../../core/base/errors.ts';
   import Notice from '../../base/design/Notice.svelte';
+  import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
   import type { RoomState } from './roomState.svelte.ts';
   import { viewsLoader } from './viewsLoader.svelte.ts';
@@ -25,6 +26,12 @@
   );
   /** Replaces the advice to reopen the servers, which would not work. */
   const addressChange = $derived(cause === 'wiped' ? null : room.addressChange);
+  /** Replaces the promise that the room resumes: the host's next tunnel has another address. */
+  const endedTunnelText = $derived(
+    cause === 'noRoomServer' && isQuickTunnelHost(location.hostname)
+      ? 'The host has stopped sharing, or is out of reach. This tab keeps trying, but if they share the room again, you need their new link.'
+      : null,
+  );
   const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
 
   const sharing = $derived(
@@ -50,14 +57,18 @@
 
 {#if isWaiting}
   <Notice data-testid="missing-servers">
-    {#if cause === 'noRoomServer'}The host has stopped sharing, or is out of reach.{/if}
-    The room resumes by itself when this tab can reach enough of its servers again.
+    {#if endedTunnelText !== null}
+      {endedTunnelText}
+    {:else}
+      {#if cause === 'noRoomServer'}The host has stopped sharing, or is out of reach.{/if}
+      The room resumes by itself when this tab can reach enough of its servers again.
+    {/if}
     <button class="link" onclick={() => (hasAskedToLeave = true)}>Gone for good?</button>
   </Notice>
 {:else}
   <Notice tone="danger" data-testid="missing-servers">
     {room.addressProblem ?? ''}
-    {addressChange ?? text}
+    {endedTunnelText ?? addressChange ?? text}
     {#if error !== null}
       <strong>{error}</strong>
     {:else if hasData}
@@ -66,7 +77,12 @@
     {/if}
     {#snippet actions()}
       {#if cause === 'sharingStopped' && addressChange === null}
-        <button class="small primary" onclick={() => (room.isInviting = true)}>Share again…</button>
+        <button
+          class="small primary"
+          onclick={() => (room.isInviting = room.isSharingAgain = true)}
+        >
+          Share again…
+        </button>
       {/if}
       {#if hasData}
         <button

@@ -85,7 +85,9 @@
       <strong>Guests cannot join from the internet.</strong>
       {room.addressProblem}
       {#snippet actions()}
-        <button class="small" onclick={() => (room.isInviting = true)}>Share again…</button>
+        <button class="small" onclick={() => (room.isInviting = room.isSharingAgain = true)}>
+          Share again…
+        </button>
       {/snippet}
     </Notice>
   {:else if room.addressChange !== null && room.addressChange !== dismissedChange}

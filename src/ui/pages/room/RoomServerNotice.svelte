@@ -6,7 +6,7 @@
   import Notice from '../../base/design/Notice.svelte';
   import { docsUrl } from '../../base/util/pageUrl.ts';
   import { isForeignFrame } from '../../base/util/foreignFrame.ts';
-  import { isLocalHost, isLoopback } from '../../base/util/localNetwork.ts';
+  import { isLocalHost, isLoopback, isQuickTunnelHost } from '../../base/util/localNetwork.ts';
 
   interface Props {
     /** The room server's address, or null if this site has none. */
@@ -33,7 +33,7 @@
   {#if isLanGuest && isUnreachable}
     <strong>The host has stopped sharing, or is out of reach.</strong>
     Check your Wi-Fi, or ask them to share the room again. This tab keeps trying.
-  {:else if isUnreachable && pageHost.endsWith('.trycloudflare.com')}
+  {:else if isUnreachable && isQuickTunnelHost(pageHost)}
     <strong>The host has stopped sharing, or is out of reach.</strong>
     This tab keeps trying, but if they share the room again, you need their new link.
   {:else}

@@ -36,6 +36,8 @@ export class RoomState {
   );
   /** The Invite dialog is open. */
   isInviting = $state(false);
+  /** Set by **Share again…**, until `watchSharing` has replaced a failed tunnel. */
+  isSharingAgain = $state(false);
   /** It was opened for an audience's phones. */
   isInvitingPhones = $state(false);
   isRoomServerNoticeDismissed = $state(false);

@@ -1,4 +1,4 @@
-<!-- Hands out the room's link for a chosen role, to copy or to scan. -->
+<!-- Asks where the guests are, and then hands out one link for them, to copy or to scan. -->
 <script module lang="ts">
   /** What outlasts the dialog, by the tab's server. */
   const guestRoles = new WeakMap<object, InviteRole['id']>();
@@ -11,16 +11,26 @@
   import type { Sid } from '../../../core/wire/ids.ts';
   import type { TabServer } from '../../../platform/browser/tabServer.ts';
   import { AUDIENCE_PATH, COUNTER_PATH } from '../../../room/audience/question.ts';
+  import type { SharingCommand } from '../../../room/membership/signalling/sharingMessages.ts';
   import Dialog from '../../base/design/Dialog.svelte';
   import Notice from '../../base/design/Notice.svelte';
   import { isProjector } from '../../base/shell/theme.ts';
-  import { copyText } from '../../base/util/copyText.ts';
+  import { isForeignFrame } from '../../base/util/foreignFrame.ts';
+  import { isLocalHost } from '../../base/util/localNetwork.ts';
   import { docsUrl } from '../../base/util/pageUrl.ts';
+  import AddressOptions from './AddressOptions.svelte';
+  import AddressStatus from './AddressStatus.svelte';
   import { isTemporaryAddress } from './guestAddresses.ts';
   import { type InviteRole, listInviteRoles, moveLink } from './inviteRoles.ts';
-  import { isLocalHost } from '../../base/util/localNetwork.ts';
-  import SharePanel from './SharePanel.svelte';
+  import LinkField from './LinkField.svelte';
+  import { findLinkReach } from './linkReach.ts';
+  import Offer from './Offer.svelte';
+  import OwnLinkLabel from './OwnLinkLabel.svelte';
+  import RoleMenu from './RoleMenu.svelte';
+  import SharedLink from './SharedLink.svelte';
   import { SharingState } from './sharingState.svelte.ts';
+  import StopSharing from './StopSharing.svelte';
+  import TunnelOffer from './TunnelOffer.svelte';
 
   type Settings = Pick<
     TabServer['roomControl'],
@@ -48,34 +58,44 @@
     isRoomServerAway,
     neededGuests = [],
     hasPolls,
-    role = null,
+    role: firstRole = null,
     onstartpolls,
     onclose,
   }: Props = $props();
-  const uid = $props.id();
 
   const sharing = new SharingState();
 
-  let field: HTMLInputElement;
-  let chosen: InviteRole['id'] | null = $derived(role);
-  let copied = $state.raw({ link: '', result: '' });
+  let chosen: InviteRole['id'] | null = $derived(firstRole);
   let settings = $state.raw(readSettings());
   let showsAddressBarWarning = $state(false);
   let settingsProblem: string | null = $state(null);
+  let hasShared = $state(false);
 
-  const url = $derived(moveLink(server.shareUrl, sharing.guestUrl));
-  const roles = $derived(listInviteRoles(url, settings.viewersCannotEdit, !isRoomServerAway));
-  const ownRole = $derived(roles.find(({ id }) => id === 'control') ?? roles[0]);
-  const hasAudience = $derived(
-    isProjector() || sharing.hasTunnel || sharing.status?.isSetByPage === true,
+  const hasRoomServer = $derived(!isRoomServerAway);
+  const { status, guestUrl, publicUrl, check } = $derived(sharing);
+  const tunnel = $derived(status?.tunnel);
+  const url = $derived(moveLink(server.shareUrl, guestUrl));
+  const reach = $derived(
+    findLinkReach(url, { hasRoomServer, isForeignFrame: isForeignFrame(), publicUrl, guestUrl }),
   );
-  const roleId = $derived.by(
-    () => chosen ?? (hasAudience ? (guestRoles.get(server) ?? 'watch') : ownRole?.id),
-  );
-  const link = $derived(roles.find(({ id }) => id === roleId)?.url ?? url);
+  const isShared = $derived(reach === 'network' || reach === 'internet');
   const isPublic = $derived(
-    !isRoomServerAway && (sharing.publicUrl !== null || !isLocalHost(new URL(link).hostname)),
+    hasRoomServer && (publicUrl !== null || !isLocalHost(new URL(url).hostname)),
   );
+  const roles = $derived(listInviteRoles(url, settings.viewersCannotEdit, hasRoomServer));
+  const hasAudience = $derived(
+    isProjector() || (isShared && (hasShared || sharing.hasTunnel || status?.isSetByPage === true)),
+  );
+  const role = $derived.by(() => {
+    const wanted = chosen ?? (hasAudience ? (guestRoles.get(server) ?? 'watch') : 'control');
+    return roles.find(({ id }) => id === wanted) ?? roles[0];
+  });
+  const codeWarning = $derived.by(() => {
+    if (role.id === 'control') return 'Anyone who scans this code gets full control.';
+    // The page at a mistyped address could read the link's secrets.
+    const isEntered = status !== null && publicUrl !== null && tunnel === undefined;
+    return isEntered && check?.problem !== null ? 'The address has not passed its check.' : null;
+  });
 
   function choose(id: InviteRole['id']): void {
     chosen = id;
@@ -84,8 +104,8 @@
 
   /** Full control was chosen for a link that fewer people could open. */
   function dropFullControl(): void {
+    hasShared = true;
     if (chosen === 'control') choose('watch');
-    chosen ??= guestRoles.get(server) ?? 'watch';
   }
 
   function readSettings(): Settings {
@@ -98,61 +118,123 @@
     settings = readSettings();
   }
 
-  function onshared(): void {
+  const forbidEditing = (): Promise<void> => save(server.roomControl.setViewersCannotEdit(true));
+
+  async function share(command: SharingCommand): Promise<boolean> {
+    if (!(await sharing.change(command))) return false;
     dropFullControl();
-    if (server.right === 'control') void save(server.roomControl.setViewersCannotEdit(true));
+    if (server.right === 'control') void forbidEditing();
+    return true;
   }
 
-  async function copy(): Promise<void> {
-    field.select();
-    const result = await copyText(link).then(
-      () => 'Copied.',
-      (error: unknown) => `Copying failed (${errorMessage(error)}). Press Ctrl+C or ⌘C.`,
-    );
-    copied = { link, result };
+  function startTunnel(): void {
+    dropFullControl();
+    void sharing.change({ kind: 'startTunnel' });
   }
 
-  const hasRoomServer = $derived(!isRoomServerAway);
   $effect(() => (hasRoomServer ? sharing.connect(server.shareUrl) : undefined));
   $effect(() => {
-    if (sharing.guestUrl === null || server.right !== 'control' || warnedOfAddressBar.has(server))
-      return;
+    if (guestUrl === null || server.right !== 'control' || warnedOfAddressBar.has(server)) return;
     warnedOfAddressBar.add(server);
     showsAddressBarWarning = true;
   });
   onMount(() => server.onChange(() => (settings = readSettings())));
 </script>
 
-<Dialog title="Invite to this room" isWide {onclose}>
-  <div class="columns">
-    <fieldset>
-      <legend class="visually-hidden">What the link allows</legend>
-      {#each roles as each (each.id)}
-        <label class={['pick', { chosen: each.id === roleId }]}>
-          <input
-            type="radio"
-            name={uid}
-            checked={each.id === roleId}
-            onchange={() => choose(each.id)}
-            data-testid="invite-{each.id}"
+<Dialog title="Invite to this room" {onclose}>
+  <div class="stack" data-testid="share-panel">
+    {#if hasRoomServer && sharing.isLoading}
+      <p class="muted small">Asking the room server…</p>
+    {:else if sharing.isOpeningTunnel}
+      <div class="card row">
+        <div class="grow field">
+          <h3>Opening a tunnel</h3>
+          <p class="muted small" role="status">
+            {tunnel?.state === 'requesting'
+              ? 'Asking Cloudflare for an address…'
+              : 'Connecting to Cloudflare…'}
+          </p>
+          <progress aria-label="Opening a tunnel"></progress>
+        </div>
+        <button onclick={() => sharing.change({ kind: 'stopTunnel' })}>Cancel</button>
+      </div>
+    {:else if reach === 'network' || reach === 'internet'}
+      <SharedLink
+        title={reach === 'network' ? 'Shared on this network' : 'Shared on the internet'}
+        link={role.url}
+        {codeWarning}
+      >
+        {#if status !== null}
+          <AddressStatus
+            {sharing}
+            {status}
+            hostname={new URL(url).hostname}
+            onnewtunnel={startTunnel}
           />
-          <strong>{each.label}</strong>
-          <span class="muted small">{each.description}</span>
-        </label>
-      {/each}
-    </fieldset>
-
-    <SharePanel
-      {sharing}
-      {link}
-      isFullControl={roleId === 'control'}
-      {isRoomServerAway}
-      {neededGuests}
-      {onshared}
-      ontunnel={dropFullControl}
-    />
+        {/if}
+        <RoleMenu {roles} {role} onchoose={choose} />
+      </SharedLink>
+      {@render tunnelFailure()}
+    {:else}
+      {#if status !== null}
+        <Offer
+          title="Nearby"
+          action="Share on this network"
+          isPrimary
+          onclick={() => share({ kind: 'shareOnLan', address: null })}
+        >
+          Phones and laptops on your Wi-Fi scan a code.
+        </Offer>
+        <TunnelOffer hasFailed={tunnel?.state === 'failed'} onstart={startTunnel} />
+        {@render tunnelFailure()}
+      {/if}
+      <OwnLinkLabel {reach} {role} isUnshareable={status === null} />
+    {/if}
   </div>
-  {#if roleId === 'audience' && onstartpolls !== null}
+  <LinkField
+    link={sharing.isOpeningTunnel ? null : role.url}
+    isPrimary={isShared || status === null}
+  />
+  {#if !sharing.isOpeningTunnel}{@render warnings()}{/if}
+  <StopSharing {sharing} {neededGuests}>
+    <details>
+      <summary class="muted">More options</summary>
+      <div class="stack">{@render options()}</div>
+    </details>
+  </StopSharing>
+  {#if sharing.problem !== null && hasRoomServer}
+    <Notice tone="danger">{sharing.problem}</Notice>
+  {/if}
+  {#if settingsProblem !== null}
+    <Notice tone="danger">This browser could not store the setting: {settingsProblem}</Notice>
+  {/if}
+</Dialog>
+
+{#snippet tunnelFailure()}
+  {#if tunnel?.state === 'failed'}
+    <Notice tone="danger">
+      {tunnel.problem}
+      {#if tunnel.installCommand !== undefined}
+        <code class="command" translate="no" data-testid="install-command">
+          {tunnel.installCommand}
+        </code>
+      {/if}
+    </Notice>
+  {/if}
+{/snippet}
+
+{#snippet warnings()}
+  {#if role.id === 'watch' && !settings.viewersCannotEdit}
+    <Notice data-testid="edit-warning">
+      Guests with this link can still edit data.
+      {#snippet actions()}
+        {#if server.right === 'control'}
+          <button class="small" onclick={forbidEditing}>Forbid editing</button>
+        {/if}
+      {/snippet}
+    </Notice>
+  {/if}
+  {#if role.id === 'audience' && onstartpolls !== null}
     <Notice>
       {#if hasPolls}
         Ask your questions in the Demo tab.
@@ -167,44 +249,41 @@
       {/snippet}
     </Notice>
   {/if}
-  <div class="row">
-    <input
-      bind:this={field}
-      class="grow mono"
-      readonly
-      value={sharing.isOpeningTunnel ? '' : link}
-      placeholder={sharing.isOpeningTunnel
-        ? 'The link appears when the tunnel is connected.'
-        : undefined}
-      aria-label="Room link"
-      translate="no"
-      data-testid="room-link"
-      onfocus={() => field.select()}
-    />
-    <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
-    <button disabled={sharing.isOpeningTunnel} onclick={copy}>Copy</button>
-  </div>
-  {#if isPublic && roleId === 'control'}
+  {#if isPublic && role.id === 'control'}
     <Notice tone="danger" data-testid="control-warning">
       Anybody who gets this public link has full control, and its keys cannot be revoked.
     </Notice>
   {/if}
-  {#if isPublic && sharing.status !== null && (roleId === 'server' || roleId === 'control')}
+  {#if isPublic && status !== null && (role.id === 'server' || role.id === 'control')}
     <Notice data-testid="seat-warning">
-      {isTemporaryAddress(sharing.status)
+      {isTemporaryAddress(status)
         ? 'This address is temporary, and guests lose their servers’ data when it ends.'
         : 'If this address changes, guests lose their servers’ data.'}
       Keep a majority of the voters in this browser.
     </Notice>
   {/if}
-  {#if showsAddressBarWarning}
+  {#if settings.isDoorClosed && server.right === 'control' && role.id !== 'audience'}
+    <Notice data-testid="closed-warning">
+      This room is closed, so new guests cannot run a server or watch. Open it under More options.
+    </Notice>
+  {/if}
+  {#each settings.viewersCannotEdit ? settings.olderVoters : [] as sid (sid)}
+    <Notice tone="danger">
+      Server {sid} runs an older version of Tabkeeper, so viewers can edit whenever it leads. Reload its
+      tab, or update its process.
+    </Notice>
+  {/each}
+  {#if showsAddressBarWarning && isShared}
     <p class="muted small" role="status" data-testid="address-bar-warning">
       Showing your screen? The address bar has the room’s control key. Full screen hides it.
     </p>
   {/if}
+{/snippet}
 
-  <div class="row settings small">
-    {#if server.right === 'control'}
+{#snippet options()}
+  {#if !isShared}<RoleMenu {roles} {role} onchoose={choose} />{/if}
+  {#if server.right === 'control'}
+    <div class="row settings small">
       <label class="check">
         <input
           type="checkbox"
@@ -223,55 +302,34 @@
         />
         Close the room to newcomers
       </label>
-    {/if}
-    <a href={docsUrl('security#rights')} target="_blank">More about rights</a>
-  </div>
-  {#if settingsProblem !== null}
-    <Notice tone="danger">This browser could not store the setting: {settingsProblem}</Notice>
+    </div>
   {/if}
-  {#each settings.viewersCannotEdit ? settings.olderVoters : [] as sid (sid)}
-    <Notice tone="danger">
-      Server {sid} runs an older version of Tabkeeper, so viewers can edit whenever it leads. Reload its
-      tab, or update its process.
-    </Notice>
-  {/each}
-</Dialog>
+  {#if status !== null && !sharing.isOpeningTunnel}
+    {#if isShared && publicUrl === null}
+      <TunnelOffer hasFailed={tunnel?.state === 'failed'} onstart={startTunnel} />
+    {/if}
+    <AddressOptions {sharing} {status} onshare={share} />
+  {/if}
+  <p class="small"><a href={docsUrl('security#rights')} target="_blank">More about rights</a></p>
+{/snippet}
 
 <style>
-  .columns {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-4);
+  summary {
+    width: fit-content;
+    line-height: var(--control-height);
   }
 
-  fieldset {
-    display: grid;
-    flex: 1 1 19rem;
-    gap: var(--space-2);
-    min-width: 0;
-  }
-
-  label.pick {
-    display: grid;
-    grid-template-columns: auto 1fr;
-    column-gap: 0.625rem;
-    align-content: center;
-    align-items: center;
-    padding: var(--space-2) var(--space-3);
-    border: 1px solid var(--border);
-    border-radius: var(--radius-lg);
-  }
-
-  label.chosen {
-    border-color: var(--accent);
-    background: var(--accent-soft);
-  }
-
-  label span {
-    grid-column: 2;
+  details > .stack {
+    padding-top: var(--space-2);
   }
 
   .settings {
     column-gap: var(--space-6);
+  }
+
+  .command {
+    display: block;
+    margin-top: var(--space-1);
+    user-select: all;
   }
 </style>

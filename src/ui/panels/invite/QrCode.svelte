@@ -37,7 +37,7 @@
 
   .code {
     display: grid;
-    width: min(14rem, 32dvh);
+    width: var(--code-size);
     aspect-ratio: 1;
     overflow: hidden;
     border-radius: var(--radius);

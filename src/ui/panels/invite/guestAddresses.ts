@@ -15,6 +15,7 @@ import {
 } from '../../../core/wire/fieldCodec.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 import type { SharingStatus } from '../../../room/membership/signalling/sharingMessages.ts';
+import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
 import { mayKeepData, tryToKeep } from '../../base/util/siteData.ts';
 import { serverList } from '../../../events/text/sentence.ts';
 
@@ -43,7 +44,8 @@ const recordField = shape<SharingRecord>({
 
 /** A quick tunnel never gets the same name again, whoever started it. */
 export const isTemporaryAddress = ({ tunnel, publicUrl }: Addresses): boolean =>
-  tunnel?.state === 'connected' || publicUrl?.endsWith('.trycloudflare.com/') === true;
+  tunnel?.state === 'connected' ||
+  (publicUrl !== null && isQuickTunnelHost(new URL(publicUrl).hostname));
 
 const isGuestVoter = ({ kind, disk }: Seat): boolean =>
   kind === 'participant' && disk === 'elsewhere';

@@ -26,15 +26,15 @@ export function listInviteRoles(
   url: string,
   viewersCannotEdit: boolean,
   hasRoomServer = true,
-): readonly InviteRole[] {
+): readonly [InviteRole, ...InviteRole[]] {
   const parsed = parseRoomLink(url);
   const right = parsed.kind === 'room' ? getRoomRight(parsed.link) : 'watch';
   const control: InviteRole = {
     id: 'control',
     label: 'Full control',
     description: hasRoomServer
-      ? 'Also injects faults and deletes. Give it only to a co-host.'
-      : 'Also injects faults and deletes.',
+      ? 'Runs a server, edits and deletes data, and injects faults. Give it only to a co-host.'
+      : 'Runs a server, edits and deletes data, and injects faults.',
     url,
   };
   const server: InviteRole = {
@@ -50,8 +50,8 @@ export function listInviteRoles(
     id: 'watch',
     label: 'Watch only',
     description: viewersCannotEdit
-      ? 'Sees the cluster and the data.'
-      : 'Has no vote, but can still edit until the host forbids it.',
+      ? 'Sees the cluster and its data, and cannot edit.'
+      : 'Sees the cluster and its data, and has no vote.',
     url: invitationUrl(url, toObserverLink),
   };
   const audience: InviteRole = {

@@ -14,6 +14,7 @@ interface SharedRoom {
   readonly roomServerProblem: string | null;
   readonly isInviting: boolean;
   readonly viewersCannotEdit: boolean;
+  isSharingAgain: boolean;
   hasSharingEnded: boolean;
   addressProblem: string | null;
   addressChange: string | null;
@@ -65,6 +66,12 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   $effect(() => {
     room.addressProblem = addressProblem;
   });
+  $effect(() => {
+    if (!room.isSharingAgain) return;
+    room.isSharingAgain = false;
+    // A tunnel that still runs has guests to lose, so the dialog asks first.
+    if (sharing.status?.tunnel?.state === 'failed') void sharing.change({ kind: 'startTunnel' });
+  });
   // Once the user has dismissed a tunnel's failure, the room server forgets it, or every new tab would show it again.
   $effect(() => {
     if (room.addressProblem === null && untrack(() => sharing.status?.tunnel?.state) === 'failed')
@@ -79,5 +86,6 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
 
 function describeDeadAddress({ tunnel, check }: SharingStatus): string | null {
   if (tunnel?.state === 'failed') return tunnel.problem;
+  if (check?.isUncertain === true) return null;
   return check?.hasWorked === true || tunnel !== undefined ? (check?.problem ?? null) : null;
 }

@@ -1,0 +1,87 @@
+<!-- Stops sharing. It asks first if that would cost the quorum, and afterwards says what became of the guests. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { Sid } from '../../../core/wire/ids.ts';
+  import { serverList } from '../../../events/text/sentence.ts';
+  import Notice from '../../base/design/Notice.svelte';
+  import type { SharingState } from './sharingState.svelte.ts';
+
+  interface Props {
+    sharing: SharingState;
+    /** The voters of other browsers without which there would be no quorum. */
+    neededGuests: readonly Sid[];
+    /** Shares the button's line. */
+    children: Snippet;
+  }
+
+  const { sharing, neededGuests, children }: Props = $props();
+
+  const STOPPED = {
+    lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
+    tunnel:
+      'The tunnel has ended, and its address is gone for good. Devices with a direct connection stay until they reload.',
+    public:
+      'Links no longer use the public address. Devices that joined there stay until they reload. Stop your tunnel to keep others out.',
+  };
+
+  let isConfirming = $state(false);
+  let stopText = $state('');
+
+  const { status } = $derived(sharing);
+  const isPublic = $derived(status !== null && status.publicUrl !== null);
+  const hasTunnel = $derived(status?.tunnel?.state === 'connected');
+  const hasListener = $derived(status?.isAlwaysOnLan === false && status.lanUrl !== null);
+  const isShared = $derived(isPublic || hasListener);
+
+  $effect(() => {
+    if (isShared || sharing.isOpeningTunnel) stopText = '';
+  });
+
+  function askToStop(): void {
+    if (neededGuests.length > 0) isConfirming = true;
+    else void stop();
+  }
+
+  async function stop(): Promise<void> {
+    isConfirming = false;
+    const text = `${hasListener ? STOPPED.lan : ''} ${isPublic ? STOPPED[hasTunnel ? 'tunnel' : 'public'] : ''}`;
+    if (await sharing.change({ kind: 'stop' })) stopText = text;
+  }
+</script>
+
+{#if stopText !== ''}<Notice>{stopText}</Notice>{/if}
+{#if isShared && isConfirming && neededGuests.length > 0}
+  <Notice tone="danger">
+    <strong>The room may lose its quorum.</strong>
+    It has no majority without {serverList(neededGuests)}.
+    {hasTunnel
+      ? 'The next tunnel has another address, at which their browsers will not have their data.'
+      : 'Servers on other devices cannot reconnect until you share again.'}
+    {#snippet actions()}
+      <button
+        class="small"
+        onclick={() => (isConfirming = false)}
+        {@attach (button) => button.focus()}
+      >
+        Keep sharing
+      </button>
+      <button class="small" onclick={stop}>Stop anyway</button>
+    {/snippet}
+  </Notice>
+{/if}
+<div class="line">
+  {@render children()}
+  {#if isShared}<button class="ghost" onclick={askToStop}>Stop sharing</button>{/if}
+</div>
+
+<style>
+  .line {
+    position: relative;
+  }
+
+  .line > button {
+    position: absolute;
+    top: 0;
+    right: 0;
+  }
+</style>
