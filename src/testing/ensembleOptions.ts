@@ -173,6 +173,8 @@ export function buildTestPeerConfig(
     maxSessionTimeoutMs: MAX_SESSION_TIMEOUT_MS,
     maxClientCnxns: 0,
     leaderConnectDelayDuringRetryMs: LEADER_RETRY_MS,
+    // Waiting out initLimit takes longer than test runners allow for a whole test.
+    stepDownEarly: true,
     fourLetterWordWhitelist: ['*'],
     // The kernel already has a killed server's writes; only a power cut could lose them.
     forceSync: false,

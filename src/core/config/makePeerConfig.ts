@@ -62,6 +62,7 @@ const DEFAULTS: Defaulted = {
   leaderConnectDelayDuringRetryMs: 100,
   leaderServes: true,
   maxTimeToWaitForEpochMs: -1,
+  stepDownEarly: false,
   maxConcurrentSnapSyncs: 10,
   maxConcurrentDiffSyncs: 100,
   forceSnapshotSync: false,

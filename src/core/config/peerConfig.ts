@@ -114,6 +114,11 @@ export interface PeerConfig extends AuthConfig {
    * up as soon as a voter returns to LOOKING. If negative, it always waits `initLimit` ticks.
    */
   readonly maxTimeToWaitForEpochMs: number;
+  /**
+   * Set in Node's test ensembles, and has no key: a new leader steps down as soon as a quorum can no longer join it,
+   * instead of waiting `initLimit` ticks.
+   */
+  readonly stepDownEarly: boolean;
   /** `leader.maxConcurrentSnapSyncs` */
   readonly maxConcurrentSnapSyncs: number;
   /** `leader.maxConcurrentDiffSyncs` */

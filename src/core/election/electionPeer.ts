@@ -41,6 +41,10 @@ export interface ElectionPeer {
   configReceived(verifier: QuorumVerifier, from: Sid): boolean;
   /** Called when a LOOKING voter sends its vote while this server has a leader. */
   lookingPeer(sid: Sid, vote: Vote): void;
+  /** Called when a candidate of the last election reports that it follows `leader`, while this server has a leader. */
+  followingPeer(sid: Sid, leader: Sid): void;
+  /** Called when an election connection closes while no election is running. */
+  disconnectedPeer(sid: Sid): void;
   /**
    * Called when the election port cannot be bound. The server cannot vote without it and must stop.
    */

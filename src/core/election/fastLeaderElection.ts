@@ -16,6 +16,7 @@ import type { ElectionChannel, MessageReceiver } from './electionChannel.ts';
 import type { ElectionOutcome, ElectionPeer, LeaderElection, TallyView } from './electionPeer.ts';
 import { Electorate } from './electorate.ts';
 import { Messenger, type ReceivedNotification } from './messenger.ts';
+import { MissedCandidate } from './missedCandidate.ts';
 import { Tally, type ConfirmedLeader } from './tally.ts';
 import {
   ownVote,
@@ -25,10 +26,14 @@ import {
   voteView,
   findWinningField,
   type LeaderProposal,
+  type Vote,
 } from './vote.ts';
 
 /** Time to wait for a better vote once a quorum agrees (`FastLeaderElection.finalizeWait`). */
 export const FINALIZE_WAIT_MS = 200;
+
+/** How long after its start an election waits for a {@link MissedCandidate}: a round trip on a very slow link. */
+const MISSED_CANDIDATE_WAIT_MS = 4_500;
 
 /** How long a vote is kept that arrives before this server notices that its leader is gone. */
 const EARLY_VOTE_MS = 500;
@@ -73,6 +78,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   readonly #messenger: Messenger;
   readonly #electorate: Electorate;
   readonly #tally: Tally;
+  readonly #missed: MissedCandidate;
   #state: State = { kind: 'stopped' };
   /** Whether the last election made this server an observer. */
   #wasObserver = false;
@@ -94,6 +100,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     );
     this.#electorate = new Electorate(peer);
     this.#tally = new Tally(peer.sid, this.#electorate, peer.switches);
+    this.#missed = new MissedCandidate(this.#electorate);
   }
 
   get tally(): TallyView {
@@ -168,9 +175,13 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     if (newer !== null || !looking) this.#messenger.reportReceipt();
     if (newer !== null && looking && this.#peer.configReceived(newer, from)) return null;
     if (!looking) this.#keepEarlyVote(received);
+    if (this.#config.finalizeEarly && this.#electorate.isVoter(from))
+      this.#missed.heard(received.notification, this.#peer.currentVote());
     if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(received);
     else if (looking) this.#receiveWhileLooking(received);
     else if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);
+    else if (this.#hasWithdrawn(received))
+      this.#peer.followingPeer(from, received.notification.leader);
     this.#messenger.reportReceipt();
     return null;
   }
@@ -179,15 +190,26 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#messenger.emitSent(to, message);
   }
 
-  lost(): void {
+  lost(sid: Sid): void {
     const election = this.#election();
-    if (election === null) return;
+    if (election === null) return this.#peer.disconnectedPeer(sid);
     // Deferred, because this may be called while our vote is being sent.
     this.#world.clock.soon(() => {
       const state = this.#state;
       if (state.kind !== 'finalizing' || state.election !== election) return;
-      if (this.#everybodyAgrees()) this.#elect(election);
+      if (this.#everybodyAgrees()) return this.#elect(election);
+      if (this.#missed.betterThan(this.#tally.proposal) !== sid) return;
+      state.timer.cancel();
+      this.#finalize(election);
     });
+  }
+
+  /**
+   * Whether a candidate of the last election has joined another leader. Its round says nothing, since it takes that
+   * leader's. But a server's messages arrive in order, so this one is newer than its vote for itself.
+   */
+  #hasWithdrawn({ from, notification }: ReceivedNotification): boolean {
+    return notification.state === 'FOLLOWING' && this.#tally.recvset.get(from)?.id === from;
   }
 
   /**
@@ -355,8 +377,19 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
 
   #processDecidedVote(election: Election, from: Sid, notification: Notification): void {
     const leader = this.#tally.countDecidedVote(from, notification);
-    if (leader === null) this.#checkQuorum(election);
-    else this.#decide(election, 'joined', leader);
+    if (leader === null) return this.#checkQuorum(election);
+    this.#withdraw(leader.vote);
+    this.#decide(election, 'joined', leader);
+  }
+
+  /** Answers the servers that vote for this one, which may already be dialling it. ZooKeeper joins a leader silently. */
+  #withdraw(vote: Vote): void {
+    const { sid } = this.#peer;
+    if (!this.#config.finalizeEarly || vote.id === sid || this.#tally.proposal.id !== sid) return;
+    const supporters = this.#tally
+      .ballots()
+      .flatMap(({ voter, leader }) => (leader === sid && voter !== sid ? [voter] : []));
+    this.#messenger.send(supporters, vote, vote.electionEpoch, 'FOLLOWING');
   }
 
   /**
@@ -372,7 +405,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
         type: 'quorumOfVotes',
         vote: voteView(this.#tally.proposal),
         supporters: tracker.supporters(),
-        finalizeWaitMs: this.#everybodyAgrees() ? 0 : FINALIZE_WAIT_MS,
+        finalizeWaitMs: this.#everybodyAgrees() ? 0 : this.#finalizeWaitMs(election),
       });
     }
     this.#finalize(election);
@@ -382,8 +415,16 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   #finalize(election: Election): void {
     if (this.#state.kind === 'looking') this.#state.timer.cancel();
     if (this.#everybodyAgrees()) return this.#elect(election);
-    const timer = this.#world.clock.after(FINALIZE_WAIT_MS, () => this.#elect(election));
+    const waitMs = this.#finalizeWaitMs(election);
+    const timer = this.#world.clock.after(waitMs, () => this.#elect(election));
     this.#state = { kind: 'finalizing', election, timer };
+  }
+
+  #finalizeWaitMs({ startedMs }: Election): number {
+    const missed = this.#missed.betterThan(this.#tally.proposal);
+    if (missed === null || !this.#channel.connectedToPeer(missed)) return FINALIZE_WAIT_MS;
+    const leftMs = startedMs + MISSED_CANDIDATE_WAIT_MS - this.#world.clock.now();
+    return Math.max(FINALIZE_WAIT_MS, Math.round(leftMs));
   }
 
   /**
@@ -410,6 +451,8 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     this.#messenger.reportReceipt();
     this.cancel();
     this.#channel.electionEnded();
+    if (this.#missed.betterThan(vote) !== null) this.#missed.forget();
+    this.#missed.decided(kind === 'elected' ? vote : null);
     const state = vote.id === this.#peer.sid ? 'LEADING' : this.#electorate.learningState();
     this.#wasObserver = state === 'OBSERVING';
     const tookMs = this.#world.clock.now() - election.startedMs;

@@ -21,6 +21,8 @@ const DIALS_MAX_COUNT = 300;
  * 350 ms to open.
  */
 const STALE_DIAL_MS = 400;
+/** A dial that takes longer than this is on a slow link. */
+const QUICK_DIAL_MS = 5;
 
 export interface DialEvents {
   /** The connection is up. Returns its worker, or null if the connection is closed. */
@@ -82,6 +84,21 @@ export class PendingDials {
     if (dial === undefined || this.#world.clock.now() - dial.startedMs < STALE_DIAL_MS) return null;
     dial.connection.destroy();
     return this.#remove(sid).connection;
+  }
+
+  /** Cancels a dial that is no longer needed, unless it succeeds quickly. */
+  cancelIfSlow(sid: Sid, cancelled: (connection: Connection) => void): void {
+    const dial = this.#dials.get(sid);
+    if (dial === undefined) return;
+    const { clock } = this.#world;
+    const cancel = (): void => {
+      dial.connection.destroy();
+      cancelled(this.#remove(sid).connection);
+    };
+    const leftMs = dial.startedMs + QUICK_DIAL_MS - clock.now();
+    if (leftMs <= 0) return cancel();
+    dial.deadline.cancel();
+    this.#dials.set(sid, { ...dial, deadline: clock.after(leftMs, cancel) });
   }
 
   cancelAll(): void {

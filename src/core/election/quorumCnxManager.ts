@@ -55,7 +55,7 @@ export type CnxManagerConfig = Pick<
   | 'multiAddressEnabled'
   | 'reconfigEnabled'
 > &
-  Partial<Pick<PeerConfig, 'quorumLearnerRequireSasl'>>;
+  Partial<Pick<PeerConfig, 'quorumLearnerRequireSasl' | 'finalizeEarly'>>;
 
 export type CnxManagerPeer = Pick<
   ElectionPeer,
@@ -340,7 +340,19 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     const sid = announced === OBSERVER_ID ? this.#assignObserverId() : announced;
     if (this.#memberAddresses(sid).length > 0) this.#unknownPeers.delete(accepted);
     this.#emitOpened(accepted.connection, sid, 'accepted');
+    this.#cancelCrossedDial(sid);
     return this.#createWorker(sid, accepted.connection, rest, conflictingOrigin);
+  }
+
+  /**
+   * Our own dial would ask the peer to replace the connection that it has just opened. On a slow link that happens
+   * after the election, and with `finalizeEarly` its follower would take it for a crash.
+   */
+  #cancelCrossedDial(sid: Sid): void {
+    if (this.#config.finalizeEarly !== true) return;
+    this.#dials.cancelIfSlow(sid, (connection) => {
+      this.#emitClosed(connection, sid, 'the peer has dialled first', 'us');
+    });
   }
 
   /**

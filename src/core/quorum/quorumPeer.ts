@@ -443,6 +443,14 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     role.reportLookingSid(sid, vote);
   }
 
+  followingPeer(sid: Sid, leader: Sid): void {
+    if (this.#lifecycle.kind === 'inRole') this.#lifecycle.role.reportFollowingSid?.(sid, leader);
+  }
+
+  disconnectedPeer(sid: Sid): void {
+    if (this.#lifecycle.kind === 'inRole') this.#lifecycle.role.reportDisconnectedSid(sid);
+  }
+
   status(): PeerStatus {
     const { next } = this.configs;
     const isLearning = this.#serving && this.serverState() !== 'LEADING';

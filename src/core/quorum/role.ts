@@ -70,6 +70,10 @@ export interface Role {
   unapplied(): Iterable<Request>;
   /** Handles the vote of a voter that is LOOKING. */
   reportLookingSid(sid: Sid, vote: Vote): void;
+  /** Handles the news that a voter, which was a candidate, follows another server. */
+  reportFollowingSid?(sid: Sid, leader: Sid): void;
+  /** Handles the closing of an election connection. */
+  reportDisconnectedSid(sid: Sid): void;
 }
 
 /**

@@ -210,6 +210,8 @@ function sendStaleVotes(ensemble: SimEnsemble, sid: Sid, leader: LeaderProposal)
     currentVote: () => vote,
     configReceived: () => false,
     lookingPeer: () => {},
+    followingPeer: () => {},
+    disconnectedPeer: () => {},
     electionPortFailed: () => {},
   }).start();
 }

@@ -13,6 +13,7 @@ import type { Probe } from '../../ports/probe.ts';
 import { epoch as asEpoch, SUSPECT_ZXID, type Epoch, type Sid } from '../../wire/ids.ts';
 import type { LearnerHandler } from './learnerHandler.ts';
 import { computeLearnerLimits } from './learnerMaster.ts';
+import { PossibleFollowers } from './possibleFollowers.ts';
 import type { RolePeer } from '../role.ts';
 import type { RoleScope } from '../roleScope.ts';
 import { isMoreRecentThan, NO_ACK, type StateSummary } from '../sync/stateSummary.ts';
@@ -62,6 +63,8 @@ export class Establishment {
   readonly #vote: Vote;
   /** The servers that elected this one, minus those that have since switched to a better vote. */
   readonly #supporters: Set<Sid>;
+  /** Null unless `stepDownEarly` is set. */
+  readonly #possibleFollowers: PossibleFollowers | null;
   readonly #events: EstablishmentEvents;
   readonly #summary: StateSummary;
   /** Kept only to report where the new epoch came from. */
@@ -80,6 +83,9 @@ export class Establishment {
     this.#probe = scope.world.probe;
     this.#vote = vote;
     this.#supporters = new Set(supporters);
+    this.#possibleFollowers = peer.config.stepDownEarly
+      ? new PossibleFollowers(peer, vote, supporters)
+      : null;
     this.#events = events;
     this.#summary = { currentEpoch: peer.epochs.currentEpoch, lastZxid: peer.lastLoggedZxid() };
     this.#phase = {
@@ -94,6 +100,8 @@ export class Establishment {
   start(): void {
     this.#startPhaseTimeout('collectingEpochs', 'waiting for the epochs of a quorum');
     this.#recordEpoch(this.#peer.sid, this.#peer.epochs.acceptedEpoch);
+    // A supporter may have disconnected during the finalize wait. A designated leader has no supporters.
+    if (this.#supporters.size > 0) this.#failIfAbandoned();
   }
 
   /** Stops accepting learners, because the leader has failed or stepped down. */
@@ -114,12 +122,34 @@ export class Establishment {
     this.#events.failed(reason);
   }
 
+  reportLookingSid(sid: Sid, vote: Vote): void {
+    this.#checkLoyalty(sid, vote);
+    this.#possibleFollowers?.voted(sid, vote);
+    this.#failIfAbandoned();
+  }
+
+  reportDisconnectedSid(sid: Sid): void {
+    this.#possibleFollowers?.disconnected(sid);
+    this.#failIfAbandoned();
+  }
+
+  /** With `stepDownEarly`, gives up as soon as the wait for `initLimit` cannot succeed. */
+  #failIfAbandoned(): void {
+    const phase = this.#phase;
+    if (this.#possibleFollowers === null || phase.kind === 'established' || phase.kind === 'ended')
+      return;
+    const acked = phase.kind === 'synchronizing' ? phase.acks.supporters() : [];
+    if (this.#isQuorum(new Set([this.#peer.sid, ...acked, ...this.#possibleFollowers.sids()])))
+      return;
+    this.#fail('too many of its supporters have disconnected or started another election');
+  }
+
   /**
    * Handles a LOOKING voter while this server waits for a quorum's epochs. Gives up if
    * `maxTimeToWaitForEpoch` is set and has elapsed. It also gives up once too few supporters remain
    * for a quorum, since a voter that has switched to a better candidate will not follow this one.
    */
-  reportLookingSid(sid: Sid, vote: Vote): void {
+  #checkLoyalty(sid: Sid, vote: Vote): void {
     const phase = this.#phase;
     if (phase.kind !== 'collectingEpochs' || !this.#isVoter(sid)) return;
     const { maxTimeToWaitForEpochMs } = this.#peer.config;
@@ -156,6 +186,7 @@ export class Establishment {
   }
 
   getEpochToPropose(handler: LearnerHandler, acceptedEpoch: Epoch): void {
+    this.#possibleFollowers?.learnerConnected(handler);
     const phase = this.#phase;
     switch (phase.kind) {
       case 'collectingEpochs':
@@ -306,6 +337,8 @@ export class Establishment {
   /** Stops tracking a disconnected learner. Its earlier ACKs still count. */
   learnerClosed(handler: LearnerHandler): void {
     if ('waiting' in this.#phase) this.#phase.waiting.delete(handler);
+    this.#possibleFollowers?.learnerClosed(handler);
+    this.#failIfAbandoned();
   }
 
   #isVoter(sid: Sid): boolean {

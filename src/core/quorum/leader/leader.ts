@@ -176,6 +176,10 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     this.#establishment.reportLookingSid(sid, vote);
   }
 
+  reportDisconnectedSid(sid: Sid): void {
+    this.#establishment.reportDisconnectedSid(sid);
+  }
+
   getEpochToPropose(handler: LearnerHandler, acceptedEpoch: Epoch): void {
     this.#establishment.getEpochToPropose(handler, acceptedEpoch);
   }

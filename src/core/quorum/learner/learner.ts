@@ -59,6 +59,9 @@ const ACTIVATIONS: ReadonlySet<number> = new Set<number>([
   PacketType.INFORMANDACTIVATE,
 ]);
 
+/** Two servers that dial each other at once may replace their election connection. That takes less time than this. */
+const RECONNECT_GRACE_MS = 20;
+
 interface Revalidation {
   readonly sessionId: SessionId;
   readonly answered: (valid: boolean) => void;
@@ -84,6 +87,8 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   #phase: Phase = { kind: 'connecting' };
   #stream: QuorumStream | null = null;
   #master: LeaderAddress | null = null;
+  /** Whether the election connection to the leader has closed since the election. */
+  #leaderMayHaveRestarted = false;
 
   constructor(peer: RolePeer, vote: Vote, kind: LearnerKind, ended: RoleEndCallback) {
     this.peer = peer;
@@ -139,18 +144,44 @@ export abstract class Learner implements Role, QuorumStreamOwner {
         this.end(reason);
       },
       hasElectionConnection: () => this.peer.connectedToPeer(master.sid),
+      isLeader: this.#isLeader(master),
     });
   }
 
+  #isLeader(master: LeaderAddress | null): boolean {
+    const leader = this.peer.quorumVerifier().allMembers.get(this.#vote.id);
+    return master?.address === leader?.quorumAddress;
+  }
+
   /**
-   * Handles the vote of a LOOKING voter. If our leader has switched to a better candidate since we
-   * elected it, it will never open its quorum port. ZooKeeper uses up all its connection attempts.
+   * Whether this server is still dialling `sid` as its leader, and may give up early. A candidate that has withdrawn
+   * will never open its quorum port. ZooKeeper uses up all its connection attempts.
    */
+  #isDialling(sid: Sid): boolean {
+    const { finalizeEarly } = this.peer.config;
+    return finalizeEarly && this.#phase.kind === 'connecting' && sid === this.#vote.id;
+  }
+
   reportLookingSid(sid: Sid, vote: Vote): void {
-    if (!this.peer.config.finalizeEarly || this.#phase.kind !== 'connecting') return;
-    if (sid !== this.#vote.id || vote.id === sid) return;
-    if (vote.electionEpoch < this.#vote.electionEpoch) return;
-    this.end(`server ${sid} now votes for server ${vote.id}`);
+    if (!this.#isDialling(sid)) return;
+    const round = this.#vote.electionEpoch;
+    // A vote from an earlier round is stale, unless the server has restarted and counts its rounds anew.
+    if (vote.electionEpoch < round && !this.#leaderMayHaveRestarted) return;
+    if (vote.id !== sid) this.end(`server ${sid} now votes for server ${vote.id}`);
+    else if (vote.electionEpoch !== round) this.end(`server ${sid} has started another election`);
+  }
+
+  reportFollowingSid(sid: Sid, leader: Sid): void {
+    if (this.#isDialling(sid)) this.end(`server ${sid} now follows server ${leader}`);
+  }
+
+  reportDisconnectedSid(sid: Sid): void {
+    if (!this.#isDialling(sid)) return;
+    this.#leaderMayHaveRestarted = true;
+    this.scope.world.clock.after(RECONNECT_GRACE_MS, () => {
+      if (!this.#isDialling(sid) || this.peer.connectedToPeer(sid)) return;
+      this.end(`server ${sid} closed the connection to its election port`);
+    });
   }
 
   stop(reason: string, stopped: () => void): void {
@@ -424,8 +455,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
    * to another leader since the vote.
    */
   #voteMatchesEpoch(epoch: Epoch): boolean {
-    const leader = this.peer.quorumVerifier().allMembers.get(this.#vote.id);
-    return this.#master?.address === leader?.quorumAddress || this.#vote.peerEpoch === epoch;
+    return this.#isLeader(this.#master) || this.#vote.peerEpoch === epoch;
   }
 
   #broadcastPacket(packet: QuorumPacket): void {

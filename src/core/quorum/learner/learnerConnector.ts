@@ -4,7 +4,6 @@
  */
 
 import type { PeerConfig } from '../../config/peerConfig.ts';
-import { FINALIZE_WAIT_MS } from '../../election/fastLeaderElection.ts';
 import type { Timer } from '../../ports/clock.ts';
 import type { Address } from '../../ports/network.ts';
 import type { Sid } from '../../wire/ids.ts';
@@ -28,10 +27,13 @@ const INITIAL_BACKOFF_MS = 5;
  */
 const UNREACHABLE_TIMEOUT_MS = 1_000;
 /**
- * How much later than this server its leader may end the election. With `finalizeEarly` a follower can skip the
- * finalize wait while the leader, which has just started, does not. One more notification restarts that wait.
+ * How much later than this server its leader may end the election. The leader needs our vote, which may be on a slow
+ * link, and may then sit out a finalize wait that we have skipped. If we gave up first, that would repeat in every round.
+ * A frozen candidate holds its followers for this long, so it must not be much longer.
  */
-const LEADER_LAG_MS = 2 * FINALIZE_WAIT_MS;
+const LEADER_LAG_MS = 3_000;
+/** The longest delay between the extra attempts within `LEADER_LAG_MS`, unless the configured one is longer. */
+const MAX_BACKOFF_MS = 200;
 
 export interface ConnectorOutcome {
   connected(stream: QuorumStream): void;
@@ -41,6 +43,8 @@ export interface ConnectorOutcome {
    * slow.
    */
   hasElectionConnection(): boolean;
+  /** False for an observer master. If that refuses, the next one is a better choice than waiting. */
+  readonly isLeader: boolean;
 }
 
 export interface LeaderAddress {
@@ -71,8 +75,14 @@ export function connectToLeader(
     clock.now() - startedMs >= UNREACHABLE_TIMEOUT_MS && !outcome.hasElectionConnection();
   const mayStillElect = (): boolean =>
     config.finalizeEarly &&
+    outcome.isLeader &&
     clock.now() - startedMs < LEADER_LAG_MS &&
     outcome.hasElectionConnection();
+  const extraDelayMs = (attempt: number): number =>
+    Math.max(
+      retryDelayMs,
+      Math.min(INITIAL_BACKOFF_MS * 2 ** (attempt - MAX_ATTEMPTS), MAX_BACKOFF_MS),
+    );
   const dial = (attempt: number, backoffMs: number): void => {
     let isConnected = false;
     let isDone = false;
@@ -82,11 +92,12 @@ export function connectToLeader(
       checkTimer.cancel();
       const counts = backoffMs >= retryDelayMs;
       const isUsedUp = attempt >= MAX_ATTEMPTS && !mayStillElect();
-      const isLast = counts && (isUsedUp || clock.now() + retryDelayMs >= deadlineMs);
+      const delayMs = attempt < MAX_ATTEMPTS ? retryDelayMs : extraDelayMs(attempt);
+      const isLast = counts && (isUsedUp || clock.now() + delayMs >= deadlineMs);
       if (isLast || isUnreachable()) {
         const tries = attempt === 1 ? '1 try' : `${attempt} tries`;
         outcome.failed(`server ${leader.sid} did not answer in ${tries}: ${reason}`);
-      } else if (counts) clock.after(retryDelayMs, () => dial(attempt + 1, backoffMs));
+      } else if (counts) clock.after(delayMs, () => dial(attempt + 1, backoffMs));
       else clock.after(backoffMs, () => dial(attempt, backoffMs * 2));
     };
     const stream = new QuorumStream(

@@ -62,6 +62,8 @@ export class ElectingPeer implements ElectionPeer {
   currentEpoch = (): Epoch => this.epoch;
   currentVote = (): Vote | null => this.vote;
   lookingPeer = (from: Sid): void => void this.lookingPeers.push(from);
+  followingPeer = (_from: Sid, _leader: Sid): void => {};
+  disconnectedPeer = (): void => {};
   electionPortFailed = (reason: string): void => void this.portFailures.push(reason);
 
   configReceived(verifier: QuorumVerifier): boolean {

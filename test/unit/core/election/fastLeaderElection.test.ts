@@ -1,6 +1,6 @@
 /** Tests how one server's election responds to scripted peers, in virtual time. */
 
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { QuorumVerifier } from '../../../../src/core/config/quorumVerifier.ts';
 import type {
   ElectionChannel,
@@ -924,5 +924,75 @@ describe('an election', () => {
   it('cannot start while another one runs', () => {
     const fixture = new Fixture(3, verifierOf(3)).look();
     expect(() => fixture.look()).toThrow(/cannot start an election while looking/);
+  });
+});
+
+describe('a candidate that joins another leader', () => {
+  it.each([
+    { finalizeEarly: true, sent: [{ to: 1, state: 'FOLLOWING', leader: 3, round: 7 }] },
+    { finalizeEarly: false, sent: [] },
+  ])('notifies its supporters if finalizeEarly is $finalizeEarly', ({ finalizeEarly, sent }) => {
+    const fixture = new Fixture(5, verifierOf(5), { finalizeEarly }).look();
+    fixture.receive(1, vote(5));
+    fixture.channel.take();
+    for (const from of [2, 4]) fixture.receive(from, following(3, 7));
+    fixture.receive(3, leading(3, 7));
+    expect(fixture.peer.outcome).toMatchObject({ kind: 'joined' });
+    expect(fixture.channel.take()).toEqual(sent);
+  });
+
+  it('is reported to the peer, unless the news is older than its vote', () => {
+    const fixture = new Fixture(1, verifierOf(5)).look();
+    const reported = vi.spyOn(fixture.peer, 'followingPeer');
+    // Server 5's own vote is still on its way.
+    for (const from of [2, 3]) fixture.receive(from, { leader: sid(5) });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    fixture.receive(5, following(4, 0));
+    expect(reported).not.toHaveBeenCalled();
+    fixture.look();
+    for (const from of [2, 5]) fixture.receive(from, { leader: sid(5), electionEpoch: 2n });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    fixture.receive(5, following(4, 0));
+    expect(reported.mock.calls).toEqual([[5n, 4n]]);
+  });
+});
+
+describe('a server that hears of a better candidate only after its election', () => {
+  /** Server 2 is elected by server 1 in round 1, hears of server 3, and has server 1's vote again in round 2. */
+  function outvoted(config: Partial<ElectionConfig> = {}): Fixture {
+    const fixture = new Fixture(2, verifierOf(3), config).look();
+    fixture.receive(1, vote(2));
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    fixture.receive(3);
+    fixture.look().receive(1, { ...vote(2), electionEpoch: 2n });
+    return fixture;
+  }
+
+  it('waits for that candidate in the next election', () => {
+    const fixture = outvoted();
+    fixture.time.runFor(4_000);
+    fixture.receive(3, { electionEpoch: 2n });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    expect(fixture.peer.outcomes.map((outcome) => outcome.vote.id)).toEqual([2n, 3n]);
+  });
+
+  it('waits only once for a candidate that stays silent', () => {
+    const fixture = outvoted();
+    fixture.time.runFor(5_000);
+    fixture.look().receive(1, { ...vote(2), electionEpoch: 3n });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    expect(fixture.peer.outcomes.map(({ tookMs }) => tookMs)).toEqual([200, 4_500, 200]);
+  });
+
+  it('stops waiting when that candidate disconnects', () => {
+    const fixture = outvoted();
+    fixture.disconnect(3);
+    expect(fixture.peer.outcomes).toHaveLength(2);
+  });
+
+  it('does not wait if finalizeEarly is off', () => {
+    const fixture = outvoted({ finalizeEarly: false });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    expect(fixture.peer.outcomes).toHaveLength(2);
   });
 });

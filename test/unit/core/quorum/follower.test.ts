@@ -93,8 +93,22 @@ describe('registration', () => {
     expect(bench.ended && causeText(bench.ended)).toContain('server 2 now votes for server 3');
   });
 
-  test('tries five times to connect, then gives up', () => {
+  test('takes an earlier round for a restart only if the election connection was replaced', () => {
     const bench = new RoleBench({ sid: 1 }).boot();
+    bench.scripted(2);
+    bench.follow(2);
+    const earlier = { ...voteFor(2), electionEpoch: voteFor(2).electionEpoch - 1n };
+    bench.role?.reportLookingSid(sid(2), earlier);
+    bench.role?.reportDisconnectedSid(sid(2));
+    bench.simulation.time.runFor(50);
+    expect(bench.ended).toBeNull();
+    bench.role?.reportLookingSid(sid(2), earlier);
+    bench.simulation.time.runFor(1);
+    expect(bench.ended && causeText(bench.ended)).toContain('has started another election');
+  });
+
+  test('without finalizeEarly, tries five times to connect, then gives up', () => {
+    const bench = new RoleBench({ sid: 1, config: { finalizeEarly: false } }).boot();
     bench.scripted(2);
     bench.follow(2);
     bench.until(() => bench.ended !== null, 'it gives up');

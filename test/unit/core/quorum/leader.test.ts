@@ -549,3 +549,56 @@ describe('a voter changes its vote while its leader still waits for epochs', () 
     bench.stop();
   });
 });
+
+describe('with stepDownEarly, a new leader', () => {
+  /** Server 3 was elected by all three, and has lost server 2. */
+  function elected(stepDownEarly = true): RoleBench {
+    const bench = new RoleBench({ sid: 3, config: { stepDownEarly } }).boot().lead();
+    bench.leader.reportDisconnectedSid(asSid(2));
+    return bench;
+  }
+  const hasSteppedDown = (bench: RoleBench): boolean => {
+    bench.simulation.time.runFor(20);
+    return bench.ended !== null;
+  };
+
+  test.each<[string, (bench: RoleBench) => void]>([
+    ['disconnects', ({ leader }) => leader.reportDisconnectedSid(asSid(1))],
+    ['votes in a later round', ({ leader }) => leader.reportLookingSid(asSid(1), vote(3, 2n))],
+  ])('steps down when its last supporter %s, and otherwise waits', (_, lose) => {
+    const [early, patient] = [elected(), elected(false)];
+    expect(hasSteppedDown(early)).toBe(false);
+    for (const bench of [early, patient]) lose(bench);
+    expect([early, patient].map(hasSteppedDown)).toEqual([true, false]);
+  });
+
+  test('ignores the stale votes of a supporter', () => {
+    const bench = elected();
+    bench.leader.reportLookingSid(asSid(1), vote(1, 0n));
+    bench.leader.reportLookingSid(asSid(1), vote(1, 1n));
+    expect(hasSteppedDown(bench)).toBe(false);
+  });
+
+  test('counts on a voter that supports it late', () => {
+    const bench = elected();
+    bench.leader.reportLookingSid(asSid(2), vote(3, 1n));
+    bench.leader.reportDisconnectedSid(asSid(1));
+    expect(hasSteppedDown(bench)).toBe(false);
+  });
+
+  test('counts on a connected follower until its quorum connection closes', () => {
+    const bench = elected();
+    const follower = bench.scripted(1).dial(3).info(0);
+    follower.expect(PacketType.LEADERINFO);
+    bench.leader.reportDisconnectedSid(asSid(1));
+    expect(hasSteppedDown(bench)).toBe(false);
+    bench.simulation.network.reset('server-1', 'server-3');
+    expect(hasSteppedDown(bench)).toBe(true);
+  });
+
+  test('steps down at once if its supporters disconnected before the election ended', () => {
+    const bench = new RoleBench({ sid: 3, config: { stepDownEarly: true } }).boot();
+    bench.peer.connectedToPeer = () => false;
+    expect(hasSteppedDown(bench.lead())).toBe(true);
+  });
+});

@@ -29,6 +29,7 @@ function dial(
   simulation: Simulation,
   hasElectionConnection = (): boolean => true,
   config = LIMITS,
+  isLeader = true,
 ): { readonly outcome: string; readonly atMs: number }[] {
   const outcomes: { outcome: string; atMs: number }[] = [];
   const world = simulation.machine('tab-1', sid(1)).boot();
@@ -46,6 +47,7 @@ function dial(
       connected: () => record('connected'),
       failed: record,
       hasElectionConnection,
+      isLeader,
     },
   );
   return outcomes;
@@ -86,11 +88,11 @@ describe('a follower whose leader is not listening yet', () => {
   describe('and whose retries are quick', () => {
     const QUICK = { ...LIMITS, leaderConnectDelayDuringRetryMs: 5, finalizeEarly: true };
 
-    it('outlasts the finalize wait, which it may have skipped while its leader has not', () => {
+    it.each([210, 2_400])('outlasts a leader that ends its election %i ms later', (lagMs) => {
       const simulation = new Simulation(1);
       const { clock, network } = simulation.machine('tab-2', sid(2)).boot();
       const outcomes = dial(simulation, () => true, QUICK);
-      clock.after(210, () =>
+      clock.after(lagMs, () =>
         network.listen(
           'quorum',
           LEADER.address,
@@ -98,19 +100,20 @@ describe('a follower whose leader is not listening yet', () => {
           () => {},
         ),
       );
-      simulation.time.runFor(300);
+      simulation.time.runFor(lagMs + 210);
       expect(outcomes.map(({ outcome }) => outcome)).toEqual(['connected']);
     });
 
     it.each([
-      { hasElectionConnection: true, withinMs: 500 },
-      { hasElectionConnection: false, withinMs: 100 },
-    ])('still gives up: %o', ({ hasElectionConnection, withinMs }) => {
+      { hasElectionConnection: true, isLeader: true, withinMs: 3_250, tries: 25 },
+      { hasElectionConnection: false, isLeader: true, withinMs: 100, tries: 5 },
+      { hasElectionConnection: true, isLeader: false, withinMs: 100, tries: 5 },
+    ])('backs off, and gives up: %o', ({ hasElectionConnection, isLeader, withinMs, tries }) => {
       const simulation = new Simulation(1);
       simulation.machine('tab-2', sid(2)).boot();
-      const outcomes = dial(simulation, () => hasElectionConnection, QUICK);
+      const outcomes = dial(simulation, () => hasElectionConnection, QUICK, isLeader);
       simulation.time.runFor(withinMs);
-      expect(outcomes).toMatchObject([{ outcome: expect.stringContaining('did not answer') }]);
+      expect(outcomes).toMatchObject([{ outcome: expect.stringContaining(`in ${tries} tries`) }]);
     });
   });
 

@@ -388,8 +388,10 @@ describe('a voter that changes its vote after the election', () => {
     });
     const stateOf = (one: number) => ensemble.status(one)?.state;
     ensemble.start(...started);
-    await ensemble.until(() => stateOf(1) === 'FOLLOWING', 'server 1 follows');
-    ensemble.partition([1], [Math.max(...started)]);
+    const leader = Math.max(...started);
+    const isElected = () => stateOf(1) === 'FOLLOWING' && stateOf(leader) === 'LEADING';
+    await ensemble.until(isElected, 'server 1 follows');
+    ensemble.partition([1], [leader]);
     await ensemble.until(() => stateOf(1) === 'LOOKING', 'server 1 looks again');
     ensemble.heal();
     const beginMs = ensemble.simulation.time.nowMs;

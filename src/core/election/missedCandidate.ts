@@ -1,0 +1,48 @@
+/**
+ * Remembers a better candidate whose vote arrived after this server had ended its election, so that later elections
+ * wait for it (`finalizeEarly`).
+ *
+ * Suppose the best candidate is on a slow link. The others elect a worse one before they hear of it, give that one up
+ * when they do, and start a new round. That round voids the votes for the best candidate, and goes the same way.
+ */
+
+import type { Notification } from '../wire/electionMessages.ts';
+import type { Sid } from '../wire/ids.ts';
+import type { Electorate } from './electorate.ts';
+import { proposalFromNotification, type LeaderProposal, type Vote } from './vote.ts';
+
+export class MissedCandidate {
+  readonly #electorate: Electorate;
+  /** The result of the last election, unless this server joined an existing leader. */
+  #elected: Vote | null = null;
+  #missed: LeaderProposal | null = null;
+
+  constructor(electorate: Electorate) {
+    this.#electorate = electorate;
+  }
+
+  decided(elected: Vote | null): void {
+    this.#elected = elected;
+  }
+
+  /** `current` is the server's current vote, which has a later epoch once the elected leader has succeeded. */
+  heard(notification: Notification, current: Vote | null): void {
+    const elected = this.#elected;
+    if (elected === null || current?.peerEpoch !== elected.peerEpoch) return;
+    if (notification.electionEpoch !== elected.electionEpoch) return;
+    const proposal = proposalFromNotification(notification);
+    const beats = (other: LeaderProposal): boolean => this.#electorate.beats(proposal, other);
+    if (beats(elected) && beats(this.#missed ?? elected)) this.#missed = proposal;
+  }
+
+  /** The missed candidate, if it is better than `proposal`. */
+  betterThan(proposal: LeaderProposal): Sid | null {
+    const missed = this.#missed;
+    return missed !== null && this.#electorate.beats(missed, proposal) ? missed.id : null;
+  }
+
+  /** Call when an election has ended without that candidate, which must not delay the next one too. */
+  forget(): void {
+    this.#missed = null;
+  }
+}
