@@ -136,7 +136,7 @@ const PUBLIC_MODULES = {
     'situation',
     'timeouts',
   ],
-  events: ['eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],
+  events: ['committingLeader', 'eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],
   'events/txns': ['logGrid', 'logRuns', 'requestFacts', 'txnFacts', 'txnLabels', 'txnLogs'],
   'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [

@@ -2,38 +2,42 @@
 
 import type { SimEnsemble } from '../platform/sim/ensemble.ts';
 import { isQuorum } from '../platform/sim/quorums.ts';
-import type { Sid } from '../core/wire/ids.ts';
+import { type Sid, sid as sidOf } from '../core/wire/ids.ts';
+import { canCommit, type RunningServer } from '../events/committingLeader.ts';
 
-/**
- * Returns the leader that has two-way links to a quorum, or null. Checking a server's own state is not enough, because
- * a partitioned or frozen leader stays LEADING for a while.
- */
 export function servingLeader(ensemble: SimEnsemble): Sid | null {
   return ensemble.sids.find((sid) => leadsQuorum(ensemble, sid)) ?? null;
 }
 
 /** With a rule disabled, this can be true of two servers at once. */
 export function leadsQuorum(ensemble: SimEnsemble, leader: Sid): boolean {
-  const leaderStatus = activeStatus(ensemble, leader);
-  if (leaderStatus?.state !== 'LEADING' || !leaderStatus.serving) return false;
+  const candidate = readRunning(ensemble, leader);
+  if (candidate?.state !== 'LEADING') return false;
   const { network } = ensemble.simulation;
-  const { name } = ensemble.machine(leader);
-  const supporters = ensemble.sids.filter((sid) => {
-    if (sid === leader) return true;
-    const status = activeStatus(ensemble, sid);
-    const other = ensemble.machine(sid).name;
-    return (
-      status?.leader === leader &&
-      status.epoch === leaderStatus.epoch &&
-      !network.blocked(name, other) &&
-      !network.blocked(other, name)
-    );
-  });
+  const isBlocked = (from: number, to: number): boolean =>
+    network.blocked(ensemble.machine(from).name, ensemble.machine(to).name);
   // A standalone server has no configuration of its own.
-  return isQuorum(ensemble.loadedPeer(leader)?.quorumVerifier() ?? ensemble.verifier, supporters);
+  const verifier = ensemble.loadedPeer(leader)?.quorumVerifier() ?? ensemble.verifier;
+  return canCommit(
+    candidate,
+    ensemble.sids.flatMap((sid) => readRunning(ensemble, sid) ?? []),
+    {
+      reaches: (one, other) => !isBlocked(one, other) && !isBlocked(other, one),
+      isQuorum: (sids) => isQuorum(verifier, sids.map(sidOf)),
+    },
+  );
 }
 
-/** Returns the server's status, or null if it is down or frozen. */
-function activeStatus(ensemble: SimEnsemble, sid: Sid): ReturnType<SimEnsemble['status']> {
-  return ensemble.machine(sid).world?.clock.running === true ? ensemble.status(sid) : null;
+/** Null if the server is down or frozen. */
+function readRunning(ensemble: SimEnsemble, sid: Sid): RunningServer | null {
+  const status = ensemble.machine(sid).world?.clock.running === true ? ensemble.status(sid) : null;
+  if (status === null) return null;
+  const { state, serving, epoch, leader } = status;
+  return {
+    sid: Number(sid),
+    state,
+    serving,
+    epoch,
+    leader: leader === null ? null : Number(leader),
+  };
 }

@@ -1,6 +1,7 @@
 /** Reads the state of a test ensemble: each server's status, who can reach whom, and who leads. */
 
 import { epoch as asEpoch, sid as sidOf, zxid as asZxid, zxidToString } from '../core/wire/ids.ts';
+import { canCommit, type QuorumRules } from '../events/committingLeader.ts';
 import { majorityOf } from '../events/membership.ts';
 import { type FaultState, getLinkDelayMs, getProcessState } from '../faults/faultState.ts';
 import type { EnsembleMembers } from './ensembleMembers.ts';
@@ -45,11 +46,14 @@ export function statusOf(servers: Servers, server: number): ServerStatus {
 
 /** The serving leader. One that has lost its quorum does not count, even before it notices. */
 export function findLeader(servers: Servers): number | null {
-  const leads = (server: number): boolean => {
-    const { state, serving } = statusOf(servers, server);
-    return state === 'LEADING' && serving && hasQuorum(servers, server);
+  const running = servers.ids
+    .map((server) => statusOf(servers, server))
+    .filter((status) => status.running && !status.frozen);
+  const rules: QuorumRules = {
+    reaches: (one, other) => reachableFrom(servers, one).includes(other),
+    isQuorum: (sids) => servers.members.verifier.containsQuorum(new Set(sids.map(sidOf))),
   };
-  return servers.ids.find(leads) ?? null;
+  return running.find((status) => canCommit(status, running, rules))?.sid ?? null;
 }
 
 /** Returns `wanted` if they all serve under the leader, and null otherwise. An empty list means all that can reach it. */

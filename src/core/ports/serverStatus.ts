@@ -22,7 +22,7 @@ export interface ServerSessions {
   readonly pages?: readonly { readonly id: SessionId; readonly tab: number }[] | undefined;
 }
 
-export interface ServerStatus {
+export interface ReportedStatus {
   readonly state: ServerState;
   /** Whether it answers clients as part of a quorum. */
   readonly serving: boolean;
@@ -43,7 +43,7 @@ export interface ServerStatus {
 }
 
 /** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
-const FIELDS: Readonly<Record<keyof ServerStatus, 'urgent' | 'paced'>> = {
+const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   state: 'urgent',
   serving: 'urgent',
   readOnly: 'urgent',
@@ -55,7 +55,7 @@ const FIELDS: Readonly<Record<keyof ServerStatus, 'urgent' | 'paced'>> = {
   outline: 'paced',
 };
 
-export const NOT_STARTED: ServerStatus = {
+export const NOT_STARTED: ReportedStatus = {
   state: 'LOOKING',
   serving: false,
   zxid: zxid(0n),
@@ -66,11 +66,11 @@ export const NOT_STARTED: ServerStatus = {
 type Nullable = 'state' | 'zxid' | 'loggedZxid' | 'epoch';
 
 /** A status as others know it. A server that is stopped or absent has no `state`, and an older version sends fewer fields. */
-export type KnownStatus = Pick<ServerStatus, 'serving'> & {
-  readonly [Name in Nullable]: ServerStatus[Name] | null;
+export type KnownStatus = Pick<ReportedStatus, 'serving'> & {
+  readonly [Name in Nullable]: ReportedStatus[Name] | null;
 } & {
-  readonly [Name in Exclude<keyof ServerStatus, Nullable | 'serving'>]?:
-    | ServerStatus[Name]
+  readonly [Name in Exclude<keyof ReportedStatus, Nullable | 'serving'>]?:
+    | ReportedStatus[Name]
     | undefined;
 };
 

@@ -2,7 +2,7 @@
 
 import type { ConnectionEvent, ProbeEvent } from '../../core/ports/probe.ts';
 import type { OpenConnection, ServerOutline, ZxidRange } from '../../core/ports/serverOutline.ts';
-import type { ServerStatus } from '../../core/ports/serverStatus.ts';
+import type { ReportedStatus } from '../../core/ports/serverStatus.ts';
 import { summarizeRecentTxns } from '../../core/quorum/leader/recentTxns.ts';
 import type { CommittedProposal, ZKDatabase } from '../../core/storage/zkDatabase.ts';
 import { type Epoch, makeZxid, type Zxid } from '../../core/wire/ids.ts';
@@ -38,7 +38,7 @@ export class OutlineTracker {
     }
   }
 
-  describe(db: Database, { serving, zxid, epoch }: ServerStatus): ServerOutline {
+  describe(db: Database, { serving, zxid, epoch }: ReportedStatus): ServerOutline {
     if (serving) this.#committedZxid = atLeastEpoch(zxid, epoch);
     const logKey = `${db.minCommittedLog} ${db.maxCommittedLog}`;
     if (logKey !== this.#logKey) {

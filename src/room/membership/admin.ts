@@ -7,7 +7,7 @@ import type { ServerInside } from '../../core/ports/inside.ts';
 import type { MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
-import type { KnownStatus, ServerStatus } from '../../core/ports/serverStatus.ts';
+import type { KnownStatus, ReportedStatus } from '../../core/ports/serverStatus.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './invites/roomLink.ts';
@@ -15,7 +15,7 @@ import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
 
 /** The current status of this tab's own server. */
-export interface TabServerStatus extends Omit<ServerStatus, 'loggedZxid'> {
+export interface TabServerStatus extends Omit<ReportedStatus, 'loggedZxid'> {
   readonly sid: Sid;
   /** The leader's sid, while this server follows, observes or leads. */
   readonly leader: Sid | null;

@@ -1,5 +1,6 @@
 /** What a room's tabs report at one moment, and what follows from it: who can reach whom, and who leads. Pure. */
 
+import { canCommit } from '../../events/committingLeader.ts';
 import { majorityOf } from '../../events/membership.ts';
 import type {
   AutomationFault,
@@ -83,14 +84,17 @@ export function findQuorum(room: RoomState): Quorum | null {
     // If the leader is one of the tabs, only its own report counts.
     if (!serving || leader === null || (own.includes(leader) && sid !== leader)) continue;
     const here = members.filter(({ presence }) => presence === 'here').map((member) => member.sid);
-    const reached = [...own, ...here].filter(
-      (other) => canReach(room, leader, other) && findFatalDelays(room, leader, other).length === 0,
-    );
+    const reaches = (one: number, other: number): boolean =>
+      canReach(room, one, other) && findFatalDelays(room, one, other).length === 0;
     const isQuorum = (sids: readonly number[]): boolean =>
       sids.includes(leader) &&
       servers.filter((voter) => sids.includes(voter)).length >= majorityOf(servers.length);
-    if (!reached.includes(sid) || !isQuorum(reached)) continue;
-    const tabs = room.tabs.filter((tab) => reached.includes(tab.sid));
+    // The tabs are read one after another, so their roles may be of different moments. `isSettled` compares them.
+    const running = [...own, ...here].map((other) => ({ sid: other }));
+    const isRunning = running.some((other) => other.sid === leader) && reaches(leader, sid);
+    const claimed = { sid: leader, state: 'LEADING', serving } as const;
+    if (!isRunning || !canCommit(claimed, running, { reaches, isQuorum })) continue;
+    const tabs = room.tabs.filter((tab) => reaches(leader, tab.sid));
     const agrees = (tab: TabState): boolean =>
       tab.serving &&
       tab.leader === leader &&

@@ -11,7 +11,7 @@ import { Membership } from '../../../src/events/membership.ts';
 import { explainMessage, formatMessageLabel } from '../../../src/events/text/messageLabels.ts';
 import { buildPlaybackQuestions } from '../../../src/events/text/quizQuestions.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { serverStatus } from '../../../src/ui/views/cluster/serverStatus.ts';
+import { describeCard } from '../../../src/ui/views/cluster/cardText.ts';
 import {
   observerLines,
   operatorOn,
@@ -76,7 +76,7 @@ function headlinesSince(timeline: Timeline, isStart: (event: ProbeEvent) => bool
 function linesOf(timeline: Timeline): readonly string[] {
   const { picture, servers } = momentAt(timeline, Infinity);
   const context = { picture, servers, faults: [], directionOf: () => 'open' as const };
-  return servers.map((server) => serverStatus(server, { ...context, scene: 'lab' }).line);
+  return servers.map((server) => describeCard(server, { ...context, scene: 'lab' }).line);
 }
 
 describe('a server that joins', () => {

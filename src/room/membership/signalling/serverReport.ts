@@ -3,7 +3,7 @@
 import type {
   KnownStatus,
   ServerSessions,
-  ServerStatus,
+  ReportedStatus,
 } from '../../../core/ports/serverStatus.ts';
 import type { PeerStatus } from '../../../core/quorum/runningPeer.ts';
 import {
@@ -46,7 +46,7 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(BigInt(`0x${report.epoch}`)),
-  }) satisfies Record<Exclude<keyof ServerStatus, 'outline'>, unknown>;
+  }) satisfies Record<Exclude<keyof ReportedStatus, 'outline'>, unknown>;
 
 /** For signalling and for seatless clients, where each byte is sent to a whole audience. */
 export const withoutSessionIds = (report: ServerReport | null): ServerReport | null =>

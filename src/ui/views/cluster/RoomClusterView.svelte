@@ -14,7 +14,7 @@
   import { hasFault } from './faults.ts';
   import { isPresent } from './peerLinks.ts';
   import { markClientCounts, markCutOffClients, markDisconnectedClients } from './roomClients.ts';
-  import { UNKNOWN_LABEL } from './serverStatus.ts';
+  import { UNKNOWN_LABEL } from './cardText.ts';
   import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
 
   interface Props {

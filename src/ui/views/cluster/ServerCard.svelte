@@ -11,12 +11,12 @@
   import { boxStyle } from './geometry.ts';
   import type { ServerBox } from './layout.ts';
   import SeatButton from './SeatButton.svelte';
-  import type { ServerStatus } from './serverStatus.ts';
+  import type { CardText } from './cardText.ts';
   import type { SeatAction } from './types.ts';
 
   interface Props {
     server: ServerView;
-    status: ServerStatus;
+    status: CardText;
     box: ServerBox;
     /** The page's own state lines, which replace the default one. */
     lines: readonly string[];

@@ -13,12 +13,12 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { isPresent } from './peerLinks.ts';
   import { roleRows } from './roleRows.ts';
-  import type { ServerStatus } from './serverStatus.ts';
+  import type { CardText } from './cardText.ts';
 
   interface Props {
     cluster: ClusterState;
     server: ServerView;
-    status: ServerStatus;
+    status: CardText;
     /** The labels of its clients. */
     clients: readonly string[];
     inside?: InsideReader | undefined;

@@ -9,7 +9,7 @@ import type { Box, Size } from './geometry.ts';
 import type { Space } from './labelLayout.ts';
 import { layOut, type Layout, type LayoutInput } from './layout.ts';
 import { drawnLinks, placeLinkTags } from './peerLinks.ts';
-import { serverStatus } from './serverStatus.ts';
+import { describeCard } from './cardText.ts';
 import {
   hasRoomForStrands,
   layOutStrands,
@@ -66,7 +66,7 @@ export class Diagram {
   readonly servers = $derived(
     this.#context.servers.map((server) => ({
       server,
-      status: serverStatus(server, this.#context),
+      status: describeCard(server, this.#context),
       lines: this.#input.linesOf?.(server.sid).slice(0, MAX_LINE_COUNT) ?? [],
     })),
   );

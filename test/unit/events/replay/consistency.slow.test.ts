@@ -20,7 +20,7 @@ import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { parseRun } from '../../../../src/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';
-import { serverStatus } from '../../../../src/ui/views/cluster/serverStatus.ts';
+import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
 import { showFaults } from '../../../../src/ui/views/cluster/faults.ts';
 import { sampleSize } from '../../seed.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
@@ -243,7 +243,7 @@ it.each(SEEDS)(
           faults: showFaults(present.faults),
           directionOf: moment.picture.cable.bind(moment.picture),
         };
-        const cards = moment.servers.map((server) => serverStatus(server, context).role);
+        const cards = moment.servers.map((server) => describeCard(server, context).role);
         expect(cards[0]).toBe(present.ownRole);
         for (const [index, { state }] of present.members.entries()) {
           if (state === null || waitMs > 0) expect(cards[index]).toBe(state);
@@ -320,7 +320,7 @@ it('a follower is not shown in sync before it has caught up, whatever its tab la
     loggedZxid: null,
   });
   const context = { ...moment, faults: showFaults([]), directionOf: () => 'open' as const };
-  expect(serverStatus(follower, context).line).toBe('syncing with the leader');
+  expect(describeCard(follower, context).line).toBe('syncing with the leader');
 });
 
 it('live, a vote flies only until the winner is announced', () => {

@@ -5,7 +5,7 @@ import { Membership } from '../../../../src/events/membership.ts';
 import { findLeaderTimeout, serverViews } from '../../../../src/events/state/serverViews.ts';
 import { describeCluster } from '../../../../src/events/text/describeCluster.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import { serverStatus } from '../../../../src/ui/views/cluster/serverStatus.ts';
+import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
 import { chooseRows } from '../../../../src/ui/views/logs/logRows.ts';
 import { describeHealth } from '../../../../src/ui/pages/room/healthMessage.ts';
 import type { RoomHealth } from '../../../../src/ui/pages/room/roomHealth.ts';
@@ -76,7 +76,7 @@ export class SimPage {
       cards: servers.map((server) => ({
         sid: server.sid,
         timeout: findLeaderTimeout(server, servers, picture, timeline),
-        ...serverStatus(server, context),
+        ...describeCard(server, context),
       })),
       rows: chooseRows(servers, txnLogs.logs),
     };

@@ -13,7 +13,7 @@ import {
   describeTransport,
   drawnLinks,
 } from '../../../../../src/ui/views/cluster/peerLinks.ts';
-import { serverStatus } from '../../../../../src/ui/views/cluster/serverStatus.ts';
+import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
 import { momentAt, playRun } from '../../../events/labRun.ts';
 
 const SETUP = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;
@@ -39,7 +39,7 @@ function statusesAt(timeline: Timeline, atMs = Infinity) {
   const servers = serverViews(picture, timeline);
   const directionOf = (from: number, to: number) => picture.cable(from, to);
   const context = { picture, servers, faults: [], directionOf };
-  return servers.map((server) => serverStatus(server, { ...context, scene: 'lab' }));
+  return servers.map((server) => describeCard(server, { ...context, scene: 'lab' }));
 }
 
 /** The state lines of a server over the whole run, without repetitions. */
@@ -157,7 +157,7 @@ it('never calls a follower in sync after a digest mismatch', () => {
   const lineOfFollower = (): string | undefined => {
     const moment = momentAt(timeline, Infinity);
     return moment.servers.map(
-      (server) => serverStatus(server, { ...moment, faults: [], directionOf: () => 'open' }).line,
+      (server) => describeCard(server, { ...moment, faults: [], directionOf: () => 'open' }).line,
     )[0];
   };
   expect(lineOfFollower()).toBe('epoch 1 · in sync');

@@ -23,7 +23,7 @@ export interface StatusContext {
   readonly disabledRule?: Timeline['disabledRule'];
 }
 
-export interface ServerStatus {
+export interface CardText {
   /** Null unless the server is running and reachable. */
   readonly role: ServerState | null;
   /** The badge's text if there is no role. */
@@ -41,7 +41,7 @@ export interface ServerStatus {
   readonly summary: string;
 }
 
-type Texts = Pick<ServerStatus, 'line' | 'chipLine' | 'zxid' | 'summary'>;
+type Texts = Pick<CardText, 'line' | 'chipLine' | 'zxid' | 'summary'>;
 
 const LABELS: Readonly<Record<Absence, string>> = {
   absent: 'Empty seat',
@@ -66,7 +66,7 @@ const FORMER_ROLES: Readonly<Record<ServerState, string>> = {
   LOOKING: 'was looking for a leader',
 };
 
-export function serverStatus(server: ServerView, context: StatusContext): ServerStatus {
+export function describeCard(server: ServerView, context: StatusContext): CardText {
   const { sid, state, presence } = server;
   const { scene, faults, absenceLabels } = context;
   const disk = diskFaultOf(faults, sid);
