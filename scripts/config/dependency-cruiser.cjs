@@ -37,7 +37,7 @@ const LAYERS = {
   'src/inspect': ['data', 'logs'],
   'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
-  'src/ui': ['base', 'state', 'views', 'panels', 'pages'],
+  'src/ui': ['base', 'snapshot', 'state', 'views', 'panels', 'pages'],
   'src/ui/base': ['util', 'design', 'shell', 'scheduling'],
   'src/ui/views': [
     'znodes',
@@ -45,6 +45,7 @@ const LAYERS = {
     'logs',
     'inside',
     'explain',
+    'headline',
     'messages',
     'cluster',
     'replay',
@@ -103,6 +104,26 @@ module.exports = {
       { path: '^src/ui/' },
       {
         path: '^src/(core/(config|storage|election|server|quorum)|platform/(node|sim)|roomServer|testing|cli)/',
+      },
+    ),
+    forbid(
+      'what describes the cluster reads only its snapshot',
+      {
+        path: [
+          '^src/ui/views/headline/[^/]+\\.ts$',
+          '^src/ui/views/cluster/(cardText|memberTexts|peerLinks|strands)\\.ts$',
+          '^src/ui/views/cluster/(ServerCard|Strands)\\.svelte$',
+          '^src/ui/panels/(guide/hintSteps|demo/(story|suggestions))\\.ts$',
+          '^src/ui/pages/room/(ownServer\\.ts|roleIcon\\.ts|OwnServer\\.svelte)$',
+        ],
+      },
+      {
+        path: [
+          '^src/(platform|room/member|ui/state)/',
+          '^src/room/membership/admin\\.ts$',
+          '^src/events/timeline/timeline\\.ts$',
+          '^src/ui/snapshot/roomReports\\.ts$',
+        ],
       },
     ),
     forbid(

@@ -106,8 +106,6 @@ const PUBLIC_MODULES = {
   ],
   'events/text': [
     'candidates',
-    'caption',
-    'describeCluster',
     'explainServerState',
     'messageLabels',
     'pathText',
@@ -127,13 +125,13 @@ const PUBLIC_MODULES = {
   ],
   'events/state': [
     'ensemblePicture',
+    'news',
     'recordedFaults',
     'roleFacts',
     'serverHistory',
     'serverPicture',
     'serverViews',
     'sessionEnd',
-    'situation',
     'timeouts',
   ],
   events: ['committingLeader', 'eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],

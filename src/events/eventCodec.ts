@@ -92,6 +92,8 @@ const seat = shape<SeatView>({
   serving: flag,
   readOnly: maybe(flag),
   hasDiverged: maybe(flag),
+  isLoading: maybe(flag),
+  roleChangedMs: maybe(number),
   zxid: nullable(zxidField),
   loggedZxid: nullable(zxidField),
   epoch: nullable(epochField),
@@ -137,7 +139,7 @@ const writtenOnly: Field<EnsembleCommand | undefined> = {
 
 const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
   peer: variants('type', {
-    state: { state: serverState, cause: stateCause, voters: maybe(sids) },
+    state: { state: serverState, cause: stateCause, voters: maybe(sids), timeoutMs: maybe(number) },
     membership: { active: config, next: nullable(config) },
     zabState: { state: oneOf('ELECTION', 'DISCOVERY', 'SYNCHRONIZATION', 'BROADCAST') },
     serving: {

@@ -29,6 +29,7 @@ function showConsoleIn(world: ConsoleServer['clientWorld'], address: string): vo
       zxid: zxid(0n),
       serving: true,
       servers: [sid(1)],
+      votersVersion: zxid(0n),
       stopped: null,
     }),
     members: () => [],

@@ -10,14 +10,13 @@ import type { WorkerStatus } from '../../src/room/demo/snapshot.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
 import AudiencePage from '../../src/ui/pages/audience/AudiencePage.svelte';
 import type { AudienceState } from '../../src/ui/pages/audience/audienceState.svelte.ts';
-import { showFaults } from '../../src/ui/views/cluster/faults.ts';
 import type { DemoLoader } from '../../src/ui/panels/demo/demoLoader.svelte.ts';
 import { type DemoRoom, DemoState } from '../../src/ui/panels/demo/demoState.svelte.ts';
 import DemoTab from '../../src/ui/panels/demo/DemoTab.svelte';
 import * as views from '../../src/ui/panels/demo/demoViews.ts';
 import { openAcknowledgementStore } from '../../src/ui/panels/demo/acknowledgementStore.ts';
 import { HEAL } from '../../src/ui/panels/demo/suggestions.ts';
-import { describePresent } from '../../src/ui/pages/room/roomPresent.ts';
+import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer, worldOf } from './harness/simulated.ts';
@@ -55,7 +54,14 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
     { sid: 1, presence: 'here', state: 'LEADING', serving: true, epoch: 1n, isSelf: true },
     { sid: 2, presence: 'here', state: 'FOLLOWING', serving: true, epoch: 1n },
     { sid: 3, presence: 'absent', state: null, serving: false, epoch: null },
-  ].map((member) => ({ kind: 'participant', link: null, ...member })) as unknown as Member[];
+  ].map((member) => ({
+    kind: 'participant',
+    disk: 'here',
+    link: null,
+    zxid: null,
+    loggedZxid: null,
+    ...member,
+  })) as unknown as Member[];
   const healthy = { servers: [1, 2, 3], active: [] };
   const { active } = cutOff
     ? applyFault(healthy, { verb: 'partition', groups: [[cutOff]] })
@@ -81,8 +87,7 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
   };
   const room = {
     server,
-    present: describePresent(members, active),
-    faults: showFaults(active),
+    snapshot: snapshotOf(members, { faults: active }),
     viewersCannotEdit: true,
   };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);

@@ -6,7 +6,7 @@ import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { sessionId, sid } from '../../src/core/wire/ids.ts';
 import EventList from '../../src/ui/views/explain/EventList.svelte';
-import Headline from '../../src/ui/views/explain/Headline.svelte';
+import Headline from '../../src/ui/views/headline/Headline.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
@@ -103,12 +103,9 @@ test('“Why?” closes on Escape and on a second click', async () => {
   await expect.element(popover).not.toBeInTheDocument();
 });
 
-test('a live headline is held while it is true, and a paused one updates at once', async () => {
+test('a live headline follows the cluster at once', async () => {
   const fake = await showHeadline();
   await silence(fake, 2);
-  expect(headline.element()).toHaveTextContent(ELECTED);
-  fake.cluster.playhead.show(60_000);
-  await fake.addEvents([]);
   expect(headline.element()).toHaveTextContent('Server 2 is not responding.');
 });
 
@@ -120,7 +117,7 @@ test('the headline stops naming a lost leader at once, without changing its heig
   expect(headline.element()).toHaveTextContent('Server 3 is not responding.');
   expect(height()).toBe(before);
   await fake.addEvents([presence(60_001, 3, 'here')]);
-  await expect.element(headline).toHaveTextContent(ELECTED);
+  await expect.element(headline).toHaveTextContent('Server 3 is the leader.');
 });
 
 test('a page can replace the headline and its “Why?”', async () => {

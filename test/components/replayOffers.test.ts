@@ -8,7 +8,7 @@ import { sid } from '../../src/core/wire/ids.ts';
 import { Membership } from '../../src/events/membership.ts';
 import { SimEnsemble } from '../../src/platform/sim/ensemble.ts';
 import { SERVER_TOPICS } from '../../src/platform/sim/simWorld.ts';
-import ReplayOffers from '../../src/ui/views/explain/ReplayOffers.svelte';
+import ReplayOffers from '../../src/ui/views/headline/ReplayOffers.svelte';
 import { ReplayPlayer } from '../../src/ui/views/replay/replayPlayer.svelte.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { recordRun } from '../unit/events/labRun.ts';

@@ -3,7 +3,7 @@
  * a newcomer would before accepting it with `--update`.
  */
 
-import { describePresent } from '../../src/ui/pages/room/roomPresent.ts';
+import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { listActiveFaults } from '../../src/room/control/faultText.ts';
 import type { ComponentProps } from 'svelte';
 import { expect, test } from 'vitest';
@@ -62,7 +62,7 @@ test.each<[StepName | null, MomentName, string | null]>([
     const { members, faults, snapshot } = readMoment(name);
     const hasDemo = snapshot !== null;
     const view = {
-      present: describePresent(members, listActiveFaults(faults)),
+      snapshot: snapshotOf(members, { faults: listActiveFaults(faults) }),
       hasDemo,
       holderWithLeader,
       right: 'control' as const,
@@ -74,7 +74,7 @@ test.each<[StepName | null, MomentName, string | null]>([
       hints: { steps: listSteps(3, 'control') },
       replays: { election: null, comeback: null },
       room: {
-        present: view.present,
+        snapshot: view.snapshot,
         server: { shareUrl: 'http://here/#room' },
         frames: { stateOf: () => null },
       },
@@ -112,8 +112,7 @@ test.each<[MomentName, SuggestionPlace]>([
   const server = { sid: 1, right: 'control', running: true, clients, members: () => members };
   const room = {
     server,
-    present: describePresent(members, listActiveFaults(faults)),
-    faults,
+    snapshot: snapshotOf(members, { faults: listActiveFaults(faults) }),
     viewersCannotEdit: false,
   };
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);

@@ -85,6 +85,8 @@ export type PeerEvent = { readonly topic: 'peer' } & (
       readonly cause: StateCause;
       /** The voting members in this server's configuration. Absent in older versions and in text logs. */
       readonly voters?: readonly Sid[];
+      /** How long a new leader waits for a quorum, in each step of starting its epoch (`initLimit`). Absent like `voters`. */
+      readonly timeoutMs?: number;
     }
   /**
    * The server's configurations have changed, or it has started with reconfigured ones. While `next`

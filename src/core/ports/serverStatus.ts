@@ -36,6 +36,10 @@ export interface ReportedStatus {
   readonly loggedZxid: Zxid;
   /** The last epoch in which the server took part (`currentEpoch`). */
   readonly epoch: Epoch;
+  /** Only in a room. True until the server has read its disk. Its zxids and its epoch mean nothing yet. */
+  readonly isLoading?: boolean | undefined;
+  /** Only in a room. When `state` or `serving` last changed, by the clock of the server's events. A page uses it to tell which of the two is newer. */
+  readonly roleChangedMs?: number | undefined;
   /** Only in a room. */
   readonly sessions?: ServerSessions | undefined;
   /** Only in a room. */
@@ -48,6 +52,8 @@ const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   serving: 'urgent',
   readOnly: 'urgent',
   hasDiverged: 'urgent',
+  isLoading: 'urgent',
+  roleChangedMs: 'paced',
   zxid: 'paced',
   loggedZxid: 'paced',
   epoch: 'urgent',

@@ -501,7 +501,11 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     const { probe } = this.world;
     if (probe.watches('peer')) {
       const voters = [...this.quorumVerifier().votingMembers.keys()];
-      probe.emit({ topic: 'peer', type: 'state', state: this.serverState(), cause, voters });
+      const state = this.serverState();
+      const wait = state === 'LEADING' && {
+        timeoutMs: this.config.initLimit * this.config.tickTimeMs,
+      };
+      probe.emit({ topic: 'peer', type: 'state', state, cause, voters, ...wait });
     }
   }
 }

@@ -27,7 +27,8 @@ import {
   type PeerConnections,
   withoutOpener,
 } from './peerConnections.ts';
-import { cutsLink, faultsAfter, findHalt } from './recordedFaults.ts';
+import { type News, newsAfter } from './news.ts';
+import { faultsAfter, findHalt } from './recordedFaults.ts';
 import {
   endElection,
   readElection,
@@ -61,18 +62,16 @@ interface Cable {
   readonly sinceMs: number;
 }
 
-/** What the members of a room report now. The header and the room's advice show the same. */
-export interface RoomPresent {
+/** What the members of a room report now. */
+export interface RoomReports {
   readonly seats: ReadonlyMap<number, SeatView>;
   readonly faults: readonly ActiveFault[];
+  readonly membership: Membership;
   /** The servers that do not run, or whose keep-alives do not reach this tab. Their zxids and sessions may be outdated. */
   readonly lastKnown: ReadonlySet<number>;
   /** The peer link between two tabs. Null if neither has a current report of it. */
   linkBetween(one: number, other: number): Omit<LinkPicture, 'reason'> | null;
 }
-
-/** A server's report of its role may lag behind its events for this long. */
-export const REPORT_LAG_MS = 1_000;
 
 export class EnsemblePicture {
   readonly servers = new Map<number, ServerPicture>();
@@ -84,16 +83,13 @@ export class EnsemblePicture {
   write: WritePicture | null = null;
   /** The last proposal that neither opens nor closes a session. */
   lastWrite: Zxid | null = null;
-  /** A cut or a partition has ended, and no write, fault or departure has come since. */
-  isJustHealed = false;
+  news: News | null = null;
   members: MembershipTracker;
   /** The injected faults. */
   faults: readonly ActiveFault[] = [];
   /** Outside a room: the servers that are frozen or without power, so that their connections stay open. */
   muted = new Set<number>();
   timeouts: Timeouts;
-  /** When the role on each seat last changed. */
-  #seatChangedMs = new Map<number, number>();
   /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
   #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
   readonly #self: number;
@@ -105,7 +101,7 @@ export class EnsemblePicture {
   /** The servers whose start this picture has seen, so that their events show all their connections. */
   #seenFromStart: readonly number[] = [];
   /** Only at the live moment of a room. */
-  #present: RoomPresent | null = null;
+  #reports: RoomReports | null = null;
 
   /**
    * `self` is the id of the viewing page's own server. Set `isLab` for a simulation, where all events are available and
@@ -152,13 +148,12 @@ export class EnsemblePicture {
     for (const [sid, role] of this.lastRoles) copy.lastRoles.set(sid, role);
     copy.#connections = this.#connections;
     copy.#seenFromStart = this.#seenFromStart;
-    copy.isJustHealed = this.isJustHealed;
+    copy.news = this.news;
     copy.lastWrite = this.lastWrite;
     copy.write = this.write;
     copy.muted = new Set(this.muted);
     copy.faults = this.faults;
     copy.timeouts = this.timeouts.copy();
-    copy.#seatChangedMs = new Map(this.#seatChangedMs);
     copy.#change = this.#change;
     copy.members = this.members.copy();
     return copy;
@@ -169,13 +164,14 @@ export class EnsemblePicture {
     const sid = Number(record.sid);
     const known = this.servers.get(sid);
     if (known !== undefined) known.isOutOfReach = false;
+    this.news = newsAfter(this, record, this.#self);
     this.members.read(record);
     this.timeouts.read(record);
     switch (event.topic) {
       case 'peer':
         // The server may restart with a different disk, so discard everything known about it.
         if (event.type === 'stopped') this.#stop(sid);
-        else readPeer(this.#server(sid), event);
+        else readPeer(this.#server(sid), event, record.timeMs);
         return;
       case 'election':
         this.#server(sid).box = ballotBoxAfter(this.#server(sid).box, record);
@@ -193,7 +189,6 @@ export class EnsemblePicture {
           event.txnType !== OpCode.closeSession
         ) {
           this.lastWrite = event.zxid;
-          this.isJustHealed = false;
         }
         this.write = writeAfter(this.write, sid, event);
         this.#readChange(sid, event);
@@ -218,35 +213,42 @@ export class EnsemblePicture {
     }
   }
 
-  /** Corrects the newest picture by what the room reports now, since events can be late or lost. */
-  confirm(present: RoomPresent, nowMs: number): void {
-    const { seats, faults, lastKnown } = present;
-    this.#present = present;
+  /**
+   * Merges the room's reports into the newest picture. Reports and events travel separately, so either can be late. Who
+   * runs is always as reported, and a role is taken from whichever is newer by that server's own clock.
+   */
+  confirm(reports: RoomReports): void {
+    const { seats, faults, membership } = reports;
+    this.#reports = reports;
     this.faults = faults;
-    for (const [sid, seat] of seats) {
-      if (seat.state === null) this.#remove(sid);
-      this.#readSeat(sid, seat, nowMs);
-      const server = this.servers.get(sid);
-      const isSettled = nowMs - (this.#seatChangedMs.get(sid) ?? nowMs) >= REPORT_LAG_MS;
-      if (server === undefined) continue;
-      // Signalling still brings the role of a server whose events have stopped.
-      const hasNoEvents = lastKnown.has(sid) && seat.presence === 'here';
-      if (sid !== this.#self && !isSettled && !hasNoEvents) continue;
-      const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
-      if (server.state !== seat.state || hasMissedEpoch) this.missed(sid);
-      if (hasMissedEpoch) this.timeouts.forgetLearner(sid);
-      server.serving = seat.serving;
-      if (seat.serving) server.readOnly = false;
-      // A former leader that still reports is cut off from the servers only.
-      const isOwnFault = lastKnown.has(this.#self);
-      if (seat.presence === 'here' && (isOwnFault || this.link(this.#self, sid)?.state !== 'down'))
-        server.isOutOfReach = false;
+    this.members.confirm(membership);
+    for (const sid of [...this.seats.keys(), ...this.servers.keys()]) {
+      if ((seats.get(sid)?.state ?? null) === null) this.#remove(sid);
     }
+    this.seats.clear();
+    for (const [sid, seat] of seats) this.seats.set(sid, this.#mergeRole(sid, seat));
   }
 
-  /** See {@link RoomPresent.lastKnown}. Always false in the past and outside a room. */
+  #mergeRole(sid: number, seat: SeatView): SeatView {
+    const server = this.servers.get(sid);
+    if (server === undefined) return seat;
+    server.isOutOfReach = false;
+    const { state, serving, readOnly, roleChangedMs } = server;
+    // This tab's own status is never late. Versions before 1.5.0 do not report the time.
+    if (sid !== this.#self && state !== null && roleChangedMs > (seat.roleChangedMs ?? Infinity))
+      return { ...seat, state, serving, readOnly, isLoading: false, leader: undefined };
+    const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
+    const isOtherRole = hasMissedEpoch && seat.serving && serving;
+    if (state !== seat.state || isOtherRole || seat.isLoading === true) this.missed(sid);
+    if (isOtherRole) this.timeouts.forgetLearner(sid);
+    server.serving = seat.serving;
+    server.readOnly = seat.readOnly === true;
+    return seat;
+  }
+
+  /** See {@link RoomReports.lastKnown}. Always false in the past and outside a room. */
   isLastKnown(sid: number): boolean {
-    return this.#present?.lastKnown.has(sid) ?? false;
+    return this.#reports?.lastKnown.has(sid) ?? false;
   }
 
   /** Clears the server's state and votes. Call it when some of its events were lost. */
@@ -261,7 +263,7 @@ export class EnsemblePicture {
   link(one: number, other: number): LinkPicture | null {
     if (this.#isLab) return this.#cablesBetween(one, other);
     const recorded = this.#links.get(linkKey(one, other)) ?? null;
-    const reported = this.#present?.linkBetween(one, other) ?? null;
+    const reported = this.#reports?.linkBetween(one, other) ?? null;
     if (reported !== null) return { ...reported, reason: recorded?.reason ?? '' };
     // The link may have come back, and this tab would not have heard of it.
     const isOutdated = this.isLastKnown(one) && this.isLastKnown(other) && recorded?.state !== 'up';
@@ -392,17 +394,13 @@ export class EnsemblePicture {
       if (event.state === 'crashed') this.#dropQueuedMessages(`${event.peer}>`, timeMs);
     } else if (event.type === 'deed') {
       const known = [...this.membership.allVoters, ...this.servers.keys(), ...this.gone.keys()];
-      const before = this.faults;
-      this.faults = faultsAfter(before, event, known);
-      // One Heal can end its faults in several events.
-      const isHealing = before.some(cutsLink) || (this.isJustHealed && event.by === undefined);
-      this.isJustHealed = isHealing && !this.faults.some(cutsLink);
+      this.faults = faultsAfter(this.faults, event, known);
       if (event.parsed?.verb !== 'break') return;
       // Broken connections lose the messages in flight.
       const [one, other] = event.parsed.between;
       this.#dropQueuedMessages(`${one}>${other}`, timeMs);
       this.#dropQueuedMessages(`${other}>${one}`, timeMs);
-    } else if (event.type === 'seat') this.#readSeat(Number(event.peer), event.seat, timeMs);
+    } else if (event.type === 'seat') this.#readSeat(Number(event.peer), event.seat);
     else if (event.type === 'cable') {
       const direction = `${sid}>${event.peer}`;
       if (event.state === 'open') this.#cables.delete(direction);
@@ -416,10 +414,8 @@ export class EnsemblePicture {
     }
   }
 
-  #readSeat(sid: number, seat: SeatView | null, timeMs: number): void {
+  #readSeat(sid: number, seat: SeatView | null): void {
     const before = this.seats.get(sid);
-    if (before?.state !== seat?.state || before?.serving !== seat?.serving)
-      this.#seatChangedMs.set(sid, timeMs);
     // Seats are reported only once the page has loaded, so before that the server's own events say whether it ran.
     const wasRunning =
       before === undefined
@@ -452,7 +448,6 @@ export class EnsemblePicture {
     if (isGone) {
       this.#remove(peer);
       this.gone.set(peer, state);
-      this.isJustHealed = false;
     }
     if (seat !== undefined) {
       this.seats.set(peer, { ...seat, presence: state, state: isGone ? null : seat.state });

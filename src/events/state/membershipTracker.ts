@@ -71,6 +71,18 @@ export class MembershipTracker {
     if (this.#isTrusted(sid)) this.#readConfigs(reported);
   }
 
+  /** Adopts the voters that a room reports, unless the events have shown later ones. Its `next` has no version. */
+  confirm(reported: Membership): void {
+    const { version, next } = reported;
+    const current = this.#current;
+    if (version < current.version) return;
+    if (!current.hasSameVoters(reported)) this.#set(reported.withNext(null));
+    else if (current.next !== null && current.next.version <= version)
+      this.#current = current.withNext(null);
+    if (next !== null && this.#current.next === null && !this.#current.hasSameVoters(next))
+      this.#current = this.#current.withNext(next);
+  }
+
   /** In a room, a tab without a vote must not be able to change who is shown as a voter. */
   #isTrusted(sid: number): boolean {
     return this.#self === 0 || sid === this.#self || this.#current.allVoters.includes(sid);

@@ -23,6 +23,10 @@ export interface ServerPicture {
   /** Null unless the server is known to be running. */
   state: ServerState | null;
   zab: ZabState | null;
+  /** When `state` or `serving` last changed, by the server's own clock. */
+  roleChangedMs: number;
+  /** It last looked for a leader because it had started, and not because it had lost one. */
+  hasJustStarted: boolean;
   serving: boolean;
   /** It has no leader and answers only reads. */
   readOnly: boolean;
@@ -47,6 +51,8 @@ export interface ServerPicture {
 export const unknownServer = (): ServerPicture => ({
   state: null,
   zab: null,
+  roleChangedMs: -Infinity,
+  hasJustStarted: false,
   serving: false,
   readOnly: false,
   hasDiverged: false,
@@ -73,15 +79,18 @@ export function endElection(server: ServerPicture): void {
   server.box = EMPTY_BOX;
 }
 
-export function readPeer(server: ServerPicture, event: PeerEvent): void {
+export function readPeer(server: ServerPicture, event: PeerEvent, timeMs: number): void {
   server.role = roleFactsAfter(server.role, event);
+  if (event.type === 'state' || event.type === 'serving') server.roleChangedMs = timeMs;
   switch (event.type) {
     case 'state':
       server.state = event.state;
       endElection(server);
       // An election that restarts with a new configuration does not end read-only mode.
       if (event.cause.kind !== 'reconfigured') server.readOnly = false;
-      if (event.state === 'LOOKING') server.serving = false;
+      if (event.state !== 'LOOKING') return;
+      server.serving = false;
+      server.hasJustStarted = event.cause.kind === 'started';
       return;
     case 'zabState':
       server.zab = event.state;

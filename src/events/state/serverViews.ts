@@ -29,6 +29,8 @@ export interface ServerView {
   readonly halt: Halt | null;
   /** This tab does not hear from it now, so its zxids and votes may be outdated. */
   readonly isLastKnown: boolean;
+  /** It runs, but has not read its disk yet. */
+  readonly isLoading: boolean;
   /** Null while the server is stopped or unreachable. */
   readonly state: ServerState | null;
   /** The last known state of a server that is silent, cut off or halted. */
@@ -108,6 +110,7 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     presence,
     halt,
     isLastKnown: picture.isLastKnown(sid),
+    isLoading: isReachable && seat?.isLoading === true && (server?.state ?? null) === null,
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,
     lastState: halt !== null || (isLost && !isSelf) ? state : null,

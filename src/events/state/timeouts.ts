@@ -1,4 +1,4 @@
-/** The timeouts that are running: learners that wait for their leader, and sessions that wait for their client. Pure. */
+/** The timeouts that are running: learners that wait for their leader, new leaders that wait for a quorum, and sessions that wait for their client. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
@@ -31,6 +31,7 @@ const MAX_SESSION_COUNT = 32;
 export class Timeouts {
   readonly #hasEveryPacket: boolean;
   #learners = new Map<number, Learner>();
+  #leaders = new Map<number, ReportedTimeout>();
   #sessions = new Map<SessionId, ReportedTimeout>();
 
   constructor(hasEveryPacket: boolean) {
@@ -40,6 +41,7 @@ export class Timeouts {
   copy(): Timeouts {
     const copy = new Timeouts(this.#hasEveryPacket);
     copy.#learners = new Map(this.#learners);
+    copy.#leaders = new Map(this.#leaders);
     copy.#sessions = new Map(this.#sessions);
     return copy;
   }
@@ -64,6 +66,11 @@ export class Timeouts {
     return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : link);
   }
 
+  /** When a new leader will step down, unless a quorum takes the next step with it. */
+  ofNewLeader(sid: number): ReportedTimeout | null {
+    return this.#leaders.get(sid) ?? null;
+  }
+
   get sessionIds(): readonly SessionId[] {
     return [...this.#sessions.keys()];
   }
@@ -74,7 +81,19 @@ export class Timeouts {
 
   read(record: ProbeRecord): void {
     this.#readLearner(record);
+    this.#readLeader(record);
     this.#readSessions(record);
+  }
+
+  #readLeader(record: ProbeRecord): void {
+    const { event, timeMs } = record;
+    const sid = Number(record.sid);
+    const isStep = event.type === 'epochProposed' || event.type === 'epochAcked';
+    if (!isStep && event.type !== 'state' && event.type !== 'established') return;
+    const running = isStep ? this.#leaders.get(sid)?.timeoutMs : undefined;
+    const timeoutMs = event.type === 'state' ? event.timeoutMs : running;
+    if (timeoutMs === undefined) this.#leaders.delete(sid);
+    else this.#leaders.set(sid, { record, timeoutMs, endsAtMs: timeMs + timeoutMs });
   }
 
   #readLearner(record: ProbeRecord): void {

@@ -174,10 +174,22 @@ export interface JoinSpan {
 /** A server that took part in an election and catches up within this time of its end belongs to that election. */
 export const LATE_LEARNER_MS = 1_000;
 
+/** The same for an observer that had lost the old leader. It is often a guest's, on a slower link. */
+const LATE_OBSERVER_MS = 15_000;
+
 /** Returns the completed joins in `explained`, in the order of their ends. */
 export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] {
   const spans: JoinSpan[] = [];
-  const searches = new Map<Sid, { fromMs: number; isReturn: boolean; isElector: boolean }>();
+  const searches = new Map<
+    Sid,
+    {
+      fromMs: number;
+      isReturn: boolean;
+      isElector: boolean;
+      isObserver?: boolean;
+      lost: Sid | null;
+    }
+  >();
   const establishedMs = new Map<Epoch, number>();
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
@@ -188,19 +200,24 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
         fromMs: atMs,
         isReturn: event.cause.kind !== 'started',
         isElector: false,
+        lost: event.cause.kind === 'leaderLost' ? event.cause.leader : null,
       });
     } else if (search === undefined) continue;
     else if (event.type === 'roundStarted') search.isReturn ||= event.vote.peerEpoch > 0n;
     else if (event.type === 'state') {
+      search.isObserver = event.state === 'OBSERVING';
       search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
     } else if (event.type === 'upToDate') {
       searches.delete(sid);
-      const { fromMs, isReturn, isElector } = search;
+      const { fromMs, isReturn, isElector, isObserver, lost } = search;
       const electedMs = establishedMs.get(event.epoch);
+      const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
       const isJoin =
         electedMs === undefined
           ? !isElector
-          : fromMs > electedMs || atMs > electedMs + LATE_LEARNER_MS;
+          : followsFailover
+            ? atMs > electedMs + LATE_OBSERVER_MS
+            : fromMs > electedMs || atMs > electedMs + LATE_LEARNER_MS;
       if (isJoin) spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn });
     }
   }

@@ -9,7 +9,7 @@
 
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
-import type { RoomPresent } from '../state/ensemblePicture.ts';
+import type { RoomReports } from '../state/ensemblePicture.ts';
 import { EpochStarts } from './epochStarts.ts';
 import {
   findRun,
@@ -158,7 +158,7 @@ export class TxnLogs {
   }
 
   /** Corrects the newest logs by what the servers report now. Events may be ahead of a report, but not contradict it. */
-  confirm({ seats, lastKnown }: RoomPresent, nowMs: number): void {
+  confirm({ seats, lastKnown }: RoomReports, nowMs: number): void {
     for (const [server, seat] of seats) {
       const { state, serving, loggedZxid, epoch } = seat;
       const known = this.#logs.get(server) ?? UNKNOWN_LOG;

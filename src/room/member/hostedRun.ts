@@ -74,6 +74,9 @@ export class HostedRun implements ServerParts {
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
   #isClosed = false;
+  /** A server enters its first state when it has read its disk. */
+  #isLoading = true;
+  #roleChangedMs: number;
   #isPollDue = false;
   #lastStatus: OwnStatus | null = null;
 
@@ -83,7 +86,8 @@ export class HostedRun implements ServerParts {
     this.#context = context;
     this.#config = { ...roomConfig(options, false), writePolicy };
     this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
-    this.#outline = new OutlineTracker(options.sid, () => performance.timeOrigin + clock.now());
+    this.#outline = new OutlineTracker(options.sid, () => this.#nowMs);
+    this.#roleChangedMs = this.#nowMs;
     this.random = context.random;
     this.connections = new GatedPipes(faults);
     this.network = new PipeNetwork(
@@ -99,6 +103,11 @@ export class HostedRun implements ServerParts {
     this.batches = new BatchingProbe(sidOf(options.sid), clock, (records, missedCount) =>
       handler.events(records, missedCount),
     );
+  }
+
+  /** By the clock of the server's events. */
+  get #nowMs(): number {
+    return performance.timeOrigin + this.#context.clock.now();
   }
 
   get isClosed(): boolean {
@@ -149,6 +158,8 @@ export class HostedRun implements ServerParts {
       // Deferred, because the server is in the middle of a call.
       clock.soon(() => {
         if (event.type === 'membership') handler.reconfigured(event.active);
+        // Pages explain a new role from its events, so those must not come later than the status.
+        if (event.type === 'serving' && event.serving) this.batches.flush();
         this.reportStatus();
       });
     }
@@ -156,7 +167,9 @@ export class HostedRun implements ServerParts {
     if (event.topic === 'session') this.#census.observe(event);
     if (this.batches.watches(event.topic)) this.batches.emit(event);
     if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
-    // Last, so that the outline's time is not before the event's.
+    // Last, so that these times are not before the event's.
+    if (event.type === 'state') this.#isLoading = false;
+    if (event.type === 'state' || event.type === 'serving') this.#roleChangedMs = this.#nowMs;
     this.#outline.observe(event);
   }
 
@@ -179,7 +192,13 @@ export class HostedRun implements ServerParts {
     if (this.#peer === null) return;
     const own = toOwnStatus(this.#peer.status());
     const outline = this.#outline.describe(this.#peer.db, own);
-    const status = { ...own, sessions: this.#census.count(), outline };
+    const status = {
+      ...own,
+      ...(this.#isLoading && { isLoading: true }),
+      roleChangedMs: this.#roleChangedMs,
+      sessions: this.#census.count(),
+      outline,
+    };
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
     this.#lastStatus = status;
     this.#context.handler.status(status);

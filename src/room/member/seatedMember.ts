@@ -4,7 +4,7 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { compareStatus, NOT_STARTED, pickStatus } from '../../core/ports/serverStatus.ts';
 import type { World } from '../../core/ports/world.ts';
-import { sid as sidOf, type Zxid } from '../../core/wire/ids.ts';
+import { sid as sidOf, type Zxid, zxid as zxidOf } from '../../core/wire/ids.ts';
 import { HEALTHY, type ServerCondition } from '../../faults/serverCondition.ts';
 import type { RoomControl } from '../control/roomControl.ts';
 import type { SeatFaults } from '../control/seatFaults.ts';
@@ -112,10 +112,12 @@ export class SeatedMember {
   }
 
   status(): TabServerStatus {
+    const { voters } = this.parts.session.roster;
     return {
       sid: sidOf(this.sid),
       ...this.#status,
-      servers: this.parts.session.roster.voters.sids.map(sidOf),
+      servers: voters.sids.map(sidOf),
+      votersVersion: zxidOf(BigInt(`0x${voters.current.version}`)),
       stopped:
         this.#newerZxid === null || this.run.running
           ? this.run.stopReason
@@ -197,10 +199,11 @@ export class SeatedMember {
   }
 
   #startServer(): void {
-    const { link, session } = this.parts;
+    const { link, session, events } = this.parts;
     const { sid, superCredentials } = this;
     this.#newerZxid = null;
     this.#wasDiskFull = this.#isDiskFull;
+    this.#status = { ...this.#status, isLoading: true, roleChangedMs: events.nowMs };
     const readOnlyMode = link.readOnlyMode === true;
     this.#platform.start({ sid, members: this.#formatMembers(), superCredentials, readOnlyMode });
     // Report now. The first state change comes only after the election, too late to show that the server is running.

@@ -9,7 +9,7 @@ import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { KnownStatus, ReportedStatus } from '../../core/ports/serverStatus.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
-import type { Sid } from '../../core/wire/ids.ts';
+import type { Sid, Zxid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './invites/roomLink.ts';
 import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
@@ -21,6 +21,8 @@ export interface TabServerStatus extends Omit<ReportedStatus, 'loggedZxid'> {
   readonly leader: Sid | null;
   /** The ensemble's voters. */
   readonly servers: readonly Sid[];
+  /** The zxid of the reconfiguration that chose them, or 0. */
+  readonly votersVersion: Zxid;
   /** A message for the user if this server has stopped permanently (disk full, directory taken over by another tab). */
   readonly stopped: string | null;
 }

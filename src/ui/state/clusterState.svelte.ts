@@ -4,16 +4,11 @@
  */
 
 import { untrack } from 'svelte';
-import {
-  type EnsemblePicture,
-  REPORT_LAG_MS,
-  type RoomPresent,
-} from '../../events/state/ensemblePicture.ts';
+import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
 import type { Membership } from '../../events/membership.ts';
 import type { Explanation } from '../../events/text/reasons.ts';
 import type { MessageRow, TimelineRow } from '../../events/timeline/rows.ts';
-import { findLeaderTimeout, serverViews, type ServerView } from '../../events/state/serverViews.ts';
-import { ignoresMajority } from '../../events/state/situation.ts';
+import { findLeaderTimeout, type ServerView } from '../../events/state/serverViews.ts';
 import { type Batch, Timeline, type TimelineOptions } from '../../events/timeline/timeline.ts';
 import type { Timeout } from '../../events/state/timeouts.ts';
 import type { MessageKind } from '../../events/timeline/messages.ts';
@@ -23,6 +18,12 @@ import type { ProbeEvent, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
 import { isHeartbeat } from '../../events/thinning.ts';
 import { frameBudget } from '../base/scheduling/frameBudget.ts';
+import {
+  buildSnapshot,
+  type ClusterSnapshot,
+  ignoresMajority,
+} from '../snapshot/clusterSnapshot.ts';
+import type { Scene, SnapshotServer } from '../snapshot/servers.ts';
 import { findJoinMs } from './joinTime.ts';
 import { Playhead } from './playhead.svelte.ts';
 import { Replays } from './replays.svelte.ts';
@@ -34,8 +35,12 @@ export interface EventSource {
   watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
 }
 
-/** The source of the events: a room's tabs, a simulation, or ZooKeeper's text logs. */
-export type Scene = 'room' | 'lab' | 'logs';
+/** A live room, which adds its reports to the events. */
+interface LiveRoom {
+  readonly snapshot: ClusterSnapshot;
+  /** Builds the next snapshot. */
+  update(): void;
+}
 
 /** What a lesson or an explanation is talking about. Each view marks the parts that it draws. */
 export interface Highlight {
@@ -83,7 +88,7 @@ const LIVE_CAPACITY_COUNT = 20_000;
 const EVERY_MESSAGE: readonly ProbeTopic[] = ['packet', 'txn'];
 const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 
-/** Reports mostly repeat what the events of single writes have shown. `#presentKey` draws their urgent parts at once. */
+/** The room draws the urgent parts of its reports at once. */
 const canWait = (event: ProbeEvent): boolean =>
   isHeartbeat(event) || event.type === 'pingCheck' || event.type === 'seat';
 
@@ -95,10 +100,7 @@ export class ClusterState {
     explained: () => (this.version >= 0 ? this.timeline.explained : []),
     shownMs: () => this.#at((atMs) => atMs),
     stateOf: (id) => this.servers.find(({ sid }) => sid === id)?.state ?? null,
-    leader: () =>
-      this.servers
-        .filter(({ sid, state }) => state === 'LEADING' && !this.picture.isOnlyElected(sid))
-        .sort((one, other) => Number((other.epoch ?? 0n) - (one.epoch ?? 0n)))[0]?.sid ?? null,
+    leader: () => this.snapshot.leader?.sid ?? null,
     lastWrite: () => this.picture.lastWrite,
     hasWriteBefore: (atMs) => this.timeline.pictureAt(atMs).lastWrite !== null,
   });
@@ -125,50 +127,36 @@ export class ClusterState {
   /** Set while a view shows each ping, so that an idle room is still drawn every second. */
   listsPings = false;
 
-  #present: (() => RoomPresent) | null = $state.raw(null);
-  /** Leaves out the zxids, which change with every write and can wait for the next drawing. */
-  readonly #presentKey: string = $derived.by(() => {
-    const { seats = [], faults, lastKnown = [] } = this.#present?.() ?? {};
-    const roles = [...seats].map(([sid, { presence, state, serving, kind, disk, outline }]) =>
-      [sid, presence, state, serving, kind, disk, outline?.connectionsAtMs].join(),
-    );
-    return JSON.stringify([roles, faults, [...lastKnown]]);
-  });
+  #room: LiveRoom | null = $state.raw(null);
   /** The number of events up to the shown moment. The values below are computed again only when it changes. */
   readonly #pastEventCount: number = $derived.by(() =>
     this.version >= 0 && !this.playhead.isLive
       ? this.timeline.countAt(this.playhead.viewMs)
       : Infinity,
   );
-  readonly picture: EnsemblePicture = $derived.by(() =>
-    this.#at((atMs) => {
-      const picture = this.timeline.pictureAt(atMs);
-      if (atMs === Infinity && this.#present !== null)
-        picture.confirm(untrack(this.#present), this.#nowMs());
-      return picture;
-    }),
+  /** Whether the shown moment is before this tab joined the room, so that only a part of the state is known. */
+  readonly isBeforeJoining: boolean = $derived.by(
+    () =>
+      this.version >= 0 &&
+      !this.playhead.isLive &&
+      this.playhead.hasPresent &&
+      this.playhead.atMs < (findJoinMs(this.timeline) ?? -Infinity),
   );
-  /** The members at the shown moment. */
-  readonly membership: Membership = $derived(this.picture.membership);
-  /** The proposed voters, while writes need a quorum of them too. Null in a run that switches the majority rule off. */
-  readonly nextVoters: Membership | null = $derived.by(() => {
-    // Always read it, since the timeline is not reactive and its rule can be switched back on.
-    const { nextVoters } = this.membership;
-    return ignoresMajority(this.timeline) ? null : nextVoters;
+  /** The shown moment. The fields below it are its parts. */
+  readonly snapshot: ClusterSnapshot = $derived.by(() => {
+    const { scene, timeline, isBeforeJoining, playhead } = this;
+    if (this.#room !== null && playhead.isLive) return this.#room.snapshot;
+    // The tab that recorded a film is not the one that plays it.
+    const self = playhead.hasPresent ? timeline.self : 0;
+    return this.#at((atMs) => buildSnapshot(timeline, { scene, atMs, self, isBeforeJoining }));
   });
-  readonly servers: readonly ServerView[] = $derived.by(() =>
-    serverViews(this.picture, this.timeline).map((server) =>
-      // The tab that recorded a film is not the one that plays it.
-      server.isSelf && !this.playhead.hasPresent ? { ...server, isSelf: false } : server,
-    ),
-  );
-  readonly txnLogs: TxnLogs = $derived.by(() =>
-    this.#at((atMs) => {
-      const logs = this.timeline.logsAt(atMs);
-      if (atMs === Infinity && this.#present !== null)
-        logs.confirm(untrack(this.#present), this.#nowMs());
-      return logs;
-    }),
+  readonly picture: EnsemblePicture = $derived(this.snapshot.picture);
+  readonly membership: Membership = $derived(this.snapshot.membership);
+  readonly servers: readonly SnapshotServer[] = $derived(this.snapshot.servers);
+  readonly txnLogs: TxnLogs = $derived(this.snapshot.txnLogs);
+  /** The proposed voters, while writes need a quorum of them too. Null in a run that switches the majority rule off. */
+  readonly nextVoters: Membership | null = $derived(
+    ignoresMajority(this.snapshot) ? null : this.membership.nextVoters,
   );
   /** The explanations up to the shown moment, in order of time. Includes details if these are switched on. */
   readonly explanations: readonly Explanation[] = $derived.by(() =>
@@ -229,12 +217,6 @@ export class ClusterState {
     return this.timeline.isLab ? 'lab' : 'logs';
   }
 
-  /** Whether the shown moment is before this tab joined the room, so that only a part of the state is known. */
-  get isBeforeJoining(): boolean {
-    if (this.playhead.isLive || !this.playhead.hasPresent) return false;
-    return this.playhead.atMs < (findJoinMs(this.timeline) ?? -Infinity);
-  }
-
   /** The shown moment by the events' clock. */
   get nowMs(): number {
     return this.playhead.momentMs ?? this.#nowMs();
@@ -287,23 +269,16 @@ export class ClusterState {
       this.#drawSoon(hasOnly(canWait));
   }
 
-  /**
-   * Makes the live moment agree with the room's reports, which arrive apart from its events. `present` is reactive, so
-   * the cards change in the same frame as the header. Call while a component initialises.
-   */
-  followRoom(present: () => RoomPresent): void {
-    this.#present = present;
-    $effect(() => {
-      void this.#presentKey;
-      // The reports overrule the events once they have settled, even if no more events come.
-      const timer = setTimeout(this.#draw, 1.5 * REPORT_LAG_MS);
-      return () => clearTimeout(timer);
-    });
+  /** Shows the room's snapshot at the live moment, and has it built again whenever there are events to draw. */
+  followRoom(room: LiveRoom): void {
+    this.#room = room;
   }
 
-  /** The timeout of a server that waits for a silent leader. */
+  /** The timeout of a server that waits for a silent leader, or of a new leader that waits for its supporters. */
   leaderTimeout(server: ServerView): Timeout | undefined {
     if (this.focus?.hasTimeouts === false) return undefined;
+    const stalled = this.snapshot.room?.stalledLeader;
+    if (stalled?.sid === server.sid) return stalled;
     const timeout = findLeaderTimeout(server, this.servers, this.picture, this.timeline);
     return timeout === null ? undefined : this.timeline.localize(timeout);
   }
@@ -354,7 +329,7 @@ export class ClusterState {
    * one.
    */
   #at<Value>(compute: (atMs: number) => Value): Value {
-    const isTracked = this.version >= 0 && this.#pastEventCount >= 0 && this.#presentKey !== '';
+    const isTracked = this.version >= 0 && this.#pastEventCount >= 0;
     return compute(isTracked ? untrack(() => this.playhead.viewMs) : Infinity);
   }
 
@@ -386,6 +361,7 @@ export class ClusterState {
     this.#hiddenTimer = undefined;
     this.#drawnMs = performance.now();
     this.version++;
+    this.#room?.update();
     this.#drawMissed();
   };
 

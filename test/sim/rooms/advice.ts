@@ -2,7 +2,7 @@
 
 import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
 import { isSeated } from '../../../src/room/membership/signalling/messages.ts';
-import type { RoomHealth } from '../../../src/ui/pages/room/roomHealth.ts';
+import type { RoomHealth } from '../../../src/ui/snapshot/roomHealth.ts';
 import type { SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 import type { SimTab } from './tab.ts';

@@ -16,6 +16,8 @@ export interface Machine {
   readonly latencyMs: number;
   /** Added to the latency of its connection to the room server. */
   signallingDelayMs: number;
+  /** Added to the latency of its peer links to other machines. Set it before they come up. */
+  linkDelayMs?: number;
   /** Without signalling, existing peer links keep working. */
   connection: 'online' | 'noSignalling' | 'offline';
 }
@@ -235,6 +237,9 @@ class SimLink implements PeerLink {
       }
       return;
     }
-    other.#tab.clock.after(from === to ? 1 : 5, () => other.#isOpen && deliver(other));
+    other.#tab.clock.after(
+      from === to ? 1 : 5 + (from.linkDelayMs ?? 0) + (to.linkDelayMs ?? 0),
+      () => other.#isOpen && deliver(other),
+    );
   }
 }

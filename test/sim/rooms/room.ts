@@ -49,6 +49,8 @@ export class SimRoom {
   isSharingOff = false;
   /** Called when a member has wiped its disk. */
   onWiped: (() => void) | null = null;
+  /** Called when any server's status has changed. */
+  onStatus: (() => void) | undefined;
   readonly #acknowledged = new Set<string>();
   #startsOnce: boolean;
   #isNew = true;

@@ -19,9 +19,11 @@ import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts'
 import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import type { RoomSession } from '../../../src/room/session/roomSession.ts';
-import { assessHealth, type RoomHealth } from '../../../src/ui/pages/room/roomHealth.ts';
-import { describePresent, type Present } from '../../../src/ui/pages/room/roomPresent.ts';
-import { listActiveFaults } from '../../../src/room/control/faultText.ts';
+import type { RoomHealth } from '../../../src/ui/snapshot/roomHealth.ts';
+import type { RoomInput } from '../../../src/ui/snapshot/roomReports.ts';
+import { buildRoomSnapshot, type RoomSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
+import { Membership } from '../../../src/events/membership.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 
@@ -118,19 +120,39 @@ export class SimTab {
     return this.#reloaded?.latest ?? this;
   }
 
-  get present(): Present {
-    return describePresent(this.seated.members(), listActiveFaults(this.seated.control.faults));
-  }
-
-  /** What the page would say. Null until the tab has a seat. */
-  get health(): RoomHealth | null {
-    if (this.member === null) return null;
+  /** What its page builds a snapshot from. */
+  get input(): RoomInput {
+    const { seated } = this;
     const { roster, serverProblem: roomServerProblem } = this.session;
     const { mayVote, isClosed } = roster.view;
     const { isSharingOff } = this.#room;
-    const facts = { isClosed, roomServerProblem, isSharingOff, wasShared: true };
     const mayControl = this.link.secret?.right === 'control';
-    return assessHealth(this.member.status(), this.present, mayVote, { ...facts, mayControl });
+    return {
+      status: seated.status(),
+      members: seated.members(),
+      faults: seated.control.faults,
+      circumstances: {
+        mayVote,
+        mayControl,
+        isClosed,
+        roomServerProblem,
+        isSharingOff,
+        wasShared: true,
+      },
+      nowMs: seated.parts.events.nowMs,
+    };
+  }
+
+  /** What a page that opened now would show, without any events. */
+  get snapshot(): RoomSnapshot {
+    const { input, seated } = this;
+    const membership = new Membership(input.status.servers);
+    return buildRoomSnapshot(new Timeline({ self: seated.sid, membership }), input, null);
+  }
+
+  /** Null until the tab has a seat. */
+  get health(): RoomHealth | null {
+    return this.member === null ? null : this.snapshot.room.health;
   }
 
   /** The znodes that clients have created, read from the server's memory. */
@@ -157,7 +179,10 @@ export class SimTab {
       loadReconfigurer: () => Promise.resolve({ reconfigureRoom }),
       // Drawing one would change the runs of the seeds that tests name.
       superPassword: 'simulation',
-      statusChanged: () => this.#room.checkServed(this),
+      statusChanged: () => {
+        this.#room.checkServed(this);
+        this.#room.onStatus?.();
+      },
       failed: (reason) => {
         if (disk.owner === this) this.#room.violations.push(`stopped: ${String(this)}: ${reason}`);
       },

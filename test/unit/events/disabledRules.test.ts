@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import type { Caption } from '../../../src/events/text/caption.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
+import type { Caption } from '../../../src/ui/views/headline/caption.ts';
+import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../src/lab/playback.ts';
@@ -54,8 +54,8 @@ test.each<[Rule['id'], RegExp]>([
 });
 
 test('every explanation says that the run may behave differently', () => {
-  const explained = captionsWithout('flush', true).filter(({ why }) => why !== '');
-  expect(new Set(explained.map(({ why }) => why.includes('switched off')))).toEqual(
+  const explained = captionsWithout('flush', true).filter(({ why }) => why !== undefined);
+  expect(new Set(explained.map(({ why }) => why?.includes('switched off')))).toEqual(
     new Set([true]),
   );
 });

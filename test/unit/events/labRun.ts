@@ -3,8 +3,8 @@
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { serverViews } from '../../../src/events/state/serverViews.ts';
-import type { Moment } from '../../../src/events/state/situation.ts';
+import { buildSnapshot, type ClusterSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
+import type { Scene } from '../../../src/ui/snapshot/servers.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../src/lab/playback.ts';
 import { parseRun } from '../../../src/lab/runText.ts';
@@ -44,16 +44,8 @@ export function playRun(lines: readonly string[], options: RunOptions = {}): Tim
   return timeline;
 }
 
-export function momentAt(timeline: Timeline, atMs: number, scene: Moment['scene'] = 'lab'): Moment {
-  const picture = timeline.pictureAt(atMs);
-  return {
-    scene,
-    membership: picture.membership,
-    picture,
-    servers: serverViews(picture, timeline),
-    explanations: timeline.reasonsUntil(atMs),
-  };
-}
+export const momentAt = (timeline: Timeline, atMs: number, scene: Scene = 'lab'): ClusterSnapshot =>
+  buildSnapshot(timeline, { scene, atMs, self: timeline.self });
 
 /** The time of every event that has a sentence. */
 export const eventTimes = (timeline: Timeline): readonly number[] =>

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
+import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
 import { formatFilmHeader, formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
 import { findLandmarks } from '../../../src/events/timeline/landmarks.ts';
 import { lastZxid } from '../../../src/events/txns/logRuns.ts';
@@ -74,9 +74,9 @@ function headlinesSince(timeline: Timeline, isStart: (event: ProbeEvent) => bool
 }
 
 function linesOf(timeline: Timeline): readonly string[] {
-  const { picture, servers } = momentAt(timeline, Infinity);
-  const context = { picture, servers, faults: [], directionOf: () => 'open' as const };
-  return servers.map((server) => describeCard(server, { ...context, scene: 'lab' }).line);
+  const snapshot = momentAt(timeline, Infinity);
+  const context = { ...snapshot, faults: [], directionOf: () => 'open' as const };
+  return snapshot.servers.map((server) => describeCard(server, context).line);
 }
 
 describe('a server that joins', () => {

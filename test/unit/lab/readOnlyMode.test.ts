@@ -5,7 +5,7 @@ import { LabWorld } from '../../../src/lab/labWorld.ts';
 import { findViolations } from '../../../src/lab/rules/findViolations.ts';
 import { parseRun, parseSetup } from '../../../src/lab/runText.ts';
 import { SceneObserver } from '../../../src/lab/scenes/sceneObserver.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
+import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
 import { momentAt, playRun } from '../events/labRun.ts';
 
 const SETUP = 'ensemble 3 seed=7 readonly=on';

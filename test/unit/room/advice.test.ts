@@ -1,12 +1,15 @@
 /** Rooms that cannot serve, or whose replicas differ, and a user who does what the page says. */
 
 import { describe, expect, it } from 'vitest';
-import { describeHealth } from '../../../src/ui/pages/room/healthMessage.ts';
-import type { RoomHealth } from '../../../src/ui/pages/room/roomHealth.ts';
+import { describeAdvice } from '../../../src/ui/views/headline/healthMessage.ts';
 import { followAdvice } from '../../sim/rooms/advice.ts';
 import { runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
 import { scene } from './scene.ts';
+
+/** The advice once it is due. */
+const adviceOf = ({ snapshot }: SimTab) =>
+  describeAdvice({ ...snapshot, room: { ...snapshot.room, advice: snapshot.room.health } });
 
 async function threeBrowsers() {
   const made = scene();
@@ -58,9 +61,7 @@ it('an observer that reaches two voters does not assume that they reach each oth
   await close(tabs[1]);
   tabs[0].reload();
   await room.run(20_000);
-  expect(describeHealth(observer.health as RoomHealth, {} as never)?.title).toBe(
-    'The other voters may have no link to server 3.',
-  );
+  expect(adviceOf(observer)?.title).toBe('The other voters may have no link to server 3.');
   expect(await followAdvice(room, observer)).toEqual(['wait (signalling)', 'serving']);
 });
 
@@ -68,8 +69,7 @@ it('unused seats are not said to have data elsewhere when the founder leaves bef
   const { room, a, b, open, close } = scene(5);
   const [founder, guest] = [await open(a), await open(b)];
   await close(founder);
-  const status = { sid: 2n, epoch: 0n, servers: [1n, 2n, 3n, 4n, 5n] } as never;
-  expect(describeHealth(guest.health as RoomHealth, status)?.trouble?.text).toMatch(
+  expect(adviceOf(guest)?.trouble?.text).toMatch(
     /the data of server 1\. .* Nobody is known to have run servers 3, 4 and 5, /,
   );
   expect([1, 3].map((sid) => guest.session.diskOf(sid))).toEqual(['elsewhere', 'unknown']);

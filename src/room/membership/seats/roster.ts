@@ -24,6 +24,7 @@ import type {
   ServerReport,
   TabId,
 } from '../signalling/messages.ts';
+import { isOvertaken } from '../signalling/serverReport.ts';
 import type { RetryingMemory } from './retryingMemory.ts';
 import { tooManyTabsText } from './refusals.ts';
 import { RoomVoters } from './roomVoters.ts';
@@ -218,7 +219,8 @@ export class Roster {
     if (member === undefined) return;
     member.heardMs = this.#clock.now();
     // A repeated keep-alive brings the same object, and is no news for the page.
-    if (report === member.state.report) return this.wake();
+    if (report === member.state.report || isOvertaken(report, member.state.report))
+      return this.wake();
     member.state = { ...member.state, report };
     this.#changed(member);
   }
@@ -385,7 +387,8 @@ export class Roster {
   #setState(member: MutableMember, state: MemberState): void {
     const isProven =
       member.mayVote && state.proof === member.state.proof && isSameServer(member.state, state);
-    member.state = state;
+    const { report } = member.state;
+    member.state = isOvertaken(state.report, report) ? { ...state, report } : state;
     member.mayVote = isProven || this.#right.isProven(member.tab, state.seat, state.proof);
   }
 

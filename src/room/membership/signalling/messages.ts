@@ -15,6 +15,7 @@ import {
   matching,
   maybe,
   nonNegative,
+  number,
   nullable,
   oneOf,
   primitive,
@@ -108,7 +109,9 @@ export interface ServerReport {
   readonly nextVoters?: readonly number[] | undefined;
   /** True if its tree did not match the digest of the last transaction. */
   readonly hasDiverged?: boolean | undefined;
-  /** Older builds do not send it. */
+  /** Older builds send none of the following. */
+  readonly isLoading?: boolean | undefined;
+  readonly roleChangedMs?: number | undefined;
   readonly sessions?: SessionsReport | undefined;
 }
 
@@ -232,6 +235,8 @@ const reportField = shape<ServerReport>({
   clientCount: maybe(nonNegative),
   nextVoters: maybe(listOf(seatNumber, 255)),
   hasDiverged: maybe(flag),
+  isLoading: maybe(flag),
+  roleChangedMs: maybe(number),
   sessions: maybe(sessionsField),
 });
 

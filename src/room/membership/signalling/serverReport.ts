@@ -31,6 +31,8 @@ export const buildServerReport = (status: OwnStatus, clientCount: number): Serve
     leader: status.leader === null ? undefined : Number(status.leader),
     clientCount,
     hasDiverged: status.hasDiverged,
+    isLoading: status.isLoading,
+    roleChangedMs: status.roleChangedMs,
     sessions: status.sessions && reportSessions(status.sessions),
     nextVoters: status.nextVoters?.map(Number),
   }) satisfies Record<Exclude<keyof OwnStatus, 'outline'> | keyof ServerReport, unknown>;
@@ -42,11 +44,22 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     serving: report?.serving ?? false,
     readOnly: report?.readOnly,
     hasDiverged: report?.hasDiverged,
+    isLoading: report?.isLoading,
+    roleChangedMs: report?.roleChangedMs,
     sessions: report?.sessions && readSessions(report.sessions),
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(BigInt(`0x${report.epoch}`)),
   }) satisfies Record<Exclude<keyof ReportedStatus, 'outline'>, unknown>;
+
+/**
+ * Whether `report` is of an earlier role than `known`. Reports travel by signalling and in keep-alives, and either can be
+ * slower. The first report of a run is stamped by the page's clock and not the Worker's, so it is never compared.
+ */
+export const isOvertaken = (report: ServerReport | null, known: ServerReport | null): boolean =>
+  report?.isLoading !== true &&
+  known?.isLoading !== true &&
+  (report?.roleChangedMs ?? Infinity) < (known?.roleChangedMs ?? -Infinity);
 
 /** For signalling and for seatless clients, where each byte is sent to a whole audience. */
 export const withoutSessionIds = (report: ServerReport | null): ServerReport | null =>

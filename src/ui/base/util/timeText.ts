@@ -39,3 +39,6 @@ export function agoText(agoMs: number): string {
   const minutes = Math.round(seconds / 60);
   return minutes < 120 ? `${minutes} min ago` : `${Math.round(minutes / 60)} h ago`;
 }
+
+/** How long a step of a replay stays on screen, so that its text can be read. */
+export const readingMs = (text: string): number => 1_000 + 250 * text.trim().split(' ').length;

@@ -6,8 +6,8 @@
   import ClusterView from '../../views/cluster/ClusterView.svelte';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import type { Tab } from '../../base/design/tab.ts';
-  import Headline from '../../views/explain/Headline.svelte';
-  import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+  import Headline from '../../views/headline/Headline.svelte';
+  import type { HeadlineMessage } from '../../views/headline/caption.ts';
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import { ClusterState } from '../../state/clusterState.svelte.ts';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';

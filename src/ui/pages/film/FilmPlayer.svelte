@@ -6,7 +6,7 @@
   import { formatCount } from '../../../inspect/data/formatCount.ts';
   import ClusterView from '../../views/cluster/ClusterView.svelte';
   import EventList from '../../views/explain/EventList.svelte';
-  import Headline from '../../views/explain/Headline.svelte';
+  import Headline from '../../views/headline/Headline.svelte';
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import { ClusterState } from '../../state/clusterState.svelte.ts';
   import { RecordingControls } from '../../views/timeline/timeControls.ts';

@@ -9,7 +9,7 @@
   import { findElectionSpans, findJoinSpans } from '../../../events/timeline/elections.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import LoadError from '../../base/design/LoadError.svelte';
-  import Headline from '../../views/explain/Headline.svelte';
+  import Headline from '../../views/headline/Headline.svelte';
   import LabCluster from '../lab/LabCluster.svelte';
   import { LabState } from '../lab/labState.svelte.ts';
   import { ReplayLoader } from '../../views/replay/replayLoader.svelte.ts';

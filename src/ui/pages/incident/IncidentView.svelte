@@ -9,7 +9,7 @@
   import type { Tab } from '../../base/design/tab.ts';
   import TabStrip from '../../base/design/TabStrip.svelte';
   import EventList from '../../views/explain/EventList.svelte';
-  import Headline from '../../views/explain/Headline.svelte';
+  import Headline from '../../views/headline/Headline.svelte';
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';

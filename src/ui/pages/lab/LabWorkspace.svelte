@@ -13,8 +13,8 @@
   import Notice from '../../base/design/Notice.svelte';
   import type { Tab } from '../../base/design/tab.ts';
   import EventList from '../../views/explain/EventList.svelte';
-  import Headline from '../../views/explain/Headline.svelte';
-  import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+  import Headline from '../../views/headline/Headline.svelte';
+  import type { HeadlineMessage } from '../../views/headline/caption.ts';
   import Quiz from '../../views/explain/Quiz.svelte';
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';

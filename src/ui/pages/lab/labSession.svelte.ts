@@ -10,7 +10,7 @@ import { createInitialRun } from '../../../lab/initialRun.ts';
 import { findRuleForRun } from '../../../lab/rules/rules.ts';
 import type { Run } from '../../../lab/runText.ts';
 import type { SharedRun } from '../../../lab/sharedRun.ts';
-import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { HeadlineMessage } from '../../views/headline/caption.ts';
 import type { LabState, RunView } from './labState.svelte.ts';
 import type { RunStore } from './saved/runStore.ts';
 import type { SavedRun } from './saved/savedRun.ts';

@@ -12,8 +12,8 @@
     describeRecap,
     FINAL_HINT,
     type HintAction,
+    previewStep,
     REPLAY_HINT,
-    WAITING_HINT,
   } from '../../panels/guide/hintSteps.ts';
 
   interface Props {
@@ -35,7 +35,7 @@
   /** Closing the leader is followed by watching what that did, but not in the tab that is coming back. */
   const asksToWatch = $derived(
     next?.step === 'return' &&
-      room.present.isCurrent &&
+      room.snapshot.room.isCurrent &&
       replays.election !== null &&
       !isReplaySkipped,
   );
@@ -51,7 +51,7 @@
     return (
       next ?? {
         step: hints.step,
-        ...(hints.step === null ? FINAL_HINT : WAITING_HINT),
+        ...(hints.step === null ? FINAL_HINT : previewStep(hints.step)),
         action: undefined,
       }
     );

@@ -1,11 +1,12 @@
 <!-- Shown while a quorum needs servers of other browsers. Names the likely cause, and offers a way to go on without them. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
   import Notice from '../../base/design/Notice.svelte';
   import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
+  import { SharingState } from '../../panels/invite/sharingState.svelte.ts';
   import type { RoomState } from './roomState.svelte.ts';
-  import { viewsLoader } from './viewsLoader.svelte.ts';
 
   interface Props {
     room: RoomState;
@@ -34,13 +35,12 @@
   );
   const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
 
-  const sharing = $derived(
-    viewsLoader.views === null ? null : new viewsLoader.views.SharingState(),
-  );
+  const sharing = new SharingState();
   const hasRoomServer = $derived(room.roomServerProblem === null);
-  $effect(() => (hasRoomServer ? sharing?.connect(room.server.shareUrl) : undefined));
+  $effect(() => (hasRoomServer ? sharing.connect(room.server.shareUrl) : undefined));
   $effect(() => {
-    room.isSharingOff = sharing !== null && sharing.status !== null && sharing.guestUrl === null;
+    room.isSharingOff = sharing.status !== null && sharing.guestUrl === null;
+    untrack(room.update);
   });
 
   async function copy(): Promise<void> {

@@ -1,20 +1,18 @@
 <!-- This tab's server and its role, in the header. -->
 <script lang="ts">
   import { zxidToString } from '../../../core/wire/ids.ts';
-  import type { TabServerStatus } from '../../../room/membership/admin.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import { HALT_LABELS } from '../../base/design/roles.ts';
-  import type { Present } from './roomPresent.ts';
+  import type { OwnServer } from './ownServer.ts';
 
   interface Props {
-    status: TabServerStatus;
-    present: Present;
-    role: Present['ownRole'];
+    own: OwnServer;
     isPastShown: boolean;
   }
 
-  const { status, present, role, isPastShown }: Props = $props();
+  const { own, isPastShown }: Props = $props();
 
+  const { status, role, halt } = $derived(own);
   const leader = $derived.by(() => {
     if (status.leader === null) return 'none';
     return status.leader === status.sid ? 'this server' : `server ${status.leader}`;
@@ -27,8 +25,8 @@
   <span role="status" data-testid="my-state" data-state={status.state}>
     <RoleBadge
       state={role}
-      isFrozen={present.ownHalt === 'frozen'}
-      fallback={HALT_LABELS[present.ownHalt ?? 'stopped']}
+      isFrozen={halt === 'frozen'}
+      fallback={HALT_LABELS[halt ?? 'stopped']}
     />
   </span>
   <!-- Sighted users get these from the cluster view. -->

@@ -14,7 +14,7 @@
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { isSeatFree } from '../../base/util/isSeatFree.ts';
   import BridgeList from './BridgeList.svelte';
-  import { spellNumber } from './healthMessage.ts';
+  import { spellNumber } from '../../views/headline/healthMessage.ts';
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { formatSeatLink } from './seatLink.ts';
@@ -52,7 +52,7 @@
     if (!mayOpenSeats || !isSeatFree(view)) return null;
     const { sid } = view;
     const frame = frames.stateOf(sid);
-    const isPrimary = room.message !== null;
+    const isPrimary = room.advice !== null;
     if (frame === 'closed') {
       return { label: 'Reopen', isPrimary, testid: 'open-frame', onselect: () => frames.open(sid) };
     }
@@ -132,7 +132,7 @@
   {actions}
   {cluster}
   {server}
-  members={room.present.members}
+  room={room.snapshot.room}
   {sessions}
   {seatActionOf}
   {workers}

@@ -23,11 +23,12 @@
   let dismissedChange: string | null = $state(null);
   let webRtcRefusal: string | null = $state(null);
 
-  const trouble = $derived(room.message?.trouble);
+  const trouble = $derived(room.advice?.trouble);
   const host = watchHost(() => trouble?.action === 'start');
   /** The user may be looking for data that is stored under another origin. */
   const isUnknownRoom = $derived(
     isFirstVisit &&
+      room.advice !== null &&
       room.health.kind === 'lostQuorum' &&
       room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
   );

@@ -1,23 +1,17 @@
 <!-- A light copy of the room's layout. Shown while the tab joins and the live views load, or if they fail to. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Member } from '../../../room/membership/admin.ts';
-  import RoleBadge from '../../base/design/RoleBadge.svelte';
-  import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+  import type { HeadlineMessage } from '../../views/headline/caption.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
-  import type { RoomHealth } from './roomHealth.ts';
 
   interface Props {
     message: HeadlineMessage;
     voterCount: number;
-    /** Left out until the tab has joined. */
-    health?: RoomHealth['kind'];
-    members?: readonly Member[];
     /** Notices below the headline. */
     children: Snippet;
   }
 
-  const { message, voterCount, health, members = [], children }: Props = $props();
+  const { message, voterCount, children }: Props = $props();
 
   const TAB_LABELS = ['Data', 'Messages', 'Events', 'Console', 'Storage'];
 
@@ -35,28 +29,14 @@
 
 <div class={['layout', { narrow: pageSize.isNarrow }]}>
   <section class="panel cluster" aria-label="Cluster">
-    <div data-testid={health && 'standing'} data-standing={health}>
+    <div>
       <p class="headline" role="status"><strong>{message.title}</strong> {message.detail}</p>
       {@render children()}
     </div>
-    <ul
-      class={{ many: voterCount > 3, aboveLogs: health === 'serving' }}
-      data-testid={health && 'members'}
-    >
+    <ul class={{ many: voterCount > 3 }}>
       {#each seats as { x, y }, index (index)}
-        {const member = $derived(members[index])}
-        {const state = $derived(member?.presence === 'here' ? member.state : null)}
-        <li
-          class={{ up: state !== null }}
-          style:--x={x}
-          style:--y={y}
-          data-testid={member === undefined ? 'empty-seat' : 'member'}
-          data-sid={index + 1}
-          data-state={member && (state ?? 'ABSENT')}
-          data-presence={member?.presence}
-        >
+        <li style:--x={x} style:--y={y} data-testid="empty-seat" data-sid={index + 1}>
           <strong>Server {index + 1}</strong>
-          {#if state !== null}<RoleBadge {state} />{/if}
         </li>
       {/each}
     </ul>
@@ -97,10 +77,6 @@
     list-style: none;
   }
 
-  .aboveLogs {
-    margin-top: var(--space-3);
-  }
-
   li {
     position: absolute;
     top: calc(var(--y) * 100%);
@@ -122,13 +98,6 @@
     width: min(8rem, 30%);
     height: 3.5rem;
     padding-inline: var(--space-2);
-  }
-
-  .up {
-    border: 1px solid var(--border);
-    background: var(--surface);
-    box-shadow: var(--shadow);
-    color: var(--text);
   }
 
   .labels {

@@ -1,7 +1,6 @@
 <!-- The live views of a room: the headline, the cluster, the tabs of the side panel and the timeline. -->
 <script lang="ts">
-  import { onMount, type Snippet, tick, untrack } from 'svelte';
-  import { Membership } from '../../../events/membership.ts';
+  import { onMount, tick, untrack } from 'svelte';
   import { parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
   import SpeakerPanel from '../audience/SpeakerPanel.svelte';
   import { SpeakerState } from '../audience/speakerState.svelte.ts';
@@ -13,16 +12,13 @@
   import Notice from '../../base/design/Notice.svelte';
   import type { Tab } from '../../base/design/tab.ts';
   import EventList from '../../views/explain/EventList.svelte';
-  import Headline from '../../views/explain/Headline.svelte';
-  import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+  import Headline from '../../views/headline/Headline.svelte';
   import type { Hints } from '../../panels/guide/hints.svelte.ts';
   import HistoryDialog from '../../panels/history/HistoryDialog.svelte';
   import type { HistoryStart } from '../../panels/history/historyState.svelte.ts';
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import { autoplayElections } from '../../views/replay/autoplay.svelte.ts';
-  import { frameBudget } from '../../base/scheduling/frameBudget.ts';
-  import { pacedDrawing } from '../../base/scheduling/pacedDrawing.ts';
-  import { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { isSessionCutOff } from '../../snapshot/clusterSnapshot.ts';
   import { RoomSessions } from '../../state/roomSessions.ts';
   import StorageTab from '../../panels/storage/StorageTab.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';
@@ -31,30 +27,25 @@
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';
   import HintCard from './HintCard.svelte';
-  import { holdDuringElection } from './holdDuringElection.ts';
   import { prefetchRoomCode } from './prefetchRoomCode.svelte.ts';
   import RoomDiagram from './RoomDiagram.svelte';
+  import RoomNotice from './RoomNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { recordSeats } from './seats.ts';
   import { watchSharing } from '../../panels/invite/watchSharing.svelte.ts';
 
   interface Props {
     room: RoomState;
     hints: Hints;
+    signallingUrl: string | null;
     isFirstVisit: boolean;
     isNewRoom: boolean;
-    /** Shown below the headline. */
-    notice: Snippet;
   }
 
-  const { room, hints, isFirstVisit, isNewRoom, notice }: Props = $props();
-
-  const nowMs = (): number => performance.timeOrigin + performance.now();
+  const { room, hints, signallingUrl, isFirstVisit, isNewRoom }: Props = $props();
 
   // The page's room never changes.
   // svelte-ignore state_referenced_locally
-  const { server } = room;
-  const cluster = new ClusterState(server.sid, new Membership(server.status().servers), nowMs);
+  const { server, cluster } = room;
   const sessions = new RoomSessions(server.clients);
   const link = parseRoomLink(server.shareUrl);
   /** Only links that may vote have the secret that reads an audience's answers. */
@@ -75,21 +66,12 @@
     readonly opensAt?: HistoryStart | undefined;
   } | null = $state.raw(null);
 
-  const message: (HeadlineMessage & { why?: string }) | null = $derived.by(() => {
-    if (cluster.playhead.isLive) return room.chooseMessage(demo.state?.story ?? null);
-    const isPartlyKnown =
-      cluster.isBeforeJoining && cluster.servers.some(({ presence }) => presence === 'absent');
-    return isPartlyKnown
-      ? { title: 'This tab had not joined yet.', detail: 'It knows only a part of what happened.' }
-      : null;
-  });
-  /** A frozen server's last status still says that it serves. */
-  const status = $derived({ ...room.status, serving: room.present.isServing });
+  const { status, isCurrent } = $derived(room.snapshot.room);
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
   /** The guide gives way to advice, to the past, and to the two quorums of a change. */
   const hint = $derived(
-    room.message !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
+    room.advice !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
   );
   const mayEdit = $derived(server.right !== 'watch' || !room.viewersCannotEdit);
   const { isOnProjector } = $derived(pageSize);
@@ -143,10 +125,8 @@
     button?.click();
   }
 
-  onMount(() => recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)));
+  onMount(() => room.listen());
   prefetchRoomCode(() => room.status.serving && visibilityState === 'visible');
-  onMount(() => holdDuringElection(server, server.clients.clientWorld.clock, frameBudget));
-  cluster.followRoom(() => room.present);
   onMount(() => {
     const read = (): void => sessions.owners.read(server.members());
     read();
@@ -173,7 +153,7 @@
   });
   $effect(() => {
     const view = {
-      present: room.present,
+      snapshot: room.snapshot,
       mayEdit,
       hasDemo: demo.exists,
       holderWithLeader,
@@ -199,8 +179,7 @@
   });
 
   onMount(() => {
-    room.pace(pacedDrawing);
-    const stops = [cluster.listen(server.roomEvents()), sessions.listen(), hints.listen()];
+    const stops = [sessions.listen(), hints.listen()];
     return () => {
       for (const stop of stops) stop();
       speaker?.close();
@@ -223,13 +202,13 @@
     bind:this={dataPanel}
     {server}
     clients={server.clients}
-    members={room.present.members}
+    members={room.members}
     {sessions}
-    isServing={room.present.isServing}
-    isCutOff={(session) => !room.present.isCurrent || room.present.isSessionCutOff(session)}
-    isServerReadOnly={room.status.readOnly === true && room.present.ownHalt === null}
+    isServing={status.serving}
+    isCutOff={(session) => !isCurrent || isSessionCutOff(room.snapshot, session)}
+    isServerReadOnly={status.readOnly === true}
     {mayEdit}
-    hasStoredData={room.status.zxid > 0n}
+    hasStoredData={status.isLoading === true ? null : status.zxid > 0n}
     highlightedPaths={cluster.highlight.paths}
     onhistory={(path) => (history = { path })}
   />
@@ -255,7 +234,7 @@
   {@render liveNote()}
   <DemoTab
     {demo}
-    isServing={room.present.isCurrent}
+    isServing={isCurrent}
     {place}
     polls={speaker && polls}
     bind:showsPolls
@@ -269,13 +248,12 @@
     <SpeakerPanel
       {speaker}
       {status}
-      members={room.present.members}
+      members={room.members}
       isInviting={room.isInvitingAudience}
       {holderWithLeader}
     />
   {/if}
 {/snippet}
-{#snippet why()}<p>{message?.why}</p>{/snippet}
 
 <Workspace {cluster} {tabs} {hasLogs} isMaximized={isOnProjector && !wantsPanel} bind:activeTab>
   {#snippet headline()}
@@ -285,10 +263,9 @@
         hasCountdown={demo.state?.marks.some(
           ({ hasLock, timeout }) => hasLock && timeout !== undefined,
         ) ?? false}
-        {message}
-        why={message?.why === undefined ? undefined : why}
+        story={room.isPastShown ? null : demo.state?.story}
       />
-      {@render notice()}
+      <RoomNotice {room} {signallingUrl} {isFirstVisit} />
       {#if cluster.hasLoadFailed}<LoadError />{/if}
     </div>
   {/snippet}
@@ -319,7 +296,7 @@
 {#if history !== null}
   <HistoryDialog
     {server}
-    status={room.status}
+    {status}
     members={room.members}
     {sessions}
     {...history}

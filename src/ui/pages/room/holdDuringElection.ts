@@ -1,6 +1,6 @@
 /**
- * A follower's data channel to its new leader is opened by the main threads of both tabs. So when this tab's server loses
- * its leader, the diagram and the panels wait for the election. The header and the headline show the loss at once.
+ * A follower's data channel to its new leader is opened by the main threads of both tabs, and the page's clients reconnect
+ * there too. So when this tab's server loses its leader, the whole screen waits until they have resumed.
  */
 
 import type { Clock, Timer } from '../../../core/ports/clock.ts';
@@ -10,8 +10,15 @@ import type { FrameBudget } from '../../base/scheduling/frameBudget.ts';
 
 /** A longer election is drawn live. */
 const MAX_HOLD_MS = 400;
-/** The page's clients reconnect through the main thread too. */
-const RECONNECT_MS = 50;
+/** A client that has reconnected sends the requests that were waiting. */
+const REQUESTS_MS = 50;
+
+interface Page {
+  /** If no election can succeed, there is nothing to wait for. */
+  canElect(): boolean;
+  /** Settles when the page's client has reconnected, or has lost its session. */
+  resumed(): Promise<unknown>;
+}
 
 /**
  * Returns a function that stops it. `clock` must run in the Worker, since a hidden page's own timers would keep the
@@ -21,23 +28,30 @@ export function holdDuringElection(
   server: Pick<Admin, 'status' | 'onChange' | 'onEvents'>,
   clock: Pick<Clock, 'after'>,
   budget: Pick<FrameBudget, 'hold' | 'release'>,
+  page: Page,
 ): () => void {
   let wasServing = server.status().serving;
   /** `onEvents` first replays the stored events, which must not start a hold. */
   let isListening = false;
   /** Set while drawing is held. */
-  let timer: Timer | null = null;
+  let limit: Timer | null = null;
 
   function release(): void {
-    timer?.cancel();
-    timer = null;
+    if (limit === null) return;
+    limit.cancel();
+    limit = null;
     budget.release();
   }
 
   function hold(): void {
-    if (timer !== null) return;
+    if (limit !== null) return;
     budget.hold();
-    timer = clock.after(MAX_HOLD_MS, release);
+    limit = clock.after(MAX_HOLD_MS, release);
+  }
+
+  function releaseWhenResumed(held: Timer): void {
+    const end = (): void => void clock.after(REQUESTS_MS, () => limit === held && release());
+    page.resumed().then(end, end);
   }
 
   const isLeaderLinkLost = ({ event }: ProbeRecord): boolean =>
@@ -49,18 +63,16 @@ export function holdDuringElection(
       if (isListening && wasServing && records.some(isLeaderLinkLost)) hold();
     }),
     server.onChange(() => {
-      const { serving } = server.status();
+      const { serving, stopped } = server.status();
       if (wasServing && !serving) hold();
-      else if (serving && !wasServing && timer !== null) {
-        timer.cancel();
-        timer = clock.after(RECONNECT_MS, release);
-      }
+      else if (serving && !wasServing && limit !== null) releaseWhenResumed(limit);
       wasServing = serving;
+      if (limit !== null && !serving && (stopped !== null || !page.canElect())) release();
     }),
   ];
   isListening = true;
   return () => {
     for (const stop of stops) stop();
-    if (timer !== null) release();
+    release();
   };
 }

@@ -5,4 +5,5 @@ export { Hints } from '../../panels/guide/hints.svelte.ts';
 export { autoplayMenuItem } from '../../views/replay/autoplay.svelte.ts';
 export { default as InviteDialog } from '../../panels/invite/InviteDialog.svelte';
 export { default as RoomWorkspace } from './RoomWorkspace.svelte';
-export { SharingState } from '../../panels/invite/sharingState.svelte.ts';
+export { listNeededGuests } from '../../snapshot/roomHealth.ts';
+export { RoomState } from './roomState.svelte.ts';

@@ -1,7 +1,12 @@
-/** Shows a server's id and role in the icon of its browser tab. */
+/** Shows a server's id and role in the title and the icon of its browser tab. */
 
 import type { ServerState } from '../../../core/wire/serverStates.ts';
-import { ROLES } from '../../base/design/roles.ts';
+import { HALT_LABELS, ROLES } from '../../base/design/roles.ts';
+import type { OwnServer } from './ownServer.ts';
+
+/** Such as "Server 2: Follower". */
+export const formatTitle = ({ status, role, halt }: OwnServer): string =>
+  `Server ${status.sid}: ${role === null ? HALT_LABELS[halt ?? 'stopped'] : ROLES[role].label}`;
 
 /** `state` is null for a stopped server. */
 export function showRoleIcon(sid: number, state: ServerState | null): void {

@@ -1,27 +1,38 @@
-/** The state of the room page, kept current from this tab's server. */
+/** The state of the room page. It builds the room's snapshot, and decides when the page gets the next one. */
 
+import type { Timer } from '../../../core/ports/clock.ts';
+import { compareStatus } from '../../../core/ports/serverStatus.ts';
+import { Membership } from '../../../events/membership.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../../room/membership/admin.ts';
-import { listActiveFaults } from '../../../room/control/faultText.ts';
-import { HALT_LABELS, ROLES } from '../../base/design/roles.ts';
-import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
-import type { pacedDrawing } from '../../base/scheduling/pacedDrawing.ts';
+import { frameBudget } from '../../base/scheduling/frameBudget.ts';
 import { isForeignFrame } from '../../base/util/foreignFrame.ts';
-import { describeHealth, type HealthMessage } from './healthMessage.ts';
-import { assessHealth, type RoomHealth } from './roomHealth.ts';
-import { ServerFrames } from './serverFrames.svelte.ts';
-import { describePresent, type Present } from './roomPresent.ts';
+import { buildRoomSnapshot, type RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomHealth } from '../../snapshot/roomHealth.ts';
+import type { RoomInput } from '../../snapshot/roomReports.ts';
+import { ClusterState } from '../../state/clusterState.svelte.ts';
+import { type Advice, describeAdvice } from '../../views/headline/healthMessage.ts';
+import { holdDuringElection } from './holdDuringElection.ts';
+import { recordSeats } from './seats.ts';
+import type { ServerFrames } from './serverFrames.svelte.ts';
+
+/** Zxids change with every write. Their events usually cause a drawing sooner than this. */
+const ZXID_DELAY_MS = 400;
+
+const nowMs = (): number => performance.timeOrigin + performance.now();
 
 export class RoomState {
-  status: TabServerStatus;
-  members: readonly Member[];
+  snapshot: RoomSnapshot;
+  readonly status: TabServerStatus = $derived.by(() => this.snapshot.room.status);
+  readonly members: readonly Member[] = $derived.by(() => this.snapshot.room.members);
+  readonly faults: readonly RoomFault[] = $derived.by(() => this.snapshot.room.faults);
+  readonly health: RoomHealth = $derived.by(() => this.snapshot.room.health);
+  readonly advice: Advice | null = $derived.by(() => describeAdvice(this.snapshot));
   /** A clause that says why the room server cannot be used, or null. */
   roomServerProblem: string | null;
-  faults: readonly RoomFault[] = $state.raw([]);
   /** Servers with another copy of the room's data are present. */
   seesOtherHistory: boolean;
   viewersCannotEdit: boolean;
-  isClosed: boolean;
   /** Kept current only while the room waits for servers of other browsers. */
   isSharingOff = $state(false);
   /** The room was shared while this page was open, and the user has not dismissed the news that it no longer is. */
@@ -32,7 +43,7 @@ export class RoomState {
   addressChange: string | null = $state(null);
   /** A new tab could not reach this room, so further servers must run in frames. */
   readonly isOneWindow: boolean = $derived.by(
-    () => this.roomServerProblem !== null && isForeignFrame(),
+    () => this.snapshot.room.circumstances.isOneWindow === true,
   );
   /** The Invite dialog is open. */
   isInviting = $state(false);
@@ -48,112 +59,111 @@ export class RoomState {
   hasPolls = $state(false);
   /** The timeline shows an earlier moment, so whatever is still live must say so. */
   isPastShown = $state(false);
-  readonly present: Present = $derived.by(() =>
-    describePresent(this.members, listActiveFaults(this.faults)),
-  );
-  /** True while `status` shows the loss, but `members` and `present` are held until the election ends. */
-  readonly hasJustLostLeader: boolean = $derived.by(
-    () => this.present.isServing && !this.status.serving,
-  );
-  /** Null if this tab's server does not run. */
-  readonly ownRole: Present['ownRole'] = $derived.by(() =>
-    this.hasJustLostLeader ? this.status.state : this.present.ownRole,
-  );
-  /** The headline to show while the cluster's description is held. */
-  readonly lossTitle: string | null = $derived.by(() => {
-    if (!this.hasJustLostLeader) return null;
-    const { sid, leader } = this.status;
-    const formerLeader = this.present.leader?.sid;
-    // A busy page hears of the loss only when the votes are in.
-    if (leader !== null && formerLeader !== undefined && leader !== formerLeader)
-      return `Server ${leader} won the election.`;
-    return this.present.ownRole === 'LEADING'
-      ? `Server ${sid} has stepped down.`
-      : `Server ${sid} has lost its leader.`;
-  });
-  /** This tab's server and its role: "Server 2: Follower". */
-  readonly title: string = $derived.by(() => {
-    const { ownRole } = this;
-    const { ownHalt } = this.present;
-    const label = ownRole === null ? HALT_LABELS[ownHalt ?? 'stopped'] : ROLES[ownRole].label;
-    return `Server ${this.server.sid}: ${label}`;
-  });
-  readonly health: RoomHealth = $derived.by(() =>
-    assessHealth(this.status, this.present, this.server.right !== 'watch', {
-      mayControl: this.server.right === 'control',
-      isClosed: this.isClosed,
-      roomServerProblem: this.#hasRoomServer ? this.roomServerProblem : null,
-      isSharingOff: this.isSharingOff,
-      // Sharing switches this setting on, and it outlives the room server.
-      wasShared: this.viewersCannotEdit,
-    }),
-  );
-  /** Null while the server is serving or an election is under way. */
-  readonly message: HealthMessage | null = $derived.by(() =>
-    describeHealth(this.health, this.status, this.server.right === 'control', this.isOneWindow),
-  );
   newerData: TabServer['newerData'];
   readonly server: TabServer;
   readonly frames: ServerFrames;
+  readonly cluster: ClusterState;
   readonly #hasRoomServer: boolean;
+  /** What the snapshot was built from. */
+  #input: RoomInput;
+  #timer: { readonly dueMs: number; readonly timer: Timer } | null = null;
 
-  constructor(server: TabServer, hasRoomServer: boolean) {
+  constructor(server: TabServer, frames: ServerFrames, hasRoomServer: boolean) {
     this.#hasRoomServer = hasRoomServer;
-    this.isClosed = $state(server.roomControl.isDoorClosed);
     this.server = server;
-    this.faults = server.roomControl.faults;
-    this.frames = new ServerFrames(server);
-    this.status = $state.raw(server.status());
-    this.members = $state.raw(server.members());
+    this.frames = frames;
     this.newerData = $state(server.newerData);
     this.seesOtherHistory = $state(server.seesOtherHistory);
     this.viewersCannotEdit = $state(server.roomControl.viewersCannotEdit);
     this.roomServerProblem = $state(server.roomServerProblem);
+    this.cluster = new ClusterState(server.sid, new Membership(server.status().servers), nowMs);
+    this.#input = this.#read();
+    this.snapshot = $state.raw(buildRoomSnapshot(this.cluster.timeline, this.#input, null));
+    this.cluster.followRoom(this);
   }
 
   /** Returns a function that stops listening. */
   listen(): () => void {
-    return this.server.onChange(() => {
-      this.newerData = this.server.newerData;
-      this.seesOtherHistory = this.server.seesOtherHistory;
-      this.roomServerProblem = this.server.roomServerProblem;
-      const { faults, viewersCannotEdit } = this.server.roomControl;
-      this.viewersCannotEdit = viewersCannotEdit;
-      this.isClosed = this.server.roomControl.isDoorClosed;
-      if (faults.length > 0 || this.faults.length > 0) this.faults = faults;
-      this.#scheduleUpdate();
-    });
+    const { server, cluster } = this;
+    const { clientWorld } = server.clients;
+    const stops = [
+      // The hold must begin before the change that it is for can be drawn.
+      holdDuringElection(server, clientWorld.clock, frameBudget, {
+        canElect: () => buildRoomSnapshot(cluster.timeline, this.#read(), this.snapshot).hasQuorum,
+        resumed: () => server.clients.pageClient.connected(),
+      }),
+      recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)),
+      cluster.listen(server.roomEvents()),
+      server.onChange(() => this.#changed()),
+      () => this.#timer?.timer.cancel(),
+    ];
+    this.update();
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
-  /** What the live headline says in place of the cluster's description. `story` is the demo's, if that runs. */
-  chooseMessage(story: HeadlineMessage | null): HeadlineMessage | null {
-    const { kind } = this.health;
-    if (kind === 'lostData' || (kind === 'stopped' && this.present.ownHalt === null))
-      return this.message;
-    return this.lossTitle === null ? (story ?? this.message) : { title: this.lossTitle };
-  }
-
-  /** Lets `paced` throttle updates from now on. It is passed in because its code loads with the live views. */
-  pace(paced: typeof pacedDrawing): void {
-    this.#scheduleUpdate = paced(
-      () => [this.status, ...this.members],
-      () => [this.server.status(), ...this.server.members()],
-      this.#update,
-      () => this.#showLoss(),
-    );
-  }
-
-  /** Drawing the members would delay the election, so they wait for its result, unless no election can succeed. */
-  #showLoss(): void {
-    const { hasQuorum } = describePresent(this.server.members(), this.present.faults);
-    this.status = this.server.status();
-    if (!hasQuorum || this.status.stopped !== null) this.#update();
-  }
-
-  readonly #update = (): void => {
-    this.status = this.server.status();
-    this.members = this.server.members();
+  /** Gives the whole page a new snapshot, unless drawing is held. */
+  readonly update = (): void => {
+    if (frameBudget.isHeld) return frameBudget.draw(this.update);
+    const { server } = this;
+    this.newerData = server.newerData;
+    this.seesOtherHistory = server.seesOtherHistory;
+    this.roomServerProblem = server.roomServerProblem;
+    this.viewersCannotEdit = server.roomControl.viewersCannotEdit;
+    this.#input = this.#read();
+    this.snapshot = buildRoomSnapshot(this.cluster.timeline, this.#input, this.snapshot);
+    this.#timer?.timer.cancel();
+    this.#timer = null;
+    this.#updateAt(this.snapshot.room.expiresMs);
   };
 
-  #scheduleUpdate = this.#update;
+  #read(): RoomInput {
+    const { server, isSharingOff } = this;
+    const { right, roomControl, roomServerProblem } = server;
+    return {
+      status: server.status(),
+      members: server.members(),
+      faults: roomControl.faults,
+      circumstances: {
+        mayVote: right !== 'watch',
+        mayControl: right === 'control',
+        isOneWindow: roomServerProblem !== null && isForeignFrame(),
+        isClosed: roomControl.isDoorClosed,
+        roomServerProblem: this.#hasRoomServer ? roomServerProblem : null,
+        isSharingOff,
+        // Sharing switches this setting on, and it outlives the room server.
+        wasShared: roomControl.viewersCannotEdit,
+      },
+      nowMs: nowMs(),
+    };
+  }
+
+  #changed(): void {
+    const { server } = this;
+    const list = ({ status, members, faults, circumstances }: RoomInput): readonly object[] => [
+      { faults: faults.map(({ text, server: sid, by }) => [text, sid, by]), circumstances },
+      status,
+      ...members,
+    ];
+    const [before, now] = [list(this.#input), list(this.#read())];
+    const changes = now.map((part, index) => compareStatus(before[index] ?? {}, part));
+    const isUrgent =
+      before.length !== now.length ||
+      changes.includes('urgent') ||
+      this.newerData !== server.newerData ||
+      this.seesOtherHistory !== server.seesOtherHistory ||
+      this.roomServerProblem !== server.roomServerProblem;
+    if (isUrgent && frameBudget.isShort) frameBudget.draw(this.update);
+    else if (isUrgent) this.update();
+    else if (changes.includes('paced')) this.#updateAt(nowMs() + ZXID_DELAY_MS);
+  }
+
+  /** Uses the Worker's clock, since a hidden page's own timers are late. */
+  #updateAt(dueMs: number): void {
+    if (dueMs >= (this.#timer?.dueMs ?? Infinity)) return;
+    this.#timer?.timer.cancel();
+    const { clock } = this.server.clients.clientWorld;
+    this.#timer = { dueMs, timer: clock.after(Math.ceil(dueMs - nowMs()), this.update) };
+  }
 }

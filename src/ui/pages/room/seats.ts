@@ -5,9 +5,10 @@
 
 import type { Batch } from '../../../events/timeline/timeline.ts';
 import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
-import { compareStatus, pickStatus } from '../../../core/ports/serverStatus.ts';
+import { compareStatus } from '../../../core/ports/serverStatus.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
+import { toSeatView } from '../../snapshot/roomReports.ts';
 
 /** Minimum interval between a seat's events if only its zxids change, as they do with every write. */
 const ZXID_INTERVAL_MS = 500;
@@ -86,11 +87,3 @@ export class Seats {
     return { sid: this.#self, timeMs, wallTimeMs: timeMs, sequence: 0, event };
   }
 }
-
-export const toSeatView = (member: Member): SeatView => ({
-  kind: member.kind,
-  disk: member.disk,
-  presence: member.presence,
-  leader: member.leader,
-  ...pickStatus(member),
-});

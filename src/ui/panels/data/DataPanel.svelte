@@ -48,7 +48,8 @@
     isServerReadOnly?: boolean;
     /** False if the room refuses this tab's writes. */
     mayEdit?: boolean;
-    hasStoredData?: boolean;
+    /** Null while the server reads its disk. */
+    hasStoredData?: boolean | null;
     highlightedPaths?: readonly string[] | undefined;
     onhistory: (path: string) => void;
   }
@@ -176,7 +177,14 @@
 </script>
 
 {#if !hasServed}
-  <EmptyState title={hasStoredData ? 'The data is on disk' : 'No data yet'} testid="no-data">
+  <EmptyState
+    title={hasStoredData === null
+      ? 'Reading the disk'
+      : hasStoredData
+        ? 'The data is on disk'
+        : 'No data yet'}
+    testid="no-data"
+  >
     ZooKeeper serves reads and writes only while a majority of its servers is up.
   </EmptyState>
 {/if}

@@ -9,11 +9,10 @@ import { formatFault } from '../../../faults/fault.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import { Director } from '../../../room/demo/director.ts';
 import type { DemoClient, DemoSnapshot } from '../../../room/demo/snapshot.ts';
-import type { RoomFault } from '../../../room/membership/admin.ts';
 import type { ClientMark } from '../../views/cluster/types.ts';
-import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { HeadlineMessage } from '../../views/headline/caption.ts';
 import type { ClusterState, WriteName } from '../../state/clusterState.svelte.ts';
-import type { Present } from '../../state/present.ts';
+import { isInSync, isSessionCutOff, type RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { toCssColour } from './colours.ts';
 import { RoamingClients } from './roamingClients.ts';
 import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
@@ -27,8 +26,7 @@ const MAX_QUEUED_NAME_COUNT = 200;
 
 export interface DemoRoom {
   readonly server: TabServer;
-  readonly present: Present;
-  readonly faults: readonly RoomFault[];
+  readonly snapshot: RoomSnapshot;
   readonly viewersCannotEdit: boolean;
 }
 
@@ -57,19 +55,19 @@ export class DemoState {
     const { snapshot } = this;
     if (snapshot === null || snapshot.colour === null) return null;
     const [holder, ...waiting] = snapshot.queue;
-    const { leader, hasQuorum, members, reaches } = this.room.present;
+    const { leader, hasQuorum, servers, reaches, picture } = this.room.snapshot;
     return {
       snapshot,
-      leader: leader && { sid: Number(leader.sid), epoch: leader.epoch ?? 0n },
+      leader: leader && { sid: leader.sid, epoch: leader.epoch ?? 0n },
       hasMajority: hasQuorum,
-      isSplit: this.room.present.faults.some(cutsLink),
+      isSplit: picture.faults.some(cutsLink),
       holderAbsence: holder === undefined ? null : this.absenceOf(holder),
       successor: waiting.find((contender) => this.absenceOf(contender) === null) ?? null,
       orphan:
         waiting.find((contender) => (this.absenceOf(contender) ?? 'cutOff') !== 'cutOff') ?? null,
-      cutOffSids: members
+      cutOffSids: servers
         .filter(({ sid }) => leader !== null && !reaches(leader.sid, sid))
-        .map(({ sid }) => Number(sid)),
+        .map(({ sid }) => sid),
     };
   });
 
@@ -77,50 +75,57 @@ export class DemoState {
   readonly story: HeadlineMessage | null = $derived.by(() => {
     const scene = this.#scene;
     if (scene === null) return null;
+    const { phase, servers, room } = this.room.snapshot;
+    // What this tab sees of the room in the meantime is no news.
+    if (phase.kind === 'offline' || phase.kind === 'reconnecting') return null;
     this.#tracker.update(scene);
     if (this.#isLeftBehind) return null;
-    const isSilent = this.room.present.voters.some(({ presence }) => presence === 'silent');
-    const hasOtherFault = this.room.faults.some(
+    const isSilent = servers.some(
+      ({ kind, presence }) => kind === 'participant' && presence === 'silent',
+    );
+    const hasOtherFault = room.faults.some(
       ({ part }) => part === 'sleep' || part.startsWith('from '),
     );
     const { news } = this.#tracker;
     const hasMovedLock = news?.kind === 'partition' && scene.cutOffSids.includes(news.home);
     const isStalled = scene.leader !== null && scene.holderAbsence === 'cutOff';
-    return (isSilent || hasOtherFault) && !hasMovedLock && !isStalled
-      ? null
-      : tellStory(scene, news);
+    if ((!isSilent && !hasOtherFault) || hasMovedLock || isStalled) return tellStory(scene, news);
+    // The story must not return to this news when the fault ends.
+    this.#tracker.news = null;
+    return null;
   });
 
   readonly suggestion: Suggestion | null = $derived.by(() => {
     const scene = this.#scene;
     if (scene === null) return null;
-    const { faults, present } = this.room;
+    const { servers, membership, room } = this.room.snapshot;
+    const { faults } = room;
     // Each suggestion first stores its step, which this tab could not do.
     if (this.#isLeftBehind && faults.length > 0) return HEAL;
     if (!scene.hasMajority && scene.isSplit === true) return HEAL;
-    const running = present.voters
-      .filter(({ presence, state }) => presence === 'here' && state !== null)
+    const running = servers
+      .filter(({ kind, state }) => kind === 'participant' && state !== null)
       .toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf))
-      .map(({ sid }) => Number(sid));
+      .map(({ sid }) => sid);
     const isRestarting = faults.some(({ part, isTimed }) => part === 'life' && isTimed === true);
     // The step that was stored last may not have reached this page before the quorum was lost.
     if (!scene.hasMajority && !isRestarting && faults.some(({ part }) => part === 'life'))
       return HEAL;
     return (
-      suggest(scene, { count: present.voters.length, running, isRestarting }, this.step) ??
+      suggest(scene, { count: membership.voterCount, running, isRestarting }, this.step) ??
       (faults.length > 0 ? HEAL : null)
     );
   });
 
   /** Unless its client reaches a quorum, the snapshot is only the last that this page has seen. */
   readonly isStale: boolean = $derived.by(() => {
-    const { present, server } = this.room;
-    return !present.reachesQuorum(server.sid) || present.isSessionCutOff(this.director.sessionId);
+    const { snapshot, server } = this.room;
+    return !this.#reachesQuorum(server.sid) || isSessionCutOff(snapshot, this.director.sessionId);
   });
 
   /** The others can work on without this page, so the lock may have moved. */
   readonly #isLeftBehind: boolean = $derived.by(
-    () => this.isStale && this.room.present.leader !== null,
+    () => this.isStale && this.room.snapshot.leader !== null,
   );
 
   /** The leader, if it would refuse the microphone to viewers. */
@@ -139,8 +144,8 @@ export class DemoState {
       if (!isOnline && !this.#isExpiryNews(worker) && this.absenceOf(worker) !== 'cutOff')
         return [];
       const isAway = this.absenceOf(worker) !== null;
-      const isServed = this.room.present.members.some(
-        ({ sid, serving }) => Number(sid) === status.server && serving,
+      const isServed = this.room.snapshot.servers.some(
+        ({ sid, serving }) => sid === status.server && serving,
       );
       const isHolder = this.snapshot?.queue[0]?.session === session;
       return [
@@ -175,15 +180,15 @@ export class DemoState {
   }
 
   absenceOf({ session, status }: DemoClient): Absence | null {
-    const { present } = this.room;
-    if (present.isSessionCutOff(session)) return 'cutOff';
+    const { snapshot } = this.room;
+    if (isSessionCutOff(snapshot, session)) return 'cutOff';
     if (status?.isAbandoned === true) return 'reloaded';
-    const presence = present.members.find(({ sid }) => Number(sid) === status?.home)?.presence;
+    const presence = snapshot.servers.find(({ sid }) => sid === status?.home)?.presence;
     // A page that has just loaded did not see the tab close.
     const isClosed = presence === 'closed' || presence === 'crashed' || presence === 'absent';
     if (isClosed) return 'tabClosed';
     const isApart =
-      status !== null && present.leader !== null && !present.reachesQuorum(status.home);
+      status !== null && snapshot.leader !== null && !this.#reachesQuorum(status.home);
     return isApart ? 'cutOff' : null;
   }
 
@@ -255,6 +260,17 @@ export class DemoState {
       action.durationMs,
     );
     if (refusal !== null) throw new Error(refusal);
+  }
+
+  /** Whether the clients in that seat's tab can use a server that gets every committed write. */
+  #reachesQuorum(tab: number): boolean {
+    const { snapshot } = this.room;
+    const { halt } = snapshot.servers.find(({ sid }) => sid === tab) ?? {};
+    return (
+      halt !== 'frozen' &&
+      halt !== 'poweredOff' &&
+      snapshot.servers.some((one) => isInSync(one, snapshot) && snapshot.reaches(tab, one.sid))
+    );
   }
 
   /** A worker stays in the picture while the headline reports its expiry. */

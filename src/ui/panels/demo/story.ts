@@ -1,7 +1,7 @@
 /** The headline while the demo runs. It keeps the lock's holder and ZooKeeper's leader apart. Pure. */
 
 import type { Contender, DemoSnapshot } from '../../../room/demo/snapshot.ts';
-import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
+import type { HeadlineMessage } from '../../views/headline/caption.ts';
 
 /** Why a client cannot reach any server. */
 export type Absence = 'cutOff' | 'tabClosed' | 'reloaded';
@@ -56,8 +56,10 @@ export class NewsTracker {
       this.news = null;
     if (before.isSplit === true && scene.isSplit !== true) this.news = { kind: 'healed' };
     if (leader !== null && hasMajority) {
-      if (this.#lackedMajority) this.news = { kind: 'quorumBack' };
-      else if (this.#leader !== null && leader.epoch > this.#leader.epoch)
+      // A quorum that only seemed lost keeps its epoch.
+      const isNewEpoch = leader.epoch > (this.#leader?.epoch ?? 0n);
+      if (this.#lackedMajority && isNewEpoch) this.news = { kind: 'quorumBack' };
+      else if (this.#leader !== null && isNewEpoch)
         this.news = { kind: 'election', former: this.#leader.sid };
       this.#leader = leader;
       this.#lackedMajority = false;

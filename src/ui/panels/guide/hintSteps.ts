@@ -1,9 +1,14 @@
 /** The hints for a newcomer: their order, their text, and when the room shows that they were followed. Pure. */
 
 import { cutsLink } from '../../../events/state/recordedFaults.ts';
-import type { Member } from '../../../room/membership/admin.ts';
 import { mayDeleteData, type RoomRight } from '../../../room/membership/invites/roomLink.ts';
-import type { Present } from '../../state/present.ts';
+import {
+  type ClusterSnapshot,
+  isInSync,
+  type RoomSnapshot,
+} from '../../snapshot/clusterSnapshot.ts';
+import { canElect } from '../../snapshot/reach.ts';
+import { isUp, type SnapshotServer as Server } from '../../snapshot/servers.ts';
 import { isSeatFree } from '../../base/util/isSeatFree.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
@@ -27,7 +32,7 @@ export interface HintText {
 }
 
 export interface RoomView {
-  readonly present: Present;
+  readonly snapshot: RoomSnapshot;
   readonly right: RoomRight;
   readonly mayEdit: boolean;
   readonly hasDemo: boolean;
@@ -75,78 +80,92 @@ export function listSteps(voterCount: number, right: RoomRight): readonly StepNa
   ];
 }
 
-/** A server that is cut off from the leader does not count, even before it has noticed. */
-const isInSync = ({ sid, presence, serving }: Member, { leader, reaches }: Present): boolean =>
-  presence === 'here' && serving && leader !== null && reaches(leader.sid, sid);
-/** A silent or cut-off server may still be running. */
-const isDown = ({ presence, state }: Member): boolean =>
-  presence === 'here' ? state === null : presence !== 'silent' && presence !== 'cutOff';
+const isGone = ({ presence }: Server): boolean =>
+  ['absent', 'closed', 'crashed'].includes(presence);
+
+const listVoters = ({ servers }: ClusterSnapshot): readonly Server[] =>
+  servers.filter(({ kind }) => kind === 'participant');
 
 /** The voters that have been in the room and are not serving now. */
-const listMissing = (present: Present): readonly Member[] =>
-  present.voters.filter(
-    (voter) => ['here', 'elsewhere'].includes(voter.disk) && !isInSync(voter, present),
+const listMissing = (snapshot: ClusterSnapshot): readonly Server[] =>
+  listVoters(snapshot).filter(
+    (voter) => ['here', 'elsewhere'].includes(voter.disk) && !isInSync(voter, snapshot),
   );
 
 /** Whether the room can lose its leader and elect another. */
-function hasSpare(present: Present): boolean {
-  const others = present.members.filter((one) => one !== present.leader && isInSync(one, present));
+function hasSpare(snapshot: ClusterSnapshot): boolean {
+  const others = snapshot.servers.filter(
+    (one) => one !== snapshot.leader && isInSync(one, snapshot),
+  );
   // A single voter cannot be spared, so there an observer will do.
-  return present.voters.length === 1 ? others.length > 0 : present.canElect(others);
+  return snapshot.membership.voterCount === 1 ? others.length > 0 : canElect(others, snapshot);
 }
 
-export const hasPartition = ({ faults }: Present): boolean => faults.some(cutsLink);
+export const hasPartition = ({ picture }: ClusterSnapshot): boolean =>
+  picture.faults.some(cutsLink);
 
-const isRejoining = ({ presence, state, serving }: Member): boolean =>
-  presence === 'here' && state !== null && !serving;
+const isRejoining = (server: Server): boolean => isUp(server) && !server.serving;
 
 /** Whether a partition has had its effect: one side has a leader with a quorum, and the other has stopped serving. */
-function hasPartitionSettled(leader: Member, present: Present): boolean {
-  const { members, reaches, canElect } = present;
-  const cutOff = members.filter(({ sid }) => !reaches(leader.sid, sid));
-  if (cutOff.length === 0 || cutOff.some(({ presence, serving }) => presence === 'here' && serving))
-    return false;
-  return canElect(members.filter((one) => isInSync(one, present)));
+function hasPartitionSettled(leader: Server, snapshot: ClusterSnapshot): boolean {
+  const { servers, reaches } = snapshot;
+  const cutOff = servers.filter(({ sid }) => !reaches(leader.sid, sid));
+  if (cutOff.length === 0 || cutOff.some(({ serving }) => serving)) return false;
+  return canElect(
+    servers.filter((one) => isInSync(one, snapshot)),
+    snapshot,
+  );
 }
 
 /** The steps that the room shows to be done. `previousLeader` is the last leader before this call. */
 export function findDoneSteps(
-  present: Present,
-  previousLeader: bigint | null,
+  snapshot: ClusterSnapshot,
+  previousLeader: number | null,
   done: readonly string[],
 ): readonly StepName[] {
-  const { leader, members } = present;
+  const { leader, servers } = snapshot;
   if (leader === null) return [];
-  const isLeaderReplaced = members.some((each) => each.sid === previousLeader && isDown(each));
-  const isEveryoneBack = done.includes('succession') && listMissing(present).length === 0;
-  const isHealed = done.includes('cutOff') && !hasPartition(present) && !members.some(isRejoining);
+  const isLeaderReplaced = servers.some(
+    (each) => each.sid === previousLeader && each.condition === 'down',
+  );
+  const isEveryoneBack = done.includes('succession') && listMissing(snapshot).length === 0;
+  const isHealed = done.includes('cutOff') && !hasPartition(snapshot) && !servers.some(isRejoining);
   return [
-    ...(hasSpare(present) ? (['company'] as const) : []),
+    ...(hasSpare(snapshot) ? (['company'] as const) : []),
     ...(isLeaderReplaced ? (['succession'] as const) : []),
     ...(isEveryoneBack ? (['return'] as const) : []),
-    ...(hasPartitionSettled(leader, present) ? (['cutOff'] as const) : []),
+    ...(hasPartitionSettled(leader, snapshot) ? (['cutOff'] as const) : []),
     ...(isHealed ? (['heal'] as const) : []),
   ];
 }
 
-export const WAITING_HINT: HintText = {
-  title: 'The guide is waiting',
-  text: 'Its next step appears here when this server is part of a quorum.',
+const STEP_TITLES: Readonly<Record<StepName, string>> = {
+  company: 'Start more servers',
+  replicated: 'Create a znode',
+  demo: 'See what ZooKeeper is for',
+  succession: 'Close the leader',
+  return: 'Bring a server back',
+  cutOff: 'Cut a server off',
+  heal: 'Heal the network',
 };
 
-/** What the step asks for, or else what must happen first. */
-export function describeStep(step: StepName, room: RoomView): HintText {
-  const { present, right, mayEdit } = room;
-  if (step === 'cutOff' && hasPartition(present))
-    return present.hasQuorum ? PARTITION_HINT : describeHeal(present);
-  if (step === 'heal') return describeHeal(present);
-  if (present.leader === null) return WAITING_HINT;
-  if ((step === 'replicated' || step === 'demo') && !present.isCurrent)
-    return (
-      describeObstacle(
-        present.members.find(({ isSelf }) => isSelf),
-        room,
-      ) ?? WAITING_HINT
+/** For a step that cannot be taken now. */
+export const previewStep = (step: StepName): HintText => ({
+  title: `Next: ${STEP_TITLES[step]}`,
+  text: 'This step needs a quorum that includes this server.',
+});
+
+/** What the step asks for, or else what must happen first. Null if the room has to settle first. */
+export function describeStep(step: StepName, room: RoomView): HintText | null {
+  const { snapshot, right, mayEdit } = room;
+  if (step === 'cutOff' && hasPartition(snapshot))
+    return snapshot.hasQuorum ? PARTITION_HINT : describeHeal(snapshot);
+  if (step === 'heal') return describeHeal(snapshot);
+  if (snapshot.leader === null || snapshot.phase.kind === 'reconnecting') return null;
+  if ((step === 'replicated' || step === 'demo') && !snapshot.room.isCurrent)
+    return describeObstacle(
+      snapshot.servers.find(({ isSelf }) => isSelf),
+      room,
     );
   if (step === 'replicated' && !mayEdit)
     return {
@@ -156,15 +175,15 @@ export function describeStep(step: StepName, room: RoomView): HintText {
   const hint = describeRequest(step, room);
   const needsSeat =
     hint.action?.kind === 'reopen' ||
-    (hint.action?.kind === 'openTab' && present.voters.length > 1);
+    (hint.action?.kind === 'openTab' && snapshot.membership.voterCount > 1);
   return needsSeat && right === 'watch'
     ? { title: 'Wait for another voter', text: 'This link cannot start one, but the host can.' }
     : hint;
 }
 
 function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintText {
-  const { present } = room;
-  const hasOneVoter = present.voters.length === 1;
+  const { snapshot } = room;
+  const hasOneVoter = snapshot.membership.voterCount === 1;
   switch (step) {
     case 'company':
       return hasOneVoter
@@ -187,17 +206,17 @@ function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintT
         action: { kind: 'demo' },
       };
     case 'succession':
-      return hasSpare(present) ? describeClosingLeader(room) : describeSpare(room);
+      return hasSpare(snapshot) ? describeClosingLeader(room) : describeSpare(room);
     case 'return':
       return (
         describeOutOfReach(room) ??
         describeReturn(
-          listMissing(present).find((one) => !isOutOfReach(one)),
+          listMissing(snapshot).find((one) => !isOutOfReach(one)),
           room,
         )
       );
     case 'cutOff':
-      if (!hasSpare(present)) return describeRequest('company', room);
+      if (!hasSpare(snapshot)) return describeRequest('company', room);
       return {
         title: 'Cut a server off',
         text: hasOneVoter
@@ -207,12 +226,12 @@ function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintT
   }
 }
 
-function describeHeal(present: Present): HintText {
-  if (!hasPartition(present))
+function describeHeal(snapshot: ClusterSnapshot): HintText {
+  if (!hasPartition(snapshot))
     return { title: 'The network is healed', text: 'Watch the logs catch up.' };
   return {
     title: 'Heal the network',
-    text: present.hasQuorum
+    text: snapshot.hasQuorum
       ? 'The minority cannot commit anything. Press Heal below the diagram.'
       : 'No side has a majority. Press Heal below the diagram.',
   };
@@ -220,32 +239,29 @@ function describeHeal(present: Present): HintText {
 
 /** How to bring back a server whose tab is still open. Null if nothing keeps it away. */
 function describeObstacle(
-  member: Member | undefined,
-  { present, right }: RoomView,
+  server: Server | undefined,
+  { snapshot, right }: RoomView,
 ): HintText | null {
-  if (member === undefined || ['absent', 'closed', 'crashed'].includes(member.presence))
-    return null;
-  const { sid, presence, state } = member;
+  if (server === undefined || isGone(server)) return null;
+  const { sid, condition } = server;
   const title = `Bring server ${sid} back`;
   const ask = (problem: string, remedy: string): HintText => {
     const otherwise =
-      member.isSelf && present.faults.some(({ server }) => server === Number(sid))
+      server.isSelf && snapshot.picture.faults.some((fault) => fault.server === sid)
         ? 'Press Heal this server below the diagram.'
         : 'The host can change that.';
     return { title, text: `${problem} ${right === 'control' ? remedy : otherwise}` };
   };
-  const halt = present.haltOf(sid);
-  if (halt === 'frozen') return ask('It is frozen.', 'Press Resume on its card.');
-  if (halt !== null || (presence === 'here' && state === null))
-    return ask('It is not running.', 'Press Start on its card.');
-  if (!present.reaches(sid, present.leader?.sid ?? sid))
+  if (condition === 'frozen') return ask('It is frozen.', 'Press Resume on its card.');
+  if (condition === 'down') return ask('It is not running.', 'Press Start on its card.');
+  if (!snapshot.reaches(sid, snapshot.leader?.sid ?? sid))
     return ask('It is cut off.', 'Press Heal below the diagram.');
-  return presence === 'here'
+  return isUp(server)
     ? null
     : { title, text: 'It does not respond. Its tab may be asleep or offline.' };
 }
 
-const describeComing = ({ sid }: Member): HintText => ({
+const describeComing = ({ sid }: Server): HintText => ({
   title: `Server ${sid} is coming back`,
   text: 'That takes only a moment. The button above the diagram replays it.',
 });
@@ -253,12 +269,14 @@ const describeComing = ({ sid }: Member): HintText => ({
 const LEADER_AND_LOCK = 'The leader is a server, and the lock belongs to a client.';
 
 function describeSpare(room: RoomView): HintText {
-  const { present } = room;
+  const { snapshot } = room;
   const text = 'Then the room can lose one and keep its quorum.';
   // A new tab cannot take the seat of a server that is only halted.
-  if (present.voters.some(isSeatFree))
+  if (listVoters(snapshot).some(isSeatFree))
     return { title: 'Start one more server', text, action: { kind: 'openTab' } };
-  const missing = present.voters.find((one) => !isInSync(one, present) && !isOutOfReach(one));
+  const missing = listVoters(snapshot).find(
+    (one) => !isInSync(one, snapshot) && !isOutOfReach(one),
+  );
   if (missing !== undefined)
     return (
       describeObstacle(missing, room) ?? { title: `Wait for server ${missing.sid} to join`, text }
@@ -266,19 +284,18 @@ function describeSpare(room: RoomView): HintText {
   return (
     describeOutOfReach(room) ?? {
       title: 'The room cannot spare its leader',
-      text: hasPartition(present)
+      text: hasPartition(snapshot)
         ? 'The others cannot reach each other until the network is healed.'
         : 'That takes at least three voters.',
     }
   );
 }
 
-const isOutOfReach = ({ presence, disk }: Member): boolean =>
-  ['absent', 'closed', 'crashed'].includes(presence) && disk === 'elsewhere';
+const isOutOfReach = (server: Server): boolean => isGone(server) && server.disk === 'elsewhere';
 
 /** Null unless all missing voters have their data in other browsers, so that a new tab could only observe. */
-function describeOutOfReach({ present, right }: RoomView): HintText | null {
-  const missing = listMissing(present);
+function describeOutOfReach({ snapshot, right }: RoomView): HintText | null {
+  const missing = listMissing(snapshot);
   const sid = missing[0]?.sid;
   if (sid === undefined || !missing.every(isOutOfReach)) return null;
   return {
@@ -296,8 +313,8 @@ const PARTITION_HINT: HintText = {
 };
 
 function describeClosingLeader(room: RoomView): HintText {
-  const { present, right, isInFrame, hasDemo, holderWithLeader } = room;
-  const { leader, members } = present;
+  const { snapshot, right, isInFrame, hasDemo, holderWithLeader } = room;
+  const { leader, servers } = snapshot;
   const sid = Number(leader?.sid);
   const hint = (title: string, text: string, endsWorker: boolean): HintText => {
     if (endsWorker && holderWithLeader !== null)
@@ -309,7 +326,7 @@ function describeClosingLeader(room: RoomView): HintText {
     return close(`Choose Close in server ${sid}’s ⋯ menu, and watch the election.`);
   // Closing this tab would also close its frames, and another browser's tab is out of reach.
   const canCloseTab = leader?.isSelf
-    ? !members.some((member) => isInFrame(Number(member.sid)))
+    ? !servers.some((server) => isInFrame(server.sid))
     : leader?.disk === 'here';
   if (!canCloseTab && right === 'control') {
     const text = `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`;
@@ -331,17 +348,13 @@ function describeClosingLeader(room: RoomView): HintText {
   );
 }
 
-function describeReturn(missing: Member | undefined, room: RoomView): HintText {
+function describeReturn(missing: Server | undefined, room: RoomView): HintText {
   if (missing === undefined) {
     return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
   }
-  const { present, hasDemo, right, mayEdit } = room;
-  const { presence, state, sid } = missing;
-  const canStart =
-    presence === 'here' &&
-    state === null &&
-    right === 'control' &&
-    present.haltOf(sid) !== 'frozen';
+  const { snapshot, hasDemo, right, mayEdit } = room;
+  const { presence, condition } = missing;
+  const canStart = presence === 'here' && condition === 'down' && right === 'control';
   if (!canStart && !isSeatFree(missing))
     return describeObstacle(missing, room) ?? describeComing(missing);
   const verb = presence === 'here' ? 'start' : 'reopen';
@@ -349,9 +362,9 @@ function describeReturn(missing: Member | undefined, room: RoomView): HintText {
     title: `Bring server ${missing.sid} back`,
     text: hasDemo
       ? `The workers keep writing without it. Now ${verb} it, and replay how it catches up.`
-      : present.isCurrent && mayEdit
+      : snapshot.room.isCurrent && mayEdit
         ? `First create a znode that it will miss. Then ${verb} it, and replay how it catches up.`
         : `Now ${verb} it, and replay how it catches up.`,
-    action: isSeatFree(missing) ? { kind: 'reopen', sid: Number(missing.sid) } : undefined,
+    action: isSeatFree(missing) ? { kind: 'reopen', sid: missing.sid } : undefined,
   };
 }

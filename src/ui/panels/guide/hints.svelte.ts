@@ -15,6 +15,7 @@ import {
   hasPartition,
   type HintText,
   listSteps,
+  previewStep,
   RECAP_STEPS,
   type RecapStep,
   type RoomView,
@@ -35,8 +36,13 @@ export class Hints {
   /** Null while hints are off, and until the room has had a leader. */
   readonly current: Hint | null = $derived.by(() => {
     if (!this.isOn || this.#view === null) return null;
-    const step = this.step;
-    return { step, ...(step === null ? FINAL_HINT : describeStep(step, this.#view)) };
+    const { step } = this;
+    if (step === null) return { step, ...FINAL_HINT };
+    // While the room changes, the card keeps its text.
+    const text =
+      describeStep(step, this.#view) ??
+      (this.#settledView && describeStep(step, this.#settledView));
+    return { step, ...(text ?? previewStep(step)) };
   });
 
   /** The step that has just brought a server back, until its replay is opened or skipped in any tab. */
@@ -53,8 +59,9 @@ export class Hints {
   /** Observers and projectors get hints only on request, since their viewers follow a speaker. */
   #isRequested = $state(false);
   #done: readonly string[] = $state.raw([]);
-  #lastLeader: bigint | null = null;
+  #lastLeader: number | null = null;
   #view: RoomView | null = $state.raw(null);
+  #settledView: RoomView | null = $state.raw(null);
   /** The zxid at which the tree was last read. */
   #checkedZxid: bigint | null = null;
   #isCheckingTree = false;
@@ -97,17 +104,19 @@ export class Hints {
 
   /** Call after each change of the room's members, faults or demo. */
   update(room: Omit<RoomView, 'right'>): void {
-    const { present, hasDemo } = room;
+    const { snapshot, hasDemo } = room;
     if (hasDemo) this.complete('demo');
-    for (const step of findDoneSteps(present, this.#lastLeader, this.#done)) {
+    for (const step of findDoneSteps(snapshot, this.#lastLeader, this.#done)) {
       const hasRecap = RECAP_STEPS.some((each) => each === step);
       this.#store(step, ...(hasRecap ? [`${step}:replay`] : []));
     }
     // The user has moved on. Only a new partition counts, since this tab may hear of a Heal later than another.
-    if (this.#view !== null && !hasPartition(this.#view.present) && hasPartition(present))
+    if (this.#view !== null && !hasPartition(this.#view.snapshot) && hasPartition(snapshot))
       this.endRecap();
-    this.#lastLeader = present.leader?.sid ?? this.#lastLeader;
-    if (this.#lastLeader !== null) this.#view = { ...room, right: this.#server.right };
+    this.#lastLeader = snapshot.leader?.sid ?? this.#lastLeader;
+    if (this.#lastLeader === null) return;
+    this.#view = { ...room, right: this.#server.right };
+    if (snapshot.phase.kind === 'settled') this.#settledView = this.#view;
   }
 
   complete(step: StepName): void {

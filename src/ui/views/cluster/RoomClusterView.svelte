@@ -3,10 +3,11 @@
   import { onMount, type Snippet } from 'svelte';
   import type { ServerView } from '../../../events/state/serverViews.ts';
   import { formatFault } from '../../../faults/fault.ts';
-  import type { Admin, ControlAdmin, Member, RoomFault } from '../../../room/membership/admin.ts';
+  import type { Admin, ControlAdmin } from '../../../room/membership/admin.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import type { InsideReader } from '../inside/insideReader.ts';
+  import type { RoomFacts } from '../../snapshot/clusterSnapshot.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import ClusterView from './ClusterView.svelte';
@@ -14,13 +15,13 @@
   import { hasFault } from './faults.ts';
   import { isPresent } from './peerLinks.ts';
   import { markClientCounts, markCutOffClients, markDisconnectedClients } from './roomClients.ts';
-  import { UNKNOWN_LABEL } from './cardText.ts';
   import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';
 
   interface Props {
     cluster: ClusterState;
     server: Admin;
-    members: readonly Member[];
+    /** The present, also while the diagram shows the past. */
+    room: RoomFacts;
     sessions: SessionSource;
     /** The demo's workers, by session id. */
     workers?: readonly ClientMark[] | undefined;
@@ -37,7 +38,7 @@
   const {
     cluster,
     server,
-    members,
+    room,
     sessions,
     workers = [],
     seatActionOf,
@@ -48,11 +49,11 @@
   }: Props = $props();
 
   let control = $state.raw<ControlAdmin | null>(null);
-  let faults: readonly RoomFault[] = $state.raw([]);
   /** Why the last fault was refused. */
   let refusal: string | null = $state(null);
 
   // Clients and buttons belong to the present. A past moment shows the faults that its events report.
+  const { members, faults } = $derived(room);
   const isLive = $derived(cluster.playhead.isLive);
   const hasOwnFault = $derived(faults.some((fault) => fault.server === cluster.timeline.self));
   const controls: FaultControls | null = $derived.by(() => {
@@ -84,26 +85,16 @@
     if (hasFault(faults, view.sid, 'sleep')) return 'frozen';
     if (hasFault(faults, view.sid, 'life')) return 'down';
     if (!isPresent(view)) return 'unavailable';
-    return view.presence === 'here' && view.state === null ? 'down' : 'running';
+    const { condition } = cluster.servers.find(({ sid }) => sid === view.sid) ?? {};
+    return condition === 'down' ? 'down' : 'running';
   }
 
-  onMount(() => {
-    const update = (): void => {
-      const active = control?.faults ?? [];
-      if (active.length > 0 || faults.length > 0) faults = active;
-    };
-    void server.control().then((loaded) => {
-      control = loaded;
-      update();
-    });
-    return server.onChange(update);
-  });
+  onMount(() => void server.control().then((loaded) => (control = loaded)));
 </script>
 
 <ClusterView
   {cluster}
   {corner}
-  absenceLabels={cluster.isBeforeJoining ? { absent: UNKNOWN_LABEL } : undefined}
   {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf, inside }}
 >
   {#snippet footer()}

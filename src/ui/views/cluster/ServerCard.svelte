@@ -23,7 +23,7 @@
     action: SeatAction | null;
     /** Says where the server runs, if not in this tab. */
     tag: string | null;
-    /** Set while it waits for a silent leader. */
+    /** Set while it waits for a silent leader, or as a new leader for its followers. */
     timeout: Timeout | undefined;
     now: () => number;
     isHighlighted: boolean;
@@ -79,7 +79,7 @@
 {#snippet ring()}{#if timeout !== undefined}<TimeoutRing
       {...timeout}
       {now}
-      label="Waiting for the leader"
+      label={status.role === 'LEADING' ? 'Waiting for followers' : 'Waiting for the leader'}
     />{/if}{/snippet}
 
 <li

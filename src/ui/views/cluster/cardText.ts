@@ -2,25 +2,20 @@
 
 import type { ServerState } from '../../../core/wire/serverStates.ts';
 import { counterOf, epochOf, SUSPECT_ZXID, type Zxid } from '../../../core/wire/ids.ts';
-import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
 import { tally } from '../../../events/state/serverPicture.ts';
 import { formatQuorum, formatTally, type Membership } from '../../../events/membership.ts';
 import { votesForNobody } from '../../../events/text/sentence.ts';
-import { isReadOnly, isServing, type ServerView } from '../../../events/state/serverViews.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
-import type { Scene } from '../../state/clusterState.svelte.ts';
+import { isReadOnly } from '../../../events/state/serverViews.ts';
+import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { Scene, SnapshotServer } from '../../snapshot/servers.ts';
 import { type DirectionOf, diskFaultOf, hasFault, wasEnded } from './faults.ts';
 import { memberTexts } from './memberTexts.ts';
 import type { Absence, AbsenceLabels, ShownFault } from './types.ts';
 
-export interface StatusContext {
-  readonly scene: Scene;
-  readonly picture: EnsemblePicture;
-  readonly servers: readonly ServerView[];
+export interface StatusContext extends ClusterSnapshot {
   readonly faults: readonly ShownFault[];
   readonly directionOf: DirectionOf;
   readonly absenceLabels?: AbsenceLabels | undefined;
-  readonly disabledRule?: Timeline['disabledRule'];
 }
 
 export interface CardText {
@@ -53,9 +48,6 @@ const LABELS: Readonly<Record<Absence, string>> = {
   elsewhere: 'Reserved',
 };
 
-/** For an empty seat at a moment of which a tab knows only a part. */
-export const UNKNOWN_LABEL = 'Unknown';
-
 /** Labels for the lab, which knows why a server is not responding. */
 const LAB_LABELS: AbsenceLabels = { absent: 'Stopped', closed: 'Stopped', silent: 'Frozen' };
 
@@ -66,13 +58,33 @@ const FORMER_ROLES: Readonly<Record<ServerState, string>> = {
   LOOKING: 'was looking for a leader',
 };
 
-export function describeCard(server: ServerView, context: StatusContext): CardText {
-  const { sid, state, presence } = server;
+export function describeCard(server: SnapshotServer, context: StatusContext): CardText {
+  const { sid, state, presence, condition } = server;
   const { scene, faults, absenceLabels } = context;
   const disk = diskFaultOf(faults, sid);
   const clockFault = hasFault(faults, sid, 'clock') ? 'wrong clock' : null;
   const fault = disk === null ? clockFault : `${disk} disk`;
   const isFrozen = hasFault(faults, sid, 'sleep') || (scene === 'lab' && presence === 'silent');
+  if (scene === 'room' && (condition === 'unknown' || condition === 'reconnecting')) {
+    const [label, summary] =
+      condition === 'unknown'
+        ? ['Unknown', `This tab does not know what server ${sid} is doing at this moment.`]
+        : ['Reconnecting', `This tab is setting up a new peer link to server ${sid}.`];
+    const line = formerRole(server, context);
+    return { role: null, label, isRunning: false, fault, line, summary };
+  }
+  if (scene === 'room' && condition === 'starting' && !server.serving) {
+    // ZooKeeper's state is LOOKING from the start.
+    const summary = `Server ${sid} is starting. It loads its data before it looks for a leader.`;
+    return {
+      role: 'LOOKING',
+      label: '',
+      isRunning: true,
+      fault,
+      line: 'reading its disk',
+      summary,
+    };
+  }
   // Like a frozen server, it cannot report this itself.
   if (wasEnded(faults, sid, 'poweredOff')) {
     const summary = `Server ${sid} has no power. Other servers notice only when their timeouts expire.`;
@@ -83,12 +95,12 @@ export function describeCard(server: ServerView, context: StatusContext): CardTe
     const texts = roleTexts(server, state, context);
     const member = memberTexts(server, texts.summary, context.picture.membership);
     const status = { role: state, label: '', isRunning: true, fault, summary: member.summary };
-    return member.line === null
+    return member.line === null || server.isLastKnown
       ? { ...texts, ...status }
       : { ...status, line: member.line, chipLine: member.line };
   }
-  if (!isFrozen && presence === 'here' && (scene === 'lab' || isServing(server, context.picture))) {
-    const texts = isServing(server, context.picture)
+  if (!isFrozen && presence === 'here' && (scene === 'lab' || server.serving)) {
+    const texts = server.serving
       ? { line: 'standalone', summary: `Server ${sid} runs alone and serves clients.` }
       : { line: 'starting', summary: `Server ${sid} is starting.` };
     return { role: null, label: 'Running', isRunning: true, fault, ...texts };
@@ -110,15 +122,16 @@ export function describeCard(server: ServerView, context: StatusContext): CardTe
         : formerRole(server, context),
     summary: isFrozen
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
-      : scene === 'room' && labels[absence] === UNKNOWN_LABEL
-        ? `This tab has no record of what server ${sid} was doing at this moment.`
-        : isOutside
-          ? `Server ${sid} is not a member, so its absence does not affect the quorum.`
-          : absenceSummary(sid, absence, scene),
+      : isOutside
+        ? `Server ${sid} is not a member, so its absence does not affect the quorum.`
+        : absenceSummary(sid, absence, scene),
   };
 }
 
-function absenceOf({ sid, presence, disk }: ServerView, faults: readonly ShownFault[]): Absence {
+function absenceOf(
+  { sid, presence, disk }: SnapshotServer,
+  faults: readonly ShownFault[],
+): Absence {
   if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
   if (presence !== 'absent') return presence;
   // A tab that opened later has not seen the server leave, but its data shows that it has run.
@@ -145,7 +158,10 @@ function absenceSummary(sid: number, absence: Absence, scene: Scene): string {
     : `No tab is running server ${sid}. It still counts towards the size of the quorum.`;
 }
 
-function formerRole({ sid, state, lastState, epoch }: ServerView, context: StatusContext): string {
+function formerRole(
+  { sid, state, lastState, epoch }: SnapshotServer,
+  context: StatusContext,
+): string {
   const current = state ?? lastState;
   const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
   if (last === undefined) return '';
@@ -154,7 +170,7 @@ function formerRole({ sid, state, lastState, epoch }: ServerView, context: Statu
     : FORMER_ROLES[last.state];
 }
 
-function roleTexts(server: ServerView, state: ServerState, context: StatusContext): Texts {
+function roleTexts(server: SnapshotServer, state: ServerState, context: StatusContext): Texts {
   if (server.isLastKnown) {
     return {
       line: state === 'LOOKING' ? 'last known' : withEpoch(server, 'last known'),
@@ -172,11 +188,11 @@ function roleTexts(server: ServerView, state: ServerState, context: StatusContex
   return state === 'LEADING' ? leaderTexts(server, context) : learnerTexts(server, context);
 }
 
-function withEpoch({ epoch }: ServerView, detail = ''): string {
+function withEpoch({ epoch }: SnapshotServer, detail = ''): string {
   return [epoch === null ? '' : `epoch ${epoch}`, detail].filter(Boolean).join(' · ');
 }
 
-function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
+function lookingTexts(server: SnapshotServer, { scene }: StatusContext): Texts {
   const { sid, picture, saved, knownMembership: known } = server;
   const { voters } = known;
   const vote = picture?.vote ?? null;
@@ -210,7 +226,7 @@ function lookingTexts(server: ServerView, { scene }: StatusContext): Texts {
 
 /** Whether network faults leave the server without a quorum of voters to talk to. */
 function isCutOff(
-  { sid, knownMembership: membership }: ServerView,
+  { sid, knownMembership: membership }: SnapshotServer,
   { directionOf }: StatusContext,
 ): boolean {
   const reachable = membership.allVoters.filter(
@@ -228,10 +244,10 @@ function countNeededAcks(
   return disabledRule === 'quorum' ? 1 : quorumSize;
 }
 
-function leaderTexts(server: ServerView, context: StatusContext): Texts {
+function leaderTexts(server: SnapshotServer, context: StatusContext): Texts {
   const { sid, saved, applied, epoch, knownMembership: known } = server;
   const { scene, picture } = context;
-  if (scene !== 'logs' && !isServing(server, context.picture)) {
+  if (scene !== 'logs' && !server.serving) {
     return {
       line: 'waiting for followers',
       summary: `Server ${sid} is the new leader. It will serve clients once a quorum has synchronized with it.`,
@@ -253,18 +269,21 @@ function leaderTexts(server: ServerView, context: StatusContext): Texts {
     write?.zxid !== saved;
   const acks = isJoint ? 'awaiting ACKs' : `${Math.min(ackCount, needed)} of ${needed} ACKs`;
   const detail = isPending ? acks : isAhead ? 'awaiting ACKs' : '';
+  const isReplaced = context.leader !== null && context.leader.sid !== sid;
+  const shortage =
+    scene === 'room' && (isReplaced || context.situation.kind === 'isolated') ? 'no quorum' : '';
   // A card has room for two parts.
   const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
-    line: isCutOff(server, context) ? cutLine : withEpoch(server, detail),
+    line: isCutOff(server, context) ? cutLine : withEpoch(server, detail || shortage),
     summary: `Server ${sid} is the leader. It orders all writes, and commits each one once ${isJoint ? formatQuorum(known) : `${needed} of ${known.voterCount} servers`} have acknowledged it.`,
   };
 }
 
-function learnerTexts(server: ServerView, context: StatusContext): Texts {
+function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   const { sid, state, epoch } = server;
   const { scene, servers, directionOf } = context;
-  if (scene !== 'logs' && !isServing(server, context.picture)) {
+  if (scene !== 'logs' && !server.serving) {
     return {
       line: 'syncing with the leader',
       summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
@@ -295,10 +314,10 @@ function learnerTexts(server: ServerView, context: StatusContext): Texts {
 }
 
 /** A serving server has all transactions of earlier epochs, so only those of its own epoch can be missing. */
-const countInEpoch = (zxid: Zxid | null, epoch: ServerView['epoch']): bigint =>
+const countInEpoch = (zxid: Zxid | null, epoch: SnapshotServer['epoch']): bigint =>
   zxid !== null && epochOf(zxid) === epoch ? counterOf(zxid) : 0n;
 
-function lagText({ applied, epoch }: ServerView, leader: ServerView): string {
+function lagText({ applied, epoch }: SnapshotServer, leader: SnapshotServer): string {
   const count = countInEpoch(leader.applied, epoch) - countInEpoch(applied, epoch);
   return count > 0n ? `${count.toLocaleString('en')} behind` : 'in sync';
 }

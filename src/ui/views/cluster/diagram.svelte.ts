@@ -57,10 +57,7 @@ export class Diagram {
 
   readonly #context = $derived.by(() => {
     const { cluster, faults, links, absenceLabels } = this.#input;
-    const { scene, picture, servers } = cluster;
-    const { directionOf } = this;
-    const { disabledRule } = cluster.timeline;
-    return { scene, picture, servers, faults, links, absenceLabels, directionOf, disabledRule };
+    return { ...cluster.snapshot, faults, links, absenceLabels, directionOf: this.directionOf };
   });
 
   readonly servers = $derived(

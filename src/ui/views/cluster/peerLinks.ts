@@ -2,7 +2,7 @@
 
 import type { EnsemblePicture, LinkPicture } from '../../../events/state/ensemblePicture.ts';
 import type { ServerView } from '../../../events/state/serverViews.ts';
-import type { Scene } from '../../state/clusterState.svelte.ts';
+import type { Scene } from '../../snapshot/servers.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';

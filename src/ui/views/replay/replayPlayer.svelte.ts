@@ -5,7 +5,7 @@ import { prefersReducedMotion } from 'svelte/motion';
 import { briefReplay } from '../../../events/replay/briefReplay.ts';
 import { buildReplay, durationText } from '../../../events/replay/buildReplay.ts';
 import type { Replay, ReplayStep } from '../../../events/replay/replay.ts';
-import { readingMs } from '../explain/captionPacer.ts';
+import { readingMs } from '../../base/util/timeText.ts';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type { ReplayRequest } from '../../state/replays.svelte.ts';
 import { eachFrame } from '../../base/util/eachFrame.ts';
@@ -38,7 +38,7 @@ export class ReplayPlayer {
         : 'text' in evidence
           ? evidence.text
           : '';
-    return readingMs({ title, detail: `${detail} ${note}`, claims: [] });
+    return readingMs(`${title} ${detail} ${note}`);
   });
 
   /** Where the page was before the replay. Null is live. */

@@ -6,16 +6,15 @@
 import fc from 'fast-check';
 import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
-import { describeCluster } from '../../../../src/events/text/describeCluster.ts';
+import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
 import { findElectionSpans, findJoinSpans } from '../../../../src/events/timeline/elections.ts';
-import { REPORT_LAG_MS } from '../../../../src/events/state/ensemblePicture.ts';
 import { findRun, lastZxid } from '../../../../src/events/txns/logRuns.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import { findMessageEvent } from '../../../../src/events/text/messageLabels.ts';
 import { ballotBoxAfter, EMPTY_BOX } from '../../../../src/events/state/ballotBox.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import type { Replay, ReplayStep, ReplaySubject } from '../../../../src/events/replay/replay.ts';
-import type { Moment } from '../../../../src/events/state/situation.ts';
+import type { ClusterSnapshot } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
 import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { parseRun } from '../../../../src/lab/runText.ts';
@@ -122,7 +121,7 @@ function checkReplay(replay: Replay): void {
     expect(kinds).toMatch(/propose( ack)+ commit( apply)*( reply)?( apply)*$/);
 }
 
-function checkHeadline(moment: Moment): void {
+function checkHeadline(moment: ClusterSnapshot): void {
   const { title, detail } = describeCluster(moment, true);
   const text = `${title} ${detail}`;
   const { servers } = moment;
@@ -235,20 +234,16 @@ it.each(SEEDS)(
     for (const record of recordRun(randomFaults(seed, 3), { seed, untilMs: 8_000 })) {
       room.read(record);
       if (record.event.topic !== 'peer' && record.event.topic !== 'room') continue;
-      for (const waitMs of [0, 2 * REPORT_LAG_MS]) {
-        const { moment, present } = room.liveAt(record.timeMs + waitMs);
-        checkHeadline(moment);
-        const context = {
-          ...moment,
-          faults: showFaults(present.faults),
-          directionOf: moment.picture.cable.bind(moment.picture),
-        };
-        const cards = moment.servers.map((server) => describeCard(server, context).role);
-        expect(cards[0]).toBe(present.ownRole);
-        for (const [index, { state }] of present.members.entries()) {
-          if (state === null || waitMs > 0) expect(cards[index]).toBe(state);
-        }
-      }
+      const { snapshot, members } = room;
+      checkHeadline(snapshot);
+      const context = {
+        ...snapshot,
+        faults: snapshot.room.faults,
+        directionOf: snapshot.picture.cable.bind(snapshot.picture),
+      };
+      expect(snapshot.servers.map((server) => describeCard(server, context).role)).toEqual(
+        members.map(({ state }, index) => (snapshot.servers[index]?.halt === null ? state : null)),
+      );
     }
   },
 );

@@ -4,13 +4,11 @@ import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 import { EnsemblePicture } from '../../../../src/events/state/ensemblePicture.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import { serverViews } from '../../../../src/events/state/serverViews.ts';
-import type { Moment } from '../../../../src/events/state/situation.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { isFault } from '../../../../src/faults/command.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
 import type { Member } from '../../../../src/room/membership/admin.ts';
-import { describePresent, type Present } from '../../../../src/ui/pages/room/roomPresent.ts';
+import { snapshotOf } from '../../ui/snapshot/snapshotOf.ts';
 import { Seats } from '../../../../src/ui/pages/room/seats.ts';
 
 const SERVERS = [1, 2, 3];
@@ -53,25 +51,22 @@ export class SimulatedRoom {
     const isDue = (each: ProbeRecord): boolean => each.timeMs + delayMs <= timeMs;
     for (const each of this.#late.filter(isDue)) this.#add(each);
     this.#late = this.#late.filter((each) => !isDue(each));
-    const { batch } = this.#seats.changes(this.#members, timeMs);
+    const { batch } = this.#seats.changes(this.members, timeMs);
     if (batch !== null) this.timeline.add(batch);
   }
 
-  liveAt(nowMs: number): { readonly moment: Moment; readonly present: Present } {
-    const present = describePresent(this.#members, this.#faults.active);
-    const picture = this.timeline.pictureAt(Infinity);
-    picture.confirm(present, nowMs);
-    const servers = serverViews(picture, this.timeline);
-    const explanations = this.timeline.reasonsUntil(Infinity);
-    return {
-      present,
-      moment: { scene: 'room', membership: picture.membership, picture, servers, explanations },
-    };
+  get snapshot() {
+    return snapshotOf(this.members, { faults: this.#faults.active, timeline: this.timeline });
   }
 
-  get #members(): readonly Member[] {
+  get members(): readonly Member[] {
     return SERVERS.map((id) => {
-      const { state = null, serving = false, epoch = null } = this.#truth.servers.get(id) ?? {};
+      const {
+        state = null,
+        serving = false,
+        epoch = null,
+        roleChangedMs,
+      } = this.#truth.servers.get(id) ?? {};
       const seat = {
         sid: sid(id),
         isSelf: id === 1,
@@ -83,6 +78,7 @@ export class SimulatedRoom {
         ...seat,
         state,
         serving,
+        roleChangedMs,
         epoch,
         zxid: null,
         loggedZxid: null,

@@ -141,6 +141,7 @@ function automation(): ReturnType<typeof createAutomation> {
       zxid: zxid(1n),
       servers: [sid(1)],
       serving: true,
+      votersVersion: zxid(0n),
       stopped: null,
     }),
     members: () => [self],

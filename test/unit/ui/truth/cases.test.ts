@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
+import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
@@ -147,7 +148,7 @@ test('an observer sees the clients of another observer', async () => {
   );
   const client = new ZooKeeper({ ...clientWorld, network }, { addresses: ['tab-5'] });
   await room.room.run(3_000);
-  const { members } = room.page(4).read().present;
+  const { members } = room.page(4).read().snapshot.room;
   expect(markClientCounts(members)).toMatchObject([{ server: 5, label: '1 client' }]);
   expect(members.at(-1)?.sessions?.connected).toEqual([client.sessionId]);
 });
@@ -264,50 +265,140 @@ test('an observer’s history shows that another observer has stopped serving', 
 async function collectHeadlines(room: WatchedRoom, viewer: number, act: () => unknown) {
   const texts = new Set<string>();
   const page = room.page(viewer);
-  const note = () => {
-    const { headline, summary } = page.read();
-    texts.add(headline).add(summary ?? headline);
+  const note = ({ headline }: { headline: string }) => {
+    texts.add(headline);
   };
-  page.tab.seated.onChange(note);
-  page.tab.seated.eventSharing.listen(note);
+  page.listeners.add(note);
   await act();
   await room.room.run(3_000);
-  return [...texts].join('\n');
+  page.listeners.delete(note);
+  expect([...room.frames.untruths.values()]).toEqual([]);
+  return [...texts];
 }
 
-test('a leader whose tab closed is not said to have stopped while that tab reopens', async () => {
+test('a failover goes from one sentence about the election to its outcome', async () => {
+  const room = await openRoom();
+  const headlines = await collectHeadlines(room, 1, () => room.close(2));
+  expect(headlines.filter((text) => !text.startsWith('Server 3 has won'))).toEqual([
+    'The servers are electing a leader.',
+    'Server 2 closed, and server 3 took over. The data is still there.',
+  ]);
+});
+
+test('a tab that is back before its server runs is starting, until that takes too long', async () => {
   const room = await openRoom();
   room.close(2);
   await room.settle();
   const page = room.page(1);
-  const before = page.read().headline;
-  expect(before).toContain('Server 2 closed, and server 3 took over.');
-  // A tab is back in the room before its Worker has started the server.
   const { seated } = page.tab;
   const members = seated.members().map((member) => ({ ...member, presence: 'here' as const }));
   vi.spyOn(seated, 'members').mockReturnValue(members);
-  expect(page.read().headline).toBe(before);
+  expect(page.read().headline).toBe('Server 2 is starting.');
+  await room.room.run(4_000);
+  expect(page.screen.cards[1]?.label).toBe('Stopped');
 });
 
-test('an election is put down to the leader’s departure only if that began it', async () => {
+test('a reopened server reads its disk, and is never empty', async () => {
   const room = await openRoom();
-  expect(await collectHeadlines(room, 1, () => room.close(2))).toContain('Server 2 shut down.');
-  room.close(3);
+  room.close(2);
   await room.settle();
-  const atReturn = await collectHeadlines(room, 1, () => room.open(2));
-  expect(atReturn).toContain('The servers started an election.');
-  expect(atReturn).not.toContain('shut down');
+  const lines = new Set<string | undefined>();
+  room.page(1).listeners.add(({ cards }) => lines.add(cards[1]?.line));
+  const headlines = await collectHeadlines(room, 1, () => room.open(2));
+  expect(lines).toContain('reading its disk');
+  expect(lines).not.toContain('empty log');
+  expect(headlines.slice(-3)).toEqual([
+    'Server 2 is starting.',
+    'Server 2 is joining the leader, server 3.',
+    'Server 3 is the leader. Server 2 is back, and follows it.',
+  ]);
 });
 
-test('a new leader has not lost its quorum just because its follower’s events arrive late', async () => {
+test('an election is put down to the server whose return began it', async () => {
   const room = await openRoom();
   for (const sid of [2, 3]) {
     room.close(sid);
     await room.settle();
   }
-  const atReturn = await collectHeadlines(room, 1, () => room.open(2));
-  expect(atReturn).toContain('Server 1 won the election.');
-  expect(atReturn).not.toContain('lost its quorum');
+  const headlines = await collectHeadlines(room, 1, () => room.open(2));
+  expect(headlines.at(-1)).toMatch(/^The quorum is back, and server 1 is the leader\./);
+  expect(headlines.join()).not.toMatch(/lost its quorum|took over/);
+});
+
+test.each([1, 3])('after Heal, tab %i says that a thawed server reconnects', async (viewer) => {
+  const room = await openRoom();
+  await headlineAfter(room, 'freeze 3');
+  const headlines = await collectHeadlines(room, viewer, async () => {
+    await room.fault(1, 'heal');
+    await room.settle();
+  });
+  expect(headlines).toContain(
+    viewer === 1 ? 'Server 3 is reconnecting.' : 'This tab is reconnecting to the room.',
+  );
+  expect(headlines.join()).not.toMatch(/cut off|not responding|No quorum|came later/);
+  expect(headlines.at(-1)).toBe('Server 2 is the leader. Server 3 is back, and follows it.');
+});
+
+test('a guest whose network drops says so, and afterwards reports no election', async () => {
+  const room = await openRoom();
+  const guest = await room.open(4, { isGuest: true });
+  const headlines = await collectHeadlines(room, 4, async () => {
+    await room.dropGuests(15_000);
+    expect(guest.screen.cards.map(({ label }) => label)).toEqual([
+      'Unknown',
+      'Unknown',
+      'Unknown',
+      '',
+    ]);
+    await room.settle();
+  });
+  expect(headlines).toContain(
+    'This tab has lost its connection to the room. It cannot tell whether the others have a quorum.',
+  );
+  expect(headlines.join()).not.toMatch(/No quorum|electing|took over|is back|hears no/);
+  expect(headlines.at(-1)).toBe('Server 2 is the leader. Servers 1 and 3 follow it.');
+});
+
+test('a leader that has lost both followers gets its advice before it steps down', async () => {
+  const room = await openRoom();
+  for (const sid of [1, 3]) room.close(sid);
+  await room.room.run(100);
+  const { header, headline } = room.page(2).screen;
+  expect([header.role, headline]).toEqual(['LEADING', expect.stringContaining('Open one more')]);
+});
+
+test('a new leader that has lost its supporter counts down initLimit, and then steps down', async () => {
+  const room = await openRoom();
+  const leader = room.page(3);
+  // Server 1 stores its new epoch slowly, and closes before it has joined server 3.
+  await room.fault(1, 'disk 1 slow');
+  room.close(2);
+  while (room.peer(3)?.status().state !== 'LEADING') await room.room.run(1);
+  room.close(1);
+  await room.open(1);
+  await room.room.run(1_000);
+  expect(leader.screen.snapshot.room.stalledLeader).toMatchObject({ sid: 3, timeoutMs: 20_000 });
+  expect(leader.screen.headline).toContain(
+    'it will step down when its timeout (initLimit) expires',
+  );
+  const { endsAtMs = NaN } = leader.screen.snapshot.room.stalledLeader ?? {};
+  await room.room.run(endsAtMs - leader.tab.input.nowMs - 100);
+  expect(room.leader).toBeUndefined();
+  await room.room.run(2_000);
+  expect(room.leader).toBeDefined();
+  expect(leader.screen.snapshot.room.stalledLeader).toBeNull();
+});
+
+test('an observer that catches up a while after a failover is a part of that election', async () => {
+  const room = await openRoom();
+  await room.open(4, { isGuest: true });
+  await room.fault(1, 'slow 3 4 400');
+  const joins = () => findJoinSpans(room.page(1).timeline.explained).length;
+  const before = joins();
+  room.close(2);
+  await room.settle();
+  expect(room.page(4).tab.isServing).toBe(true);
+  expect(joins()).toBe(before);
 });
 
 /** A guest observes from another browser, which has lost the room server but keeps its peer links. */

@@ -1,4 +1,4 @@
-/** Compares one tab's screen with the memory of the servers themselves. */
+/** Compares one tab's settled screen with the memory of the servers themselves. */
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
@@ -15,29 +15,29 @@ export function findUntruths(room: WatchedRoom, viewer: number): string[] {
 const isFrozen = (room: WatchedRoom, sid: number) =>
   room.page(sid).tab.server.host.condition.isFrozen;
 
-function* checkHeadline({ headline, health, present }: Screen, room: WatchedRoom, viewer: number) {
-  const leader = room.leader?.sid;
-  const named = /erver (\d+) (?:is the (?:new )?leader|took over)/.exec(headline)?.[1];
-  const isAboutOwnStop =
-    headline.startsWith('This server has stopped.') && !headline.includes('No quorum');
-  const isTrue = isAboutOwnStop ? room.peer(viewer) === null : named === leader?.toString();
+function* checkHeadline(
+  { caption, headline, snapshot }: Screen,
+  room: WatchedRoom,
+  viewer: number,
+) {
+  const leader = room.leader?.sid ?? undefined;
+  const isTrue =
+    caption.topic === 'stopped' ? room.peer(viewer) === null : caption.leader === leader;
   if (!isTrue) yield `"${headline}", but the leader is ${leader}`;
-  const absent =
-    /Server (\d+) (?:is down|is not|is cut off|is frozen|does not follow|is catching)/.exec(
-      headline,
-    )?.[1];
-  if (room.peer(Number(absent))?.status().serving) yield `"${headline}", but it serves`;
+  if (snapshot.phase.kind !== 'settled') yield `its phase is ${snapshot.phase.kind}: "${headline}"`;
+  const isServed = caption.sids?.some((sid) => room.peer(sid)?.status().serving);
+  if (caption.topic === 'missing' && isServed) yield `"${headline}", but it serves`;
   const { isServing } = room.page(viewer).tab;
+  const { health, isCurrent } = snapshot.room;
   if ((health.kind === 'serving') !== isServing) yield `its standing is ${health.kind}`;
-  if (present.isCurrent !== isServing)
-    yield `its data is ${isServing ? 'called stale' : 'not marked'}`;
+  if (isCurrent !== isServing) yield `its data is ${isServing ? 'called stale' : 'not marked'}`;
 }
 
-function* checkCards({ cards, present }: Screen, room: WatchedRoom, viewer: number) {
+function* checkCards({ cards, picture }: Screen, room: WatchedRoom, viewer: number) {
   for (const { sid, role, label, line, timeout } of cards) {
     const status = room.peer(sid)?.status();
     if (role !== (status?.state ?? null)) yield `card ${sid} shows ${role}, not ${status?.state}`;
-    if (label === 'Empty seat' && present.seats.get(sid)?.disk === 'here')
+    if (label === 'Empty seat' && picture.seats.get(sid)?.disk === 'here')
       yield `card ${sid} is an empty seat, but this browser has its data`;
     if (status?.serving !== true) continue;
     const detail = isFrozen(room, viewer)
@@ -53,9 +53,10 @@ function* checkCards({ cards, present }: Screen, room: WatchedRoom, viewer: numb
 function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
   const logs = rows.flatMap(({ log }) => log ?? []);
   const inMemory = (sid: number) => room.peer(sid)?.db.committedLog.map(({ zxid }) => zxid) ?? [];
-  const voters = [...room.pages.keys()].filter((sid) => sid <= room.room.link.servers);
+  const voters = [...room.pages.keys()].filter((sid) => room.isVoter(sid));
   const reported = new Set<bigint>(voters.flatMap(inMemory));
-  for (const row of rows) {
+  // Several observers share one row.
+  for (const row of rows.filter(({ sid }) => sid !== null)) {
     const peer = room.peer(row.sid ?? 0);
     if (row.isStale !== (peer === null || isFrozen(room, viewer)))
       yield `${row.name} has isStale ${row.isStale}`;
@@ -95,7 +96,7 @@ function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: numbe
   const serving = [...room.pages.keys()].filter((sid) => room.peer(sid)?.status().serving);
   for (const opener of serving) {
     for (const acceptor of serving.filter(
-      (sid) => sid !== opener && Math.min(sid, opener) <= room.room.link.servers,
+      (sid) => sid !== opener && (room.isVoter(sid) || room.isVoter(opener)),
     )) {
       const isElectionOpen = (from: number, to: number) =>
         room

@@ -2,19 +2,26 @@
 
 import { sid } from '../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import { findLeaderTimeout, serverViews } from '../../../../src/events/state/serverViews.ts';
-import { describeCluster } from '../../../../src/events/text/describeCluster.ts';
+import { findLeaderTimeout } from '../../../../src/events/state/serverViews.ts';
+import { isHeartbeat } from '../../../../src/events/thinning.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
-import { chooseRows } from '../../../../src/ui/views/logs/logRows.ts';
-import { describeHealth } from '../../../../src/ui/pages/room/healthMessage.ts';
-import type { RoomHealth } from '../../../../src/ui/pages/room/roomHealth.ts';
+import { describeOwnServer } from '../../../../src/ui/pages/room/ownServer.ts';
 import { Seats } from '../../../../src/ui/pages/room/seats.ts';
+import {
+  buildRoomSnapshot,
+  type RoomSnapshot,
+} from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
+import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
+import { chooseRows } from '../../../../src/ui/views/logs/logRows.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 
 export class SimPage {
   readonly tab: SimTab;
   readonly timeline: Timeline;
+  /** Called with each new screen. A real page draws only some of them. */
+  readonly listeners = new Set<(screen: Screen) => void>();
+  screen: Screen;
 
   /** Without `getsPast`, the others' earlier events are gone, as in a room that has run for long. */
   constructor(tab: SimTab, getsPast = true) {
@@ -31,56 +38,55 @@ export class SimPage {
       if (batch !== null) this.timeline.add(batch);
     };
     recordSeats();
-    member.onChange(recordSeats);
+    this.screen = drawScreen(buildRoomSnapshot(this.timeline, tab.input, null), this.timeline);
+    member.onChange(() => {
+      recordSeats();
+      this.read();
+    });
     const fromMs = getsPast ? -Infinity : tab.clock.wallTime();
     member.eventSharing.listen((batch) => {
       const isOwn = Number(batch.sid) === member.sid;
       const records = batch.records.filter(({ wallTimeMs }) => isOwn || wallTimeMs >= fromMs);
       this.timeline.add({ ...batch, records });
+      if (!records.every(({ event }) => isHeartbeat(event))) this.read();
     });
     member.eventSharing.watch(['txn'], 200);
   }
 
-  read() {
+  /** Builds the next snapshot. */
+  read(): Screen {
     const { tab, timeline } = this;
-    const { present, seated } = tab;
-    const [picture, txnLogs] = [timeline.pictureAt(Infinity), timeline.logsAt(Infinity)];
-    picture.confirm(present, seated.parts.events.nowMs);
-    txnLogs.confirm(present, seated.parts.events.nowMs);
-    const servers = serverViews(picture, timeline);
-    const scene = { scene: 'room', picture, servers } as const;
-    const health = tab.health as RoomHealth;
-    const caption =
-      describeHealth(health, seated.status()) ??
-      describeCluster(
-        {
-          ...scene,
-          membership: picture.membership,
-          explanations: timeline.reasonsUntil(Infinity, 400),
-          txns: { labels: timeline.labels, logs: txnLogs.logs },
-        },
-        false,
-      );
-    const context = {
-      ...scene,
-      faults: seated.control.faults,
-      directionOf: picture.cable.bind(picture),
-    };
-    return {
-      present,
-      picture,
-      health,
-      headline: `${caption.title} ${caption.detail}`,
-      /** What the headline says first, if the state may pass too quickly to read. */
-      summary: 'summary' in caption ? caption.summary?.title : undefined,
-      cards: servers.map((server) => ({
-        sid: server.sid,
-        timeout: findLeaderTimeout(server, servers, picture, timeline),
-        ...describeCard(server, context),
-      })),
-      rows: chooseRows(servers, txnLogs.logs),
-    };
+    const { input } = tab;
+    const previous = this.screen.snapshot;
+    const snapshot = buildRoomSnapshot(timeline, input, previous);
+    const { expiresMs } = snapshot.room;
+    if (expiresMs < Infinity && expiresMs !== previous.room.expiresMs)
+      tab.clock.after(expiresMs - input.nowMs + 1, () => this.read());
+    this.screen = drawScreen(snapshot, timeline);
+    for (const listener of this.listeners) listener(this.screen);
+    return this.screen;
   }
 }
 
-export type Screen = ReturnType<SimPage['read']>;
+function drawScreen(snapshot: RoomSnapshot, timeline: Timeline) {
+  const { servers, picture, txnLogs, room } = snapshot;
+  const caption = chooseHeadline(snapshot);
+  const context = { ...snapshot, faults: room.faults, directionOf: picture.cable.bind(picture) };
+  return {
+    snapshot,
+    picture,
+    caption,
+    headline: `${caption.title} ${caption.detail ?? ''}`.trim(),
+    header: describeOwnServer(room),
+    cards: servers.map((server) => ({
+      sid: server.sid,
+      timeout: findLeaderTimeout(server, servers, picture, timeline),
+      ...describeCard(server, context),
+    })),
+    get rows() {
+      return chooseRows(servers, txnLogs.logs);
+    },
+  };
+}
+
+export type Screen = ReturnType<typeof drawScreen>;

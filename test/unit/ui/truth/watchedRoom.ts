@@ -4,6 +4,7 @@ import { readFault } from '../../../../src/faults/fault.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import { SimRoom } from '../../../sim/rooms/room.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
+import { FrameChecker } from './frameChecker.ts';
 import { SimPage } from './simPage.ts';
 
 /** Longer than `syncLimit` and the election after it. */
@@ -15,12 +16,15 @@ export class WatchedRoom {
   readonly steps: string[] = [];
   /** Each acknowledged write. */
   readonly writes: { path: string; zxid: bigint }[] = [];
+  offlineUntilMs = -Infinity;
+  readonly frames: FrameChecker;
   readonly #browsers = new Map<number, SimBrowser>();
 
   constructor(seed: number, servers: 3 | 5 = 3) {
     this.room = new SimRoom(seed, servers, 'control');
     this.room.network.carriesEvents = true;
     for (const browser of [this.room.addBrowser(), this.room.addBrowser()]) browser.storeMs = 2;
+    this.frames = new FrameChecker(this);
   }
 
   get closed(): number[] {
@@ -39,6 +43,20 @@ export class WatchedRoom {
     return server?.host.condition.isFrozen === false ? (server.run?.peer ?? null) : null;
   }
 
+  isVoter(sid: number): boolean {
+    return this.pages.get(sid)?.tab.session.roster.voters.has(sid) ?? false;
+  }
+
+  /** The guests' browser loses its network for a while. */
+  async dropGuests(durationMs: number): Promise<void> {
+    const browser = this.room.browsers[1] as SimBrowser;
+    this.steps.push(`guests offline for ${durationMs} ms`);
+    this.offlineUntilMs = this.room.time.nowMs + durationMs;
+    this.room.network.setConnection(browser, 'offline');
+    await this.room.run(durationMs);
+    this.room.network.setConnection(browser, 'online');
+  }
+
   get leader(): SimTab | undefined {
     return this.room.tabs.find(({ isLeader }) => isLeader);
   }
@@ -51,10 +69,12 @@ export class WatchedRoom {
       { observer: sid > this.room.link.servers },
       { lastSid: this.#browsers.has(sid) ? sid : null },
     );
-    await this.room.until(() => tab.member !== null, SETTLE_MS);
+    // In steps of a millisecond, so that the page is there while its server starts.
+    for (let ms = 0; ms < SETTLE_MS && tab.member === null; ms++) await this.room.run(1);
     const page = new SimPage(tab, getsPast);
     this.#browsers.set(tab.seated.sid, browser);
     this.pages.set(tab.seated.sid, page);
+    this.frames.watch(page);
     await this.room.run(2_000);
     return page;
   }
@@ -68,7 +88,7 @@ export class WatchedRoom {
   /** Resolves with the refusal, if any. */
   async fault(from: number, line: string): Promise<string | null | undefined> {
     // Throws for a mistyped line, which would otherwise pass as a refusal.
-    readFault(line, [...this.#browsers.keys()]);
+    if (!/^(promote|demote) \d+$/.test(line)) readFault(line, [...this.#browsers.keys()]);
     let answer: string | null | undefined;
     void this.page(from)
       .tab.seated.control.fault(line, Infinity)

@@ -4,6 +4,7 @@ import type { EnsembleCommand } from '../../../../core/ports/command.ts';
 import { sid } from '../../../../core/wire/ids.ts';
 import type { ShownFault } from '../../../views/cluster/types.ts';
 import { activeFaults } from '../../lab/labClusterModel.ts';
+import { readingMs } from '../../../base/util/timeText.ts';
 import { ClusterState } from '../../../state/clusterState.svelte.ts';
 import { RangeControls } from '../../../views/timeline/timeControls.ts';
 import type { LineMark } from '../editor/lineMarks.ts';
@@ -16,8 +17,6 @@ const SLOWDOWN = 100;
 const IDLE_GAP_MS = 20;
 /** Playback crosses any idle gap in this much real time. */
 const IDLE_PLAY_MS = 350;
-/** A step of the account stays for a second, plus a second for every four words. */
-const readingMs = ({ text }: Step): number => 1_000 + 250 * text.split(' ').length;
 /** A hidden tab has no frames, and playback continues where it stopped. */
 const MAX_FRAME_MS = 100;
 
@@ -148,7 +147,7 @@ export class Replay extends RangeControls {
   #playAfterReading(): void {
     const step = this.account[this.stepIndex];
     this.cluster.playhead.play();
-    this.#readingMs = step === undefined ? 0 : readingMs(step);
+    this.#readingMs = step === undefined ? 0 : readingMs(step.text);
   }
 
   #firstStepAt(atMs: number): number {

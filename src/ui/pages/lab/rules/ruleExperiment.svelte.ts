@@ -11,7 +11,7 @@ import {
   RULES,
 } from '../../../../lab/rules/rules.ts';
 import type { Run } from '../../../../lab/runText.ts';
-import type { HeadlineMessage } from '../../../views/explain/headlineMessage.ts';
+import type { HeadlineMessage } from '../../../views/headline/caption.ts';
 import type { LabSession } from '../labSession.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 import { ViolationSearch } from './violationSearch.svelte.ts';

@@ -12,7 +12,7 @@ import type { WriteTiming } from '../../../../lab/writeTimings.ts';
 import type { RunOutcome } from '../../../../lab/outcome.ts';
 import type { Run } from '../../../../lab/runText.ts';
 import { findLastWriteIndex } from '../../../../lab/scriptWrites.ts';
-import type { HeadlineMessage } from '../../../views/explain/headlineMessage.ts';
+import type { HeadlineMessage } from '../../../views/headline/caption.ts';
 import type { LabState } from '../labState.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 import { describeContinuations, questionText } from './whatIfText.ts';

@@ -9,7 +9,7 @@
   } from '../../../../lab/challenges/challenge.ts';
   import type { Chapter } from '../../../../lab/lessons/course.ts';
   import type { Tab } from '../../../base/design/tab.ts';
-  import Headline from '../../../views/explain/Headline.svelte';
+  import Headline from '../../../views/headline/Headline.svelte';
   import ServerData from '../../lab/data/ServerData.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import ScriptPanel from '../../lab/ScriptPanel.svelte';

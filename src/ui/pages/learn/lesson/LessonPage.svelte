@@ -7,8 +7,8 @@
   import { isHypothetical, NOT_ZOOKEEPER } from '../../../../lab/lessons/prompts.ts';
   import { describeDisabledRule } from '../../../../lab/rules/rules.ts';
   import type { SeatActionOf } from '../../../views/cluster/types.ts';
-  import Headline from '../../../views/explain/Headline.svelte';
-  import type { HeadlineMessage } from '../../../views/explain/headlineMessage.ts';
+  import Headline from '../../../views/headline/Headline.svelte';
+  import type { HeadlineMessage } from '../../../views/headline/caption.ts';
   import ProcessorChain from '../../../views/inside/ProcessorChain.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import { startLabWorker } from '../../lab/startLabWorker.ts';

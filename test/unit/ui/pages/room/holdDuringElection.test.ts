@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { holdDuringElection } from '../../../../../src/ui/pages/room/holdDuringElection.ts';
 import { scene } from '../../../room/scene.ts';
 
-async function watchFollower() {
+async function watchFollower(resumeMs = 0) {
   const { room, a, open, serve } = scene(3);
   const tabs = [await open(a), await open(a), await open(a)];
   await serve(...tabs);
@@ -23,6 +23,10 @@ async function watchFollower() {
       },
       clock,
       { hold: record('hold'), release: record('release') },
+      {
+        canElect: () => follower.snapshot.hasQuorum,
+        resumed: () => new Promise<void>((resolve) => clock.after(resumeMs, resolve)),
+      },
     );
   const stop = start();
   const heldMs = () => (calls[1]?.atMs ?? NaN) - (calls[0]?.atMs ?? NaN);
@@ -49,7 +53,18 @@ it('holds when the leader stops in a tab that stays open', async () => {
   expect(calls).toMatchObject([{ call: 'hold', serving: false }, { call: 'release' }]);
 });
 
-it('draws an election live after 400 ms, and does not hold when it ends', async () => {
+it('holds until the page’s client has resumed, but for at most 400 ms', async () => {
+  const heldMs = async (resumeMs: number) => {
+    const page = await watchFollower(resumeMs);
+    page.leader.close();
+    await page.room.run(2_000);
+    return page.heldMs();
+  };
+  expect((await heldMs(100)) - (await heldMs(0))).toBeCloseTo(100, 0);
+  expect(await heldMs(1_000)).toBeCloseTo(400, 0);
+});
+
+it('draws the loss of the quorum at once, and does not hold when the quorum returns', async () => {
   const { room, reopen, serve, leader, follower, other, calls, heldMs } = await watchFollower();
   other.close();
   await room.run(1_000);
@@ -58,7 +73,7 @@ it('draws an election live after 400 ms, and does not hold when it ends', async 
   await room.run(2_000);
   await serve(follower, await reopen());
   expect(calls).toMatchObject([{ call: 'hold' }, { call: 'release', serving: false }]);
-  expect(heldMs()).toBeCloseTo(400, 0);
+  expect(heldMs()).toBeLessThan(60);
 });
 
 it('does not hold for a link that ended before the views were drawn', async () => {

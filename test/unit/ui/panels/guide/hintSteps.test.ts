@@ -9,7 +9,10 @@ import {
   type RoomView,
 } from '../../../../../src/ui/panels/guide/hintSteps.ts';
 import { describeObserver } from '../../../../../src/ui/pages/room/observerText.ts';
-import { describePresent } from '../../../../../src/ui/pages/room/roomPresent.ts';
+import { snapshotOf } from '../../snapshot/snapshotOf.ts';
+
+const stepText = (...args: Parameters<typeof describeStep>) =>
+  describeStep(...args) ?? expect.fail();
 
 const down = { state: null, serving: false } as const;
 const leader = { state: 'LEADING' } as const;
@@ -38,16 +41,16 @@ const room = (...members: readonly Partial<Member>[]): readonly Member[] =>
 
 const findDoneSteps = (
   members: readonly Member[],
-  previous: bigint | null,
+  previous: number | null,
   done: readonly string[],
   faults: readonly ActiveFault[] = [],
-) => findDoneIn(describePresent(members, faults), previous, done);
+) => findDoneIn(snapshotOf(members, { faults }), previous, done);
 
 const view = (
   members: readonly Member[],
   { faults = [], ...rest }: Partial<RoomView> & { faults?: readonly ActiveFault[] } = {},
 ): RoomView => ({
-  present: describePresent(members, faults),
+  snapshot: snapshotOf(members, { faults }),
   right: 'control',
   mayEdit: true,
   hasDemo: false,
@@ -84,26 +87,26 @@ describe('closing the leader is done', () => {
     ['closed', closed],
     ['crashed by a fault', down],
   ])('when it was %s and has a successor', (_how, former) => {
-    expect(findDoneSteps(room(looking, looking, former), 3n, [])).toEqual([]);
-    expect(findDoneSteps(room(follower, leader, former), 3n, [])).toEqual(['succession']);
+    expect(findDoneSteps(room(looking, looking, former), 3, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, former), 3, [])).toEqual(['succession']);
   });
 
   it('but not when a follower closes, or the leader is only silent', () => {
-    expect(findDoneSteps(room(follower, leader, closed), 2n, [])).toEqual([]);
-    expect(findDoneSteps(room(follower, leader, { presence: 'silent' }), 3n, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, closed), 2, [])).toEqual([]);
+    expect(findDoneSteps(room(follower, leader, { presence: 'silent' }), 3, [])).toEqual([]);
   });
 });
 
 it('bringing the server back is done when every server that was in the room serves again', () => {
   const isDone = (...members: readonly Partial<Member>[]): boolean =>
-    findDoneSteps(room(...members), 2n, ['succession']).includes('return');
+    findDoneSteps(room(...members), 2, ['succession']).includes('return');
   expect(isDone(follower, leader, follower, closed, unused)).toBe(false);
   expect(isDone(follower, leader, follower, looking, unused)).toBe(false);
   expect(isDone(follower, leader, follower, follower, unused)).toBe(true);
 });
 
 describe('the hint to close the leader', () => {
-  const hint = (room: RoomView): string => describeStep('succession', room).text;
+  const hint = (room: RoomView): string => stepText('succession', room).text;
 
   it('names its tab or its frame', () => {
     const members = room(follower, follower, leader);
@@ -129,36 +132,34 @@ describe('the hint to close the leader', () => {
   });
 
   it('asks for another server first if the room would lose its quorum', () => {
-    const { title } = describeStep('succession', view(room(follower, leader, closed)));
+    const { title } = stepText('succession', view(room(follower, leader, closed)));
     expect(title).toBe('Start one more server');
   });
 });
 
 it('the hint to bring a server back asks for a write that it will miss', () => {
-  const { text } = describeStep('return', view(room(follower, leader, closed)));
+  const { text } = stepText('return', view(room(follower, leader, closed)));
   expect(text).toMatch(/create a znode.*Then reopen/);
 });
 
 it('while the demo runs, the hints tell the leader from the lock’s holder, and ask for no write', () => {
   const all = view(room(follower, leader, follower), { hasDemo: true });
-  expect(describeStep('succession', all).text).toMatch(
-    /leader is a server.*lock belongs to a client/,
-  );
-  const hint = describeStep('return', view(room(follower, leader, closed), { hasDemo: true }));
+  expect(stepText('succession', all).text).toMatch(/leader is a server.*lock belongs to a client/);
+  const hint = stepText('return', view(room(follower, leader, closed), { hasDemo: true }));
   expect(hint.text).not.toContain('create');
   expect(hint.action).toEqual({ kind: 'reopen', sid: 3 });
 });
 
 it('does not ask to start a server that is already looking for its leader', () => {
-  expect(describeStep('return', view(room(looking, leader, follower))).title).toBe(
+  expect(stepText('return', view(room(looking, leader, follower))).title).toBe(
     'Server 1 is coming back',
   );
 });
 
 it('offers no new tab for a server that is only crashed', () => {
   const crashed = view(room(follower, leader, down));
-  expect(describeStep('return', crashed).action).toBeUndefined();
-  expect(describeStep('succession', crashed).action).toBeUndefined();
+  expect(stepText('return', crashed).action).toBeUndefined();
+  expect(stepText('succession', crashed).action).toBeUndefined();
 });
 
 describe('with server 3 cut off, the step that asks for it', () => {
@@ -189,7 +190,7 @@ describe('with server 3 cut off, the step that asks for it', () => {
   });
 
   it('says what to watch in the meantime', () => {
-    const { title } = describeStep('cutOff', view(room(follower, follower, leader), { faults }));
+    const { title } = stepText('cutOff', view(room(follower, follower, leader), { faults }));
     expect(title).toBe('Watch both sides');
   });
 });
@@ -203,11 +204,11 @@ describe('a step that is impossible now names what must happen first', () => {
     '%s, in a frozen or cut-off tab',
     (step) => {
       const title = 'Bring server 1 back';
-      expect(describeStep(step, view(all, { faults: frozen }))).toEqual({
+      expect(stepText(step, view(all, { faults: frozen }))).toEqual({
         title,
         text: 'It is frozen. Press Resume on its card.',
       });
-      expect(describeStep(step, view(all, { faults: cut }))).toEqual({
+      expect(stepText(step, view(all, { faults: cut }))).toEqual({
         title,
         text: 'It is cut off. Press Heal below the diagram.',
       });
@@ -216,16 +217,14 @@ describe('a step that is impossible now names what must happen first', () => {
 
   it('without a leader, a spare server or the right to do it', () => {
     const short = room(follower, leader, closed);
-    expect(describeStep('succession', view(room(looking, closed, looking))).title).toBe(
-      'The guide is waiting',
-    );
-    expect(describeStep('cutOff', view(short)).action).toEqual({ kind: 'openTab' });
-    expect(describeStep('return', view(short, { right: 'watch' })).action).toBeUndefined();
-    expect(describeStep('replicated', view(all, { mayEdit: false })).action).toBeUndefined();
+    expect(describeStep('succession', view(room(looking, closed, looking)))).toBeNull();
+    expect(stepText('cutOff', view(short)).action).toEqual({ kind: 'openTab' });
+    expect(stepText('return', view(short, { right: 'watch' })).action).toBeUndefined();
+    expect(stepText('replicated', view(all, { mayEdit: false })).action).toBeUndefined();
     expect(
-      describeStep('return', view(room(follower, leader, down), { right: 'vote' })).text,
+      stepText('return', view(room(follower, leader, down), { right: 'vote' })).text,
     ).toContain('The host can');
-    expect(describeStep('return', view(room(down, leader, follower))).text).not.toContain('create');
+    expect(stepText('return', view(room(down, leader, follower))).text).not.toContain('create');
   });
 });
 
@@ -246,7 +245,7 @@ it('never asks to close a tab that also runs the other servers', () => {
     right: 'vote',
     isInFrame: (id) => id > 1,
   });
-  expect(describeStep('succession', framed).text).toBe(
+  expect(stepText('succession', framed).text).toBe(
     'Closing it would also close the other servers in this window. Ask the host to crash it, or skip this step.',
   );
 });

@@ -1,6 +1,7 @@
 /** The page explains correctly what each kind of restore does to the ensemble. */
 
 import { expect, test } from 'vitest';
+import { zxid } from '../../../../../src/core/wire/ids.ts';
 import type { Member, TabServerStatus } from '../../../../../src/room/membership/admin.ts';
 import {
   predictRestoreEffect,
@@ -36,6 +37,7 @@ const status = (serverCount: number): TabServerStatus => ({
   zxid: at(2, 9),
   serving: true,
   servers: Array.from({ length: serverCount }, (_, index) => sid(index + 1)),
+  votersVersion: zxid(0n),
   stopped: null,
 });
 

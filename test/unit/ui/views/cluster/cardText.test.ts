@@ -35,11 +35,11 @@ function record(...commands: readonly string[]): Timeline {
 }
 
 function statusesAt(timeline: Timeline, atMs = Infinity) {
-  const picture = timeline.pictureAt(atMs);
-  const servers = serverViews(picture, timeline);
-  const directionOf = (from: number, to: number) => picture.cable(from, to);
-  const context = { picture, servers, faults: [], directionOf };
-  return servers.map((server) => describeCard(server, { ...context, scene: 'lab' }));
+  const snapshot = momentAt(timeline, atMs);
+  const directionOf = (from: number, to: number) => snapshot.picture.cable(from, to);
+  return snapshot.servers.map((server) =>
+    describeCard(server, { ...snapshot, faults: [], directionOf }),
+  );
 }
 
 /** The state lines of a server over the whole run, without repetitions. */

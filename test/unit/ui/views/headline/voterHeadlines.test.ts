@@ -1,26 +1,26 @@
 /** The headlines that a speaker sees while promoting and demoting servers. */
 
 import { expect, it } from 'vitest';
-import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { sid } from '../../../src/core/wire/ids.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { eventTimes, momentAt, playRun, recordRun } from './labRun.ts';
+import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
+import { sid } from '../../../../../src/core/wire/ids.ts';
+import { describeCluster } from '../../../../../src/ui/views/headline/describeCluster.ts';
+import { Membership } from '../../../../../src/events/membership.ts';
+import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { eventTimes, momentAt, playRun, recordRun } from '../../../events/labRun.ts';
 
 const OPTIONS = { settings: 'reconfig=on', untilMs: 4_000 };
 const PROMOTION = ['@300 add 4', '@600 demote 4', '@1000 promote 4'];
 
-/** Every second sentence from that time on, including the summaries that playback shows. */
+/** Every second sentence from that time on. */
 function detailsSince(timeline: Timeline, fromMs: number): readonly string[] {
   const details = eventTimes(timeline)
     .filter((atMs) => atMs >= fromMs)
     .map((atMs) => describeCluster(momentAt(timeline, atMs), false))
-    .map(({ summary, detail }) => summary?.detail ?? detail);
+    .map(({ detail }) => detail ?? '');
   return details.filter((detail, index) => detail !== details[index - 1]);
 }
 
-const lastDetail = (timeline: Timeline): string =>
+const lastDetail = (timeline: Timeline) =>
   describeCluster(momentAt(timeline, Infinity), false).detail;
 
 it('a promotion goes from the proposal straight to the new voters', () => {

@@ -3,19 +3,18 @@
 import type { Sid } from '../../../core/wire/ids.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import { idList, serverList } from '../../../events/text/sentence.ts';
-import type { TabServerStatus } from '../../../room/membership/admin.ts';
-import type { HeadlineMessage } from '../../views/explain/headlineMessage.ts';
-import type { RoomHealth } from './roomHealth.ts';
+import type { ClusterSnapshot, RoomFacts } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomHealth } from '../../snapshot/roomHealth.ts';
+import type { Caption } from './caption.ts';
 
-export interface HealthMessage extends HeadlineMessage {
-  /** The paragraph behind "Why?". */
-  readonly why?: string;
+export interface Advice extends Caption {
   /** Only for a stopped server or lost data. Shown in a notice below the headline. */
   readonly trouble?: { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' };
 }
 
+type HealthMessage = Omit<Advice, 'topic'>;
 type Health<Kind> = Extract<RoomHealth, { kind: Kind }>;
-type Status = Pick<TabServerStatus, 'sid' | 'epoch' | 'servers' | 'readOnly'>;
+type Status = Pick<RoomFacts['status'], 'sid' | 'epoch' | 'servers' | 'readOnly'>;
 
 interface Viewer {
   readonly mayControl: boolean;
@@ -25,28 +24,35 @@ interface Viewer {
 const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
-/** `mayControl`: whether this tab's link may end faults. `isOneWindow`: a new tab could not reach the room. */
-export function describeHealth(
-  health: RoomHealth,
-  status: Status,
-  mayControl = true,
-  isOneWindow = false,
-): HealthMessage | null {
+/** Null while the room serves, or may still recover by itself. */
+export function describeAdvice({ room, situation }: ClusterSnapshot): Advice | null {
+  if (!room?.advice) return null;
+  const { advice: health, status, circumstances } = room;
+  const { mayControl = true, isOneWindow = false } = circumstances;
   const message = describeProblem(health, status, { mayControl, isOneWindow });
-  if (health.kind === 'stopped') return message;
+  if (message === null) return null;
+  const isMute =
+    health.kind === 'stopped' && (health.halt === 'frozen' || health.halt === 'poweredOff');
+  if (health.kind === 'stopped' && !isMute) return { ...message, topic: 'stopped' };
+  if (health.kind === 'electing' && health.isSplit !== true)
+    return { ...message, topic: 'blocked' };
   // A server that has never had a leader keeps its greeting.
-  if (message === null || status.readOnly !== true || status.epoch === 0n) return message;
-  return {
-    ...message,
-    title: 'No quorum. This server is read-only.',
-    why: `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`,
-  };
+  if (status.readOnly === true && status.epoch !== 0n) {
+    const why = `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`;
+    return { ...message, topic: 'noQuorum', title: 'No quorum. This server is read-only.', why };
+  }
+  // Its card says Leader until it notices.
+  const title =
+    situation.kind === 'isolated'
+      ? `Server ${situation.leader.sid} has lost its quorum.`
+      : message.title;
+  return { ...message, topic: 'noQuorum', title };
 }
 
 function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): HealthMessage | null {
   switch (health.kind) {
     case 'serving':
-      return null;
+      return health.quorum === undefined ? null : describeProblem(health.quorum, status, viewer);
     case 'electing':
       return health.isSplit === true
         ? describeSplit(status, viewer.mayControl)

@@ -1,21 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Member, TabServerStatus } from '../../../../../src/room/membership/admin.ts';
-import { describeStep } from '../../../../../src/ui/panels/guide/hintSteps.ts';
-import { describeHealth } from '../../../../../src/ui/pages/room/healthMessage.ts';
-import { assessHealth, listNeededGuests } from '../../../../../src/ui/pages/room/roomHealth.ts';
-import { describePresent } from '../../../../../src/ui/pages/room/roomPresent.ts';
-import { epoch, sid, zxid } from '../../../../../src/core/wire/ids.ts';
-
-const looking: TabServerStatus = {
-  sid: sid(4),
-  state: 'LOOKING',
-  leader: null,
-  epoch: epoch(0),
-  zxid: zxid(0n),
-  serving: false,
-  servers: [sid(1), sid(2), sid(3)],
-  stopped: null,
-};
+import type { Member } from '../../../../src/room/membership/admin.ts';
+import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
+import { listNeededGuests } from '../../../../src/ui/snapshot/roomHealth.ts';
+import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
+import { snapshotOf } from './snapshotOf.ts';
+import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 
 function voter(number: number, member: Partial<Member>): Member {
   return {
@@ -37,15 +26,12 @@ function voter(number: number, member: Partial<Member>): Member {
 
 const gone = { presence: 'absent', state: null, zxid: null } as const;
 
-const assess = (...voters: readonly Partial<Member>[]) =>
-  assessHealth(
-    looking,
-    describePresent(
-      voters.map((member, index) => voter(index + 1, member)),
-      [],
-    ),
-    true,
+const roomOf = (voters: readonly Partial<Member>[], options?: Parameters<typeof snapshotOf>[1]) =>
+  snapshotOf(
+    voters.map((member, index) => voter(index + 1, member)),
+    options,
   );
+const assess = (...voters: readonly Partial<Member>[]) => roomOf(voters).room.health;
 
 describe('without a leader', () => {
   it('a quorum of present servers elects a leader', () => {
@@ -99,40 +85,32 @@ describe('without a leader', () => {
     ['stopped', { state: null, zxid: null }],
     ['frozen in this browser', { presence: 'silent' }],
   ] as const)('a server that is %s must be resumed, since its seat is taken', (_how, stalled) => {
-    const found = assess({}, stalled, { ...gone, disk: 'elsewhere' });
-    expect(found).toMatchObject({ upCount: 1, remedy: { kind: 'resume', sids: [sid(2)] } });
-    expect(describeHealth(found, looking)?.detail).toBe(
+    const found = roomOf([{}, stalled, { ...gone, disk: 'elsewhere' }]);
+    expect(found.room.health).toMatchObject({
+      upCount: 1,
+      remedy: { kind: 'resume', sids: [sid(2)] },
+    });
+    expect(describeAdvice(found)?.detail).toBe(
       'Server 2 is stopped or frozen. Bring it back to reach 2 of 3.',
     );
   });
 
   it('a tab that hears nobody says that, and does not blame the others', () => {
-    const found = assess({ isSelf: true }, { presence: 'silent' }, { presence: 'silent' });
-    expect(describeHealth(found, looking)).toMatchObject({
+    const voters = [{ isSelf: true }, { presence: 'silent' }, { presence: 'silent' }] as const;
+    const found = roomOf(voters);
+    expect(describeAdvice(found)).toMatchObject({
       title: 'This tab hears no other server.',
       detail: 'A quorum needs 2 of 3. Check that the other tabs are awake, or reload this one.',
     });
-    const silent = [2, 3].map((each) => voter(each, { presence: 'silent' }));
-    const alone = assessHealth(
-      looking,
-      describePresent([voter(1, { isSelf: true }), ...silent], []),
-      true,
-      {
-        roomServerProblem: 'it does not answer',
-      },
-    );
-    expect(describeHealth(alone, looking)?.detail).toMatch(/awake, and that the room server runs/);
+    const alone = roomOf(voters, { circumstances: { roomServerProblem: 'it does not answer' } });
+    expect(describeAdvice(alone)?.detail).toMatch(/awake, and that the room server runs/);
   });
 
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
-    const found = assessHealth(
-      looking,
-      describePresent([voter(1, {}), voter(2, free), voter(3, free)], []),
-      false,
-    );
-    expect(found).toMatchObject({ remedy: { kind: 'askHost' } });
-    expect(describeHealth(found, looking)?.detail).toContain('Ask the person who invited you');
+    const found = roomOf([{}, free, free], { circumstances: { mayVote: false } });
+    expect(found.room.health).toMatchObject({ remedy: { kind: 'askHost' } });
+    expect(describeAdvice(found)?.detail).toContain('Ask the person who invited you');
   });
 });
 
@@ -145,8 +123,9 @@ describe('the headline of a server without a quorum', () => {
     [7, 'Open three more to reach a quorum: 4 of 7.'],
   ])('welcomes the user to a new room of %i, and reports no trouble', (count, detail) => {
     const servers = Array.from({ length: count }, (_, index) => sid(index + 1));
-    const health = assess({}, ...servers.slice(1).map(() => free));
-    expect(describeHealth(health, { ...looking, sid: sid(1), servers })).toEqual({
+    const found = roomOf([{ isSelf: true }, ...servers.slice(1).map(() => free)]);
+    expect(describeAdvice(found)).toEqual({
+      topic: 'noQuorum',
       title: 'This tab is server 1.',
       detail,
       why: expect.stringContaining('majority') as string,
@@ -154,10 +133,12 @@ describe('the headline of a server without a quorum', () => {
   });
 
   it('says that the quorum is gone once the server has had a leader', () => {
-    expect(describeHealth(assess({}, gone, gone), { ...looking, epoch: epoch(1) })).toMatchObject({
-      title: 'No quorum.',
-      detail: '1 of 3 servers can vote. Open one more to resume reads and writes.',
-    });
+    expect(describeAdvice(roomOf([{}, gone, gone], { status: { epoch: epoch(1) } }))).toMatchObject(
+      {
+        title: 'No quorum.',
+        detail: '1 of 3 servers can vote. Open one more to resume reads and writes.',
+      },
+    );
   });
 });
 
@@ -165,12 +146,7 @@ describe('a server whose data was deleted', () => {
   const actionWith = (second: Partial<Member>, third: Partial<Member>) => {
     const self = voter(1, { isSelf: true, disk: 'elsewhere', state: null });
     const members = [self, voter(2, second), voter(3, third)];
-    const health = assessHealth(
-      { ...looking, stopped: 'Failed.' },
-      describePresent(members, []),
-      true,
-    );
-    return describeHealth(health, looking)?.trouble?.action;
+    return describeAdvice(snapshotOf(members))?.trouble?.action;
   };
 
   it('can start again if the voters of other browsers are a quorum, present or not', () => {
@@ -196,14 +172,14 @@ it.each([
     voter(3, { ...gone, disk }),
   ];
   const room = {
-    present: describePresent(members, []),
+    snapshot: snapshotOf(members),
     right: 'control' as const,
     mayEdit: true,
     hasDemo: false,
     holderWithLeader: null,
     isInFrame: () => false,
   };
-  expect(describeStep('company', room).title).toBe(title);
+  expect(describeStep('company', room)?.title).toBe(title);
 });
 
 it('guests are needed only if the running voters of this browser are no majority', () => {
@@ -215,8 +191,10 @@ it('guests are needed only if the running voters of this browser are no majority
 it.each([0, 1])(
   'a room in one window does not advise opening or closing tabs in epoch %i',
   (at) => {
-    const status = { ...looking, epoch: epoch(at) };
-    const message = describeHealth(assess({}, gone, gone), status, true, true);
+    const status = { epoch: epoch(at) };
+    const message = describeAdvice(
+      roomOf([{}, gone, gone], { status, circumstances: { isOneWindow: true } }),
+    );
     expect(message?.detail).toContain('Run one more here to');
     expect(`${message?.detail} ${message?.why}`).not.toMatch(/open|tab/i);
   },

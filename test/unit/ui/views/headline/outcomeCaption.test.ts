@@ -1,15 +1,13 @@
 /** In a room, the headline answers what the user just did. */
 
 import { expect, it } from 'vitest';
-import type { Caption } from '../../../src/events/text/caption.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
-import { CaptionPacer } from '../../../src/ui/views/explain/captionPacer.ts';
-import { momentAt, playRun } from './labRun.ts';
+import type { Caption } from '../../../../../src/ui/views/headline/caption.ts';
+import { chooseHeadline } from '../../../../../src/ui/views/headline/chooseHeadline.ts';
+import { momentAt, playRun } from '../../../events/labRun.ts';
 
 function captionAfter(...lines: readonly string[]): Caption {
   const run = playRun(['@400 client Alice 1', ...lines], { untilMs: 9_000 });
-  const txns = { labels: run.labels, logs: run.logsAt(9_000).logs };
-  return describeCluster({ ...momentAt(run, 9_000, 'room'), txns }, false);
+  return chooseHeadline(momentAt(run, 9_000, 'room'));
 }
 const textAfter = (...lines: readonly string[]): string => {
   const { title, detail } = captionAfter(...lines);
@@ -48,16 +46,21 @@ it('says what a server received when it caught up, until the next write', () => 
   expect(textAfter(...lines, '@8500 create Alice /next x')).toContain('saved the write to /next.');
 });
 
-it('shows the takeover at once, also after captions that were too quick to read', () => {
-  const pacer = new CaptionPacer();
-  const flash = (title: string): Caption => ({
-    title,
-    detail: '',
-    claims: [title],
-    why: '',
-    reasons: [],
-  });
-  const shown = ['a', 'b', 'c'].map((title, atMs) => pacer.update(flash(title), atMs).caption);
-  expect(shown.at(-1)?.title).toBe('A lot just happened.');
-  expect(pacer.update(captionAfter(WRITE, CRASH), 10).caption.title).toContain('took over');
+it('does not return to an older write when a server comes back', () => {
+  expect(textAfter(WRITE, '@2000 crash 2', '@3000 start 2')).toBe(
+    'Server 3 is the leader. Server 2 is back, and follows it.',
+  );
+});
+
+it('puts an election down to the server whose return restored the quorum', () => {
+  expect(textAfter(WRITE, CRASH, '@3000 crash 2', '@5000 start 3')).toMatch(
+    /^The quorum is back, and server 1 is the leader\./,
+  );
+});
+
+it('says how a leader that did not stop was lost', () => {
+  expect(textAfter(WRITE, '@2000 freeze 3')).toMatch(/^Server 3 froze, and server 2 took over/);
+  expect(textAfter(WRITE, '@2000 partition 3 | 1 2')).toMatch(
+    /^Server 3 was cut off, and server 2/,
+  );
 });

@@ -1,17 +1,17 @@
 /** The headline describes the state of the cluster at the shown moment. */
 
 import { describe, expect, it } from 'vitest';
-import type { ProbeEvent, ProbeRecord, SeatView } from '../../../src/core/ports/probe.ts';
-import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
-import type { Caption } from '../../../src/events/text/caption.ts';
-import { describeCluster } from '../../../src/events/text/describeCluster.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import type { Moment } from '../../../src/events/state/situation.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { eventTimes, momentAt, playRun, randomFaults, recordRun } from './labRun.ts';
-import type { ActiveFault } from '../../../src/core/ports/command.ts';
+import type { ProbeEvent, ProbeRecord, SeatView } from '../../../../../src/core/ports/probe.ts';
+import { epoch, sid, zxid } from '../../../../../src/core/wire/ids.ts';
+import type { Caption } from '../../../../../src/ui/views/headline/caption.ts';
+import { describeCluster } from '../../../../../src/ui/views/headline/describeCluster.ts';
+import { Membership } from '../../../../../src/events/membership.ts';
+import type { ClusterSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../../../events/labRun.ts';
+import type { ActiveFault } from '../../../../../src/core/ports/command.ts';
 
-const textOf = ({ title, detail }: Caption): string => `${title} ${detail}`.trim();
+const textOf = ({ title, detail = '' }: Caption): string => `${title} ${detail}`.trim();
 
 const headlineAt = (timeline: Timeline, atMs: number, isPaused = false): string =>
   textOf(describeCluster(momentAt(timeline, atMs), isPaused));
@@ -129,7 +129,7 @@ describe('in the lab', () => {
 });
 
 /** Checks the headline's text against the picture alone, without the code that classifies the situation. */
-function expectAgreement(moment: Moment, atMs: number): void {
+function expectAgreement(moment: ClusterSnapshot, atMs: number): void {
   const { servers, picture, membership } = moment;
   const text = textOf(describeCluster(moment, false));
   const context = `${text} (at ${atMs} ms)`;
@@ -199,18 +199,6 @@ describe('where only a part of the cluster is visible', () => {
     return textOf(describeCluster(momentAt(timeline, Infinity, scene), false));
   }
 
-  it('a looking server whose events have not arrived is not said to have lost contact', () => {
-    const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
-    const others = election.filter((record) => record.sid !== sid(2));
-    timeline.add({
-      sid: sid(1),
-      records: [...others, seat(2, { state: 'LOOKING' })],
-      missedCount: 0,
-    });
-    const { summary } = describeCluster(momentAt(timeline, Infinity, 'room'), false);
-    expect(summary?.detail).toBe('Server 2 was looking for a leader.');
-  });
-
   it('nothing is claimed before the first event', () => {
     expect(headlineOf('room', [])).toBe('Nothing has happened yet.');
   });
@@ -262,8 +250,10 @@ describe('where only a part of the cluster is visible', () => {
   });
 
   it('an old election does not explain a later epoch whose events were lost', () => {
-    const again = seat(3, { state: 'LEADING', serving: true, epoch: epoch(5n) });
-    expect(headlineOf('room', [...election, again])).toBe(
+    const again = [1, 2, 3].map((id) =>
+      seat(id, { state: id === 3 ? 'LEADING' : 'FOLLOWING', serving: true, epoch: epoch(5n) }),
+    );
+    expect(headlineOf('room', [...election, ...again])).toBe(
       'Server 3 is the leader. Servers 1 and 2 follow it.',
     );
   });

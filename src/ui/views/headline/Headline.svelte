@@ -1,19 +1,19 @@
 <!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { findLeaderTimeout } from '../../../events/state/serverViews.ts';
-  import type { Caption } from '../../../events/text/caption.ts';
   import LoadError from '../../base/design/LoadError.svelte';
-  import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
-  import type { HeadlineMessage } from './headlineMessage.ts';
-  import { HeadlineState } from './headlineState.svelte.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import type { Caption, HeadlineMessage } from './caption.ts';
+  import { chooseHeadline } from './chooseHeadline.ts';
   import ReplayOffers from './ReplayOffers.svelte';
 
   interface Props {
     cluster: ClusterState;
     /** Replaces the description of the cluster. */
     message?: HeadlineMessage | null | undefined;
+    /** What the demo's workers are doing. */
+    story?: HeadlineMessage | null | undefined;
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
     why?: Snippet | undefined;
     /** Smaller type. Narrow panels get this without asking. */
@@ -27,6 +27,7 @@
   const {
     cluster,
     message: pageMessage = null,
+    story,
     why,
     isCompact = false,
     isBrief = false,
@@ -39,21 +40,16 @@
     !isBrief && !isCompact && cluster.scene !== 'logs' && replays.request === null,
   );
   /** The last election is old news while servers wait for the timeout that starts the next. */
-  const isCountingDown = $derived.by(() => {
-    const { servers, picture, timeline } = cluster;
-    return servers.some((server) => findLeaderTimeout(server, servers, picture, timeline) !== null);
-  });
-  const headline = new HeadlineState({
-    cluster: () => cluster,
-    // Nobody reads a caption behind the page's own message, and a brief one must keep up with a lesson's picture.
-    isPaced: () => message === null && !isBrief,
-  });
-  const shown = $derived(message ?? headline.caption);
+  const isCountingDown = $derived(
+    cluster.servers.some((server) => cluster.leaderTimeout(server) !== undefined),
+  );
+  const isPaused = $derived(!cluster.playhead.isLive && !cluster.playhead.isPlaying);
+  const caption = $derived(chooseHeadline(cluster.snapshot, { message, story, isPaused }));
   let held: Caption | null = $state.raw(null);
   const hasWhy = $derived(
     held !== null ||
       (message === null
-        ? headline.caption.why !== ''
+        ? caption.why !== undefined
         : why !== undefined && replays.narration === null),
   );
 
@@ -82,9 +78,15 @@
   ]}
 >
   <p>
-    <span aria-live="polite" aria-atomic="true" data-testid="why-now">
-      <strong class={{ error: message?.tone === 'danger' }}>{shown.title}</strong>
-      {isBrief && message === null ? '' : shown.detail}
+    <span
+      aria-live="polite"
+      aria-atomic="true"
+      data-testid="why-now"
+      data-topic={caption.topic}
+      data-leader={caption.leader}
+    >
+      <strong class={{ error: caption.tone === 'danger' }}>{caption.title}</strong>
+      {isBrief && message === null ? '' : caption.detail}
     </span>
     {#if hasWhy}
       <button
@@ -108,7 +110,7 @@
       bind:isOpen
       bind:held
       anchor={button}
-      caption={headline.caption}
+      {caption}
       content={message === null ? undefined : why}
     />
   {:catch}

@@ -1,11 +1,12 @@
 /** Whether this tab's server can serve clients and, if not, what would restore a quorum. The room simulator follows this advice. Pure. */
 
-import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
-import { majorityOf } from '../../../events/membership.ts';
-import { SUSPECT_ZXID, type Sid } from '../../../core/wire/ids.ts';
-import { cutsLink, type Halt } from '../../../events/state/recordedFaults.ts';
-import type { ActiveFault } from '../../../faults/faultState.ts';
-import { describePresent, isReachedOnlyBy, isVoting, type Present } from './roomPresent.ts';
+import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
+import { majorityOf } from '../../events/membership.ts';
+import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
+import { cutsLink, findHalt, type Halt } from '../../events/state/recordedFaults.ts';
+import type { ActiveFault } from '../../faults/faultState.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { canElect, reachUnder } from './reach.ts';
 
 type QuorumRemedy =
   /** A fault has halted these voters, and their cards can start or resume them. */
@@ -47,8 +48,12 @@ type Absence =
   | { readonly kind: 'wiped' };
 
 export interface Circumstances {
+  /** Whether this tab's link can take a voter's seat. */
+  readonly mayVote?: boolean;
   /** Whether this tab's link may end faults. */
   readonly mayControl?: boolean;
+  /** A new tab could not reach this room, so further servers must run in frames. */
+  readonly isOneWindow?: boolean;
   readonly isClosed?: boolean;
   /** A clause that says why this site's room server cannot be used. */
   readonly roomServerProblem?: string | null;
@@ -65,7 +70,8 @@ interface Shortage {
 
 /** `kind` is published as `data-standing` (docs/api.md). */
 export type RoomHealth =
-  | { readonly kind: 'serving' }
+  /** `quorum` is set if the server has yet to notice that the quorum is lost. */
+  | { readonly kind: 'serving'; readonly quorum?: RoomHealth }
   /** Enough voters are running. `waitsFor` is set if an election alone will not let this server in. */
   | {
       readonly kind: 'electing';
@@ -100,42 +106,61 @@ export type RoomHealth =
       readonly deletedData: 'recoverable' | 'lost' | null;
     };
 
-/** `mayVote`: whether this tab's link can take a voter's seat. */
+interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
+  readonly members: readonly Member[];
+  readonly faults: readonly ActiveFault[];
+}
+
 export function assessHealth(
   status: TabServerStatus,
-  present: Present,
-  mayVote: boolean,
-  circumstances: Circumstances = {},
+  snapshot: ClusterSnapshot & Pick<Room, 'members'>,
+  circumstances: Circumstances,
 ): RoomHealth {
-  const { members, voters, ownHalt: halt } = present;
+  const { servers, membership, hasQuorum, picture } = snapshot;
+  // A server that is on its way back needs no remedy.
+  const members = snapshot.members.map((member): Member => {
+    const { condition } = servers.find(({ sid }) => sid === Number(member.sid)) ?? {};
+    return condition === 'starting' || condition === 'reconnecting'
+      ? { ...member, presence: 'here', state: 'LOOKING' }
+      : member;
+  });
+  const room = { members, membership, hasQuorum, faults: picture.faults };
+  const voters = members.filter(({ kind }) => kind === 'participant');
+  const halt = findHalt(room.faults, Number(status.sid));
+  const shortage = hasQuorum ? null : { quorum: assessQuorum(room, circumstances) };
   if (status.stopped === null && halt === null)
-    return status.serving ? { kind: 'serving' } : assessQuorum(present, mayVote, circumstances);
+    return status.serving
+      ? { kind: 'serving', ...shortage }
+      : (shortage?.quorum ?? assessElection(members));
   const isDeleted = members.some(({ isSelf, disk }) => isSelf && disk === 'elsewhere');
   const isRecoverable = voters.filter(survivesDeletion).length >= majorityOf(voters.length);
   return {
     kind: 'stopped',
     reason: status.stopped ?? '',
     deletedData: isDeleted ? (isRecoverable ? 'recoverable' : 'lost') : null,
-    ...(hasFullDisk(present, status.sid) && { isDiskFull: true }),
-    ...(halt !== null && { halt }),
-    ...(halt !== null &&
-      !present.hasQuorum && { quorum: assessQuorum(present, mayVote, circumstances) }),
+    ...(hasFullDisk(room, status.sid) && { isDiskFull: true }),
+    ...(halt !== null && { halt, ...shortage }),
   };
 }
 
 const fillsDisk = (fault: ActiveFault): boolean => fault.kind === 'disk' && fault.state === 'full';
 
-const hasFullDisk = ({ faults }: Present, sid: Sid): boolean =>
+const hasFullDisk = ({ faults }: Room, sid: Sid): boolean =>
   faults.some((fault) => fillsDisk(fault) && fault.server === Number(sid));
 
 /** Tries the remedies from the least drastic: one server's fault, a new tab, Heal, and last another room. */
-function assessQuorum(
-  present: Present,
-  mayVote: boolean,
-  circumstances: Circumstances,
-): RoomHealth {
-  const { members, voters, faults, haltOf, findFewest } = present;
-  if (present.hasQuorum) return assessElection(members);
+function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
+  const { members, membership, faults } = room;
+  const { mayVote = true } = circumstances;
+  const voters = members.filter(({ kind }) => kind === 'participant');
+  const haltOf = (sid: Sid): Halt | null => findHalt(faults, Number(sid));
+  const rules = { membership, reaches: reachUnder(faults) };
+  /** The fewest of `candidates` that would restore the quorum beside `running`. Null if all of them would not. */
+  const findFewest = (
+    candidates: readonly Member[],
+    running: readonly Member[],
+  ): readonly Member[] | null =>
+    listSubsets(candidates).find((added) => canElect([...running, ...added], rules)) ?? null;
   const next = members.filter(({ isNextVoter }) => isNextVoter);
   const groups = next.length === 0 ? [voters] : [voters, next];
   /** How many more of the group a quorum would need if the `added` servers voted too. */
@@ -155,8 +180,7 @@ function assessQuorum(
   const missing = [...new Set(groups.flat())].filter((one) => !isJoinable(one));
   // A server with a full disk stops as soon as it must store a new epoch, and one with an empty disk has no vote.
   const usable = members.filter(
-    ({ sid, zxid }) =>
-      !hasFullDisk(present, sid) && haltOf(sid) !== 'wiped' && zxid !== SUSPECT_ZXID,
+    ({ sid, zxid }) => !hasFullDisk(room, sid) && haltOf(sid) !== 'wiped' && zxid !== SUSPECT_ZXID,
   );
   const [running, joinable] = [usable.filter(isVoting), usable.filter(isJoinable)];
   const candidates = missing.filter((one) => usable.includes(one));
@@ -196,11 +220,8 @@ function assessQuorum(
     });
   }
   if (isObstructed) {
-    const healed = describePresent(
-      members,
-      faults.filter(({ kind }) => kind === 'process'),
-    );
-    const after = assessQuorum(healed, mayVote, { ...circumstances, mayControl: true });
+    const healed = { ...room, faults: faults.filter(({ kind }) => kind === 'process') };
+    const after = assessQuorum(healed, { ...circumstances, mayControl: true });
     if (after.kind !== 'lostQuorum') return after;
     const cause = faults.some(cutsLink) ? 'split' : 'fullDisk';
     return advise({ kind: 'heal', cause, isEnough: after.remedy.kind === 'endHalt' });
@@ -281,6 +302,25 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
 }
 
 const sidsOf = (members: readonly Member[]): readonly Sid[] => members.map(({ sid }) => sid);
+
+/** The smallest first, and of equal ones those with the earliest items. A room has at most seven voters. */
+const listSubsets = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
+  items
+    .reduce<Item[][]>(
+      (subsets, item) => [...subsets, ...subsets.map((subset) => [...subset, item])],
+      [[]],
+    )
+    .sort((one, other) => one.length - other.length);
+
+/** A server with an empty disk runs, but may not vote. */
+const isVoting = ({ presence, state, zxid }: Member): boolean =>
+  presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
+
+/** Whether this tab is cut off from `member`, but hears from `other` that it has a working link to it. */
+const isReachedOnlyBy = (member: Member, other: Member): boolean =>
+  member.presence === 'cutOff' &&
+  other.link?.state === 'up' &&
+  other.links?.some(({ peer, state }) => peer === Number(member.sid) && state === 'up') === true;
 
 /** Whether it could form a quorum with a new tab. */
 const isJoinable = (member: Member): boolean => isVoting(member) && member.lacksSignalling !== true;

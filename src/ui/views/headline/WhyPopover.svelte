@@ -1,11 +1,11 @@
 <!-- Explains the headline: a plain paragraph first, then the election's candidates, and the events under "Details". -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Caption } from '../../../events/text/caption.ts';
+  import type { Caption } from './caption.ts';
   import GlossaryText from '../../base/design/GlossaryText.svelte';
   import Popover from '../../base/design/Popover.svelte';
   import CandidateTable from './CandidateTable.svelte';
-  import Evidence from './Evidence.svelte';
+  import Evidence from '../explain/Evidence.svelte';
 
   interface Props {
     isOpen: boolean;
@@ -33,11 +33,11 @@
   {#if content !== undefined && held === null}
     {@render content()}
   {:else}
-    <p><GlossaryText text={caption.why} /></p>
+    <p><GlossaryText text={caption.why ?? ''} /></p>
     {#if comparison !== null && comparison.runnerUp !== null}
       <CandidateTable {comparison} />
     {/if}
-    {#if caption.reasons.length > 0}
+    {#if caption.reasons !== undefined && caption.reasons.length > 0}
       <details ontoggle={({ currentTarget }) => (held = currentTarget.open ? caption : null)}>
         <summary class="muted small">Details</summary>
         {#each caption.reasons as reason (reason.id)}

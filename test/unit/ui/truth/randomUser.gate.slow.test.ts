@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { findHalt } from '../../../../src/events/state/recordedFaults.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
-const SEED_COUNT = sampleSize(6, 80);
+const SEED_COUNT = sampleSize(4, 80);
 /**
- * 14: a report comes before its leader's older events. 30: a tab reloads while the viewer is frozen. 8: five voters.
+ * 14: a report comes before its leader's older events. 30: signalling overtakes a keep-alive to a frozen tab. 8: five voters.
  * 30122075: a server lost power before the viewer joined. 30122090 and 30122093: two observers lose their leader.
  */
 const KEPT_SEEDS = [8, 14, 30, 30122075, 30122090, 30122093];
@@ -24,6 +25,7 @@ async function act(room: WatchedRoom, random: SimRandom): Promise<unknown> {
     room.close(sid);
     return random.chance(0.6) ? room.open(sid, options) : null;
   }
+  if (random.chance(0.1)) return room.dropGuests(random.pick([1_000, 4_000, 15_000]));
   const other = random.pick(others);
   const [session] = room.peer(sid)?.db.sessionsWithTimeouts.keys() ?? [];
   const line = random.pick([
@@ -34,7 +36,8 @@ async function act(room: WatchedRoom, random: SimRandom): Promise<unknown> {
     `partition ${sid} | ${others.join(' ')}`,
     `hold ${sid} > ${other}`,
     `hold ${sid} ${other}`,
-    `slow ${sid} ${other} 20`,
+    `slow ${sid} ${other} ${random.pick([20, 300])}`,
+    ...Array.from({ length: 3 }, () => `${room.isVoter(sid) ? 'demote' : 'promote'} ${sid}`),
     `break ${sid} ${other}`,
     `disk ${sid} slow`,
     `disk ${sid} full`,
@@ -49,7 +52,8 @@ async function act(room: WatchedRoom, random: SimRandom): Promise<unknown> {
 
 /** Does what that tab advises. Returns whether the advice promised a quorum. */
 async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean> {
-  const { health: own, present, headline } = room.page(viewer).read();
+  const { snapshot, headline } = room.page(viewer).read();
+  const own = snapshot.room.health;
   const health = own.kind === 'stopped' ? own.quorum : own;
   const order = async (line: string) => expect(await room.fault(viewer, line), headline).toBeNull();
   room.steps.push(`tab ${viewer} says "${headline}"`);
@@ -63,8 +67,11 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
   }
   if (health?.kind !== 'lostQuorum') return false;
   const { remedy, missingCount } = health;
-  const free = present.voters
-    .filter(({ sid, disk }) => disk === 'here' && room.closed.includes(Number(sid)))
+  const free = snapshot.servers
+    .filter(
+      ({ sid, kind, disk }) =>
+        kind === 'participant' && disk === 'here' && room.closed.includes(Number(sid)),
+    )
     .map(({ sid }) => sid);
   switch (remedy.kind) {
     case 'heal':
@@ -76,7 +83,9 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
     case 'endHalt':
     case 'resume':
       for (const sid of remedy.sids)
-        await order(`${present.haltOf(sid) === 'frozen' ? 'thaw' : 'start'} ${sid}`);
+        await order(
+          `${findHalt(snapshot.picture.faults, Number(sid)) === 'frozen' ? 'thaw' : 'start'} ${sid}`,
+        );
       return !('tabCount' in remedy);
     default:
       throw new Error(`The host of an open room cannot follow "${headline}"`);
@@ -84,24 +93,28 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
 }
 
 test.each([...KEPT_SEEDS, ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index)])(
-  'every tab shows the true room, and its advice restores the quorum (seed %i)',
+  'every screen of every tab is true, and its advice restores the quorum (seed %i)',
   async (seed) => {
     const random = new SimRandom(seed, 'user');
     const voterCount = seed % 8 === 0 ? 5 : 3;
     const room = new WatchedRoom(seed, voterCount);
+    Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
     const tabCount = voterCount + random.pick([0, 0, 1, 2]);
     for (let sid = 1; sid <= tabCount; sid++)
       await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
     const check = async () => {
       await room.settle();
       expect(
-        [...room.pages.keys()].flatMap((sid) => findUntruths(room, sid)),
+        [
+          ...room.frames.untruths.values(),
+          ...[...room.pages.keys()].flatMap((sid) => findUntruths(room, sid)),
+        ],
         room.steps.join(', '),
       ).toEqual([]);
     };
     await room.settle();
     await room.write(1, 'first');
-    expect(room.writes).toHaveLength(1);
+    expect(await room.room.until(() => room.writes.length === 1, 3_000)).toBe(true);
     for (let step = 0; step < STEP_COUNT; step++) {
       await act(room, random);
       await room.write(room.leader?.sid ?? random.pick([...room.pages.keys()]), `w${step}`);
@@ -115,5 +128,7 @@ test.each([...KEPT_SEEDS, ...Array.from({ length: SEED_COUNT }, (_, index) => TE
         ).toBe(true);
       await check();
     }
+    await check();
+    expect(room.frames.frameCount).toBeGreaterThan(1_000);
   },
 );

@@ -1,14 +1,15 @@
 /** What the headline and "Why?" say while the membership changes, and just after. Pure. */
 
-import { epochOf } from '../../core/wire/ids.ts';
-import { type Caption, leadsClaim } from './caption.ts';
-import { formatQuorum, formatTally, Membership } from '../membership.ts';
-import type { Explanation } from './reasons.ts';
-import { serverList, serverListTitle } from './sentence.ts';
-import { ignoresMajority, type Moment, type Voter } from '../state/situation.ts';
+import { epochOf } from '../../../core/wire/ids.ts';
+import type { Caption } from './caption.ts';
+import { formatQuorum, formatTally, Membership } from '../../../events/membership.ts';
+import type { Explanation } from '../../../events/text/reasons.ts';
+import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
+import type { SnapshotServer as Voter } from '../../snapshot/servers.ts';
 
 /** A second sentence for the leader's headline. */
-export interface ChangeRemark {
+interface ChangeRemark {
   readonly detail: string;
   readonly why: string;
   readonly reasons: readonly Explanation[];
@@ -19,19 +20,19 @@ const WHY_BOTH =
 export const WHY_HANDOVER =
   'A leader that loses its vote or its address names a successor when it commits the change (COMMITANDACTIVATE), so no election is needed. The successor starts a new epoch, and serves clients once a quorum of the new voters has synced with it.';
 
-const lastReportOf = (sid: number, { explanations }: Moment): Explanation | undefined =>
+const lastReportOf = (sid: number, { explanations }: ClusterSnapshot): Explanation | undefined =>
   explanations.findLast((each) => each.sid === sid && each.record.event.type === 'membership');
 
 /** Describes the change that the leader has proposed and not yet committed. */
-export function pendingChange(leader: Voter, moment: Moment): ChangeRemark | null {
-  const { membership, picture } = moment;
+export function pendingChange(leader: Voter, snapshot: ClusterSnapshot): ChangeRemark | null {
+  const { membership, picture } = snapshot;
   const { next } = membership;
   if (next === null) return null;
   // In a room, a follower's events can arrive before the leader's.
   const isOwn = leader.knownMembership.next !== null || epochOf(next.version) === leader.epoch;
   if (!isOwn) return null;
-  const reasons = [lastReportOf(leader.sid, moment) ?? []].flat();
-  if (membership.nextVoters === null || ignoresMajority(moment)) {
+  const reasons = [lastReportOf(leader.sid, snapshot) ?? []].flat();
+  if (membership.nextVoters === null || ignoresMajority(snapshot)) {
     return {
       detail: 'It has proposed a new configuration.',
       why: 'A reconfiguration is a transaction. It takes effect when it commits.',
@@ -59,9 +60,9 @@ function changeText(old: Membership, next: Membership, leader: number): string {
 }
 
 /** Describes the last change of voters, until a server starts or a leader is elected. */
-export function recentChange(leader: Voter, moment: Moment): ChangeRemark | null {
-  const { membership, explanations } = moment;
-  if (membership.next !== null || ignoresMajority(moment)) return null;
+export function recentChange(leader: Voter, snapshot: ClusterSnapshot): ChangeRemark | null {
+  const { membership, explanations } = snapshot;
+  if (membership.next !== null || ignoresMajority(snapshot)) return null;
   const joint = explanations
     .flatMap(({ record: { event } }) =>
       event.type === 'membership' ? (Membership.reportedIn(event) ?? []) : [],
@@ -105,7 +106,7 @@ export function recentChange(leader: Voter, moment: Moment): ChangeRemark | null
 }
 
 /** Names the servers that follow the leader without being members. */
-export function nonMembers({ servers }: Moment): ChangeRemark | null {
+export function nonMembers({ servers }: ClusterSnapshot): ChangeRemark | null {
   const sids = servers
     .filter(({ state, kind }) => state === 'FOLLOWING' && kind !== 'participant')
     .filter(({ standing }) => standing !== 'observer')
@@ -123,16 +124,12 @@ export function nonMembers({ servers }: Moment): ChangeRemark | null {
 }
 
 /** Two leaders that each have a quorum of their own voters. This needs a run with a rule switched off. */
-export function twoLeadersCaption(
-  leader: Voter,
-  others: readonly Voter[],
-  moment: Moment,
-): Caption | null {
-  const rival = others.find(
+export function twoLeadersCaption(leader: Voter, snapshot: ClusterSnapshot): Caption | null {
+  const rival = snapshot.servers.find(
     ({ state, isSynced, knownMembership }) =>
       state === 'LEADING' && isSynced && !knownMembership.hasSameVoters(leader.knownMembership),
   );
-  if (rival === undefined || moment.disabledRule !== 'bothMajorities') return null;
+  if (rival === undefined || snapshot.disabledRule !== 'bothMajorities') return null;
   const title = `${serverListTitle([leader.sid, rival.sid])} both lead.`;
   const detail = 'Each counts a different set of voters.';
   const votersOf = ({ sid, knownMembership }: Voter): string =>
@@ -140,15 +137,18 @@ export function twoLeadersCaption(
   return {
     title,
     detail,
-    claims: [title, detail, leadsClaim(leader.sid), leadsClaim(rival.sid)],
+    topic: 'leading',
     why: `${votersOf(leader)} ${votersOf(rival)} These majorities need not share a server, so both leaders can commit writes.`,
     reasons: [leader, rival].flatMap(({ history }) => history.reason ?? []),
   };
 }
 
 /** The moment after a leader has lost its vote, and before its successor leads. Null at any other moment. */
-export function handoverCaption(voting: readonly Voter[], moment: Moment): Caption | null {
-  const { membership } = moment;
+export function handoverCaption(
+  voting: readonly Voter[],
+  snapshot: ClusterSnapshot,
+): Caption | null {
+  const { membership } = snapshot;
   if (membership.version === 0n || voting.some(({ state }) => state === 'LOOKING')) return null;
   const former = voting
     .map(({ history }) => history.leader)
@@ -159,9 +159,8 @@ export function handoverCaption(voting: readonly Voter[], moment: Moment): Capti
   return {
     title,
     detail,
-    claims: [title, detail],
-    summary: { title: `Server ${former} gave up its vote and the lead.`, detail: '', claims: [] },
+    topic: 'electing',
     why: WHY_HANDOVER,
-    reasons: [lastReportOf(former, moment) ?? []].flat(),
+    reasons: [lastReportOf(former, snapshot) ?? []].flat(),
   };
 }

@@ -1,0 +1,112 @@
+/**
+ * The latest thing that has happened to an ensemble, which a room's headline reports once the room has settled. Only the
+ * latest is kept, so the headline cannot go back to older news. Pure.
+ */
+
+import type { ProbeEvent, ProbeRecord, RoomEvent } from '../../core/ports/probe.ts';
+import { counterOf } from '../../core/wire/ids.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
+import type { EnsemblePicture } from './ensemblePicture.ts';
+import { cutsLink, findHalt } from './recordedFaults.ts';
+
+export type News =
+  /** `isRestored`: there was no quorum until a server started. */
+  | { readonly kind: 'election'; readonly leader: number; readonly isRestored: boolean }
+  /** A voter has left or come back. `isNew`: it started with an empty disk. */
+  | { readonly kind: 'server'; readonly sid: number; readonly isNew?: boolean }
+  | { readonly kind: 'write' | 'healed' | 'voters' };
+
+type Before = Pick<EnsemblePicture, 'news' | 'servers' | 'membership' | 'faults'>;
+
+const isWrite = (txnType: number): boolean =>
+  ![OpCode.createSession, OpCode.closeSession, OpCode.reconfig].some((other) => other === txnType);
+
+/** Servers rejoin or elect a leader after these, and that is a part of the same news. */
+const hasEffects = (news: News | null): boolean =>
+  news?.kind === 'healed' || news?.kind === 'voters';
+
+/** `before` is the picture without this record, and `self` the viewing page's own server. */
+export function newsAfter(before: Before, record: ProbeRecord, self: number): News | null {
+  const { news, servers, membership } = before;
+  const { event } = record;
+  const sid = Number(record.sid);
+  switch (event.type) {
+    case 'proposed':
+      return isWrite(event.txnType) ? { kind: 'write' } : news;
+    case 'membership': {
+      const { version } = event.active;
+      return version > membership.version && counterOf(version) !== 0n && isLeading(before, sid)
+        ? { kind: 'voters' }
+        : news;
+    }
+    case 'established': {
+      if (hasEffects(news)) return news;
+      const stayed = [...servers].flatMap(([id, server]) => (server.hasJustStarted ? [] : id));
+      const isRestored = event.epoch > 1n && !membership.isQuorum(stayed.filter(isAwake(before)));
+      return { kind: 'election', leader: sid, isRestored };
+    }
+    case 'state':
+      return event.state === 'LOOKING' && membership.isVoter(sid)
+        ? newsAfterSearch(before, sid, event)
+        : news;
+    case 'presence':
+      if (event.state === 'here' || !membership.isVoter(event.peer)) return news;
+      if (event.state === 'closed' || event.state === 'crashed')
+        return newsAfterDeparture(before, Number(event.peer));
+      // Only this page has lost contact, and cannot know what happens in the meantime.
+      return sid === self && isAwake(before)(Number(event.peer)) ? null : news;
+    case 'deed':
+      return newsAfterFault(before, event);
+    default:
+      return news;
+  }
+}
+
+const isLeading = ({ servers }: Before, sid: number): boolean =>
+  servers.get(sid)?.state === 'LEADING';
+
+const isAwake =
+  ({ faults }: Before) =>
+  (sid: number): boolean =>
+    findHalt(faults, sid) === null;
+
+function newsAfterSearch(
+  { news, servers }: Before,
+  sid: number,
+  { cause }: Extract<ProbeEvent, { type: 'state' }>,
+): News | null {
+  if (cause.kind === 'started')
+    return { kind: 'server', sid, isNew: servers.get(sid)?.zxid === 0n };
+  // A server can notice the loss of the old leader after the others have elected a new one.
+  const isLate =
+    news?.kind === 'election' &&
+    news.leader !== sid &&
+    !(cause.kind === 'leaderLost' && Number(cause.leader) === news.leader);
+  return isLate || hasEffects(news) ? news : { kind: 'server', sid };
+}
+
+/** A page can learn how the old leader ended after it has learned who took over. */
+function newsAfterDeparture(before: Before, sid: number): News | null {
+  const { news, servers } = before;
+  const isOldLeader =
+    news?.kind === 'election' &&
+    news.leader !== sid &&
+    (isLeading(before, sid) || !servers.has(sid));
+  return isOldLeader ? news : { kind: 'server', sid };
+}
+
+function newsAfterFault(
+  before: Before,
+  { faults, by }: Extract<RoomEvent, { type: 'deed' }>,
+): News | null {
+  const { news, membership } = before;
+  if (faults === undefined) return news;
+  if (before.faults.some(cutsLink) && !faults.some(cutsLink)) return { kind: 'healed' };
+  // One Heal can end its faults in several events, and only the first says who ordered it.
+  if (news?.kind === 'healed' && by === undefined) return news;
+  const sid = membership.voters.find(
+    (voter) => findHalt(before.faults, voter) !== findHalt(faults, voter),
+  );
+  if (sid === undefined) return hasEffects(news) ? null : news;
+  return findHalt(faults, sid) === null ? { kind: 'server', sid } : newsAfterDeparture(before, sid);
+}

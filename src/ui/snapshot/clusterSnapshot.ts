@@ -1,0 +1,234 @@
+/**
+ * Builds the snapshot of a cluster at one moment. The title, header, headline, cards, strands, advice, guide and demo read
+ * only the snapshot, so they cannot contradict each other. Pure.
+ */
+
+import type { RuleId } from '../../core/base/ruleSwitches.ts';
+import {
+  type SessionId,
+  sessionIdToString,
+  SUSPECT_ZXID,
+  sid as sidOf,
+} from '../../core/wire/ids.ts';
+import type { Membership } from '../../events/membership.ts';
+import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import { serverViews } from '../../events/state/serverViews.ts';
+import type { Timeout } from '../../events/state/timeouts.ts';
+import type { Explanation } from '../../events/text/reasons.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
+import type { TxnLabels } from '../../events/txns/txnLabels.ts';
+import type { TxnLogs } from '../../events/txns/txnLogs.ts';
+import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import { findPhase, type Phase } from './phase.ts';
+import { canElect, type Reaches } from './reach.ts';
+import { assessHealth, type Circumstances, type RoomHealth } from './roomHealth.ts';
+import { readReports, type Reports, type RoomInput } from './roomReports.ts';
+import { describeServers, isUp, type Scene, type SnapshotServer } from './servers.ts';
+import { classify, type Situation } from './situation.ts';
+
+export interface ClusterSnapshot {
+  readonly scene: Scene;
+  /** The rule or bug fix that is switched off in a simulated run. */
+  readonly disabledRule: RuleId | null;
+  /** Each active or proposed voter, present or not, and every other known server, in order of id. */
+  readonly servers: readonly SnapshotServer[];
+  /** Says what a quorum is: during a change of voters, a majority of both sets. */
+  readonly membership: Membership;
+  readonly reaches: Reaches;
+  /** The leader that can commit writes. One that is cut off does not count, even before it has noticed. */
+  readonly leader: SnapshotServer | null;
+  /** There is such a leader, or the running voters can elect one. */
+  readonly hasQuorum: boolean;
+  readonly situation: Situation;
+  readonly phase: Phase;
+  /** The details: votes, connections, timeouts, faults and the latest news. */
+  readonly picture: EnsemblePicture;
+  readonly txnLogs: TxnLogs;
+  readonly labels: TxnLabels;
+  /** The latest explanations, in chronological order. */
+  readonly explanations: readonly Explanation[];
+  /** Null except at the live moment of a room. */
+  readonly room: RoomFacts | null;
+}
+
+export interface RoomFacts {
+  /** This tab's server. A halted one does not serve and has no leader, whatever it last reported. */
+  readonly status: TabServerStatus;
+  /** The members' reports, with the roles and votes that `servers` has. */
+  readonly members: readonly Member[];
+  readonly faults: readonly RoomFault[];
+  readonly circumstances: Circumstances;
+  readonly health: RoomHealth;
+  /** `health`, if the user should hear of it now. Null while the room may still recover by itself. */
+  readonly advice: RoomHealth | null;
+  /** This tab's server serves, and gets every committed write. */
+  readonly isCurrent: boolean;
+  /** A new leader that has waited a while for its supporters, and steps down at this timeout. */
+  readonly stalledLeader: (Timeout & { readonly sid: number }) | null;
+  /** When a wait ends, so that the snapshot must be built again even if nothing else changes. */
+  readonly expiresMs: number;
+  /** For the next snapshot. */
+  readonly reports: Reports;
+  readonly unsettledMs: number | null;
+}
+
+export type RoomSnapshot = ClusterSnapshot & { readonly room: RoomFacts };
+
+export interface Moment {
+  readonly scene: Scene;
+  readonly atMs: number;
+  /** The server of the viewing tab, or 0. */
+  readonly self: number;
+  /** The tab joined the room later, so it has only a part of the events. */
+  readonly isBeforeJoining?: boolean;
+}
+
+/** The last election may be long ago. */
+const EXPLANATION_COUNT = 400;
+/** A server that has found no leader for this long needs more than an election. */
+const ADVICE_DELAY_MS = 4_000;
+/** Each step of starting an epoch takes one round trip. */
+const STALL_MS = 2_500;
+
+/** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
+const MAJORITY_RULES: readonly RuleId[] = [
+  'quorum',
+  'majority',
+  'observers',
+  'bothMajorities',
+  'fix-2959',
+];
+
+export const ignoresMajority = ({ disabledRule }: Pick<ClusterSnapshot, 'disabledRule'>): boolean =>
+  MAJORITY_RULES.some((rule) => rule === disabledRule);
+
+/** `reports` are those of a live room. The lab, lessons, films, logs and a room's past have only events. */
+export function buildSnapshot(
+  timeline: Timeline,
+  { scene, atMs, self, isBeforeJoining = false }: Moment,
+  live: { readonly reports: Reports; readonly nowMs: number } | null = null,
+): ClusterSnapshot {
+  const [picture, txnLogs] = [timeline.pictureAt(atMs), timeline.logsAt(atMs)];
+  const reports = live?.reports ?? null;
+  if (live !== null) {
+    picture.confirm(live.reports);
+    txnLogs.confirm({ ...live.reports, seats: picture.seats }, live.nowMs);
+  }
+  const { membership } = picture;
+  const explanations = timeline.reasonsUntil(atMs, EXPLANATION_COUNT);
+  const reaches: Reaches = (one, other) =>
+    picture.cable(one, other) !== 'held' && picture.cable(other, one) !== 'held';
+  const sources = { scene, picture, explanations, membership, reaches, reports, isBeforeJoining };
+  const servers = describeServers(serverViews(picture, { self }), sources);
+  const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));
+  const situation = classify(voters, sources);
+  const leader = situation.kind === 'leading' ? situation.leader : null;
+  // A server with an empty disk runs, but may not vote.
+  const voting = voters.filter(
+    (one) => isUp(one) && picture.seats.get(one.sid)?.zxid !== SUSPECT_ZXID,
+  );
+  const hasQuorum = leader !== null || canElect(voting, sources);
+  const facts = { servers, membership, reaches, leader, hasQuorum, situation, picture };
+  return {
+    ...facts,
+    scene,
+    disabledRule: timeline.disabledRule,
+    phase: findPhase(facts, reports),
+    txnLogs,
+    labels: timeline.labels,
+    explanations,
+    room: null,
+  };
+}
+
+/** The live moment of a room. `previous` is the last snapshot, which shows who has just come back. */
+export function buildRoomSnapshot(
+  timeline: Timeline,
+  input: RoomInput,
+  previous: RoomSnapshot | null,
+): RoomSnapshot {
+  const { faults, circumstances, nowMs } = input;
+  const reports = readReports(input, previous?.room.reports ?? null);
+  const moment = { scene: 'room', atMs: Infinity, self: Number(input.status.sid) } as const;
+  const snapshot = buildSnapshot(timeline, moment, { reports, nowMs });
+  const { servers, membership, leader, phase, reaches } = snapshot;
+  const self = servers.find(({ isSelf }) => isSelf);
+  const status: TabServerStatus = {
+    ...input.status,
+    servers: membership.voters.map((sid) => sidOf(sid)),
+    ...(self?.condition === 'starting' && { stopped: null, isLoading: true }),
+    ...(self?.halt && { serving: false, readOnly: false, leader: null }),
+  };
+  const members = reports.members.map((member) => mergeMember(member, snapshot));
+  const health = assessHealth(status, { ...snapshot, members }, circumstances);
+
+  const unsettledMs = phase.kind === 'settled' ? null : (previous?.room.unsettledMs ?? nowMs);
+  const adviceMs = (unsettledMs ?? -Infinity) + ADVICE_DELAY_MS;
+  const isComing = phase.kind === 'starting' || phase.kind === 'reconnecting';
+  const isDue =
+    health.kind === 'stopped' ||
+    (health.kind !== 'serving' && phase.kind === 'offline') ||
+    phase.kind === 'settled' ||
+    (health.kind === 'electing' && !isComing && nowMs >= adviceMs);
+  const wait = findLeaderWait(snapshot, timeline);
+  const stalledMs = wait === null ? Infinity : wait.endsAtMs - wait.timeoutMs + STALL_MS;
+  const waits = [
+    adviceMs,
+    stalledMs,
+    ...[...reports.arrivals.values()].map(({ untilMs }) => untilMs),
+  ];
+  return {
+    ...snapshot,
+    room: {
+      status,
+      members,
+      faults,
+      circumstances,
+      health,
+      advice: isDue ? health : null,
+      isCurrent: leader !== null && self !== undefined && isInSync(self, { leader, reaches }),
+      stalledLeader: nowMs >= stalledMs ? wait : null,
+      expiresMs: Math.min(...waits.filter((untilMs) => untilMs > nowMs)),
+      reports,
+      unsettledMs,
+    },
+  };
+}
+
+function findLeaderWait(
+  { situation, picture }: ClusterSnapshot,
+  timeline: Timeline,
+): RoomFacts['stalledLeader'] {
+  if (situation.kind !== 'elected' && situation.kind !== 'isolated') return null;
+  const { sid, serving } = situation.leader;
+  const timeout = serving ? null : picture.timeouts.ofNewLeader(sid);
+  return timeout && { sid, ...timeline.localize(timeout) };
+}
+
+/** Whether it gets every committed write. A server that is cut off from the leader does not, even before it has noticed. */
+export const isInSync = (
+  { sid, serving, epoch }: SnapshotServer,
+  { leader, reaches }: Pick<ClusterSnapshot, 'leader' | 'reaches'>,
+): boolean =>
+  serving &&
+  leader !== null &&
+  reaches(leader.sid, sid) &&
+  (epoch ?? leader.epoch) === (leader.epoch ?? epoch);
+
+export const isSessionCutOff = ({ picture }: ClusterSnapshot, id: SessionId): boolean =>
+  picture.faults.some((fault) => fault.kind === 'cutOff' && fault.client === sessionIdToString(id));
+
+function mergeMember(member: Member, { servers, membership }: ClusterSnapshot): Member {
+  const server = servers.find(({ sid }) => sid === Number(member.sid));
+  if (server === undefined) return member;
+  const { sid, kind, state, serving, halt } = server;
+  return {
+    ...member,
+    kind,
+    isNextVoter: membership.nextVoters?.isVoter(sid),
+    // The advice needs the last role of a server that this tab does not hear.
+    state: halt === null ? (state ?? member.state) : null,
+    serving,
+    ...(halt !== null && { readOnly: false }),
+  };
+}

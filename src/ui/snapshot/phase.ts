@@ -1,0 +1,67 @@
+/** Whether a cluster has settled, and if not, what it is waiting for. Pure. */
+
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { canElect } from './reach.ts';
+import type { Reports } from './roomReports.ts';
+import { type Condition, isUp, sidsOf, type SnapshotServer } from './servers.ts';
+
+export type Phase =
+  /** Nothing will change by itself: a leader serves everybody in reach, or a majority is missing. */
+  | { readonly kind: 'settled' }
+  /** This tab has lost contact with the room. */
+  | { readonly kind: 'offline' }
+  /** A quorum runs, but has no leader that can commit. This includes the wait for a timeout. */
+  | { readonly kind: 'electing' }
+  | { readonly kind: 'starting' | 'joining' | 'reconnecting'; readonly sids: readonly number[] };
+
+type Facts = Pick<
+  ClusterSnapshot,
+  'servers' | 'membership' | 'situation' | 'hasQuorum' | 'reaches' | 'picture'
+>;
+
+/** A server that gets a new role or leader from a reconfiguration reconnects, although it had not lost contact. */
+export const isChangingRole = ({ state, kind, history }: SnapshotServer): boolean =>
+  (state === 'OBSERVING' && kind === 'participant') ||
+  (state === 'FOLLOWING' && history.cause?.kind === 'reconfigured');
+
+export function findPhase(facts: Facts, reports: Reports | null): Phase {
+  const { servers, membership, situation, hasQuorum, reaches, picture } = facts;
+  const self = servers.find(({ isSelf }) => isSelf);
+  // Other observers come and go without changing anything for this tab.
+  const relevant = servers.filter((one) => one === self || membership.allVoters.includes(one.sid));
+  const inCondition = (wanted: Condition): readonly number[] =>
+    sidsOf(relevant.filter(({ condition }) => condition === wanted));
+  const [starting, reconnecting] = [inCondition('starting'), inCondition('reconnecting')];
+
+  if (reports?.isOffline === true) return { kind: 'offline' };
+  // What this server's disk holds decides the advice.
+  if (self?.condition === 'starting') return { kind: 'starting', sids: [self.sid] };
+  if (self && relevant.some(({ sid }) => reports?.arrivals.get(sid)?.awaits === 'ownLink'))
+    return { kind: 'reconnecting', sids: [self.sid] };
+  if (!hasQuorum) {
+    // While this server serves, a silent one may only be slow.
+    const possible = relevant.filter((one) => isUp(one) || one.condition === 'unreachable');
+    return { kind: self?.serving === true && canElect(possible, facts) ? 'electing' : 'settled' };
+  }
+  if (reconnecting.length > 0) return { kind: 'reconnecting', sids: reconnecting };
+  if (situation.kind !== 'leading') {
+    const running = relevant.filter(({ condition }) => condition === 'running');
+    return starting.length > 0 && !canElect(running, facts)
+      ? { kind: 'starting', sids: starting }
+      : { kind: 'electing' };
+  }
+  if (starting.length > 0) return { kind: 'starting', sids: starting };
+  const { leader, followers, missing } = situation;
+  const joining = relevant.filter(
+    (one) =>
+      one.condition === 'running' &&
+      one.state !== 'LEADING' &&
+      reaches(leader.sid, one.sid) &&
+      (one === self || !missing.includes(one)) &&
+      (!one.isSynced || situation.joining.includes(one)) &&
+      !isChangingRole(one) &&
+      // A quorum is enough for the leader to serve, and the last steps of the others are a part of that election.
+      !(picture.news?.kind === 'election' && followers.includes(one)),
+  );
+  return joining.length > 0 ? { kind: 'joining', sids: sidsOf(joining) } : { kind: 'settled' };
+}

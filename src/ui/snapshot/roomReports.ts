@@ -1,0 +1,201 @@
+/** Reads what a tab knows of its room without any event: who is present, whose reports are current, and who is on its way back. Pure. */
+
+import type { SeatView } from '../../core/ports/probe.ts';
+import { pickStatus } from '../../core/ports/serverStatus.ts';
+import { Membership } from '../../events/membership.ts';
+import type { RoomReports } from '../../events/state/ensemblePicture.ts';
+import { findHalt, type Halt } from '../../events/state/recordedFaults.ts';
+import { listActiveFaults } from '../../room/control/faultText.ts';
+import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import type { Circumstances } from './roomHealth.ts';
+
+/** A live room, as one tab knows it at one instant. */
+export interface RoomInput {
+  readonly status: TabServerStatus;
+  readonly members: readonly Member[];
+  readonly faults: readonly RoomFault[];
+  readonly circumstances: Circumstances;
+  /** By the clock of the tab's events. */
+  readonly nowMs: number;
+}
+
+/** A server that is expected to join. Until `untilMs`, it is no sign of trouble that it has no role or no peer link. */
+export interface Arrival {
+  /**
+   * `start`: its tab has opened or its fault has ended, and it has not reported since. `link`: it is awake again, or with
+   * `ownLink` this tab is, and their peer link is not up yet. `join`: it only has to find the leader.
+   */
+  readonly awaits: 'start' | 'link' | 'ownLink' | 'join';
+  readonly untilMs: number;
+}
+
+export interface Reports extends RoomReports {
+  readonly members: readonly Member[];
+  readonly arrivals: ReadonlyMap<number, Arrival>;
+  /** This tab hears nothing from other browsers, and so does not know what their servers do. */
+  readonly isOffline: boolean;
+  readonly lacksRoomServer: boolean;
+}
+
+/** A server that is present reports within milliseconds, and a tab that is in the room answers a greeting as soon. */
+const ANSWER_MS = 3_000;
+/** A peer link takes up to 4 s to come back, and longer on a busy machine. */
+const LINK_MS = 10_000;
+
+/** The tab of such a server sends no keep-alives, so the others close their links to it. */
+const isMute = (halt: Halt | null): boolean => halt === 'frozen' || halt === 'poweredOff';
+const isLost = ({ presence }: Member): boolean => presence === 'silent' || presence === 'cutOff';
+const isGone = (member: Member): boolean => member.presence !== 'here' && !isLost(member);
+/** Two observers need no link. */
+const isLinked = ({ presence, link }: Member): boolean =>
+  presence === 'here' && (link === null || link.state === 'up');
+
+export const toSeatView = (member: Member): SeatView => ({
+  kind: member.kind,
+  disk: member.disk,
+  presence: member.presence,
+  leader: member.leader,
+  ...pickStatus(member),
+});
+
+/** `previous` is the result of the last call. It shows what has just changed. */
+export function readReports(input: RoomInput, previous: Reports | null): Reports {
+  const { status } = input;
+  const self = Number(status.sid);
+  const faults = listActiveFaults(input.faults);
+  const isMuted = (sid: number | bigint): boolean => isMute(findHalt(faults, Number(sid)));
+  const membership = readMembership(input);
+  const lacksRoomServer = (input.circumstances.roomServerProblem ?? null) !== null;
+  const hearsNobody = !isMuted(self) && hearsNoOtherBrowser(input, membership, isMuted);
+  const isBackOnline =
+    previous?.isOffline === true &&
+    (!hearsNobody || (previous.lacksRoomServer && !lacksRoomServer));
+  const arrivals =
+    previous === null || (hearsNobody && lacksRoomServer)
+      ? new Map<number, Arrival>()
+      : trackArrivals(input, faults, previous, isBackOnline);
+  const isOffline =
+    hearsNobody &&
+    ![...arrivals.values()].some(({ awaits }) => awaits === 'link' || awaits === 'ownLink');
+
+  // A tab without links cannot notice that another's silence has ended. Signalling still brings their reports.
+  const members = input.members.map((member): Member => {
+    const hasNoLinks = isMuted(self) || arrivals.get(Number(member.sid))?.awaits === 'ownLink';
+    if (member.isSelf) return { ...member, leader: Number(status.leader) || undefined };
+    return hasNoLinks && member.presence === 'silent' && !isMuted(member.sid)
+      ? { ...member, presence: 'here' }
+      : member;
+  });
+  const find = (sid: number): Member | undefined =>
+    members.find((each) => Number(each.sid) === sid);
+
+  // Observers have no link to each other, and the voters forward their reports.
+  const hasVoterLink = members.some(
+    ({ kind, link }) => kind === 'participant' && link?.state === 'up',
+  );
+  const isHeard = (member: Member): boolean =>
+    member.isSelf ||
+    (!isMuted(self) &&
+      isLinked(member) &&
+      (member.link !== null || member.kind === 'participant' || hasVoterLink));
+  const lastKnown = new Set(
+    members
+      .filter(
+        (one) => one.state === null || findHalt(faults, Number(one.sid)) !== null || !isHeard(one),
+      )
+      .map(({ sid }) => Number(sid)),
+  );
+  const linkFrom = (from: number, to: number): Member['link'] => {
+    if (from === self) return isMuted(self) ? null : (find(to)?.link ?? null);
+    return lastKnown.has(from)
+      ? null
+      : (find(from)?.links?.find(({ peer }) => peer === to) ?? null);
+  };
+
+  return {
+    seats: new Map(members.map((member) => [Number(member.sid), toSeatView(member)])),
+    members,
+    faults,
+    membership,
+    lastKnown,
+    arrivals,
+    isOffline,
+    lacksRoomServer,
+    linkBetween: (one, other) =>
+      other === self ? linkFrom(other, one) : (linkFrom(one, other) ?? linkFrom(other, one)),
+  };
+}
+
+function readMembership({ status, members }: RoomInput): Membership {
+  const sidsOf = (fits: (member: Member) => boolean | undefined): readonly number[] =>
+    members.filter(fits).map(({ sid }) => Number(sid));
+  const next = sidsOf(({ isNextVoter }) => isNextVoter);
+  return new Membership(status.servers, {
+    observers: sidsOf(({ kind }) => kind === 'observer'),
+    version: status.votersVersion,
+    next: next.length === 0 ? null : new Membership(next),
+  });
+}
+
+/** Whether the room may well go on without this browser, which would not hear of it. */
+function hearsNoOtherBrowser(
+  { members, circumstances }: RoomInput,
+  membership: Membership,
+  isMuted: (sid: bigint) => boolean,
+): boolean {
+  const remote = members.filter(({ isSelf, disk }) => !isSelf && disk !== 'here');
+  const lost = remote.filter(
+    (one) => one.kind === 'participant' && isLost(one) && !isMuted(one.sid),
+  );
+  const local = members.filter((one) => !remote.includes(one) && !isGone(one));
+  const isQuorum = (group: readonly Member[]): boolean =>
+    membership.isQuorum(group.map(({ sid }) => sid));
+  return (
+    lost.length > 0 &&
+    !remote.some(({ link }) => link?.state === 'up') &&
+    !isQuorum(local) &&
+    ((circumstances.roomServerProblem ?? null) !== null || isQuorum(lost))
+  );
+}
+
+function trackArrivals(
+  { members, status, nowMs }: RoomInput,
+  faults: Reports['faults'],
+  previous: Reports,
+  isBackOnline: boolean,
+): Reports['arrivals'] {
+  const hasWoken = (sid: number): boolean =>
+    isMute(findHalt(previous.faults, sid)) && !isMute(findHalt(faults, sid));
+  const isSelfBack = isBackOnline || hasWoken(Number(status.sid));
+  const expect = (awaits: Arrival['awaits'], waitMs: number): Arrival => ({
+    awaits,
+    untilMs: nowMs + waitMs,
+  });
+
+  function findArrival(member: Member, sid: number): Arrival | undefined {
+    const before = previous.members.find((each) => each.sid === member.sid);
+    const wasHalted = findHalt(previous.faults, sid) !== null;
+    if (!member.isSelf && hasWoken(sid)) return expect('link', LINK_MS);
+    if (wasHalted || before === undefined || isGone(before)) return expect('start', ANSWER_MS);
+    if (!member.isSelf && isSelfBack)
+      return expect('ownLink', member.presence === 'cutOff' ? ANSWER_MS : LINK_MS);
+    return previous.arrivals.get(sid);
+  }
+
+  return new Map(
+    members.flatMap((member): [number, Arrival][] => {
+      const sid = Number(member.sid);
+      const arrival = findArrival(member, sid);
+      if (arrival === undefined || nowMs >= arrival.untilMs) return [];
+      if (isGone(member) || findHalt(faults, sid) !== null) return [];
+      const { awaits } = arrival;
+      if (awaits === 'join') return member.serving && isLinked(member) ? [] : [[sid, arrival]];
+      if (awaits === 'start')
+        return [[sid, member.state === null ? arrival : expect('join', LINK_MS)]];
+      if (!isLinked(member)) return [[sid, arrival]];
+      // A server that had lost power starts again.
+      const isStarting = awaits === 'link' && member.state === null;
+      return [[sid, isStarting ? expect('start', ANSWER_MS) : expect('join', LINK_MS)]];
+    }),
+  );
+}

@@ -1,0 +1,161 @@
+/** Classifies the roles of the voters at one moment: who leads, who follows, and how far an election has come. Pure. */
+
+import { canCommit, type RunningServer } from '../../events/committingLeader.ts';
+import type { Membership } from '../../events/membership.ts';
+import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import type { Reaches } from './reach.ts';
+import type { Reports } from './roomReports.ts';
+import { isUp, type Scene, sidsOf, type SnapshotServer as Voter } from './servers.ts';
+
+export interface Leading {
+  readonly kind: 'leading';
+  readonly leader: Voter;
+  readonly followers: readonly Voter[];
+  /** The other servers that can reach the leader, but do not follow it yet. */
+  readonly joining: readonly Voter[];
+  /** The servers that are known not to reach the leader. */
+  readonly missing: readonly Voter[];
+}
+
+export type Situation =
+  /** The leader can commit. */
+  | Leading
+  /** No server has reported a state. */
+  | { readonly kind: 'starting'; readonly starting: readonly Voter[] }
+  /** The winner of the election has not synced a quorum yet. */
+  | { readonly kind: 'elected'; readonly leader: Voter }
+  /** A server still leads, but too few servers follow it. `others` are running and out of its reach. */
+  | { readonly kind: 'isolated'; readonly leader: Voter; readonly others: readonly Voter[] }
+  /** The followers still follow a leader that is not running, or of which nothing is known. */
+  | { readonly kind: 'leaderAway'; readonly leader: Voter; readonly followers: readonly Voter[] }
+  | { readonly kind: 'electing'; readonly voting: readonly Voter[] }
+  | { readonly kind: 'noQuorum'; readonly up: readonly Voter[] };
+
+interface Facts {
+  readonly scene: Scene;
+  readonly membership: Membership;
+  readonly picture: EnsemblePicture;
+  readonly reaches: Reaches;
+  readonly reports: Reports | null;
+}
+
+/** The quorum that these servers need. A change in flight binds only the servers that have heard of it. */
+export const membershipOf = (
+  group: readonly Voter[],
+  { membership }: Pick<Facts, 'membership'>,
+): Membership =>
+  group.some(({ knownMembership }) => knownMembership.next !== null)
+    ? membership
+    : membership.withNext(null);
+
+const isQuorum = (group: readonly Voter[], facts: Facts): boolean =>
+  membershipOf(group, facts).isQuorum(sidsOf(group));
+
+/** Whether `other` may be able to exchange messages with `server`. */
+function mayReach(server: Voter, other: Voter, facts: Facts): boolean {
+  const { scene, picture, reaches, reports } = facts;
+  if (other === server || (scene === 'logs' && other.condition === 'unknown')) return true;
+  if (!reaches(server.sid, other.sid)) return false;
+  const link = picture.link(server.sid, other.sid)?.state;
+  // A server that this page has lost may still have a link to another one.
+  if (other.condition === 'unreachable') return !server.isSelf && link === 'up';
+  // Reports of links lag behind those of roles, so a server that follows or is arriving needs none.
+  const isExpected =
+    reports !== null &&
+    ((other.history.leader === server.sid && other.state === 'FOLLOWING') ||
+      [server, other].some(({ sid }) => reports.arrivals.has(sid)));
+  return isUp(other) && (isExpected || (link !== 'down' && link !== 'silent'));
+}
+
+/** `voters` are the active and the proposed ones. */
+export function classify(voters: readonly Voter[], facts: Facts): Situation {
+  const reachOf = (server: Voter): readonly Voter[] =>
+    voters.filter((other) => mayReach(server, other, facts));
+
+  const leaderships = voters
+    .filter(({ state }) => state === 'LEADING')
+    .sort((a, b) => Number((b.epoch ?? 0n) - (a.epoch ?? 0n)))
+    .map((leader) => classifyLeader(leader, reachOf(leader), voters, facts));
+  const leadership =
+    leaderships.find(({ kind }) => kind === 'leading') ??
+    leaderships.find(({ kind }) => kind === 'elected') ??
+    leaderships[0];
+  if (leadership !== undefined) return leadership;
+
+  const up = voters.filter(isUp);
+  const running = up.filter(({ condition }) => condition === 'running');
+  const hasLeft = ({ condition, halt, presence, history }: Voter): boolean =>
+    halt !== null ||
+    condition === 'frozen' ||
+    presence === 'closed' ||
+    presence === 'crashed' ||
+    (condition === 'down' && history.reason !== null);
+  if (running.length === 0 && (up.length > 0 || !voters.some(hasLeft))) {
+    return { kind: 'starting', starting: up };
+  }
+
+  const side = up.map(reachOf).find((group) => isQuorum(group, facts));
+  const followers = running.filter(({ state }) => state === 'FOLLOWING');
+  const away = voters.find(
+    (voter) =>
+      !isUp(voter) &&
+      followers.some(({ history }) =>
+        history.leader === null ? voter.lastState === 'LEADING' : history.leader === voter.sid,
+      ),
+  );
+  if (away !== undefined && (side !== undefined || away.condition !== 'down')) {
+    const loyal = followers.filter(({ history }) => (history.leader ?? away.sid) === away.sid);
+    return { kind: 'leaderAway', leader: away, followers: loyal };
+  }
+  if (side !== undefined) {
+    return { kind: 'electing', voting: side.filter(({ condition }) => condition === 'running') };
+  }
+  const unknown = voters.filter(({ condition }) => condition === 'unknown');
+  return isQuorum(unknown, facts) ? { kind: 'starting', starting: [] } : { kind: 'noQuorum', up };
+}
+
+/** Nothing is known about a server that this page does not hear. */
+function toRunning(voter: Voter): RunningServer {
+  const { sid, state, isSynced, epoch, history } = voter;
+  if (!isUp(voter)) return { sid };
+  return {
+    sid,
+    state,
+    serving: isSynced,
+    leader: state === 'FOLLOWING' ? (history.leader ?? undefined) : null,
+    epoch: isSynced ? (epoch ?? undefined) : undefined,
+  };
+}
+
+function classifyLeader(
+  leader: Voter,
+  reach: readonly Voter[],
+  voters: readonly Voter[],
+  facts: Facts,
+): Situation {
+  const missing = voters.filter((voter) => !reach.includes(voter));
+  const visible = reach.filter((voter) => voter !== leader && isUp(voter));
+  const followers = visible.filter(
+    ({ state, history }) => state === 'FOLLOWING' && (history.leader ?? leader.sid) === leader.sid,
+  );
+  const joining = visible.filter((voter) => !followers.includes(voter));
+  const isolated = { kind: 'isolated', leader, others: missing.filter(isUp) } as const;
+  if (!isQuorum(reach, facts)) return isolated;
+  if (!leader.isSynced) return { kind: 'elected', leader };
+  const hasQuorum = (sids: readonly number[]): boolean =>
+    isQuorum(
+      reach.filter(({ sid }) => sids.includes(sid)),
+      facts,
+    );
+  if (
+    canCommit(toRunning(leader), reach.map(toRunning), { reaches: () => true, isQuorum: hasQuorum })
+  )
+    return { kind: 'leading', leader, followers, joining, missing };
+  // A new leader's report arrives before its own events, and those before the events of the servers that joined it.
+  const late = joining.filter(
+    ({ epoch, history }) =>
+      (epoch ?? 0n) < (leader.epoch ?? 0n) &&
+      (!leader.history.isSynced || history.supported === leader.sid),
+  );
+  return isQuorum([leader, ...followers, ...late], facts) ? { kind: 'elected', leader } : isolated;
+}

@@ -1,0 +1,237 @@
+/** The headline of a cluster whose leader has a quorum. Its second sentence gives the most notable fact. Pure. */
+
+import { counterOf, epochOf } from '../../../core/wire/ids.ts';
+import { formatQuorum } from '../../../events/membership.ts';
+import { type Election, findElection } from '../../../events/text/candidates.ts';
+import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import { zxidText } from '../../../events/text/zxidText.ts';
+import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
+import { isChangingRole } from '../../snapshot/phase.ts';
+import { sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts';
+import type { Leading } from '../../snapshot/situation.ts';
+import { type Caption, reasonsOf } from './caption.ts';
+import { nonMembers, pendingChange, recentChange, WHY_HANDOVER } from './reconfigCaption.ts';
+
+/** A second sentence and its explanation. */
+type Remark = Partial<Caption>;
+
+export const WHY_JOINING =
+  'A server that finds a working leader joins it, and the leader stays. The leader sends the transactions it is missing (DIFF), has it drop those that the leader lacks (TRUNC), or sends a snapshot (SNAP).';
+
+/** What matters more than any news. */
+export const findWarning = (situation: Leading, snapshot: ClusterSnapshot): Remark | null =>
+  divergence(situation) ??
+  formerLeader(situation, snapshot) ??
+  pendingChange(situation.leader, snapshot);
+
+export function leaderCaption(
+  situation: Leading,
+  snapshot: ClusterSnapshot,
+  isPaused: boolean,
+): Caption {
+  const { leader, followers } = situation;
+  const election = findElection(snapshot.explanations, leader.sid, leader.epoch);
+  // A room reports an election or a change of voters as news, so that it never returns to an older one.
+  const hasNews = snapshot.scene !== 'room';
+  const isFresh = hasNews && election !== null && isUnchangedSince(election, situation, snapshot);
+  const remark =
+    findWarning(situation, snapshot) ??
+    (isPaused ? pendingWrite(situation, snapshot) : null) ??
+    (isFresh ? null : (joiners(situation, snapshot) ?? absentees(situation, snapshot))) ??
+    (hasNews ? recentChange(leader, snapshot) : null) ??
+    nonMembers(snapshot);
+  return {
+    topic: 'leading',
+    leader: leader.sid,
+    title: `Server ${leader.sid} is the leader.`,
+    ...(remark ?? {
+      detail: followersText(followers, snapshot),
+      ...explainLeader(leader, election, snapshot),
+      ...(isFresh && describeVictory(election, snapshot)),
+    }),
+  };
+}
+
+export const explainLeader = (
+  leader: Voter,
+  election: Election | null,
+  snapshot: ClusterSnapshot,
+): Remark => ({
+  why:
+    leader.history.cause?.kind === 'reconfigured'
+      ? WHY_HANDOVER
+      : explainElection(leader.sid, election, snapshot),
+  comparison: election,
+  reasons: election?.reasons ?? reasonsOf([leader]),
+});
+
+/** Says why the winner won. Null if it had no rival. */
+export function describeVictory(
+  election: Election,
+  { disabledRule }: ClusterSnapshot,
+): Remark | null {
+  // Without these, a vote does not go to the newest log.
+  const detail =
+    disabledRule === 'history' || disabledRule === 'fix-2845' ? null : victoryText(election);
+  const sid = Number(election.winner.leader);
+  const isNew = (election.previousLeader ?? sid) !== sid;
+  return detail === null
+    ? null
+    : { detail, ...(isNew && { title: `Server ${sid} is the new leader.` }) };
+}
+
+/** Whether exactly the servers that elected the leader have followed it, without rejoining or changing the members. */
+function isUnchangedSince(
+  { voters }: Election,
+  { leader, followers, joining, missing }: Leading,
+  { membership: { version }, explanations }: ClusterSnapshot,
+): boolean {
+  const hasVoted = ({ sid }: Voter): boolean => voters.includes(sid);
+  const lastRoleIndex = (server: Voter): number =>
+    explanations.findLastIndex(
+      ({ sid, record: { event } }) =>
+        sid === server.sid && event.type === 'state' && event.state !== 'LOOKING',
+    );
+  const isReconfigured = epochOf(version) === leader.epoch && counterOf(version) !== 0n;
+  return (
+    !isReconfigured &&
+    !missing.some((voter) => hasVoted(voter) || lastRoleIndex(voter) > lastRoleIndex(leader)) &&
+    followers.every((voter) => hasVoted(voter) && voter.history.cause?.kind !== 'joined') &&
+    joining.every((voter) => hasVoted(voter) && (voter.picture?.finalizeWait ?? null) !== null)
+  );
+}
+
+function victoryText({ winner, runnerUp, decidedBy }: Election): string | null {
+  if (runnerUp === null || decidedBy === null) return null;
+  switch (decidedBy) {
+    case 'peerEpoch':
+      return `It had seen a later epoch than server ${runnerUp.leader}.`;
+    case 'zxid':
+      return `Its log was newer than server ${runnerUp.leader}’s.`;
+    case 'leader':
+      return winner.zxid === 0n
+        ? 'The logs were all empty, so the highest id won.'
+        : `Its log was as new as server ${runnerUp.leader}’s, and its id is higher.`;
+  }
+}
+
+function explainElection(
+  leader: number,
+  election: Election | null,
+  snapshot: ClusterSnapshot,
+): string {
+  // The membership may have changed since the election.
+  const won = election?.reasons.find(({ record }) => record.event.type === 'state');
+  const membership = won?.membership ?? snapshot.membership;
+  const quorum = formatQuorum(membership);
+  if (membership.allVoters.length === 1)
+    return 'A majority of one server is that server, so it elects itself.';
+  return election === null
+    ? `A leader needs the votes of ${quorum}. This page has no record of the election that server ${leader} won.`
+    : `Server ${leader} won the votes of a quorum, at least ${quorum}. Servers vote for the candidate with the newest log, so that no committed write is lost.`;
+}
+
+function followersText(followers: readonly Voter[], { membership }: ClusterSnapshot): string {
+  if (membership.voterCount === 1) return 'It is the only voter, so it is a quorum by itself.';
+  if (followers.length === 0) return '';
+  const names = serverListTitle(sidsOf(followers));
+  return followers.length === 1 ? `${names} follows it.` : `${names} follow it.`;
+}
+
+function divergence({ followers }: Leading): Remark | null {
+  const server = followers.find(({ history }) => history.hasDiverged);
+  if (server === undefined) return null;
+  return {
+    detail: `Server ${server.sid}’s data differs from the leader’s.`,
+    why: 'Every transaction carries a digest of the leader’s data tree. This server computed a different one after applying it.',
+    reasons: reasonsOf([server]),
+  };
+}
+
+function formerLeader({ missing, joining }: Leading, snapshot: ClusterSnapshot): Remark | null {
+  const server = [...missing, ...joining].find(({ state }) => state === 'LEADING');
+  if (server === undefined) return null;
+  return {
+    detail: ignoresMajority(snapshot)
+      ? `Server ${server.sid} also acts as a leader.`
+      : `Server ${server.sid} still thinks it leads, but has no quorum.`,
+    sids: [server.sid],
+    why: 'A leader finds out that it was replaced only when its followers stop answering. Until then it can propose writes, but no quorum will acknowledge them.',
+    reasons: reasonsOf([server]),
+  };
+}
+
+/** Only in the lab: a room drops some write events under load, so its latest write may be long committed. */
+function pendingWrite({ leader }: Leading, snapshot: ClusterSnapshot): Remark | null {
+  const { picture, membership, scene, disabledRule } = snapshot;
+  const { write } = picture;
+  if (scene !== 'lab' || write === null || write.isCommitted) return null;
+  if (epochOf(write.zxid) !== leader.epoch || write.zxid <= (leader.applied ?? 0n)) return null;
+  const { quorumSize, voterCount } = membership;
+  return {
+    detail:
+      ignoresMajority(snapshot) || disabledRule === 'everybody'
+        ? `It has proposed ${zxidText(write.zxid)}, and has not committed it yet.`
+        : `It is waiting for ${quorumSize} of ${voterCount} servers to acknowledge ${zxidText(write.zxid)}.`,
+    why: 'The leader sends each write to its followers (PROPOSAL). A server acknowledges it once it is on disk (ACK). The leader commits it when a quorum has acknowledged it, counting itself.',
+  };
+}
+
+function joiners(situation: Leading, { scene, disabledRule }: ClusterSnapshot): Remark | null {
+  const followers = situation.followers.filter((voter) => !isChangingRole(voter));
+  const joining = situation.joining.filter((voter) => !isChangingRole(voter));
+  // Logs do not always record the end of a sync.
+  const skipsSync = scene === 'logs' || disabledRule === 'catchUp';
+  const syncing = skipsSync ? [] : followers.filter(({ isSynced }) => !isSynced);
+  const about = [...joining, ...syncing];
+  if (about.length === 0) return null;
+  const names = serverListTitle(sidsOf(about));
+  const isOne = about.length === 1;
+  const catchingUp = isOne ? `${names} is catching up.` : `${names} are catching up.`;
+  const notYet = isOne ? `${names} does not follow it yet.` : `${names} do not follow it yet.`;
+  return {
+    topic: 'joining',
+    sids: sidsOf(about),
+    detail: joining.length === 0 ? catchingUp : notYet,
+    why: WHY_JOINING,
+    reasons: reasonsOf(about),
+  };
+}
+
+function absentees(
+  { missing }: Leading,
+  { membership, disabledRule }: ClusterSnapshot,
+): Remark | null {
+  const [first] = missing;
+  if (first === undefined) return null;
+  const { quorumSize, voterCount } = membership;
+  const left = voterCount - missing.length;
+  const spare = left - quorumSize;
+  const absence =
+    missing.length === 1 ? absenceText(first) : `It cannot reach ${serverList(sidsOf(missing))}.`;
+  return {
+    detail:
+      disabledRule === 'everybody'
+        ? `${absence} In this run, a write needs every server.`
+        : `${absence} ${left} of ${voterCount} servers are still a quorum.`,
+    why:
+      spare === 0
+        ? `A write needs ${quorumSize} of the ${voterCount} servers, so the cluster keeps working. If one more server fails, it stops.`
+        : `A write needs ${quorumSize} of the ${voterCount} servers, so the cluster keeps working. It can lose ${spare} more.`,
+    topic: 'missing',
+    sids: sidsOf(missing),
+    reasons: reasonsOf(missing),
+  };
+}
+
+function absenceText({ sid, condition, presence }: Voter): string {
+  if (condition === 'frozen') return `Server ${sid} is frozen.`;
+  if (condition === 'down') {
+    return presence === 'closed' || presence === 'crashed'
+      ? `Server ${sid} is down.`
+      : `Server ${sid} is not running.`;
+  }
+  return condition === 'unreachable' && presence === 'silent'
+    ? `Server ${sid} is not responding.`
+    : `Server ${sid} is cut off.`;
+}

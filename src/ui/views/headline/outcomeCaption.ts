@@ -1,0 +1,169 @@
+/** In a room that has settled, the headline reports the latest news: a new leader, a write, a Heal, or a server's return. Pure. */
+
+import { counterOf, epochOf } from '../../../core/wire/ids.ts';
+import type { News } from '../../../events/state/news.ts';
+import { findElection } from '../../../events/text/candidates.ts';
+import { pathText } from '../../../events/text/pathText.ts';
+import { serverListTitle } from '../../../events/text/sentence.ts';
+import { lastZxid } from '../../../events/txns/logRuns.ts';
+import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
+import type { Leading } from '../../snapshot/situation.ts';
+import type { Caption } from './caption.ts';
+import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
+import { recentChange } from './reconfigCaption.ts';
+
+/** An epoch with more transactions than this has a program writing, whose writes are too many to read about. */
+const MAX_NARRATED_COUNT = 50n;
+const MAX_PATH_LENGTH = 30;
+
+export const END_VERBS: Readonly<Record<End, string>> = {
+  poweredOff: 'lost power',
+  crashed: 'crashed',
+  closed: 'closed',
+  stopped: 'stopped',
+};
+
+type Outcome = Partial<Omit<Caption, 'topic'>>;
+
+const nameWrite = (path: string): string =>
+  path.length > MAX_PATH_LENGTH ? 'the last write' : `the write to ${pathText(path)}`;
+
+/** Null if the news is not worth a sentence, or the servers' present state does not bear it out. */
+export function describeOutcome(snapshot: ClusterSnapshot): Caption | null {
+  const { scene, phase, situation, picture } = snapshot;
+  if (scene !== 'room' || phase.kind !== 'settled' || situation.kind !== 'leading') return null;
+  if (picture.news === null || findWarning(situation, snapshot) !== null) return null;
+  const { sid } = situation.leader;
+  const outcome = describeNews(picture.news, situation, snapshot);
+  return (
+    outcome && { topic: 'news', leader: sid, title: `Server ${sid} is the leader.`, ...outcome }
+  );
+}
+
+function describeNews(news: News, situation: Leading, snapshot: ClusterSnapshot): Outcome | null {
+  const isComplete = situation.missing.every(({ condition }) => condition === 'down');
+  switch (news.kind) {
+    case 'election':
+      return news.leader === situation.leader.sid
+        ? describeNewLeader(news.isRestored, situation, snapshot)
+        : null;
+    case 'server':
+      return isComplete ? describeReturn(news, situation, snapshot) : null;
+    case 'healed':
+      return isComplete ? describeHeal(situation, snapshot) : null;
+    case 'voters':
+      return isComplete ? recentChange(situation.leader, snapshot) : null;
+    case 'write':
+      return describeWrite(situation, snapshot);
+  }
+}
+
+function describeNewLeader(
+  isRestored: boolean,
+  situation: Leading,
+  snapshot: ClusterSnapshot,
+): Outcome | null {
+  const { leader, missing } = situation;
+  const election = findElection(snapshot.explanations, leader.sid, leader.epoch);
+  if (election === null) return null;
+  const former = missing.find(({ sid }) => sid === election.previousLeader);
+  if (missing.some((voter) => voter !== former && voter.condition !== 'down')) return null;
+  const explanation = explainLeader(leader, election, snapshot);
+  const victory = describeVictory(election, snapshot);
+  if (isRestored) {
+    const title = `The quorum is back, and server ${leader.sid} is the leader.`;
+    return { ...explanation, ...victory, title };
+  }
+  if (former === undefined) return victory && { ...explanation, ...victory };
+  const committed = snapshot.txnLogs.logs.get(former.sid)?.committed;
+  const hasAllData = committed !== undefined && election.winner.zxid >= committed;
+  return {
+    ...explanation,
+    sids: [former.sid],
+    title: `Server ${former.sid} ${describeLoss(former)}, and server ${leader.sid} took over.`,
+    detail: hasAllData ? 'The data is still there.' : victory?.detail,
+  };
+}
+
+function describeLoss(former: SnapshotServer): string {
+  if (former.condition === 'down') return END_VERBS[endOf(former)];
+  if (former.condition === 'frozen') return 'froze';
+  return former.condition === 'running' ? 'was cut off' : 'stopped responding';
+}
+
+function describeReturn(
+  { sid, isNew }: Extract<News, { kind: 'server' }>,
+  situation: Leading,
+  snapshot: ClusterSnapshot,
+): Outcome | null {
+  const { leader, followers } = situation;
+  if (followers.find((one) => one.sid === sid)?.history.cause?.kind !== 'joined') return null;
+  const catchUp = describeCatchUp(situation, snapshot);
+  const about = { sids: [sid], why: WHY_JOINING };
+  if (catchUp?.sids?.includes(sid) === true) return catchUp;
+  if (isNew !== true) return { ...about, detail: `Server ${sid} is back, and follows it.` };
+  return sid > leader.sid
+    ? { ...about, detail: `Server ${sid} came later, and ids count only in an election.` }
+    : null;
+}
+
+function describeHeal(situation: Leading, snapshot: ClusterSnapshot): Outcome {
+  const voters = situation.missing.length === 0 ? 'Every voter' : 'Every running voter';
+  return {
+    detail: `The network is healed. ${describeCatchUp(situation, snapshot)?.detail ?? `${voters} is in sync with it again.`}`,
+    why: 'A server that was cut off joins the leader that the majority has. It drops any write that this leader lacks (TRUNC), and receives those that it missed (DIFF).',
+  };
+}
+
+function describeCatchUp(
+  { leader, followers }: Leading,
+  snapshot: ClusterSnapshot,
+): Outcome | null {
+  // The syncs before the epoch is established belong to the election.
+  const event = snapshot.explanations.findLast(
+    ({ sid, record: { event: each } }) =>
+      sid === leader.sid &&
+      (each.type === 'established' ||
+        (each.type === 'syncChosen' && snapshot.membership.isVoter(each.learner))),
+  )?.record.event;
+  if (event?.type !== 'syncChosen') return null;
+  const server = followers.find(({ sid }) => sid === Number(event.learner));
+  if (server === undefined) return null;
+  if ((snapshot.picture.lastWrite ?? 0n) > event.leaderZxid) return null;
+  const paths = (event.recentTxns ?? []).flatMap(({ zxid, path }) =>
+    zxid > event.learnerZxid ? (path ?? []) : [],
+  );
+  const last = paths.at(-1);
+  if (last === undefined) return null;
+  const received =
+    event.sync === 'SNAP'
+      ? `a snapshot that includes ${nameWrite(last)}`
+      : paths.length === 1
+        ? nameWrite(last)
+        : `the writes that it had missed, up to ${nameWrite(last)}`;
+  return {
+    sids: [server.sid],
+    detail: `Server ${server.sid} caught up: it received ${received}.`,
+    why: 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF) or a snapshot (SNAP), and only then may the server answer clients.',
+  };
+}
+
+function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot): Outcome | null {
+  const { lastWrite: zxid } = snapshot.picture;
+  if (zxid === null || epochOf(zxid) !== leader.epoch || zxid > (leader.applied ?? 0n)) return null;
+  const path = snapshot.labels.find(zxid)?.path ?? null;
+  if (path === null || counterOf(zxid) > MAX_NARRATED_COUNT) return null;
+  // A server that left after the write is the later news.
+  const hasMissed = ({ sid, condition }: SnapshotServer): boolean =>
+    condition === 'down' && lastZxid(snapshot.txnLogs.logs.get(sid)?.runs ?? []) < zxid;
+  if (!missing.every(hasMissed) || snapshot.membership.voterCount === 1) return null;
+  const absent = sidsOf(missing);
+  return {
+    detail:
+      absent.length === 0
+        ? `A majority saved ${nameWrite(path)}.`
+        : `It committed ${nameWrite(path)}. ${serverListTitle(absent)} missed it.`,
+    why: 'The leader gives each write a zxid and sends it to its followers. The write is committed when the leader hears that a majority has saved it, so it survives the loss of any minority.',
+  };
+}

@@ -1,0 +1,101 @@
+/** What the headline of a live room says while the room changes: one sentence in the present tense. Pure. */
+
+import { compareCandidates, findElection } from '../../../events/text/candidates.ts';
+import { serverListTitle } from '../../../events/text/sentence.ts';
+import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { endOf, sidsOf } from '../../snapshot/servers.ts';
+import { type Caption, reasonsOf } from './caption.ts';
+import { explainVoting, explainWinning } from './describeCluster.ts';
+import { WHY_JOINING } from './leaderCaption.ts';
+
+/** Says that this tab does not know the room, since any description of it would be a guess. */
+export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot): Caption | null {
+  if (phase.kind === 'offline') {
+    return {
+      topic: 'offline',
+      title:
+        room?.reports.lacksRoomServer === true
+          ? 'This tab has lost its connection to the room.'
+          : 'This tab hears no server of another browser.',
+      detail: 'It cannot tell whether the others have a quorum.',
+      why: 'A server cannot tell a failure of its own network from a failure of all the others. Either way it has no quorum, so it stops serving clients. It reconnects by itself.',
+    };
+  }
+  return scene === 'room' && servers.some(({ condition }) => condition === 'unknown')
+    ? {
+        topic: 'unknown',
+        title: 'This tab had not joined yet.',
+        detail: 'It knows only a part of what happened.',
+      }
+    : null;
+}
+
+export function describePhase(snapshot: ClusterSnapshot): Caption | null {
+  const { phase, room, leader, servers } = snapshot;
+  if (room === null || phase.kind === 'settled' || phase.kind === 'offline') return null;
+  if (phase.kind === 'electing') return describeElection(snapshot);
+  const { kind: topic, sids } = phase;
+  const subject = `${serverListTitle(sids)} ${sids.length === 1 ? 'is' : 'are'}`;
+  switch (topic) {
+    case 'starting':
+      return {
+        topic,
+        sids,
+        title: `${subject} starting.`,
+        why: 'A server first loads its newest snapshot and replays the log after it. Only then does it look for a leader.',
+      };
+    case 'reconnecting':
+      return {
+        topic,
+        sids,
+        title: sids.includes(Number(room.status.sid))
+          ? 'This tab is reconnecting to the room.'
+          : `${subject} reconnecting.`,
+        why: 'Tabs close their peer link when they have not heard each other for a while. They need a new one before their servers can connect.',
+      };
+    case 'joining':
+      return (
+        leader && {
+          topic,
+          sids,
+          leader: leader.sid,
+          title: `${subject} joining the leader, server ${leader.sid}.`,
+          why: WHY_JOINING,
+          reasons: reasonsOf(servers.filter(({ sid }) => sids.includes(sid))),
+        }
+      );
+  }
+}
+
+/** Null while the servers wait for a timeout, which the description of the cluster explains. */
+function describeElection(snapshot: ClusterSnapshot): Caption | null {
+  const { situation, servers, explanations, room } = snapshot;
+  if (situation.kind === 'isolated') return null;
+  if (situation.kind === 'leaderAway') {
+    const { leader } = situation;
+    if (leader.condition !== 'down' || endOf(leader) === 'poweredOff') return null;
+  }
+  // Beside an old leader's card, a winner would look like a contradiction.
+  const leaders = servers.filter(({ state }) => state === 'LEADING');
+  if (situation.kind === 'elected' && leaders.length === 1) {
+    const { leader } = situation;
+    if (leader.history.cause?.kind === 'reconfigured') return null;
+    return {
+      topic: 'electing',
+      leader: leader.sid,
+      title: room?.stalledLeader
+        ? `Server ${leader.sid} won, but too few servers have joined it, so it will step down when its timeout (initLimit) expires.`
+        : `Server ${leader.sid} has won the election, and is waiting for its followers.`,
+      why: explainWinning(leader, snapshot),
+      comparison: findElection(explanations, leader.sid, null),
+    };
+  }
+  const voting = servers.filter(({ state, kind }) => state === 'LOOKING' && kind === 'participant');
+  return {
+    topic: 'electing',
+    title: 'The servers are electing a leader.',
+    why: explainVoting(voting, snapshot),
+    comparison: compareCandidates(explanations, sidsOf(voting)),
+    reasons: reasonsOf(voting),
+  };
+}

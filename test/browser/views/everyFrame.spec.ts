@@ -1,0 +1,125 @@
+/** Records every change of a page along the README's path, and checks that no frame contradicts itself or goes back. */
+
+import type { Page } from '@playwright/test';
+import { closeTab, openTab, status, write } from '../../../src/testing/playwright/fixtures.ts';
+import { expect, test } from '../harness/servers.ts';
+import { newLink } from '../harness/room.ts';
+
+/** Runs in the page, before its own scripts. */
+function recordFrames(): void {
+  const all = (id: string) => [...document.querySelectorAll<HTMLElement>(`[data-testid=${id}]`)];
+  const text = (element?: Element) => element?.textContent.replace(/\s+/g, ' ').trim() ?? '';
+  const read = () => ({
+    title: document.title,
+    header: all('my-state')[0]?.dataset['state'],
+    standing: all('standing')[0]?.dataset['standing'],
+    headline: text(all('why-now')[0]),
+    topic: all('why-now')[0]?.dataset['topic'],
+    leader: all('why-now')[0]?.dataset['leader'],
+    data: text(all('no-data')[0]),
+    cards: all('member').map((card) => ({
+      sid: card.dataset['sid'],
+      state: card.dataset['state'],
+      text: text(card),
+    })),
+  });
+  const frames: ReturnType<typeof read>[] = [];
+  Object.assign(globalThis, { recordedFrames: frames });
+  new MutationObserver(() => {
+    const frame = read();
+    if (JSON.stringify(frame) !== JSON.stringify(frames.at(-1))) frames.push(frame);
+  }).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
+}
+
+interface Frame {
+  title: string;
+  header?: string;
+  standing?: string;
+  headline: string;
+  topic?: string;
+  leader?: string;
+  data: string;
+  cards: { sid: string; state: string; text: string }[];
+}
+
+const TITLES: Record<string, string> = {
+  LOOKING: 'Looking',
+  FOLLOWING: 'Follower',
+  LEADING: 'Leader',
+};
+
+function* findContradictions(frame: Frame, sid: number) {
+  const { title, header = '', standing, topic, leader, cards } = frame;
+  const leading = cards.filter(({ state }) => state === 'LEADING').map((card) => card.sid);
+  if (!title.startsWith(`Server ${sid}: ${TITLES[header]}`))
+    yield 'the title differs from the header';
+  if (cards.find((card) => card.sid === `${sid}`)?.state !== header)
+    yield 'the card differs from the header';
+  if (leader !== undefined && leading.join() !== leader) yield 'the cards show another leader';
+  if (standing === 'serving' && header === 'LOOKING') yield 'a looking server serves';
+  if (topic === 'noQuorum' && cards.filter(({ state }) => state !== 'ABSENT').length > 1)
+    yield 'a majority runs';
+  if (cards.some(({ text }) => /Stopped|No answer|Unreachable/.test(text)))
+    yield 'no server was stopped or lost';
+}
+
+/** The frames since the last call, each of which must agree with itself. */
+async function takeFrames(page: Page): Promise<Frame[]> {
+  const { sid } = await status(page);
+  const frames = await page.evaluate(() =>
+    (globalThis as unknown as { recordedFrames: Frame[] }).recordedFrames.splice(0),
+  );
+  // The diagram draws its cards once it has measured its size.
+  const drawn = frames.filter(({ cards }) => cards.length > 0);
+  expect(drawn.length).toBeGreaterThan(0);
+  for (const frame of drawn)
+    expect([...findContradictions(frame, sid)], JSON.stringify(frame)).toEqual([]);
+  return drawn;
+}
+
+const listHeadlines = (frames: readonly Frame[]): string[] =>
+  frames.map(({ headline }) => headline).filter((text, at, all) => text !== all[at - 1]);
+
+test(
+  'every frame is true while tabs form a quorum, lose their leader and get it back',
+  { tag: '@gate' },
+  async ({ context, appUrl }) => {
+    await context.addInitScript(recordFrames);
+    const headline = (page: Page) => page.getByTestId('why-now');
+    const one = await openTab(context, appUrl + newLink(3));
+    await expect(headline(one)).toContainText('Open one more');
+    const two = await openTab(context, one.url());
+    await expect(headline(one)).toContainText('Server 2 is the leader');
+    const three = await openTab(context, one.url());
+    await expect(headline(three)).toContainText('Server 3 came later');
+    await write(one, '/hello', 'world');
+    for (const page of [one, two, three]) {
+      await expect(headline(page)).toContainText('saved the write to /hello');
+      await takeFrames(page);
+    }
+
+    await closeTab(two);
+    for (const page of [one, three]) {
+      const outcome = 'Server 2 closed, and server 3 took over. The data is still there.';
+      await expect(headline(page)).toHaveText(outcome);
+      await expect(page.getByTestId('watch-election')).toBeVisible();
+      const frames = await takeFrames(page);
+      const isBefore = ({ headline: text }: Frame) => text.includes('/hello');
+      const order = frames.map((frame) =>
+        isBefore(frame) ? 0 : frame.topic === 'electing' ? 1 : frame.headline === outcome ? 2 : NaN,
+      );
+      expect(
+        order.filter((step) => step >= 0).toSorted(),
+        listHeadlines(frames).join('\n'),
+      ).toEqual(order);
+    }
+
+    const back = await openTab(context, one.url());
+    for (const page of [back, one, three]) {
+      await expect(headline(page)).toContainText('Server 2 is back');
+      const frames = await takeFrames(page);
+      expect(JSON.stringify(frames)).not.toMatch(/empty log|No data yet|This tab is server|hello/);
+      expect(frames.filter(({ topic }) => topic === 'noQuorum' || topic === 'blocked')).toEqual([]);
+    }
+  },
+);

@@ -1,0 +1,194 @@
+/** Checks every screen of every tab, also while the room changes: against itself, and against what the servers have just done. */
+
+import type { QuorumPeer } from '../../../../src/core/quorum/quorumPeer.ts';
+import type { Screen, SimPage } from './simPage.ts';
+import type { WatchedRoom } from './watchedRoom.ts';
+
+/** A screen may show the room as it was this long ago. */
+const MAX_AGE_MS = 1_000;
+/** A page can hear of a fault before the server that it is for. */
+const MAX_LEAD_MS = 300;
+/** A simulated peer link that has lost a packet stays broken until WebRTC gives up on it. */
+const LINK_RECOVERY_MS = 8_000;
+const POLL_MS = 250;
+
+/** Read from the servers' memory and the network, without the product's rules. */
+function readTruth(room: WatchedRoom) {
+  const tabs = room.room.tabs.filter(({ member }) => member !== null);
+  const servers = new Map(
+    tabs.map((tab) => {
+      const { run, host } = tab.server;
+      const { isFrozen } = host.condition;
+      const peer = run?.peer ?? null;
+      return [
+        tab.seated.sid,
+        { tab, isFrozen, isOn: tab.seated.run.running, peer, status: peer?.status() },
+      ];
+    }),
+  );
+  const awake = [...servers]
+    .filter(([, { isOn, isFrozen }]) => isOn && !isFrozen)
+    .map(([sid]) => sid);
+  const isOnline = (one: number, other: number) => {
+    const browsers = [one, other].map((sid) => servers.get(sid)?.tab.browser);
+    return browsers[0] === browsers[1] || browsers.every((each) => each?.connection === 'online');
+  };
+  const isHeld = (from: number, to: number) =>
+    servers
+      .get(to)
+      ?.tab.seated.control.faults.some(
+        ({ server, part, state }) => server === to && part === `from ${from}` && state === 'held',
+      );
+  const reaches = (one: number, other: number) =>
+    isOnline(one, other) && !isHeld(one, other) && !isHeld(other, one);
+  const isQuorum = (sids: number[], judge: number) => {
+    const { active, next } = (servers.get(judge)?.peer as QuorumPeer | null)?.configs ?? {};
+    const voterSets = [active, next].flatMap((config) =>
+      config ? [[...config.votingMembers.keys()]] : [],
+    );
+    return (
+      voterSets.length > 0 &&
+      voterSets.every(
+        (voters) => 2 * voters.filter((sid) => sids.includes(Number(sid))).length > voters.length,
+      )
+    );
+  };
+  const leader = awake.find((sid) => {
+    const { state, serving } = servers.get(sid)?.status ?? {};
+    const follows = (other: number) =>
+      reaches(sid, other) && servers.get(other)?.status?.leader === BigInt(sid);
+    return state === 'LEADING' && serving && isQuorum(awake.filter(follows), sid);
+  });
+  const voting = awake.filter((sid) => servers.get(sid)?.status?.zxid !== -1n);
+  const groups = voting.reduce<number[][]>(
+    (all, sid) => [
+      ...all,
+      ...all
+        .filter((group) => group.every((other) => reaches(sid, other)))
+        .map((group) => [...group, sid]),
+    ],
+    [[]],
+  );
+  const canElect = groups.some(
+    (group) => group.length > 0 && group.every((sid) => isQuorum(group, sid)),
+  );
+  const isSplit = room.room.time.nowMs < room.offlineUntilMs + LINK_RECOVERY_MS;
+  return { atMs: room.room.time.nowMs, servers, awake, leader, canElect, isSplit };
+}
+
+type Truth = ReturnType<typeof readTruth>;
+
+function* findContradictions({ snapshot, caption, header, cards }: Screen) {
+  const { leader, servers, room } = snapshot;
+  const { topic, sids = [] } = caption;
+  const leading = cards.filter(({ role }) => role === 'LEADING').map(({ sid }) => sid);
+  const own = cards.find(({ sid }) => sid === Number(header.status.sid));
+  if (own?.role !== header.role) yield `the header says ${header.role}, and the card ${own?.role}`;
+  if (caption.leader !== undefined) {
+    if (!leading.includes(caption.leader)) yield 'its card does not lead';
+    if (leading.some((sid) => sid !== caption.leader && !sids.includes(sid)))
+      yield 'another card leads';
+    if ((topic === 'electing') === (caption.leader === leader?.sid)) yield 'it is not the leader';
+  }
+  if (leader !== null && ['electing', 'noQuorum', 'offline'].includes(topic))
+    yield 'there is a leader';
+  const named = servers.filter(({ sid }) => sids.includes(sid));
+  if (topic === 'starting' && named.some(({ condition }) => condition !== topic))
+    yield 'it has started';
+  if ((room.health.kind === 'serving') !== header.status.serving)
+    yield `the standing is ${room.health.kind}`;
+}
+
+function* findStaleFacts({ snapshot, caption, cards }: Screen, recent: readonly Truth[]) {
+  const was = (holds: (truth: Truth) => unknown) => recent.some(holds);
+  if (caption.topic === 'noQuorum' && !was(({ canElect }) => !canElect))
+    yield 'no remedy is needed';
+  if (caption.topic === 'offline' && !was(({ isSplit }) => isSplit)) yield 'it is online';
+  // Nobody can know what happens across a broken network.
+  if (was(({ isSplit }) => isSplit)) return;
+  for (const { sid, condition, state, serving, isLastKnown } of snapshot.servers) {
+    const isTrue = was(({ servers, awake }) => {
+      const real = servers.get(sid);
+      if (condition === 'running')
+        return isLastKnown
+          ? awake.includes(sid)
+          : real?.status?.state === state && real.status.serving === serving;
+      if (condition === 'starting') return real?.status?.serving !== true;
+      return condition === 'reconnecting' ? awake.includes(sid) : !awake.includes(sid);
+    });
+    if (!isTrue)
+      yield `server ${sid} is not ${condition}, ${state}, ${serving ? '' : 'not '}serving`;
+    const hasData = (truth: Truth) => (truth.servers.get(sid)?.status?.loggedZxid ?? 1n) > 0n;
+    if (cards.find((card) => card.sid === sid)?.line === 'empty log' && recent.every(hasData))
+      yield `server ${sid} has data`;
+  }
+  const isBlind = snapshot.leader === null && snapshot.phase.kind === 'reconnecting';
+  if (!isBlind && !was(({ leader }) => leader === snapshot.leader?.sid))
+    yield `the leader is not ${snapshot.leader?.sid}`;
+}
+
+/** Names a write or an election, neither of which can happen twice. */
+function nameNews({ caption, picture, snapshot }: Screen): string | null {
+  if (caption.topic !== 'news') return null;
+  if (picture.news?.kind === 'write') return `write ${picture.lastWrite}`;
+  return picture.news?.kind === 'election' ? `epoch ${snapshot.leader?.epoch}` : '';
+}
+
+export class FrameChecker {
+  readonly untruths = new Map<string, string>();
+  frameCount = 0;
+  readonly #room: WatchedRoom;
+  #truths: Truth[] = [];
+
+  constructor(room: WatchedRoom) {
+    this.#room = room;
+    room.room.onStatus = () => this.#sample();
+  }
+
+  watch(page: SimPage): void {
+    const told: string[] = [];
+    const openedMs = this.#room.room.time.nowMs;
+    const check = (screen: Screen) => {
+      const news = nameNews(screen);
+      const isOld = Boolean(news) && told.at(-1) !== news && told.includes(news ?? '');
+      if (news !== null && told.at(-1) !== news) told.push(news);
+      const { steps, room } = this.#room;
+      const atMs = room.time.nowMs;
+      const context = `${Math.round(atMs)} ms, after ${steps.at(-1)}`;
+      const report = (untruth: string) => {
+        const key = `tab ${page.tab.sid}: "${screen.headline}", but ${untruth}`;
+        if (!this.untruths.has(key)) this.untruths.set(key, `${key} (${context})`);
+      };
+      this.frameCount++;
+      this.#sample();
+      for (const untruth of findContradictions(screen)) report(untruth);
+      if (isOld) report('that is old news');
+      // A new tab has yet to hear of the faults.
+      if (
+        atMs - openedMs < MAX_AGE_MS &&
+        room.tabs.some(({ member }) => member?.control.faults.length)
+      )
+        return;
+      page.tab.clock.after(MAX_LEAD_MS, () => {
+        for (const untruth of findStaleFacts(screen, this.#sample())) report(untruth);
+      });
+    };
+    page.listeners.add(check);
+    // A screen that nothing replaces must stay true too.
+    const poll = () => {
+      check(page.screen);
+      page.tab.clock.after(POLL_MS, poll);
+    };
+    poll();
+  }
+
+  /** Returns what has been true at any time around the screen that is checked now. */
+  #sample(): readonly Truth[] {
+    const now = readTruth(this.#room);
+    const truths = [...this.#truths, now];
+    this.#truths = truths.filter(
+      (_truth, at) => (truths[at + 1] ?? now).atMs >= now.atMs - MAX_LEAD_MS - MAX_AGE_MS,
+    );
+    return this.#truths;
+  }
+}
