@@ -9,7 +9,7 @@
 
 /** Each `duration` is for two idle cores. */
 export const TIERS = {
-  check: { command: 'npm run check', duration: 'about a minute' },
+  check: { command: 'npm run check', duration: '1 to 2 minutes' },
   quick: { command: 'npm test', duration: 'about 3 minutes' },
   gate: { command: '.ci/run, after npm test', duration: 'about 15 minutes' },
   all: { command: 'npm run test:all, after npm test', duration: 'an hour or more' },
