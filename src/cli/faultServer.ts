@@ -128,7 +128,10 @@ async function readFaultCommand(
     const server = target === 'leader' ? String(await ensemble.leader()) : target;
     return joinWords([verb, server, ...more]);
   }
-  return kind === 'sessions' && more.length === 0 ? joinWords([verb, target]) : null;
+  const valueCount = verb === 'slow' ? 1 : 0;
+  return kind === 'sessions' && more.length <= valueCount
+    ? joinWords([verb, target, ...more])
+    : null;
 }
 
 function decodeSegment(part: string): string {

@@ -2,6 +2,7 @@
 
 import {
   type Field,
+  maybe,
   nullable,
   number,
   oneOf,
@@ -17,11 +18,29 @@ const delayMs: Field<number> = {
   read: (json) => nullable(number).read(json) ?? Infinity,
 };
 
-export const activeFaultField = variants<'kind', ActiveFault>('kind', {
+/**
+ * Version 1.4.0 and older reject a whole event that has an unknown kind. So a `clientDelay` is sent as a
+ * `cutOff` with a delay, which they drop.
+ */
+type SentFault =
+  | Exclude<ActiveFault, { client: string }>
+  | (Extract<ActiveFault, { kind: 'cutOff' }> & { readonly delayMs?: number | undefined });
+
+const sentField = variants<'kind', SentFault>('kind', {
   process: { server: whole, state: oneOf('frozen', 'stopped', 'crashed', 'poweredOff', 'wiped') },
   disk: { server: whole, state: oneOf('slow', 'full') },
   clock: { server: whole, offsetMs: number },
   delay: { server: whole, from: whole, delayMs },
   partition: { server: whole, from: whole },
-  cutOff: { server: whole, client: text },
+  cutOff: { server: whole, client: text, delayMs: maybe(delayMs) },
 });
+
+export const activeFaultField: Field<ActiveFault> = {
+  write: (fault) =>
+    sentField.write(fault.kind === 'clientDelay' ? { ...fault, kind: 'cutOff' } : fault),
+  read: (json) => {
+    const fault = sentField.read(json);
+    if (fault.kind !== 'cutOff' || fault.delayMs === undefined) return fault;
+    return { ...fault, kind: 'clientDelay', delayMs: fault.delayMs };
+  },
+};

@@ -9,6 +9,7 @@ import {
   failWithUsage,
   FAULT_VERBS,
   FaultError,
+  isClientDelay,
   isFaultVerb,
   type KnownServers,
   parseServer,
@@ -78,7 +79,8 @@ export const COMMAND_VERBS: readonly string[] = [
 
 const isLabVerb = (word: string): word is LabVerb => Object.hasOwn(SYNTAX, word);
 
-export const isFault = (command: EnsembleCommand): command is Fault => isFaultVerb(command.verb);
+export const isFault = (command: EnsembleCommand): command is Fault =>
+  isFaultVerb(command.verb) || isClientDelay(command);
 
 /** @throws FaultError if the line is invalid. The message shows the valid syntax. */
 export function parseCommand(line: string, servers: KnownServers): EnsembleCommand {

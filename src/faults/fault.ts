@@ -2,10 +2,18 @@
  * Parses and formats faults such as `crash 3`, `slow 1 2 50` and `partition 1 2 | 3`. All platforms share this syntax.
  */
 
-import type { DiskCondition, Fault, ProcessVerb, DirectedLink } from '../core/ports/command.ts';
+import type {
+  ClientDelayFault,
+  DiskCondition,
+  EnsembleCommand,
+  Fault,
+  ProcessVerb,
+  DirectedLink,
+} from '../core/ports/command.ts';
 import { joinWords, splitWords } from './words.ts';
 
-export type FaultVerb = Fault['verb'];
+/** The words that a fault starts with. */
+export type FaultVerb = Exclude<Fault['verb'], ClientDelayFault['verb']>;
 
 /** Thrown when a command is invalid or refused. The message is shown to the user. */
 export class FaultError extends Error {
@@ -55,8 +63,11 @@ const SYNTAX: Readonly<Record<FaultVerb, Syntax<Fault>>> = {
       return { verb: 'clock', server, jumpMs };
     },
   },
-  hold: forWay('hold', 'hold 1 2, or hold 1 > 2 for one direction'),
-  release: forWay('release', 'release 1 2'),
+  hold: forWay(
+    'hold',
+    'hold 1 2, or hold 1 > 2 for one direction, or hold 0x... for a session (not in the lab)',
+  ),
+  release: forWay('release', 'release 1 2, or release 0x... for a session (not in the lab)'),
   break: {
     usage: 'break 1 2',
     parse: (words, servers) => {
@@ -65,10 +76,12 @@ const SYNTAX: Readonly<Record<FaultVerb, Syntax<Fault>>> = {
     },
   },
   slow: {
-    usage: 'slow 1 2 50 (milliseconds)',
+    usage: 'slow 1 2 50 (milliseconds), or slow 0x... 50 for a session (not in the lab)',
     parse: (words, servers) => {
       const latencyMs = Number(words.at(-1));
       if (!(latencyMs >= 0 && latencyMs <= MAX_LATENCY_MS)) return null;
+      const client = parseSessionWord(words.slice(0, -1));
+      if (client !== null) return { verb: 'slowClient', client, latencyMs };
       const way = parseWay(words.slice(0, -1), servers);
       return way === null ? null : { verb: 'slow', way, latencyMs };
     },
@@ -100,6 +113,11 @@ export const FAULT_EXAMPLES: readonly string[] = FAULT_VERBS.map((verb) => SYNTA
 
 export const isFaultVerb = (word: string): word is FaultVerb => Object.hasOwn(SYNTAX, word);
 
+export const isClientDelay = (command: EnsembleCommand): command is ClientDelayFault =>
+  command.verb === 'holdClient' ||
+  command.verb === 'slowClient' ||
+  command.verb === 'releaseClient';
+
 /**
  * Parses a line such as `crash 3`.
  * @throws FaultError if the line is invalid. The message shows the valid syntax.
@@ -119,8 +137,16 @@ export function failWithUsage(line: string, { usage }: Syntax<unknown>): never {
 /** The inverse of {@link readFault}. */
 export function formatFault(fault: Fault): string {
   if ('servers' in fault) return `${fault.verb} ${fault.servers.join(' ')}`;
-  if ('client' in fault) return joinWords([fault.verb, fault.client]);
   switch (fault.verb) {
+    case 'expire':
+    case 'cut':
+      return joinWords([fault.verb, fault.client]);
+    case 'holdClient':
+      return `hold ${fault.client}`;
+    case 'slowClient':
+      return `slow ${fault.client} ${fault.latencyMs}`;
+    case 'releaseClient':
+      return `release ${fault.client}`;
     case 'disk':
       return `disk ${fault.server} ${fault.state}`;
     case 'clock':
@@ -156,6 +182,8 @@ function forWay(verb: 'hold' | 'release', usage: string): Syntax<Fault> {
   return {
     usage,
     parse: (words, servers) => {
+      const client = parseSessionWord(words);
+      if (client !== null) return { verb: `${verb}Client`, client };
       const way = parseWay(words, servers);
       return way === null ? null : { verb, way };
     },
@@ -167,6 +195,11 @@ function forClient(verb: 'expire' | 'cut'): Syntax<Fault> {
     usage: `${verb} CLIENT (a client name in the lab, a session id such as 0x... elsewhere)`,
     parse: ([client = '', ...more]) => (client === '' || more.length > 0 ? null : { verb, client }),
   };
+}
+
+/** Returns the only word if it looks like a session id. A short number is a server, as in the incomplete `hold 1`. */
+function parseSessionWord([word = '', ...more]: readonly string[]): string | null {
+  return more.length === 0 && /^(0x[\da-f]+|-?[\da-f]{15,})$/i.test(word) ? word : null;
 }
 
 /** Parses `1 2` (both directions) or `1 > 2` (one direction). */

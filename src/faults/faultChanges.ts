@@ -20,9 +20,12 @@ const PROCESS_VERBS = {
   wiped: 'wipe',
 } as const;
 
-/** A client is cut off from all servers at once, so the server does not count. */
+/** A client's fault applies to all servers at once, so the server does not count. */
 const keyOf = (fault: ActiveFault): string =>
-  fault.kind === 'cutOff' ? fault.client : Object.entries(fault).map(String).sort().join();
+  Object.entries('client' in fault ? { ...fault, server: 0 } : fault)
+    .map(String)
+    .sort()
+    .join();
 
 export function withoutFaults(faults: Faults, others: Faults): Faults {
   const byKey = new Map(faults.map((fault) => [keyOf(fault), fault]));
@@ -68,6 +71,13 @@ export function findFaultChanges(before: Faults, after: Faults): readonly FaultC
     }
     if (isHealed) return fault === ended.find(isOfNetwork) ? { verb: 'heal' } : null;
     if (fault.kind === 'cutOff') return isEnd ? null : { verb: 'cut', client: fault.client };
+    if (fault.kind === 'clientDelay') {
+      const { client, delayMs } = fault;
+      if (isEnd) return { verb: 'releaseClient', client };
+      return delayMs === Infinity
+        ? { verb: 'holdClient', client }
+        : { verb: 'slowClient', client, latencyMs: delayMs };
+    }
     if (fault === partition) return { verb: 'partition', groups: findSides(after) };
     const way = { from: fault.from, to: server, both: hasMirror(fault, isEnd ? ended : added) };
     if (way.both && way.from > way.to) return null;
@@ -87,6 +97,8 @@ export function findFaultChanges(before: Faults, after: Faults): readonly FaultC
 
 function replaces(fault: ActiveFault, old: ActiveFault): boolean {
   if (fault.kind === 'partition' && old.kind === 'partition') return true;
+  if (fault.kind === 'clientDelay' && old.kind === 'clientDelay')
+    return fault.client === old.client;
   if (fault.server !== old.server) return false;
   return 'from' in fault && 'from' in old ? fault.from === old.from : fault.kind === old.kind;
 }

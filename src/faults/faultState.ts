@@ -45,13 +45,16 @@ export const initialFaultState = (servers: readonly number[]): FaultState => ({
   active: servers.map((server) => ({ server, kind: 'process', state: 'stopped' })),
 });
 
-/** Adds a stopped server. No link fault applies to it yet, but a client that is cut off cannot reach it either. */
+/** Adds a stopped server. No link fault applies to it yet, but the faults of clients do. */
 export function withNewServer(state: FaultState, server: number): FaultState {
-  const clients = new Set(findFaults(state, { kind: 'cutOff' }).map(({ client }) => client));
-  const cutOff = [...clients].map((client) => ({ kind: 'cutOff', client, server }) as const);
+  const ofClients = new Map(
+    state.active.flatMap((fault) =>
+      'client' in fault ? [[`${fault.kind} ${fault.client}`, { ...fault, server }] as const] : [],
+    ),
+  );
   return {
     servers: [...state.servers, server],
-    active: [...state.active, { server, kind: 'process', state: 'stopped' }, ...cutOff],
+    active: [...state.active, { server, kind: 'process', state: 'stopped' }, ...ofClients.values()],
   };
 }
 
@@ -100,8 +103,22 @@ export function applyFault(state: FaultState, fault: Fault): FaultState {
       const added = state.servers.map((server) => ({ ...slot, server }));
       return replace(state, [slot], added);
     }
+    case 'holdClient':
+    case 'slowClient': {
+      const delayMs = fault.verb === 'slowClient' ? fault.latencyMs : Infinity;
+      const slot = { kind: 'clientDelay', client: fault.client } as const;
+      const added = state.servers.map((server) => ({ ...slot, server, delayMs }));
+      return replace(state, [slot], added);
+    }
+    case 'releaseClient':
+      return replace(state, [{ kind: 'clientDelay', client: fault.client }]);
     case 'heal':
-      return replace(state, [{ kind: 'delay' }, { kind: 'partition' }, { kind: 'cutOff' }]);
+      return replace(state, [
+        { kind: 'delay' },
+        { kind: 'partition' },
+        { kind: 'cutOff' },
+        { kind: 'clientDelay' },
+      ]);
     // These faults are instantaneous and do not change the state.
     case 'break':
     case 'expire':

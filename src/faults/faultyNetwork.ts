@@ -16,6 +16,7 @@ import type {
 import type { SessionId } from '../core/wire/ids.ts';
 import { readInitiator, handshakeBytes, readNewSession, SaslSkipper } from './handshake.ts';
 import { gatedClock } from './gate.ts';
+import { DelayedConnection } from './delayedConnection.ts';
 import { DelayQueue } from './delayQueue.ts';
 import type { ServerFaults } from './serverFaults.ts';
 
@@ -51,9 +52,13 @@ export class FaultyNetwork implements Network {
       address,
       (connection) => {
         const wrapped = this.#wrap(port, null);
-        wrapped.attach(connection);
+        const delayed =
+          port === 'client'
+            ? new DelayedConnection(connection, faults.clients.open(), wrapped)
+            : null;
+        wrapped.attach(delayed ?? connection);
         faults.pass(() => wrapped.handle(accept(wrapped)), 0);
-        return wrapped;
+        return delayed ?? wrapped;
       },
       (reason) => faults.pass(() => failed(reason), 0),
     );

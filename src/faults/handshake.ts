@@ -17,9 +17,15 @@ export const handshakeBytes = (port: Port): number => ID_OFFSET[port] + ID_BYTES
 
 /** Reads the initiator's id. Returns null if the handshake is incomplete or the id is 0. */
 export function readInitiator(bytes: Uint8Array, port: Port): number | SessionId | null {
+  if (port === 'client') return readResumedSession(bytes);
   const id = readId(ID_OFFSET[port], bytes);
-  if (id === null) return null;
-  return port === 'client' ? sessionId(id) : Number(id);
+  return id === null ? null : Number(id);
+}
+
+/** Reads the session id from a connect request. Returns null if it is incomplete or asks for a new session. */
+export function readResumedSession(bytes: Uint8Array): SessionId | null {
+  const id = readId(ID_OFFSET.client, bytes);
+  return id === null ? null : sessionId(id);
 }
 
 /** Reads the session id from a connect response. Returns null if it is missing or 0. */

@@ -20,6 +20,8 @@ export interface ServerCondition {
   readonly clockMs: number;
   /** The delay of messages from each of these servers. `Infinity` holds them. */
   readonly delays: readonly (readonly [server: number, delayMs: number])[];
+  /** The delay of each of these clients' traffic, in both directions. */
+  readonly clientDelays: readonly (readonly [session: SessionId, delayMs: number])[];
   /** The servers and client sessions whose connections are broken and refused. */
   readonly cutOff: readonly (number | SessionId)[];
 }
@@ -29,6 +31,7 @@ export const HEALTHY: ServerCondition = {
   disk: 'normal',
   clockMs: 0,
   delays: [],
+  clientDelays: [],
   cutOff: [],
 };
 
@@ -47,11 +50,19 @@ export function getServerCondition(
   const sessions = findFaults(state, { kind: 'cutOff', server }).flatMap(
     ({ client }) => tryParseSessionId(client) ?? [],
   );
+  const clientDelays = findFaults(state, { kind: 'clientDelay', server }).flatMap(
+    ({ client, delayMs }) => {
+      const session = tryParseSessionId(client);
+      // A cut must close the connection, which a hold would prevent.
+      return session === null || sessions.includes(session) ? [] : [[session, delayMs] as const];
+    },
+  );
   return {
     isFrozen: ['frozen', 'poweredOff'].includes(getProcessState(state, server)),
     disk: getDiskCondition(state, server),
     clockMs: getClockOffsetMs(state, server),
     delays: senders.map((from) => [from, getLinkDelayMs(state, from, server) ?? 0]),
+    clientDelays,
     cutOff: [...broken, ...sessions],
   };
 }

@@ -8,6 +8,7 @@ import type { Clock } from '../core/ports/clock.ts';
 import type { DiskCondition } from '../core/ports/command.ts';
 import type { DiskError } from '../core/ports/disk.ts';
 import type { SessionId } from '../core/wire/ids.ts';
+import { ClientDelays } from './clientDelays.ts';
 import type { Gate } from './gate.ts';
 import { DelayQueue } from './delayQueue.ts';
 import type { ServerCondition } from './serverCondition.ts';
@@ -24,6 +25,7 @@ const DISK_FULL: DiskError = {
 export class ServerFaults implements Gate {
   wallOffsetMs = 0;
   disk: DiskCondition = 'normal';
+  readonly clients: ClientDelays;
   readonly #clock: Clock;
   readonly #serverQueue: DelayQueue;
   readonly #diskQueue: DelayQueue;
@@ -33,6 +35,7 @@ export class ServerFaults implements Gate {
   /** `clock` must keep running while the server is frozen. */
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.clients = new ClientDelays(clock);
     this.#serverQueue = new DelayQueue(clock);
     this.#diskQueue = new DelayQueue(clock);
   }
@@ -45,12 +48,13 @@ export class ServerFaults implements Gate {
   };
 
   /** Replaces the previous condition. The caller must close the open connections that are now cut off. */
-  apply({ isFrozen, disk, clockMs, delays, cutOff }: ServerCondition): void {
+  apply({ isFrozen, disk, clockMs, delays, clientDelays, cutOff }: ServerCondition): void {
     this.#serverQueue.delayMs = isFrozen ? Infinity : 0;
     this.disk = disk;
     this.#diskQueue.delayMs = disk === 'slow' ? SLOW_DISK_MS : 0;
     this.wallOffsetMs = clockMs;
     this.#cutOff = cutOff;
+    this.clients.apply(clientDelays);
     const delayFrom = new Map(delays);
     for (const from of new Set([...this.#linkQueues.keys(), ...delayFrom.keys()])) {
       this.#queueFrom(from).delayMs = delayFrom.get(from) ?? 0;

@@ -1,7 +1,7 @@
 /** Reads a line of a run and executes it in the lab. */
 
 import { isFault, parseCommand } from '../faults/command.ts';
-import { FaultError } from '../faults/fault.ts';
+import { FaultError, isClientDelay } from '../faults/fault.ts';
 import type { EnsembleCommand, LabCommand } from '../core/ports/command.ts';
 import type { LabClient } from './labClient.ts';
 import type { LabWorld } from './labWorld.ts';
@@ -20,6 +20,11 @@ export interface RunLine {
 export function parseRunLine(line: string, serverCount: number): RunLine {
   try {
     const command = parseCommand(line, serversUpTo(serverCount));
+    if (isClientDelay(command)) {
+      throw new FaultError(
+        'the lab cannot hold or slow a session. To silence a client, write: freeze Alice',
+      );
+    }
     if (command.verb === 'client') return { command, addsClient: command.client };
     return 'client' in command ? { command, usesClient: command.client } : { command };
   } catch (error) {

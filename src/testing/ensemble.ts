@@ -9,6 +9,7 @@ import type { DirectedLink, DiskCondition } from '../core/ports/command.ts';
 import { sessionIdToString } from '../core/wire/ids.ts';
 import type { FailpointStep } from '../faults/failpoints.ts';
 import { FaultError, readFault } from '../faults/fault.ts';
+import { findFaults, hasProcess } from '../faults/faultState.ts';
 import { membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
 import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
 import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
@@ -22,9 +23,24 @@ import { EnsembleServers, serversByEnsemble } from './ensembleServers.ts';
 import { reachableFrom, statusOf } from './ensembleStatus.ts';
 import type { ServerStatus } from './serverStatus.ts';
 import { PortReservations } from './portReservations.ts';
+import { formatSession, type SessionRef } from './shared/sessionRef.ts';
 import type { WaitOptions } from './shared/waits.ts';
 
-export type { ProbeRecord, ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
+export type { ActiveFault, EnsembleCommand } from '../core/ports/command.ts';
+export type {
+  AcceptedEpoch,
+  Ballot,
+  ConfigView,
+  ProbeRecord,
+  ProbeTopic,
+  SeatView,
+  ServerRecord,
+  SessionExpiry,
+  StateCause,
+  TxnSummary,
+  VoteView,
+} from '../core/ports/probe.ts';
+export type { Epoch, SessionId, Sid, Zxid } from '../core/wire/ids.ts';
 export type { ServerState } from '../core/wire/serverStates.ts';
 export type {
   ClientContext,
@@ -47,6 +63,7 @@ export type {
 } from '../simulate/results.ts';
 export { simulate, SimulationError } from './simulate.ts';
 export type { FailpointStep } from '../faults/failpoints.ts';
+export type { SessionRef } from './shared/sessionRef.ts';
 export type { WaitOptions } from './shared/waits.ts';
 export type { Failpoint, FailpointOptions } from './shared/armedFailpoints.ts';
 export type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
@@ -285,15 +302,17 @@ export class Ensemble {
 
   /** The open sessions by id (`0x...`), each with the server its client is connected to, or null. */
   get sessions(): ReadonlyMap<string, number | null> {
-    return this.#servers.sessions.list();
+    return this.#servers.sessions.list(
+      (server) => this.servers.includes(server) && hasProcess(this.#servers.faults, server),
+    );
   }
 
   /**
    * Expires a session as if it had timed out. Waits for a leader first, because only the leader
    * expires sessions. Resolves when the session has closed; its client finds out a moment later.
    */
-  async expire(session: string | bigint): Promise<void> {
-    const id = this.#servers.sessions.find(session);
+  async expire(session: SessionRef): Promise<void> {
+    const id = this.#servers.sessions.find(formatSession(session));
     const leader = await this.leader();
     this.#servers.inject({ verb: 'expire', client: sessionIdToString(id) });
     this.#servers.get(leader).host.instance?.peer?.expireSession(id);
@@ -303,11 +322,35 @@ export class Ensemble {
   }
 
   /** Disconnects the session's client, and keeps it from reconnecting until {@link heal}. */
-  cut(session: string | bigint): void {
+  cut(session: SessionRef): void {
+    this.#servers.inject({ verb: 'cut', client: this.#findOpen(session) });
+  }
+
+  /**
+   * Holds all traffic between the session's client and any server, until {@link releaseClient} or {@link heal}. The
+   * connection stays open and silent, even if the server closes it.
+   */
+  holdClient(session: SessionRef): void {
+    this.#servers.inject({ verb: 'holdClient', client: this.#findOpen(session) });
+  }
+
+  /** Delays all traffic between the session's client and any server by `latencyMs` in each direction. */
+  slowClient(session: SessionRef, latencyMs: number): void {
+    this.#servers.inject({ verb: 'slowClient', client: this.#findOpen(session), latencyMs });
+  }
+
+  /** Undoes {@link holdClient} and {@link slowClient}, even if the session has expired. Held traffic is delivered. */
+  releaseClient(session: SessionRef): void {
+    const client = formatSession(session);
+    const isDelayed = findFaults(this.#servers.faults, { kind: 'clientDelay', client }).length > 0;
     this.#servers.inject({
-      verb: 'cut',
-      client: sessionIdToString(this.#servers.sessions.find(session)),
+      verb: 'releaseClient',
+      client: isDelayed ? client : this.#findOpen(client),
     });
+  }
+
+  #findOpen(session: SessionRef): string {
+    return sessionIdToString(this.#servers.sessions.find(formatSession(session)));
   }
 
   /**
@@ -350,6 +393,7 @@ export class Ensemble {
       return changeMembers(this.#servers, membersAfter(this.#servers.members.current, change));
     const fault = readFault(line, this.servers);
     if ('servers' in fault) await this.#servers.changeProcesses(fault);
+    else if (fault.verb === 'slowClient') this.slowClient(fault.client, fault.latencyMs);
     else if ('client' in fault) await this[fault.verb](fault.client);
     else if (fault.verb === 'break') this.break(...fault.between);
     else this.#servers.inject(fault);

@@ -13,6 +13,7 @@ import type { Fault } from '../core/ports/command.ts';
 import type { ProbeRecord, ProbeTopic, RoomEvent } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { filmCommand } from '../platform/node/filmCommand.ts';
+import { TestHistory } from './shared/testHistory.ts';
 
 /** The context that Vitest or `node:test` gives a test. */
 export interface RunningTest {
@@ -54,6 +55,8 @@ const compress = promisify<string, Buffer>(gzip);
 export class EnsembleFilm {
   readonly #recorder: FilmRecorder;
   readonly #voterCount: number;
+  readonly #history = new TestHistory();
+  readonly #startMs = nodeClock.now();
   #hasEnded = false;
 
   /** Set `withData` to also record the first bytes of the data that clients write. */
@@ -63,7 +66,14 @@ export class EnsembleFilm {
   }
 
   add(record: ProbeRecord): void {
-    if (!this.#hasEnded) this.#recorder.add(record);
+    if (this.#hasEnded) return;
+    this.#recorder.add(record);
+    this.#history.add(record);
+  }
+
+  /** The faults, elections and expired sessions. */
+  describeHistory(): string {
+    return this.#history.describe(this.#startMs);
   }
 
   /** Stops recording, so that the test's cleanup is left out. */
@@ -74,6 +84,10 @@ export class EnsembleFilm {
   /** Records an injected fault. `before` is the fault state that it was applied to. */
   addFault(fault: Fault, before: FaultState): void {
     if (this.#hasEnded) return;
+    // A start first crashes the server, which may be down already.
+    if (!('servers' in fault) || affectedServers(before, fault).length > 0) {
+      this.#history.addText(formatFault(fault), nodeClock.now());
+    }
     if ('servers' in fault) {
       const verb = fault.verb === 'wipe' ? 'crash' : fault.verb;
       for (const server of affectedServers(before, { ...fault, verb })) {
@@ -129,6 +143,7 @@ export function saveFilmOnFailure(test: RunningTest, currentFilm: () => Ensemble
     const film = currentFilm();
     film?.note(failureMessage(test), true);
     await film?.save(file, title);
+    if (film !== null) process.stderr.write(`${film.describeHistory()}\n`);
     process.stderr.write(`To replay the ensemble's events: ${filmCommand(file)}\n`);
   };
   if (test.onTestFailed !== undefined) test.onTestFailed(save);

@@ -17,6 +17,7 @@ import {
   getProcessState,
   hasProcess,
   initialFaultState,
+  withNewServer,
   withProcessState,
 } from '../faults/faultState.ts';
 import { getServerCondition } from '../faults/serverCondition.ts';
@@ -30,7 +31,7 @@ import { buildTestPeerConfig, type EnsembleOptions } from './ensembleOptions.ts'
 import { describeServers, findLeader, findServing } from './ensembleStatus.ts';
 import { waitUntilListening } from './localPorts.ts';
 import type { PortReservations } from './portReservations.ts';
-import { OpenSessions } from './openSessions.ts';
+import { OpenSessions } from './shared/openSessions.ts';
 import { TestServer } from './testServer.ts';
 import { Waiter } from './waiter.ts';
 
@@ -120,7 +121,7 @@ export class EnsembleServers {
   /** Starts a new server as a non-voting follower, so that it is in sync by the time it gets a vote. */
   async startJoiner(server: number): Promise<void> {
     this.#create(server, await this.members.joinerConfig(server, this.ports));
-    this.#faults = withProcessState({ ...this.#faults, servers: this.ids }, server, 'stopped');
+    this.#faults = withNewServer(this.#faults, server);
     await this.restart(server);
   }
 
@@ -287,7 +288,7 @@ export class EnsembleServers {
     if (event.type === 'failed' && getDiskCondition(this.#faults, server) === 'full') {
       this.#stoppedByFault.add(server);
     }
-    if (event.topic === 'session') this.sessions.handleEvent(server, event);
+    this.sessions.add(record);
     if (event.topic === 'peer') {
       const one = this.get(server);
       if (event.type === 'membership') {

@@ -26,9 +26,15 @@ export interface ClientFault {
   readonly client: string;
 }
 
+/** Delays one client's traffic, or ends that. Written `hold 0x...`, `slow 0x... 50` and `release 0x...`. The lab has none. */
+export type ClientDelayFault =
+  | { readonly verb: 'holdClient' | 'releaseClient'; readonly client: string }
+  | { readonly verb: 'slowClient'; readonly client: string; readonly latencyMs: number };
+
 export type Fault =
   | ProcessFault
   | ClientFault
+  | ClientDelayFault
   | { readonly verb: 'disk'; readonly server: number; readonly state: DiskCondition }
   /** Moves the wall clock forwards or back. Timeouts do not depend on it. */
   | { readonly verb: 'clock'; readonly server: number; readonly jumpMs: number }
@@ -86,4 +92,5 @@ export type ActiveFault = { readonly server: number } & (
   | { readonly kind: 'delay'; readonly from: number; readonly delayMs: number }
   | { readonly kind: 'partition'; readonly from: number }
   | { readonly kind: 'cutOff'; readonly client: string }
+  | { readonly kind: 'clientDelay'; readonly client: string; readonly delayMs: number }
 );

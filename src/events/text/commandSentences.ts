@@ -61,6 +61,8 @@ function faultEndText(command: EnsembleCommand): string | null {
       return `The clock of server ${command.server} went back to normal.`;
     case 'release':
       return `The link ${direction(command.way)} was healed.`;
+    case 'releaseClient':
+      return `The connection of ${command.client} was healed.`;
     case 'heal':
       return 'The network was healed.';
     default:
@@ -101,6 +103,12 @@ function commandText(who: string, command: EnsembleCommand): string | null {
       return `${who} expired the session of ${command.client}.`;
     case 'cut':
       return `${who} cut ${command.client} off from all servers.`;
+    case 'holdClient':
+      return `${who} held back all messages between ${command.client} and the servers.`;
+    case 'slowClient':
+      return `${who} delayed each message between ${command.client} and the servers by ${command.latencyMs} ms.`;
+    case 'releaseClient':
+      return `${who} released the messages between ${command.client} and the servers.`;
     case 'add':
       return `${who} asked to add ${serverList(command.members)} to the voters.`;
     case 'remove':

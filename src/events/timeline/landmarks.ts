@@ -134,6 +134,12 @@ function captionCommand(command: EnsembleCommand): Caption {
       return fault('Session expired');
     case 'cut':
       return fault('Client cut off');
+    case 'holdClient':
+      return fault('Client held');
+    case 'slowClient':
+      return fault('Client slowed');
+    case 'releaseClient':
+      return action('Client released');
     case 'freezeClient':
       return fault(`${command.client} freezes`);
     case 'thawClient':

@@ -36,7 +36,8 @@ export function readLastingFault({ line, clockOffsetMs }: FaultCommand): Fault |
   try {
     const fault = readFault(line, null);
     if (fault.verb === 'clock') return { ...fault, jumpMs: clockOffsetMs + fault.jumpMs };
-    if (fault.verb !== 'cut') return outlivesTab(fault) ? fault : null;
+    if (!outlivesTab(fault)) return null;
+    if (!('client' in fault)) return fault;
     const session = tryParseSessionId(fault.client);
     return session === null ? null : { ...fault, client: sessionIdToString(session) };
   } catch (error) {
@@ -49,6 +50,7 @@ export function readLastingFault({ line, clockOffsetMs }: FaultCommand): Fault |
 function subjectOf(fault: Fault): string {
   if (fault.verb === 'partition') return fault.verb;
   if ('server' in fault) return `${fault.verb} ${fault.server}`;
+  if (fault.verb === 'slowClient') return formatFault({ verb: 'holdClient', client: fault.client });
   return formatFault(fault.verb === 'slow' ? { verb: 'hold', way: fault.way } : fault);
 }
 
@@ -65,7 +67,7 @@ export function compactCommands(commands: readonly KnownCommand[]): readonly Kno
 }
 
 /**
- * `commands` must be compacted. A client that is cut off reaches none of `present`, even those that came later.
+ * `commands` must be compacted. A client's fault applies to all of `present`, even those that came later.
  * `diskOf` tells whether an observer's seat has gone to somebody else since a command named it.
  */
 export function findFaultsInForce(
@@ -77,7 +79,7 @@ export function findFaultsInForce(
   const causes = new Map<ActiveFault, KnownCommand>();
   let active: readonly ActiveFault[] = [];
   for (const command of commands) {
-    const servers = command.fault.verb === 'cut' ? present : command.servers;
+    const servers = 'client' in command.fault ? present : command.servers;
     ({ active } = applyFault({ servers, active }, command.fault));
     for (const fault of active) if (!causes.has(fault)) causes.set(fault, command);
   }
@@ -89,7 +91,7 @@ export function findFaultsInForce(
       ({ sid, diskId }) => ends.includes(sid) && (diskOf(sid) ?? diskId) !== diskId,
     );
     const endsAtMs = command.givenAtMs + command.durationMs;
-    const isOver = endsAtMs <= nowMs || (isReused && fault.kind !== 'cutOff');
+    const isOver = endsAtMs <= nowMs || (isReused && !('client' in fault));
     return isOver ? [] : [{ fault, command, endsAtMs }];
   });
 }

@@ -2,30 +2,37 @@
 
 import type { Fault } from '../../core/ports/command.ts';
 import { FaultError } from '../../faults/fault.ts';
+import type { SharedFaults } from './sharedFaults.ts';
 
 interface Delivery {
+  /** Whether the leader must confirm that the fault's session is open. */
+  readonly checksSession: boolean;
   /** `isCheck`: the fault depends on this server's answer. */
   ask(sid: number, isCheck: boolean): Promise<string | null>;
   /** Called once nobody can refuse the fault for the whole room. */
   accepted(): void;
 }
 
+/** A held client can be released after its session has expired, and without a leader. */
+export const needsOpenSession = (fault: Fault, shared: SharedFaults): boolean =>
+  'client' in fault && !(fault.verb === 'releaseClient' && shared.hasDelayed(fault.client));
+
 /** Calls `ask` for each server concerned. Resolves with null, or with what each server that did not confirm it has to say. */
 export async function routeFault(
   fault: Fault,
   servers: readonly number[],
   leader: number | null,
-  { ask, accepted }: Delivery,
+  { checksSession, ask, accepted }: Delivery,
 ): Promise<string | null> {
-  const recipients = recipientsOf(fault, servers, leader);
+  const recipients = recipientsOf(fault, servers, leader, checksSession);
   const [first, ...others] = recipients;
   const askAll = async (sids: readonly number[]): Promise<string | null> => {
     const answers = await Promise.all(sids.map((sid) => ask(sid, false)));
     const problems = [...new Set(answers)].filter((answer) => answer !== null);
     return problems.length === 0 ? null : problems.join(' ');
   };
-  if (fault.verb === 'cut' && first !== undefined) {
-    // Ask the leader first, so that the others never cut off an unknown client.
+  if (checksSession && fault.verb !== 'expire' && first !== undefined) {
+    // Ask the leader first, so that the others never act on an unknown client.
     const refusal = await ask(first, true);
     if (refusal !== null) return refusal;
     accepted();
@@ -43,12 +50,13 @@ function recipientsOf(
   fault: Fault,
   servers: readonly number[],
   leader: number | null,
+  checksSession: boolean,
 ): readonly number[] {
   if ('servers' in fault) return [...new Set(fault.servers)];
   if ('server' in fault) return [fault.server];
   if ('between' in fault) return fault.between;
   if ('way' in fault) return fault.way.both ? [fault.way.from, fault.way.to] : [fault.way.to];
-  if (!('client' in fault)) return servers;
+  if (!checksSession) return servers;
   if (leader === null) {
     throw new FaultError(
       'There is no leader at the moment, and only the leader knows all sessions.',

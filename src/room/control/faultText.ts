@@ -59,6 +59,18 @@ function labelOf(fault: ActiveFault): FaultLabel {
       const text = `refuses the client of session ${fault.client}`;
       return { part: `session ${fault.client}`, state: 'broken', text };
     }
+    case 'clientDelay': {
+      const { client, delayMs } = fault;
+      const part = `session ${client}` as const;
+      return delayMs === Infinity
+        ? { part, state: 'held', text: `holds the traffic of session ${client}` }
+        : {
+            part,
+            state: 'slow',
+            text: `delays the traffic of session ${client} by ${delayMs} ms`,
+            delayMs,
+          };
+    }
   }
 }
 
@@ -102,7 +114,7 @@ export function readOlderLabel({ part, state, text }: FaultLabel, server: number
   };
 }
 
-/** One server's shared faults. Pages expect one fault per component, so a partition hides a delay on the same link. */
+/** One server's shared faults. Pages expect one fault per component, so a partition or a cut hides a delay. */
 export function listSharedFaults(shared: SharedFaults, server: number): readonly TabFault[] {
   const byPart = new Map<TabFault['part'], TabFault>();
   for (const { fault, command, endsAtMs } of shared.inForce) {
@@ -117,7 +129,7 @@ export function listSharedFaults(shared: SharedFaults, server: number): readonly
       durationMs: command.durationMs,
       endsAtMs,
     };
-    if (fault.kind !== 'delay' || !byPart.has(shown.part)) byPart.set(shown.part, shown);
+    if (!('delayMs' in fault) || !byPart.has(shown.part)) byPart.set(shown.part, shown);
   }
   return [...byPart.values()];
 }

@@ -88,6 +88,8 @@ export class MemberReports {
     const nowMs = clock.wallTime();
     const faults = this.#world
       .ownFaults()
+      // Members learn of these from their signed commands, and older versions would reject the whole report.
+      .filter(({ active }) => active?.kind !== 'clientDelay')
       .map((fault) => ({ ...fault, leftMs: fault.endsAtMs - nowMs }));
     const report: MemberReport = {
       kind: 'faults',

@@ -8,7 +8,7 @@ import { tryParseJson, readOrNull } from '../../core/wire/fieldCodec.ts';
 import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { FaultError, readFault } from '../../faults/fault.ts';
+import { FaultError, isClientDelay, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
 import type { Bridge, ControlAdmin, RoomFault, TabFault } from '../membership/admin.ts';
 import { ControlKey } from '../membership/invites/control.ts';
@@ -44,7 +44,7 @@ import {
   SLEEPING_OBSERVER_MS,
 } from './deadlines.ts';
 import { type KnownCommand, outlivesTab } from './faultCommands.ts';
-import { routeFault } from './faultRouting.ts';
+import { needsOpenSession, routeFault } from './faultRouting.ts';
 import { MemberReports } from './memberReports.ts';
 import { RoomSettings } from './roomSettings.ts';
 import { MAX_FAULT_MS, type SharedFaults } from './sharedFaults.ts';
@@ -160,6 +160,12 @@ export class RoomControl implements ControlAdmin {
     return this.#reports.faults;
   }
 
+  /** Whether another member reports that a fault has frozen this server, or cut its power. */
+  isFrozen(sid: number): boolean {
+    const tab = this.#tabs().get(sid) ?? null;
+    return tab !== null && this.#reports.isFrozen(tab);
+  }
+
   /** When the command was given, by our wall clock. It may have taken long to arrive. */
   timeOf({ tab, number, givenAtMs }: KnownCommand): number {
     const signedAtMs =
@@ -196,11 +202,21 @@ export class RoomControl implements ControlAdmin {
       if (command !== null) return textOf(await this.#changeVoters(command));
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.wipeGuard.checkOrder(fault.servers);
+      if (isClientDelay(fault)) this.#checkAllCanDelayClients();
       const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
       return await this.#inject(fault, order, this.#key);
     } catch (error) {
       if (error instanceof FaultError) return error.message;
       throw error;
+    }
+  }
+
+  #checkAllCanDelayClients(): void {
+    for (const { state } of this.#world.roster.members.values()) {
+      if (state.seat.kind !== 'holding' || state.canDelayClients === true) continue;
+      throw new FaultError(
+        `Server ${state.seat.sid} runs an older version of Tabkeeper, which cannot hold or slow a client. Reload or close its tab, or update its tabkeeper command.`,
+      );
     }
   }
 
@@ -213,6 +229,7 @@ export class RoomControl implements ControlAdmin {
         ? { ...order, number: sharedFaults.nextNumber() }
         : { ...order, command: signed };
     return routeFault(fault, order.servers, this.#world.leader(), {
+      checksSession: needsOpenSession(fault, sharedFaults),
       accepted: () => {
         if (command === null) return;
         sharedFaults.add(command, signed);

@@ -14,9 +14,9 @@ import {
   withProcessState,
 } from '../../faults/faultState.ts';
 import { getServerCondition, type ServerCondition } from '../../faults/serverCondition.ts';
-import { tryParseSessionId, findSession } from '../../faults/sessionNames.ts';
+import { findSession, parseSessionId } from '../../faults/sessionNames.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import type { ClientFault, ProcessVerb } from '../../core/ports/command.ts';
+import type { ClientDelayFault, ClientFault, ProcessVerb } from '../../core/ports/command.ts';
 import type { TabFault } from '../membership/admin.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
@@ -28,6 +28,7 @@ import {
   listSharedFaults,
 } from './faultText.ts';
 import { outlivesTab } from './faultCommands.ts';
+import { needsOpenSession } from './faultRouting.ts';
 import type { FaultOrder } from './controlMessages.ts';
 import { type CommandId, ProcessCommands } from './processCommands.ts';
 import type { SharedFaults } from './sharedFaults.ts';
@@ -235,12 +236,15 @@ export class SeatFaults {
   }
 
   /** Only the leader knows all sessions, so it gets the command first and checks the id. */
-  async #injectClientFault(fault: ClientFault, order: FaultOrder): Promise<void> {
+  async #injectClientFault(
+    fault: ClientFault | ClientDelayFault,
+    order: FaultOrder,
+  ): Promise<void> {
     const { leads, sid } = this.#server;
-    const session = leads
-      ? findSession(fault.client, await this.#server.sessions())
-      : tryParseSessionId(fault.client);
-    if (session === null) throw new FaultError(`"${fault.client}" is not a session id.`);
+    const session =
+      leads && needsOpenSession(fault, this.#shared)
+        ? findSession(fault.client, await this.#server.sessions())
+        : parseSessionId(fault.client);
     const client = sessionIdToString(session);
     if (fault.verb === 'expire') {
       if (!leads) {

@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../core/ports/clock.ts';
 import { readOrNull, tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { readFault } from '../../faults/fault.ts';
 import { getClockOffsetMs } from '../../faults/faultState.ts';
+import { tryParseSessionId } from '../../faults/sessionNames.ts';
 import { isSignedFor, type SignedText } from '../membership/invites/control.ts';
 import type { Roster, RosterEntry } from '../membership/seats/roster.ts';
 import { isSeated, type TabId } from '../membership/signalling/messages.ts';
@@ -78,6 +79,16 @@ export class SharedFaults {
   /** Whether the server votes or is present. A partition also covers past visitors, but nobody wants them listed. */
   isOfInterest(sid: number): boolean {
     return this.#roster.voters.has(sid) || this.#presentDisks().has(sid);
+  }
+
+  /** Whether a command since the last Heal has held or slowed this client. Its session may have ended since. */
+  hasDelayed(client: string): boolean {
+    const session = tryParseSessionId(client);
+    return this.#commands.some(
+      ({ fault }) =>
+        (fault.verb === 'holdClient' || fault.verb === 'slowClient') &&
+        tryParseSessionId(fault.client) === session,
+    );
   }
 
   onChange(listener: Listener): void {

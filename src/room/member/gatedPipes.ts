@@ -3,7 +3,7 @@
 import { readInitiator, readNewSession } from '../../faults/handshake.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import type { FaultyConnections } from '../../faults/serverInstance.ts';
-import type { Pipe, PipeHandler } from '../transport/pipe.ts';
+import type { Pipe, PipeHandler, PipeMessage } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
 
 interface OpenPipe {
@@ -14,6 +14,9 @@ interface OpenPipe {
   firstReceived?: Uint8Array;
   firstSent?: Uint8Array;
 }
+
+const bytesOf = (message: PipeMessage): Uint8Array | null =>
+  typeof message === 'string' ? null : message;
 
 export class GatedPipes implements FaultyConnections {
   readonly #faults: ServerFaults;
@@ -31,7 +34,9 @@ export class GatedPipes implements FaultyConnections {
     accept: (tracked: Pipe) => PipeHandler,
   ): PipeHandler {
     const open: OpenPipe = { port, other: from };
-    return this.#gate(open, () => pipe, accept(this.#track(open, pipe)));
+    const gate = (inner: Pipe): PipeHandler =>
+      this.#gate(open, () => inner, accept(this.#track(open, inner)));
+    return port === 'client' ? this.#delayClient(pipe, gate) : gate(pipe);
   }
 
   dial({ port, to }: PipeHeader, handler: PipeHandler, dial: (gated: PipeHandler) => Pipe): Pipe {
@@ -51,6 +56,19 @@ export class GatedPipes implements FaultyConnections {
   end(): void {
     this.#hasEnded = true;
     this.#cut(() => true);
+  }
+
+  /** A socket's flow control crosses the delay too, which limits what is queued. */
+  #delayClient(pipe: Pipe, accept: (delayed: Pipe) => PipeHandler): PipeHandler {
+    const traffic = this.#faults.clients.open();
+    const handler = accept({
+      send: (message) => traffic.fromServer(bytesOf(message), () => pipe.send(message)),
+      close: () => traffic.closedByServer(() => pipe.close()),
+    });
+    return {
+      message: (message) => traffic.fromClient(bytesOf(message), () => handler.message(message)),
+      closed: (reason) => traffic.closedByClient(() => handler.closed(reason)),
+    };
   }
 
   #cut(matches: (open: OpenPipe) => boolean): void {

@@ -43,6 +43,8 @@ const DIAL_TIMEOUT_MS = 10_000;
 const LINK_TIMEOUT_MS = 8_000;
 /** How long to wait for a server that has no leader before looking for another one. */
 const ELECTION_WAIT_MS = 2_000;
+/** How long a server that has thawed may take to send its next keep-alive. */
+const THAW_MS = 8_000;
 const TICK_MS = 500;
 /** Idle time after which a link is checked by timer. Normally each keep-alive triggers the check. */
 const QUIET_MS = 900;
@@ -55,6 +57,8 @@ export interface ClientWorld extends Pick<
 > {
   /** The minimum keep-alive timeout of a link. By default, links use the same timeout as those between servers. */
   readonly forgivenSilenceMs?: number;
+  /** Whether that server is known to be frozen. Its connections then never time out, as with a paused process. */
+  readonly isFrozen?: (sid: number) => boolean;
   /** A program has no WebRTC and may send a lot, so it asks for relayed links of its own. */
   readonly isProgram?: boolean;
 }
@@ -81,6 +85,8 @@ interface Linked {
   servedAtMs: number;
   heardAtMs: number;
   keptAliveAtMs: number;
+  /** When it was last known to be frozen. */
+  frozenAtMs: number;
   /** Deadline for its link to come up. */
   giveUpAtMs: number;
 }
@@ -204,6 +210,8 @@ export class RoomClient {
   /** Connects the pending dials whose server is linked, and starts a search for those that need another. */
   #connectDials(): void {
     for (const [to, dials] of this.#waiting) {
+      // A frozen server cannot answer a request for a link either, so its dials wait here.
+      if (this.#isFrozen(to)) continue;
       const linked = this.#links.get(to === ANY ? (this.#home ?? ANY) : to);
       if (linked === undefined || (to === ANY && linked.report?.serving !== true)) continue;
       for (const { port, pipe } of dials.take()) {
@@ -216,7 +224,7 @@ export class RoomClient {
   /** Every server answers a search, so a whole audience must not start one while it only waits for an election. */
   get #needsSearch(): boolean {
     return [...this.#waiting].some(
-      ([to, dials]) => !dials.isEmpty && (to !== ANY || !this.#keepsHome),
+      ([to, dials]) => !dials.isEmpty && !this.#isFrozen(to) && (to !== ANY || !this.#keepsHome),
     );
   }
 
@@ -229,7 +237,7 @@ export class RoomClient {
   /** Handles search results. Returns whether the search should continue. */
   #found(): boolean {
     for (const [to, dials] of this.#waiting) {
-      if (dials.isEmpty) continue;
+      if (dials.isEmpty || this.#isFrozen(to)) continue;
       const server = to === ANY ? this.#newHome() : this.#search.found.get(to);
       if (server === null || server === undefined) continue;
       if (to === ANY) this.#moveTo(server.sid);
@@ -301,6 +309,7 @@ export class RoomClient {
       servedAtMs: nowMs,
       heardAtMs: nowMs,
       keptAliveAtMs: -Infinity,
+      frozenAtMs: -Infinity,
       giveUpAtMs: nowMs + LINK_TIMEOUT_MS,
     };
     this.#links.set(sid, linked);
@@ -328,12 +337,19 @@ export class RoomClient {
     this.#changed();
   }
 
+  #isFrozen(sid: number): boolean {
+    return this.#world.isFrozen?.(sid) === true;
+  }
+
   /** Drops links that are dead or did not come up in time. */
   #tick(): void {
     if (this.#left) return;
     const nowMs = this.#world.clock.now();
+    for (const [sid, dials] of this.#waiting) if (this.#isFrozen(sid)) dials.extend();
     for (const linked of [...this.#links.values()]) {
       const { tab, heardAtMs, giveUpAtMs } = linked;
+      if (this.#isFrozen(linked.sid)) linked.frozenAtMs = nowMs;
+      if (nowMs - linked.frozenAtMs < THAW_MS) linked.pair.forgiveSilence(nowMs);
       if (this.#avoided.has(tab) && nowMs >= giveUpAtMs) this.#drop(linked, 'no link came up');
       else if (nowMs - heardAtMs >= QUIET_MS) keepAlive(linked, nowMs);
     }

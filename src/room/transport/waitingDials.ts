@@ -9,7 +9,7 @@ const MAX_WAITING_DIAL_COUNT = 64;
 interface WaitingDial {
   readonly port: Port;
   readonly pipe: PendingPipe;
-  readonly timer: Timer;
+  timer: Timer;
 }
 
 export class WaitingDials {
@@ -27,12 +27,23 @@ export class WaitingDials {
       this.#clock.soon(() => pipe.fail('too many dials wait for this link'));
       return;
     }
-    const timer = this.#clock.after(this.#timeoutMs, () => {
-      this.#waiting.delete(dial);
-      pipe.fail(`no link came up within ${this.#timeoutMs / 1000} s`);
-    });
-    const dial = { port, pipe, timer };
+    const dial: WaitingDial = { port, pipe, timer: this.#startTimeout(() => dial) };
     this.#waiting.add(dial);
+  }
+
+  /** Starts every timeout again. */
+  extend(): void {
+    for (const dial of this.#waiting) {
+      dial.timer.cancel();
+      dial.timer = this.#startTimeout(() => dial);
+    }
+  }
+
+  #startTimeout(dial: () => WaitingDial): Timer {
+    return this.#clock.after(this.#timeoutMs, () => {
+      this.#waiting.delete(dial());
+      dial().pipe.fail(`no link came up within ${this.#timeoutMs / 1000} s`);
+    });
   }
 
   get isEmpty(): boolean {

@@ -32,6 +32,7 @@ export type {
 } from '../../platform/browser/automationContract.ts';
 export type { VoterCount } from '../../room/membership/invites/roomLink.ts';
 export type { FailpointStep } from '../../faults/failpoints.ts';
+export type { SessionRef } from '../shared/sessionRef.ts';
 export type { WaitOptions } from '../shared/waits.ts';
 export type { Failpoint, FailpointOptions } from '../shared/armedFailpoints.ts';
 export type { EnsembleEvent, EventFilter, EventName } from '../shared/ensembleEvents.ts';

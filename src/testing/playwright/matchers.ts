@@ -26,7 +26,7 @@ import { roomsByOwner, type RoomTabs } from './roomTabs.ts';
 import type { TabEnsemble } from './tabEnsemble.ts';
 import { isPage, type ServerRef } from './tabOptions.ts';
 import { read } from './tabs.ts';
-import { findDifference, readTree } from './tabTrees.ts';
+import { describeParent, findDifference, readTree } from './tabTrees.ts';
 import { isServing, poll, within } from './waiting.ts';
 
 const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 5_000;
@@ -34,6 +34,8 @@ const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 5_000;
 const DEFAULT_TIMEOUT_MS = 30_000;
 /** The last attempt gets at least this long, so that the message says what the servers have. */
 const MIN_ATTEMPT_MS = 1_000;
+/** The assertion fails without its explanation if a server cannot give that in time. */
+const EXPLAIN_TIMEOUT_MS = 3_000;
 
 interface Timeout {
   readonly timeout?: number;
@@ -127,14 +129,18 @@ const matchers = {
     const matches = (text: string | null): boolean =>
       text !== null && (data instanceof RegExp ? text.search(data) >= 0 : text === (data ?? text));
     const expected = data === undefined ? path : `${path} with ${show(data)}`;
+    let lacking: number | undefined;
+    const explain = async (): Promise<string | null> =>
+      lacking === undefined ? null : describeParent(tabs.tab(lacking), lacking, path);
     return retry(
       this,
-      { name: 'toHaveZnode', subject: JSON.stringify(path), tabs, expected, options },
+      { name: 'toHaveZnode', subject: JSON.stringify(path), tabs, expected, options, explain },
       async (room) => {
         const sids = isPage(target) ? [tabs.id(target)] : servingIds(room);
         const texts = await Promise.all(
           sids.map(async (sid) => readFor(tabs.tab(sid), path, data)),
         );
+        lacking = this.isNot ? undefined : sids[texts.indexOf(null)];
         const found = texts.map(
           (text, at) =>
             `${text === null ? 'no znode' : data === undefined ? 'the znode' : show(text)} on server ${sids[at]}`,
@@ -166,11 +172,13 @@ interface Assertion {
   readonly tabs: RoomTabs;
   readonly expected: string;
   readonly options: Timeout | undefined;
+  /** A further line for the message, once the assertion has failed. */
+  readonly explain?: () => Promise<string | null>;
 }
 
 async function retry(
   { isNot, timeout: configuredMs }: ExpectMatcherState,
-  { name, subject = '', tabs, expected, options = {} }: Assertion,
+  { name, subject = '', tabs, expected, options = {}, explain }: Assertion,
   check: (room: RoomState) => Finding | Promise<Finding>,
 ): Result {
   checkOptionNames(options, ['timeout']);
@@ -189,10 +197,12 @@ async function retry(
     if (holds === !isNot) return { pass: holds, message: () => '' };
     received = text;
   }
+  const detail = explain === undefined ? null : await within(EXPLAIN_TIMEOUT_MS, explain());
   const lines = [
     `expect(received).${isNot ? 'not.' : ''}${name}(${subject}) failed\n`,
     `Expected: ${isNot ? 'not ' : ''}${expected}`,
     `Received: ${received}`,
+    ...(typeof detail === 'string' ? [`          ${detail}`] : []),
     `Timeout:  ${timeout}ms\n`,
     describeRoom(await tabs.read()),
   ];

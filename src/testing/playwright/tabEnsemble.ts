@@ -167,6 +167,19 @@ export class TabEnsemble extends TabFaults {
     return reportStep('Open client ports', () => this.#openBridge().connectString(sids));
   }
 
+  /**
+   * The open sessions by id (`0x...`), each with the server its client is connected to, or null. They include the
+   * sessions of the pages' own clients.
+   */
+  sessions(): Promise<ReadonlyMap<string, number | null>> {
+    return reportStep('List the sessions', async () => {
+      const { channel } = this.#room;
+      channel.requireSupport('sessions');
+      const [room] = await Promise.all([this.#room.read(), channel.flush()]);
+      return channel.sessions.list((server) => roleOf(room, server) !== 'down');
+    });
+  }
+
   /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */
   async events<Name extends EventName>(
     name?: Name,

@@ -1,6 +1,7 @@
 /** The methods of `TabEnsemble` that stand for one line of the fault language each. */
 
-import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import { checkOneOf, checkOptionNames } from '../shared/arguments.ts';
+import { formatSession, type SessionRef } from '../shared/sessionRef.ts';
 import type { ServerRef } from './tabOptions.ts';
 
 export abstract class TabFaults {
@@ -76,13 +77,31 @@ export abstract class TabFaults {
   }
 
   /** Expires a session as if it had timed out. `session` is its id, such as `client.sessionId`. */
-  async expire(session: string | bigint): Promise<void> {
+  async expire(session: SessionRef): Promise<void> {
     await this.fault(`expire ${formatSession(session)}`);
   }
 
   /** Disconnects the session's client, and keeps it from reconnecting until the fault ends. */
-  async cut(session: string | bigint): Promise<void> {
+  async cut(session: SessionRef): Promise<void> {
     await this.fault(`cut ${formatSession(session)}`);
+  }
+
+  /**
+   * Holds all traffic between the session's client and any server, until {@link releaseClient} or the fault's end. The
+   * connection stays open and silent, even if the server closes it.
+   */
+  async holdClient(session: SessionRef): Promise<void> {
+    await this.fault(`hold ${formatSession(session)}`);
+  }
+
+  /** Delays all traffic between the session's client and any server by `latencyMs` in each direction. */
+  async slowClient(session: SessionRef, latencyMs: number): Promise<void> {
+    await this.fault(`slow ${formatSession(session)} ${latencyMs}`);
+  }
+
+  /** Undoes {@link holdClient} and {@link slowClient}, even if the session has expired. Held traffic is delivered. */
+  async releaseClient(session: SessionRef): Promise<void> {
+    await this.fault(`release ${formatSession(session)}`);
   }
 
   /** Ends all faults. */
@@ -100,9 +119,4 @@ export abstract class TabFaults {
 
 interface Direction {
   readonly oneWay?: boolean | undefined;
-}
-
-function formatSession(session: unknown): string {
-  if (typeof session === 'string' || typeof session === 'bigint') return String(session);
-  throw wrongArgument('a session', 'its id, such as client.sessionId', session);
 }

@@ -5,14 +5,18 @@ import { sid as sidOf } from '../../core/wire/ids.ts';
 import { formatFilmRecord } from '../../events/film/film.ts';
 import { isCrashOf } from '../../events/film/filmOpening.ts';
 import { FilmRecorder } from '../../events/film/filmRecorder.ts';
+import { TestHistory } from '../shared/testHistory.ts';
 
 type Presence = 'here' | 'closed' | 'crashed';
+
+const PRESENCE_VERBS = { here: 'reopened', closed: 'closed', crashed: 'crashed' } as const;
 
 /**
  * Each tab supplies its own server's events. Faults and the events of other members are known to every tab, so they are
  * taken from one, the narrator.
  */
 export class TabFilm {
+  readonly history = new TestHistory();
   // Only tabs with `filmData` report payloads that can contain znode data.
   readonly #recorder = new FilmRecorder(true);
   /** The time of the last event of each server that has or had a tab. */
@@ -45,6 +49,7 @@ export class TabFilm {
       if (event.type === 'note' && event.failpoint !== undefined) {
         this.#halts.push({ server: reporter, timeMs });
       }
+      this.history.add(record);
       return this.#recorder.add(record);
     }
     if (!isNarrator || (!isOwn && this.#lastMs.has(Number(record.sid)))) return;
@@ -52,6 +57,7 @@ export class TabFilm {
     this.#narrator = reporter;
     if (timeMs <= this.#repeatsUntilMs) return;
     this.#narratedMs = Math.max(this.#narratedMs, timeMs);
+    this.history.add(record);
     if (event.type === 'presence') {
       const { peer, state } = event;
       const isOtherMember = isOwn && !this.#lastMs.has(Number(peer));
@@ -96,6 +102,8 @@ export class TabFilm {
   }
 
   #addPresence(server: number, state: Presence, timeMs: number): void {
-    if (state !== this.#presenceOf(server)) this.#presences.push({ server, state, timeMs });
+    if (state === this.#presenceOf(server)) return;
+    this.#presences.push({ server, state, timeMs });
+    this.history.addText(`the tab of server ${server} ${PRESENCE_VERBS[state]}`, timeMs);
   }
 }

@@ -1,12 +1,28 @@
-/** Reads the whole tree of a tab's server, and compares the trees of several servers. */
+/** Reads the tree of a tab's server, and compares the trees of several servers. */
 
 import type { Page } from '@playwright/test';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { listSome } from '../shared/testHistory.ts';
 
 /** For each path, the znode's stat fields and its `data`, as text. */
 export type Tree = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const MAX_SHOWN_LENGTH = 80;
+const MAX_SHOWN_CHILD_COUNT = 10;
+
+/** Lists the children of a missing znode's parent, or of its nearest ancestor that exists. */
+export async function describeParent(tab: Page, sid: number, missing: string): Promise<string> {
+  const { path, children } = await tab.evaluate(async (start) => {
+    const client = globalThis.tabkeeper?.client;
+    if (client === undefined) throw new Error('this tab has no seat yet');
+    let parent = start;
+    do parent = parent.slice(0, parent.lastIndexOf('/')) || '/';
+    while (parent !== '/' && (await client.exists(parent)) === null);
+    return { path: parent, children: (await client.getChildren(parent)).children };
+  }, missing);
+  const names = children.toSorted().map((name) => JSON.stringify(name));
+  return `Children of ${path} on server ${sid}: ${listSome(names, MAX_SHOWN_CHILD_COUNT) || 'none'}`;
+}
 
 /** Syncs first. Leaves out `/zookeeper`, parts of which each server writes by itself. */
 export const readTree = (tab: Page): Promise<Tree> =>

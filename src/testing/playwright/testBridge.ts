@@ -6,6 +6,7 @@ import { connect, type ConnectOptions, type ZooKeeper } from '../../platform/nod
 import { ClientPorts } from '../../platform/node/room/clientPorts.ts';
 import { readInvitation } from '../../platform/node/room/invitation.ts';
 import { RoomBridge } from '../../platform/node/room/roomBridge.ts';
+import { isFrozen } from './frozenTab.ts';
 import { reportWarning } from './report.ts';
 import type { RoomTabs } from './roomTabs.ts';
 import { commitNothing, poll, timeoutError } from './waiting.ts';
@@ -23,6 +24,10 @@ export class TestBridge {
         if (level === 'WARN') reportWarning(text);
       },
       changed: () => {},
+      isTabFrozen: (sid) => {
+        const tab = tabs.find(sid);
+        return tab !== undefined && isFrozen(tab);
+      },
       sentAway: () => {
         reportWarning('A page has disconnected the bridge of connect() and connectString().');
         void this.close();

@@ -11,6 +11,7 @@ import type { TestReport, TestSetup } from '../../platform/browser/testContract.
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ArmedFailpoints } from '../shared/armedFailpoints.ts';
 import { EnsembleEvents } from '../shared/ensembleEvents.ts';
+import { OpenSessions } from '../shared/openSessions.ts';
 import type { Wait } from '../shared/waits.ts';
 import { isFrozen } from './frozenTab.ts';
 import { TabFilm } from './tabFilm.ts';
@@ -56,6 +57,7 @@ export class TestChannel {
   readonly room: string;
   readonly events: EnsembleEvents<Page>;
   readonly failpoints: ArmedFailpoints;
+  readonly sessions = new OpenSessions();
   readonly #film = new TabFilm();
   readonly #options: Required<TabEnsembleOptions>;
   readonly #timeoutError: (wait: Wait) => Promise<Error>;
@@ -93,6 +95,11 @@ export class TestChannel {
     return this.#film.isEmpty ? null : this.#film.text(title, this.#options.servers);
   }
 
+  /** The faults, elections and expired sessions since then. Null as for {@link film}. */
+  describeHistory(startMs: number): string | null {
+    return this.#film.isEmpty ? null : this.#film.history.describe(startMs);
+  }
+
   /** `tabkeeperApp` may be an earlier release, which would ignore the test. */
   requireSupport(feature: string): void {
     if (this.#film.isEmpty) throw new Error(`the app in tabkeeperApp is too old for ${feature}`);
@@ -113,7 +120,10 @@ export class TestChannel {
         return this.#setupOf(frame);
       case 'events':
         if (report.missedCount > 0) this.events.markIncomplete();
-        for (const record of report.records) this.events.add(record);
+        for (const record of report.records) {
+          this.events.add(record);
+          this.sessions.add(record);
+        }
         break;
       case 'film':
         this.#addToFilm(frame, report.lines);

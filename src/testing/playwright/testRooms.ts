@@ -46,13 +46,15 @@ export class TestRooms {
     const ensembles = [context, ...this.#used].flatMap(ensemblesOf);
     const hasFailed = testInfo.status !== testInfo.expectedStatus;
     for (const ensemble of ensembles) {
+      const tabs = roomsByOwner.get(ensemble);
+      if (tabs === undefined) continue;
       // This also reports a fault that has only just run out.
-      const room = await roomsByOwner.get(ensemble)?.read();
-      if (!hasFailed || room === undefined) continue;
+      const room = await tabs.read();
+      if (!hasFailed) continue;
+      await tabs.channel.collectLastEvents();
+      const parts = [describeRoom(room), tabs.channel.describeHistory(this.#startMs) ?? []].flat();
       // Reporters cut a text attachment short, so the state is printed instead.
-      process.stdout.write(
-        `The ensemble when "${testInfo.title}" failed:\n${describeRoom(room)}\n`,
-      );
+      process.stdout.write(`The ensemble when "${testInfo.title}" failed:\n${parts.join('\n')}\n`);
     }
     const pages = new Set([...context.pages(), ...ensembles.flatMap(({ tabs }) => tabs)]);
     const channels = ensembles.flatMap((ensemble) => roomsByOwner.get(ensemble)?.channel ?? []);

@@ -51,7 +51,7 @@ export type EnsembleEvent<Name extends EventName = EventName> = Extract<AnyEvent
 type ServerField = Exclude<NumberField<ServerEvent>, `${string}poch`> | 'server';
 
 type Wanted<Key, Value, Server> = Value extends bigint
-  ? bigint | string
+  ? bigint | string | (Key extends 'sessionId' ? Uint8Array : never)
   : Value extends readonly (infer Item)[]
     ? readonly Wanted<Key, Item, Server>[]
     : Value extends object

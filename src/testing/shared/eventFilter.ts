@@ -22,8 +22,10 @@ import { longToHex } from '../../core/wire/ids.ts';
 import { SaslStep } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { listEventTypes } from '../../events/eventCodec.ts';
+import { tryParseSessionId } from '../../faults/sessionNames.ts';
 import { ArgumentError, wrongArgument } from './arguments.ts';
 import { explainImpossibleValue } from './impossibleValues.ts';
+import { readSessionId } from './sessionRef.ts';
 
 type Row = readonly (readonly [name: string, codec: FieldParts])[];
 
@@ -136,8 +138,15 @@ export class FilterReader {
         const isObject = typeof value === 'object' && value !== null;
         return ['a server', isObject ? (this.#findServer(value) ?? undefined) : small];
       }
+      case sessionField: {
+        const id =
+          typeof value === 'string' ? tryParseSessionId(value) : (integer ?? readSessionId(value));
+        return [
+          "a bigint or text such as '0x100000002'",
+          id === null ? undefined : BigInt.asIntN(64, id),
+        ];
+      }
       case zxidField:
-      case sessionField:
       case int64:
         return [
           "a bigint or text such as '0x100000002'",

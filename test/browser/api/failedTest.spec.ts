@@ -58,6 +58,24 @@ test('a test that times out saves a film of its steps, which the inspector plays
   await expect(sentence).not.toContainText('The test failed');
 });
 
+test('the report tells of a fault that has ended, and of the znodes that its expiry deleted', async () => {
+  const history = [
+    'server \\d became the leader of epoch 1',
+    'hold (0x\\w+)',
+    'session \\1 expired, which deleted /app/owner',
+    'release \\1',
+    'the tab of server \\d closed',
+    'server \\d became the leader of epoch 2',
+  ].map((text) => `\\n +[\\d.]+ s  ${text}`);
+  const films = await filmsOf(
+    'lostSession',
+    1,
+    `Faults in force: none\\nWhat happened:${history.join('')}`,
+    ['Children of /app on server', ': "config"\n'],
+  );
+  expect(films).toHaveLength(1);
+});
+
 test('the film of a failed test contains node data only with filmData', async () => {
   const films = await filmsOf('secret', 2);
   const texts = await Promise.all(
@@ -75,6 +93,9 @@ test('a test with its own context gets the timeout, the summary, and a film that
   const [file = 'no film'] = await filmsOf('ownContext', 1, '', [
     'The timeout is 120000 ms.',
     '› zk.create("/a")',
+    'server 1 reached the failpoint beforeCommit',
+    'the tab of server 1 reopened',
+    'Children of / on server 1: ',
   ]);
   const { records } = readFilm(gunzipSync(await readFile(file)).toString());
   const summary = records.flatMap(({ event }) => {

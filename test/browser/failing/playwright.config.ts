@@ -11,7 +11,7 @@ export default defineConfig<object, TabkeeperWorkerFixtures>({
   ...browser,
   projects: [{}],
   testDir: '.',
-  testMatch: ['lostQuorum.ts', 'ownContext.ts', 'secret.ts', 'sharedRoom.ts'],
+  testMatch: ['lostQuorum.ts', 'lostSession.ts', 'ownContext.ts', 'secret.ts', 'sharedRoom.ts'],
   outputDir: fileURLToPath(new URL('../../../test-results/failing', import.meta.url)),
   globalSetup: [],
   retries: 0,

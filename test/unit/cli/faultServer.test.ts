@@ -70,6 +70,23 @@ describe('Faults by HTTP', { timeout: LIMIT_MS }, () => {
     await expect.poll(() => client.state, { timeout: LIMIT_MS }).toBe('expired');
   });
 
+  it('slows, holds and releases a session', async () => {
+    const client = await ensemble.connect();
+    const send = async (action: string) =>
+      expect((await post(`/sessions/${client.sessionId}/${action}`)).status).toBe(200);
+    await send('slow/100');
+    const startMs = performance.now();
+    await client.exists('/');
+    expect(performance.now() - startMs).toBeGreaterThan(190);
+    await send('hold');
+    const created = client.create('/held');
+    const other = await ensemble.connect();
+    await other.create('/not-held');
+    expect(await other.exists('/held')).toBeNull();
+    await send('release');
+    expect(await created).toBe('/held');
+  });
+
   it('takes a fault with a value, and any fault as text', async () => {
     expect((await post('/servers/1/disk/slow')).status).toBe(200);
     expect((await post('/servers/1/disk/normal')).status).toBe(200);
@@ -84,7 +101,10 @@ describe('Faults by HTTP', { timeout: LIMIT_MS }, () => {
     ['/servers/1/disk/wet', 400, 'Write it as: disk 3 slow (or full, normal)'],
     ['/servers/1/thaw', 400, 'server 1 is not frozen'],
     ['/sessions/0x7/expire', 400, 'there is no session 0x7. Open sessions: '],
-    ['/sessions/Alice/cut', 400, 'there is no session Alice'],
+    ['/sessions/Alice/cut', 400, '"Alice" is not a session id. Write it in hex or decimal'],
+    ['/sessions/7.205779704943411e+16/cut', 400, 'with all its digits'],
+    ['/sessions/0x7/hold', 400, 'there is no session 0x7'],
+    ['/sessions/0x7/slow', 400, 'slow 0x... 50'],
     ['/servers/%zz/freeze', 400, 'is not a valid URL path segment'],
     ['/servers/1', 404, 'The routes are: GET /, GET /serving, POST /servers/2/freeze'],
     ['/', 404, 'The routes are: GET /'],

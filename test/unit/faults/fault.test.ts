@@ -26,6 +26,12 @@ describe('The description of a fault', () => {
     ['partition 1 2 | 3', { verb: 'partition', groups: [[1, 2], [3]] }],
     ['heal', { verb: 'heal' }],
     ['expire 0x1000', { verb: 'expire', client: '0x1000' }],
+    ['hold 0x1000', { verb: 'holdClient', client: '0x1000' }],
+    [
+      'slow 72057796883709952 50',
+      { verb: 'slowClient', client: '72057796883709952', latencyMs: 50 },
+    ],
+    ['release -72057391192145920', { verb: 'releaseClient', client: '-72057391192145920' }],
     ['cut "Alice B"', { verb: 'cut', client: 'Alice B' }],
   ])('is understood: %s', (line, fault) => {
     expect(readFault(line, SERVERS)).toEqual(fault);
@@ -41,6 +47,11 @@ describe('The description of a fault', () => {
     ['disk 3 broken', 'Write it as: disk 3 slow (or full, normal)'],
     ['clock 3 5000', 'Write it as: clock 3 +5000'],
     ['hold 1 1', 'Write it as: hold 1 2'],
+    ['hold 1', 'Write it as: hold 1 2'],
+    ['slow 1 2', 'Write it as: slow 1 2 50'],
+    ['slow 0x1000', 'or slow 0x... 50'],
+    ['slow 0x1000 60001', 'or slow 0x... 50'],
+    ['hold Alice', 'for a session (not in the lab)'],
     ['slow 1 2 -5', 'Write it as: slow 1 2 50'],
     ['partition 1 2', 'Write it as: partition 1 2 | 3'],
     ['heal 1', 'Write it as: heal'],

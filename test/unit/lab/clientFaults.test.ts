@@ -67,3 +67,10 @@ it('A server keeps working when its clock jumps', () => {
   expect(heard).toEqual(['connected']);
   expect(lab.ensemble.serving(3)).toBe(true);
 });
+
+it.each(['hold 0x7', 'slow 0x7 50', 'release 0x7'])(
+  'the lab refuses %s, and names its own way',
+  (line) => {
+    expect(() => parseRunLine(line, 3)).toThrow('freeze Alice');
+  },
+);

@@ -34,6 +34,23 @@ afterEach(() => ensemble.close());
 const stateOf = (client: ZooKeeper, wanted: string): Promise<void> =>
   expect.poll(() => client.state, { timeout: LIMIT_MS }).toBe(wanted);
 
+describe('A held client', { timeout: LIMIT_MS }, () => {
+  it('resumes its session on no server, not even on one that is added later', async () => {
+    await ensemble.close();
+    await start({ settings: { reconfigEnabled: true } });
+    const { session } = await ensemble.connect({ sessionTimeoutMs: LIMIT_MS });
+    ensemble.holdClient(session.sessionId);
+    await ensemble.addServer();
+    const resumed = ensemble.servers.map((server) =>
+      expect(ensemble.connect({ server, session, connectTimeoutMs: 300 })).rejects.toThrow(
+        'within 300 ms',
+      ),
+    );
+    await Promise.all(resumed);
+    expect(ensemble.events('session.reattached')).toEqual([]);
+  });
+});
+
 describe('Faults of a server', { timeout: LIMIT_MS }, () => {
   it('a frozen leader loses its role, and follows the new leader when it thaws', async () => {
     ensemble.freeze(leader);

@@ -23,6 +23,8 @@ export interface RoomBridgeHandler {
   changed(): void;
   /** A user who controls the room has removed this bridge. */
   sentAway(): void;
+  /** Whether the server's whole tab is paused, which it cannot report itself. */
+  isTabFrozen?(sid: number): boolean;
 }
 
 export class RoomBridge implements RoomServers {
@@ -84,7 +86,10 @@ export class RoomBridge implements RoomServers {
       newId(nodeRandom),
       link,
       sealer,
-      clientWorld(invitation, sealer),
+      {
+        ...clientWorld(invitation, sealer),
+        isFrozen: (sid) => handler.isTabFrozen?.(sid) === true || this.#control.isFrozen(sid),
+      },
       () => {},
     );
   }

@@ -63,6 +63,7 @@ export class Announcer {
       proof: this.#proof,
       boundVoters: voters.filter((sid) => sid in storedBindings),
       canReconfigure: true,
+      canDelayClients: true,
       bindings: filterBindings(storedBindings, (sid, { epoch, isReusable }) =>
         // Watch-only tabs learn of each other's seats first hand, and nobody else believes them.
         isReusable === true && !view.mayVote

@@ -72,6 +72,8 @@ export interface MemberState {
   readonly boundVoters?: readonly number[];
   /** Older builds, which cannot take part in a reconfiguration, do not send it. */
   readonly canReconfigure?: boolean;
+  /** Version 1.4.0 and older, which cannot hold or slow a client, do not send it. */
+  readonly canDelayClients?: boolean;
   /** The membership in the tab's stored record, if it has one. */
   readonly membership?: RoomMembership | undefined;
   /** Null until the tab has chosen one. Older builds send neither this nor the following fields. */
@@ -282,6 +284,7 @@ const stateField = shape<MemberState>({
   proof: maybe(idField),
   boundVoters: maybe(listOf(seatNumber, Infinity)),
   canReconfigure: maybe(flag),
+  canDelayClients: maybe(flag),
   membership: maybe(membershipField),
   history: maybe(nullable(historyField)),
   bindings: maybe(bindingsField),

@@ -109,9 +109,13 @@ function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: Client
     const crashed = all.filter((other) => isSameCrash(fault, other)).map((other) => other.server);
     if (crashed.length > 1)
       return `Servers ${LIST.format(crashed.sort((a, b) => a - b).map(String))} were crashed`;
-    return fault.active?.kind === 'cutOff'
-      ? `${nameOf?.(fault.active.client) ?? `Client ${fault.active.client}`} is cut off from the servers`
-      : `Server ${server} ${text}`;
+    const { active } = fault;
+    if (active === undefined || !('client' in active)) return `Server ${server} ${text}`;
+    const name = nameOf?.(active.client) ?? `Client ${active.client}`;
+    if (active.kind === 'cutOff') return `${name} is cut off from the servers`;
+    return active.delayMs === Infinity
+      ? `${name} has a silent connection`
+      : `${name} has a slow connection`;
   }
   const ends = serversText([Math.min(server, peer), Math.max(server, peer)]);
   if (state === 'broken') return `The connections between ${ends} were reset`;

@@ -234,6 +234,31 @@ export const FAULT_SCRIPTS: readonly FaultScript[] = [
     steps: ['cut client', 'expire client', { client: 'staysAway' }, 'heal', { client: 'expires' }],
   },
   {
+    title: 'a held client notices neither its expiry nor a crash until it is released',
+    only: ['node', 'room'],
+    steps: [
+      'hold client',
+      'expire client',
+      'crash A',
+      { client: 'staysConnected' },
+      'start A',
+      'release client',
+      { client: 'expires' },
+    ],
+  },
+  {
+    title: 'cut disconnects a held client, and heal ends both faults',
+    only: ['node', 'room'],
+    steps: [
+      'slow client 10',
+      'hold client',
+      'cut client',
+      { client: 'losesConnection' },
+      'heal',
+      { client: 'returns' },
+    ],
+  },
+  {
     title: 'a partition covers a server whose tab is closed',
     steps: [close('A'), 'partition A | L B', reopen('A'), WITHOUT_A, 'heal', ALL],
   },

@@ -254,3 +254,22 @@ describe('the choice of a server for a new client', () => {
     expect(picks([server(1, 0)], ['1'])).toEqual(new Set([1]));
   });
 });
+
+it('a client keeps old and new connections to a server that it knows to be frozen, and only then', async () => {
+  const [hall, [server]] = await hallOf([1]);
+  const [old, unaware] = [new TestClient(hall, 'tab-1'), new TestClient(hall, 'tab-1')];
+  await hall.run(5_000);
+  server?.freeze();
+  const fresh = new TestClient(hall, 'tab-1');
+  old.knowsOfFreeze = fresh.knowsOfFreeze = true;
+  await hall.run(60_000);
+  expect(unaware.closed).not.toEqual([]);
+
+  // The news of the thaw can arrive before the next keep-alive.
+  old.knowsOfFreeze = false;
+  await hall.run(3_000);
+  server?.thaw();
+  fresh.knowsOfFreeze = false;
+  await hall.run(15_000);
+  expect([old.closed, fresh.closed, allConnected([old, fresh])]).toEqual([[], [], true]);
+});

@@ -265,6 +265,12 @@ export class TestServer {
     this.session.links.isMuted = true;
   }
 
+  thaw(): void {
+    this.isOpen = true;
+    this.session.links.isMuted = false;
+    this.#tick();
+  }
+
   #report(): ServerReport | null {
     if (!this.isRunning) return null;
     const role = this.isLeader ? 'LEADING' : 'FOLLOWING';
@@ -294,6 +300,8 @@ export class TestClient {
   readonly closed: string[] = [];
   echoed = 0;
   isConnected = false;
+  /** Whether it has been told that its server is frozen. */
+  knowsOfFreeze = false;
   readonly #clock: SimClock;
 
   constructor(hall: TestHall, address: string | null = ANY_SERVER, port: Port = 'client') {
@@ -310,6 +318,7 @@ export class TestClient {
         makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
         nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
         roomServer: (handler) => hall.relay.connect(tab, true, handler),
+        isFrozen: () => this.knowsOfFreeze,
       },
       () => {},
     );

@@ -1,0 +1,59 @@
+/** What the report of a failed test says has happened. */
+
+import { expect, it } from 'vitest';
+import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
+import { epoch, sessionId, sid } from '../../../src/core/wire/ids.ts';
+import { TestHistory } from '../../../src/testing/shared/testHistory.ts';
+
+const fault = (command: string): ProbeEvent => ({ topic: 'room', type: 'deed', command });
+const closed = (id: bigint, expired: boolean, ephemerals: string[]): ProbeEvent => ({
+  topic: 'session',
+  type: 'closed',
+  sessionId: sessionId(id),
+  expired,
+  ephemerals,
+});
+
+function describeAfter(
+  startMs: number,
+  reports: readonly (readonly [number, ProbeEvent])[],
+): string[] {
+  const history = new TestHistory();
+  for (const [timeMs, event] of reports) {
+    history.add({ sid: sid(2), timeMs, wallTimeMs: 0, sequence: 0, event });
+  }
+  return history.describe(startMs).split(/\n */);
+}
+
+it('lists the faults, elections and expiries of this test in order, each once', () => {
+  const lines = describeAfter(1_000, [
+    [500, fault('freeze 1')],
+    [9_000, fault('heal')],
+    [9_500, closed(7n, true, ['/lock/a', '/owner'])],
+    [8_000, closed(7n, true, ['/lock/a', '/owner'])],
+    [8_100, closed(8n, false, ['/closed-by-its-client'])],
+    [8_200, closed(9n, true, [])],
+    [2_000, fault('hold 0x7')],
+    [2_100, fault('')],
+    [3_000, { topic: 'zab', type: 'established', epoch: epoch(4), supporters: [] }],
+  ]);
+  expect(lines).toEqual([
+    'What happened:',
+    '1.0 s  hold 0x7',
+    '2.0 s  server 2 became the leader of epoch 4',
+    '7.0 s  session 0x7 expired, which deleted /lock/a, /owner',
+    '7.2 s  session 0x9 expired, without ephemeral znodes',
+    '8.0 s  heal',
+  ]);
+});
+
+it('stays short after many faults and znodes', () => {
+  const paths = Array.from({ length: 100 }, (_, index) => `/${index}`);
+  const faults = paths.map((_, index) => [index, fault('break 1 2')] as const);
+  const lines = describeAfter(0, [...faults, [1_000, closed(7n, true, paths)]]);
+  expect([lines.length, lines[0], lines.at(-1)]).toEqual([
+    21,
+    'What happened (the last 20; the film has more):',
+    '1.0 s  session 0x7 expired, which deleted /0, /1, /2, /3, /4 and 95 more',
+  ]);
+});
