@@ -3,10 +3,11 @@
 import json
 import shutil
 import subprocess
+import threading
 import urllib.request
 
 import pytest
-from kazoo.client import KazooClient
+from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import ConnectionLoss
 
 
@@ -45,8 +46,8 @@ def ensemble():
 def connect(ensemble):
     clients = []
 
-    def connect():
-        client = KazooClient(hosts=ensemble.hosts)
+    def connect(**options):
+        client = KazooClient(hosts=ensemble.hosts, **options)
         clients.append(client)
         client.start()
         return client
@@ -66,6 +67,20 @@ def test_a_lock_is_free_again_when_the_session_of_its_owner_expires(ensemble, co
     session, _password = owner.client_id
     ensemble.post(f"/sessions/{session}/expire")
     assert lock.acquire(timeout=30)
+
+
+def test_an_owner_whose_connection_is_silent_is_suspended_before_it_loses_the_lock(ensemble, connect):
+    owner, other = connect(timeout=4), connect()
+    owner.Lock("/silent", "owner").acquire()
+    lost = threading.Event()
+    owner.add_listener(lambda state: lost.set() if state == KazooState.LOST else None)
+
+    session, _password = owner.client_id
+    ensemble.post(f"/sessions/{session}/hold")
+    assert other.Lock("/silent", "other").acquire(timeout=30)
+    assert owner.state == KazooState.SUSPENDED  # Only a server can tell it that the session is LOST.
+    ensemble.post(f"/sessions/{session}/release")
+    assert lost.wait(30)
 
 
 def test_writes_go_on_while_the_leader_is_frozen(ensemble, connect):

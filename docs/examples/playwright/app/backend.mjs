@@ -6,7 +6,8 @@ import { connect } from 'tabkeeper/client';
 import { waitForDeletion, withLock } from 'tabkeeper/recipes';
 
 // The lock lasts as long as the session, so the session must outlast a failover.
-const zk = await connect(process.env.ZK_HOSTS, { sessionTimeoutMs: 30_000 });
+const sessionTimeoutMs = Number(process.env.ZK_SESSION_TIMEOUT_MS ?? 30_000);
+const zk = await connect(process.env.ZK_HOSTS, { sessionTimeoutMs });
 let lease = null;
 
 async function handle({ method, url }) {
