@@ -135,7 +135,15 @@ const PUBLIC_MODULES = {
     'timeouts',
   ],
   events: ['committingLeader', 'eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],
-  'events/txns': ['logGrid', 'logRuns', 'requestFacts', 'txnFacts', 'txnLabels', 'txnLogs'],
+  'events/txns': [
+    'logGrid',
+    'logRuns',
+    'quietSessions',
+    'requestFacts',
+    'txnFacts',
+    'txnLabels',
+    'txnLogs',
+  ],
   'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [
     'aclText',

@@ -49,9 +49,19 @@ const silence = (fake: FakeStage, peer: number): Promise<void> =>
 async function showEvents(): Promise<FakeStage> {
   const fake = await afterElection();
   show(EventList, { cluster: fake.cluster });
+  await page.getByTestId('steps').click();
   await expect.poll(() => rows().length).toBeGreaterThan(5);
   return fake;
 }
+
+test('the list opens with its main lines, and has the votes one click away', async () => {
+  show(EventList, { cluster: (await afterElection()).cluster });
+  const log = page.getByRole('log');
+  await expect.element(log).toHaveTextContent('won the election');
+  await expect.element(log).not.toHaveTextContent('switched its vote');
+  await page.getByTestId('steps').click();
+  await expect.element(log).toHaveTextContent('switched its vote');
+});
 
 test('the headline and the list say so when nothing has happened yet', async () => {
   const { cluster } = await FakeStage.listening();

@@ -48,13 +48,14 @@ async function showLogs(width = '50rem') {
 
 test('the logs show who lags and what is uncommitted, now and in the past, at a steady height', async () => {
   const { fake, host } = await showLogs();
-  const emptyHeight = host.offsetHeight;
   await fake.addEvents([1, 2, 3].map((server) => seatAt(1, server, 1)));
+  await expect.element(page.getByRole('table')).toBeVisible();
+  const firstHeight = host.offsetHeight;
   await fake.addEvents([seatAt(9, 1, 3, { zxid: nth(2) }), seatAt(9, 2, 2)]);
   await expect.poll(() => statesOf(1)).toEqual(['committed', 'committed', 'logged']);
   expect(statesOf(3)).toEqual(['committed']);
   expect(select('[data-sid="1"] .flash')).toHaveLength(2);
-  expect(host.offsetHeight).toBe(emptyHeight);
+  expect(host.offsetHeight).toBe(firstHeight);
 
   fake.cluster.playhead.show(5);
   await expect.poll(() => statesOf(1)).toEqual(['committed']);
@@ -96,7 +97,7 @@ test.each([
   expect([...new Set(texts())]).toEqual(texts());
 });
 
-test('sessions are thin marks until they are unfolded, unless their end deletes a znode', async () => {
+test('sessions are hidden until they are unfolded, unless their end deletes a znode', async () => {
   const { fake, host } = await showLogs();
   const txns = [
     [OpCode.createSession, null],
@@ -121,13 +122,41 @@ test('sessions are thin marks until they are unfolded, unless their end deletes 
   ]);
   const texts = () =>
     select('[data-sid="1"] [data-testid=log-cell]').map(({ textContent }) => textContent.trim());
-  await expect.poll(texts).toEqual(['', 'create /lock', '', expect.stringMatching(/^end session/)]);
-  expect(select('.narrow').every(({ offsetWidth }) => offsetWidth < 8)).toBe(true);
+  await expect.poll(texts).toEqual(['create /lock', expect.stringMatching(/^end session/)]);
   expect(host.textContent).toMatch(/Epoch 1.*0x100000003/s);
   host.querySelector<HTMLElement>('header button')?.click();
   await expect
     .poll(() => texts().slice(0, 3))
     .toEqual(['new session', 'new session', 'create /lock']);
+});
+
+test('the logs stay folded until the first write, unless sessions are asked for', async () => {
+  const { fake } = await showLogs();
+  const apply = (counter: number, txnType: number, path: string | null) =>
+    fake.addEvents([
+      ...[1, 2, 3].map((server) => seatAt(2 * counter, server, counter)),
+      {
+        ...seatAt(2 * counter + 1, 1, 1),
+        event: {
+          topic: 'txn',
+          type: 'applied',
+          zxid: nth(counter),
+          sessionId: sessionId(1n),
+          txnType,
+          path,
+        },
+      },
+    ]);
+  const row = page.getByTestId('log-row').first();
+  await apply(1, OpCode.createSession, null);
+  await expect.element(page.getByText('No writes yet')).toBeVisible();
+  await expect.element(row).not.toBeVisible();
+  await page.getByRole('button', { name: 'Unfold sessions' }).click();
+  await expect.element(page.getByText('new session').first()).toBeVisible();
+  await page.getByRole('button', { name: 'Fold sessions' }).click();
+  await expect.element(row).not.toBeVisible();
+  await apply(2, OpCode.create, '/a');
+  await expect.element(row).toBeVisible();
 });
 
 test('a program’s writes get its names, its minor ones are folded, and each cell’s name has its write', async () => {
@@ -151,7 +180,7 @@ test('a program’s writes get its names, its minor ones are folded, and each ce
   const cells = () => select('[data-sid="1"] [data-testid=log-cell]');
   await expect
     .poll(() => cells().map(({ textContent }) => textContent.trim()))
-    .toEqual(['', 'new colour', 'set /x']);
+    .toEqual(['new colour', 'set /x']);
   expect(cells().at(-1)).toHaveAccessibleName('0x100000004: set /x (committed)');
   // Released programs find the button "Delete" by a part of its name.
   expect(page.getByRole('button', { name: 'set' }).elements()).toEqual([]);

@@ -29,9 +29,13 @@ export const requestFacts = (data: Uint8Array): TxnFacts | null =>
     return { sessionId: request.sessionId, paths };
   });
 
+/** Null if the data was truncated or is not a request. */
+export const peekRequest = (data: Uint8Array): ForwardedRequest | null =>
+  unlessTruncated(() => decodeForwardedRequest(data));
+
 /** `create /color`, or only the known part of that. */
 export function requestText(data: Uint8Array): string {
-  const request = unlessTruncated(() => decodeForwardedRequest(data));
+  const request = peekRequest(data);
   if (request === null) return '';
   const paths = unlessTruncated(() => pathsOf(request)) ?? [];
   return [opName(request.type), ...paths].join(' ');

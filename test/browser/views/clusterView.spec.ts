@@ -192,6 +192,7 @@ test.describe('after the leader’s tab has closed', () => {
 
     await page.getByRole('tab', { name: 'Events' }).click();
     await expect(page.getByTestId('reasons')).toContainText('became the leader of epoch 2');
+    await page.getByTestId('steps').check();
     const reason = page
       .getByTestId('reason')
       .filter({

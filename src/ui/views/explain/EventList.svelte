@@ -28,8 +28,14 @@
 
   /** A sid, or `ALL`. */
   let filter = $state(ALL);
+  let showsSteps = $state(false);
+  /** What changed who leads or serves, the departures that led to it, and warnings. */
+  const isMain = ({ weight, record: { event } }: Explanation): boolean =>
+    weight === 'turn' ||
+    event.type === 'warning' ||
+    (event.type === 'presence' && ['closed', 'crashed'].includes(event.state));
   const isWanted = (each: Explanation): boolean =>
-    (cluster.details || each.weight !== 'detail') &&
+    (cluster.details || isMain(each) || (showsSteps && each.weight === 'step')) &&
     (filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)));
   const matching = $derived(cluster.explanations.filter(isWanted));
   let opened: readonly Explanation[] = $state.raw([]);
@@ -115,6 +121,15 @@
       <option value={String(sid)}>{isSelf ? `Server ${sid} (this tab)` : `Server ${sid}`}</option>
     {/each}
   </select>
+  <label class="check" title="Also list votes, epochs and synchronization">
+    <input
+      type="checkbox"
+      bind:checked={() => showsSteps || cluster.details, (isOn) => (showsSteps = isOn)}
+      disabled={cluster.details}
+      data-testid="steps"
+    />
+    Steps
+  </label>
   <label class="check grow" title="Also list commits, sessions, watches and retries">
     <input
       type="checkbox"
@@ -175,6 +190,14 @@
 {/if}
 
 <style>
+  .toolbar {
+    flex-wrap: wrap;
+  }
+
+  .toolbar .grow {
+    min-width: auto;
+  }
+
   select {
     width: auto;
     margin-right: var(--space-1);

@@ -20,8 +20,6 @@
     /** The paths in all columns, which a shortened name must not be mistaken for. */
     paths: readonly string[];
     nameWrite: ClusterState['nameWrite'];
-    /** Draws its session transactions as a thin mark. */
-    isNarrow: boolean;
     isNew: boolean;
     isHighlighted: boolean;
     /** Of the cells of one transaction, only one is reached with the Tab key. */
@@ -37,7 +35,6 @@
     label,
     paths,
     nameWrite,
-    isNarrow,
     isNew,
     isHighlighted,
     isTabStop,
@@ -52,7 +49,6 @@
   const name = $derived(label === null ? undefined : nameWrite?.(label)?.text);
   const countText = $derived(count.toLocaleString('en'));
   const text = $derived.by(() => {
-    if (isNarrow) return '';
     if (state === 'unknown') return isCollapsed ? 'earlier' : '?';
     if (column.kind === 'unlabelled') return `${count} earlier`;
     if (zxid === null) return `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
@@ -60,23 +56,12 @@
   });
   const title = $derived.by(() => {
     if (state === 'unknown') return STATE_TEXTS.unknown;
-    if (column.kind === 'sessions') {
-      const content =
-        nameWrite === null
-          ? `${count} transactions that open or close a session`
-          : `${count} transactions for sessions or the demo’s bookkeeping`;
-      return `${zxidText(column.first)} to ${zxidText(column.last)}: ${content} (${STATE_TEXTS[state]})`;
-    }
     if (zxid === null) return `${countText} more transactions (${STATE_TEXTS[state]})`;
     const content = label === null ? 'transaction' : formatTxnLabel(label);
     return `${zxidText(zxid)}: ${name === undefined ? content : `${name}, ${content}`} (${STATE_TEXTS[state]})`;
   });
   const attributes = $derived({
-    class: [
-      'cell',
-      state,
-      { collapsed: isCollapsed, narrow: isNarrow, flash: isNew, highlight: isHighlighted },
-    ],
+    class: ['cell', state, { collapsed: isCollapsed, flash: isNew, highlight: isHighlighted }],
     translate: 'no' as const,
     'data-testid': 'log-cell',
     'data-zxid': zxid === null ? null : zxidText(zxid),
@@ -85,7 +70,7 @@
   const color = $derived(isCollapsed ? null : epochColor(epochOf(rangeOf(column)[0])));
 </script>
 
-{#if onselect === null || zxid === null || isNarrow}
+{#if onselect === null || zxid === null}
   <div {...attributes} style:--color={color} role="img" aria-label={title} {title}>
     {text}
   </div>
@@ -185,17 +170,5 @@
   .collapsed.committed {
     background: var(--surface-muted);
     color: var(--text-muted);
-  }
-
-  /* Never red: a session that an election discards is no lost data. */
-  div.cell.narrow.narrow {
-    width: 0.25rem;
-    height: 1rem;
-    border: 0;
-    background: var(--wire);
-  }
-
-  div.cell.narrow.narrow:is(.removed, .unknown) {
-    background: var(--border);
   }
 </style>

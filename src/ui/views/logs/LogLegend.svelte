@@ -5,7 +5,6 @@
   const TEXTS = {
     ...STATE_TEXTS,
     epochs: 'colour: epoch',
-    sessions: 'client sessions',
     joint: 'needs both quorums',
   };
 
@@ -43,12 +42,6 @@
     border: 1px solid;
     border-radius: 0.1875rem;
     vertical-align: -0.0625rem;
-  }
-
-  i.sessions {
-    width: 0.25rem;
-    border: 0;
-    background: var(--wire);
   }
 
   .epochs {

@@ -9,7 +9,7 @@
   } from '../../../events/txns/logGrid.ts';
   import { lastZxid } from '../../../events/txns/logRuns.ts';
   import { findIndexAtTime } from '../../../events/timeline/rows.ts';
-  import { findElection } from '../../../events/text/candidates.ts';
+  import { QuietSessions } from '../../../events/txns/quietSessions.ts';
   import { zxidText } from '../../../events/text/zxidText.ts';
   import { epochColor } from '../../base/design/epochColor.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
@@ -31,7 +31,7 @@
 
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
-  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 0.625, unlabelled: 5.25 } as const;
+  const COLUMN_REM = { txn: 6.25, collapsed: 5.25, sessions: 0, unlabelled: 5.25 } as const;
   const EPOCH_LABEL_REM = 4;
   /** With the name of its leader. */
   const FULL_EPOCH_LABEL_REM = 10;
@@ -43,6 +43,9 @@
 
   /** A write that waits this long for its commit is worth explaining. */
   const STUCK_MS = 1_000;
+
+  /** A transaction's label can arrive this much later than its zxid. */
+  const LABEL_LAG_MS = 500;
 
   let width = $state(0);
   let showsSessions = $state(false);
@@ -74,12 +77,9 @@
     Math.max(0, ...logs.map(({ runs }) => epochOf(lastZxid(runs))).map(Number)),
   );
 
-  /** The transaction that won the leader its election, if one did. */
-  const decidingZxid = $derived.by(() => {
-    const leader = cluster.servers.find(({ state }) => state === 'LEADING');
-    const election = leader && findElection(cluster.explanations, leader.sid, leader.epoch);
-    return election?.decidedBy === 'zxid' ? election.winner.zxid : null;
-  });
+  const quietSessions = $derived(
+    new QuietSessions(cluster.timeline.labels, logs, cluster.explanations),
+  );
 
   function leaderOf(epoch: bigint): bigint | null {
     const start = cluster.explanations.findLast(
@@ -96,42 +96,63 @@
         Number(epochOf(zxid)) < newestEpoch || zxid < cluster.timeline.labels.reportedZxid;
       return isOld ? 'unlabelled' : null;
     }
-    // The end of a session has a path if it deletes ephemeral znodes.
-    const isSession = label.session !== null && label.path === null;
-    const isFolded = isSession || cluster.nameWrite?.(label)?.isMinor === true;
-    return isFolded && zxid !== decidingZxid ? 'sessions' : null;
+    const isFolded = quietSessions.has(zxid) || cluster.nameWrite?.(label)?.isMinor === true;
+    return isFolded ? 'sessions' : null;
   }
 
-  /** Session transactions are thin marks, so that the user's writes stand out. */
-  const isMinor = (column: LogColumn): boolean =>
+  /** Session transactions are left out, so that the user's writes stand out. */
+  const isHidden = (column: LogColumn): boolean =>
     column.kind === 'txn'
       ? !showsSessions && kindOf(column.zxid) === 'sessions' && !highlighted.includes(column.zxid)
       : column.kind === 'sessions';
 
   const widthOf = (column: LogColumn): number =>
-    COLUMN_REM[isMinor(column) ? 'sessions' : column.kind];
+    COLUMN_REM[isHidden(column) ? 'sessions' : column.kind];
 
   const hasEpochs = $derived(excerpt === undefined && !isBare);
   const groupsOf = (all: readonly LogColumn[]): readonly EpochGroup[] =>
-    groupByEpoch(all, widthOf, hasEpochs ? EPOCH_LABEL_REM : 0);
+    groupByEpoch(
+      all.filter((column) => !isHidden(column)),
+      widthOf,
+      hasEpochs ? EPOCH_LABEL_REM : 0,
+    );
 
-  const columns = $derived.by(() => {
+  const allColumns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
     const pinned = change === null ? highlighted : [...highlighted, change];
     const options = { availableWidth, widthOf, kindOf, pinned, showsSessions };
     const first = chooseColumns(logs, options);
     const padding = groupsOf(first).reduce((sum, group) => sum + group.padding, 0);
-    const chosen =
-      first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
-        ? first
-        : chooseColumns(logs, { ...options, availableWidth: availableWidth - padding });
-    return chosen.map((column) => ({
-      column,
-      isNarrow: isMinor(column),
-      last: rangeOf(column)[1],
-      zxid: column.kind === 'txn' ? column.zxid : null,
-    }));
+    return first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
+      ? first
+      : chooseColumns(logs, { ...options, availableWidth: availableWidth - padding });
   });
+  const columns = $derived(
+    allColumns
+      .filter((column) => !isHidden(column))
+      .map((column) => ({
+        column,
+        last: rangeOf(column)[1],
+        zxid: column.kind === 'txn' ? column.zxid : null,
+      })),
+  );
+
+  /** It stays set, so that going back on the timeline does not move the diagram. */
+  let hasHadWrite = $state(false);
+  const hasColumns = $derived(columns.length > 0 && !showsSessions);
+  const hasWrite = $derived(
+    hasColumns &&
+      columns.some(({ zxid }) => zxid !== null && cluster.timeline.labels.find(zxid) !== null),
+  );
+  $effect(() => {
+    if (!hasColumns || hasHadWrite) return;
+    const timer = setTimeout(() => (hasHadWrite = true), hasWrite ? 0 : LABEL_LAG_MS);
+    return () => clearTimeout(timer);
+  });
+  const isFolded = $derived(
+    cluster.scene === 'room' && hasEpochs && !(hasHadWrite || hasWrite || showsSessions),
+  );
+
   const groups = $derived(groupsOf(columns.map(({ column }) => column)));
   const grid = $derived(
     rows.map((row) => ({
@@ -150,10 +171,8 @@
   );
 
   const oldestLogged = $derived(
-    columns.find(
-      ({ isNarrow }, index) =>
-        !isNarrow && grid.some(({ cells }) => cells[index]?.cell?.state === 'logged'),
-    )?.last ?? null,
+    columns.find((_, index) => grid.some(({ cells }) => cells[index]?.cell?.state === 'logged'))
+      ?.last ?? null,
   );
   let isStuck = $state(false);
   $effect(() => {
@@ -165,7 +184,7 @@
 
   /** Only the unusual marks that are on screen. The cluster view's legend has them all. */
   const marks = $derived.by(() => {
-    const shown = grid.flatMap(({ cells }) => cells.filter(({ isNarrow }) => !isNarrow));
+    const shown = grid.flatMap(({ cells }) => cells);
     const states = new Set(shown.map(({ cell }) => cell?.state));
     // Every write passes through this state, so its entry would flicker unless it waited. After a restart of all servers, nobody knows what was committed.
     const isCommitKnown = logs.some(({ committed, isServing }) => isServing || committed > 0n);
@@ -206,8 +225,12 @@
     <p class="place small muted" data-testid="logs-place">{place}</p>
     {#if isSampled}
       <p class="small muted">Some events were skipped: rows may lag behind</p>
-    {:else if columns.length > 0}
-      <LogLegend {marks} />
+    {:else if allColumns.length > 0}
+      {#if isFolded || columns.length === 0}
+        <p class="small muted">No writes yet</p>
+      {:else}
+        <LogLegend {marks} />
+      {/if}
       {#if excerpt === undefined}
         <button class="link" onclick={() => (showsSessions = !showsSessions)}>
           {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
@@ -219,7 +242,7 @@
       <p class="small muted">No transactions yet</p>
     {/if}
   </header>
-  <table>
+  <table hidden={isFolded}>
     <colgroup>
       <col style:width="{NAME_REM}rem" />
       {#each columns as { column }, index (index)}
@@ -249,12 +272,10 @@
       {/if}
       <tr>
         <th scope="col">zxid</th>
-        {#each columns as { column, last, isNarrow }, index (index)}
+        {#each columns as { column, last }, index (index)}
           <th scope="col" class={['zxid', { joint: isJoint(last) }]}>
             {#if column.kind === 'collapsed' || epochOf(rangeOf(column)[0]) !== epochOf(last)}
               <span class="visually-hidden">Earlier transactions</span>
-            {:else if isNarrow}
-              <span class="visually-hidden">Sessions</span>
             {:else if column.kind !== 'txn'}
               <span translate="no">…{lastDigits(column.first)}–{lastDigits(column.last)}</span>
             {:else}
@@ -271,12 +292,11 @@
         <tr class={{ stale: isStale }} data-testid="log-row" data-sid={sid}>
           <th scope="row" title={note}>{name}</th>
           <!-- Under load every column changes at once, so cells are reused. A new element restarts the flash. -->
-          {#each cells as { column, zxid, cell, isNarrow }, index (isNew(zxid) ? zxid : index)}
+          {#each cells as { column, zxid, cell }, index (isNew(zxid) ? zxid : index)}
             <td>
               {#if cell !== null}
                 <LogCell
                   {column}
-                  {isNarrow}
                   {paths}
                   state={cell.state}
                   count={cell.count}

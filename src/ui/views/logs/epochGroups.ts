@@ -33,8 +33,5 @@ export function groupByEpoch(
       padding: epoch === null ? 0 : Math.max(0, labelWidth - width),
     });
   }
-  // A past epoch with only thin marks has nothing to label. The newest keeps its label, since writes will follow.
-  return groups.map((group) =>
-    group.padding > 0 && group !== groups.at(-1) ? { ...group, epoch: null, padding: 0 } : group,
-  );
+  return groups;
 }

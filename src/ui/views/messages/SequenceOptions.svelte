@@ -39,6 +39,9 @@
     </label>
   {/each}
   <label class="check">
+    <input type="checkbox" bind:checked={sequence.showsSessions} /> Sessions
+  </label>
+  <label class="check">
     <input type="checkbox" bind:checked={sequence.showsEvents} /> Server events
   </label>
   <label class="check">

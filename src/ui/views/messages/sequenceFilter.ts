@@ -5,7 +5,10 @@ import type { MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../events/timeline/timeline.ts';
 import { decodeProposalFacts, type TxnFacts } from '../../../events/txns/txnFacts.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
-import { requestFacts } from '../../../events/txns/requestFacts.ts';
+import { QuietSessions } from '../../../events/txns/quietSessions.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import type { Zxid } from '../../../core/wire/ids.ts';
+import { peekRequest, requestFacts } from '../../../events/txns/requestFacts.ts';
 
 export interface SequenceFilter {
   readonly kinds: ReadonlySet<MessageKind>;
@@ -13,6 +16,8 @@ export interface SequenceFilter {
   readonly marks: boolean;
   /** Whether to include minor ones too. */
   readonly details: boolean;
+  /** Whether to include the session transactions that did not matter. A `session` includes its own anyway. */
+  readonly quietSessions: boolean;
   readonly sids: ReadonlySet<number>;
   /** The start of the session's id, in hex. */
   readonly session: string;
@@ -28,7 +33,9 @@ export const toggled = <Value>(set: ReadonlySet<Value>, value: Value): ReadonlyS
 
 export function filterRows(timeline: Timeline, filter: SequenceFilter): readonly TimelineRow[] {
   const byTxn = filter.session !== '' || filter.path !== '';
-  return timeline.rows.filter((row) => {
+  const rows =
+    filter.quietSessions || filter.session !== '' ? timeline.rows : withoutQuietSessions(timeline);
+  return rows.filter((row) => {
     if (row.type === 'mark') {
       return (
         filter.marks &&
@@ -41,6 +48,52 @@ export function filterRows(timeline: Timeline, filter: SequenceFilter): readonly
     if (!filter.sids.has(row.from) || !filter.sids.has(row.to)) return false;
     return !byTxn || factsFit(factsOf(timeline, row), filter);
   });
+}
+
+/** Earlier explanations are not searched for the elections and SNAPs that a session decided. */
+const EXPLANATION_COUNT = 1_000;
+const ABOUT_ONE_TXN: ReadonlySet<MessageKind> = new Set(['proposal', 'ack', 'commit']);
+
+function withoutQuietSessions(timeline: Timeline): readonly TimelineRow[] {
+  const { labels, rows } = timeline;
+  const quiet = new QuietSessions(
+    labels,
+    [...timeline.logsAt(Infinity).logs.values()],
+    timeline.reasonsUntil(Infinity, EXPLANATION_COUNT),
+  );
+  const sessionTxns = [...new Set(rows.map(findTxn))].filter(
+    (zxid): zxid is Zxid => zxid !== null && labels.isSession(zxid),
+  );
+  const hidden = new Set<Zxid | null>(sessionTxns.filter((zxid) => quiet.has(zxid)));
+  // A forwarded request has no zxid yet.
+  const shownRequests = new Set(
+    sessionTxns
+      .filter((zxid) => !hidden.has(zxid))
+      .map((zxid) => `${timeline.txn(zxid)?.sessionId} ${labels.find(zxid)?.session}`),
+  );
+  return rows.filter((row) => {
+    const request = findSessionRequest(row);
+    return request === null ? !hidden.has(findTxn(row)) : shownRequests.has(request);
+  });
+}
+
+/** Null unless the row is about exactly one transaction. */
+function findTxn(row: TimelineRow): Zxid | null {
+  const event = (row.type === 'mark' ? row.record : (row.sent ?? row.received))?.event;
+  if (row.type === 'message')
+    return event?.topic === 'packet' && ABOUT_ONE_TXN.has(row.kind) ? event.zxid : null;
+  const isAboutOne =
+    event?.type === 'committed' || (event?.type === 'flushed' && event.groupCount === 1);
+  return isAboutOne ? event.zxid : null;
+}
+
+/** The session's id and `open` or `close`, if the row forwards such a request. */
+function findSessionRequest(row: TimelineRow): string | null {
+  const event = row.type === 'message' ? (row.sent ?? row.received)?.event : undefined;
+  if (event?.topic !== 'packet' || event.packetType !== PacketType.REQUEST) return null;
+  const request = event.data && peekRequest(event.data);
+  if (request?.type === OpCode.createSession) return `${request.sessionId} open`;
+  return request?.type === OpCode.closeSession ? `${request.sessionId} close` : null;
 }
 
 /** The facts of a message's transaction, from its own payload or from another message with the same zxid. */

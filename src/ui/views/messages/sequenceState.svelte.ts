@@ -20,6 +20,7 @@ export class SequenceState {
   /** Whether events inside the servers are shown. */
   showsEvents = $state(true);
   showsMinorEvents = $state(false);
+  showsSessions = $state(false);
   /** The time scale, or 0 for even spacing. */
   remPerMs = $state(0);
   hiddenKinds: ReadonlySet<MessageKind> = $state.raw(setOf<MessageKind>(['ping']));
@@ -37,6 +38,7 @@ export class SequenceState {
     kinds: setOf(MESSAGE_KINDS.filter((kind) => !this.hiddenKinds.has(kind))),
     marks: this.showsEvents,
     details: this.showsMinorEvents,
+    quietSessions: this.showsSessions,
     sids: setOf(this.shownSids),
     session: this.session.trim(),
     path: this.path.trim(),
@@ -87,6 +89,7 @@ export class SequenceState {
     this.path = '';
     this.showsEvents = true;
     this.showsMinorEvents = true;
+    this.showsSessions = true;
     this.hiddenKinds = setOf([]);
     for (const sid of this.sids) if (!this.shownSids.includes(sid)) this.toggleSid(sid);
   }

@@ -11,6 +11,7 @@ import { writeMultiRequest } from '../../../../../src/core/wire/multiRecords.ts'
 import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
 import { PacketType } from '../../../../../src/core/wire/quorumPackets.ts';
 import { encodeSubTxn, encodeTxn, type Txn } from '../../../../../src/core/wire/txns.ts';
+import { playRun } from '../../../events/labRun.ts';
 
 const SESSION = sessionId(0x100000abcn);
 const zxidOf = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
@@ -50,6 +51,7 @@ function packetsAbout(path: string, records: readonly ProbeRecord[]): readonly n
     kinds: new Set(MESSAGE_KINDS),
     marks: false,
     details: true,
+    quietSessions: false,
     sids,
     session: '',
     path,
@@ -99,4 +101,54 @@ test('a proposal reported only in part matches no znode', () => {
   const txn: Txn = { type: OpCode.multi, txns: [encodeSubTxn(remove('/cart/1'))] };
   const beginning = proposed(zxidOf(1), txn).subarray(0, 40);
   expect(packetsAbout('/cart', [sent(PacketType.PROPOSAL, zxidOf(1), beginning, 1)])).toEqual([]);
+});
+
+test('the messages that open a session appear only on request', () => {
+  const timeline = playRun(
+    ['@400 client Alice 1', '@500 client Bob 1', '@600 create Bob /lock x ephemeral'],
+    { untilMs: 1_000 },
+  );
+  const list = (quietSessions: boolean, session = '') => {
+    const kinds = new Set(['request', 'proposal', 'ack', 'commit'] as const);
+    const filter = {
+      kinds,
+      marks: false,
+      details: false,
+      sids: new Set([1, 3]),
+      path: '',
+      quietSessions,
+      session,
+    };
+    return filterRows(timeline, filter)
+      .filter(({ atMs }) => atMs >= 400)
+      .map((row) => row.type === 'message' && `${Math.floor(row.atMs / 100)} ${row.kind}`);
+  };
+  const writesAt = (...times: number[]) =>
+    times
+      .flatMap((time) => ['request', 'proposal', 'ack', 'commit'].map((kind) => `${time} ${kind}`))
+      .sort();
+  expect(list(false).sort()).toEqual(writesAt(6));
+  expect(list(true).sort()).toEqual(writesAt(4, 5, 6));
+  const alice = timeline.txn(zxidOf(1))?.sessionId.toString(16);
+  expect(list(false, alice).sort()).toEqual(writesAt(4));
+});
+
+test.each([
+  [[], []],
+  [['/lock'], [PacketType.REQUEST, PacketType.PROPOSAL, PacketType.COMMIT]],
+])('the end of a session that deletes %j shows the packets %j', (paths2Delete, expected) => {
+  const type = OpCode.closeSession;
+  const request = encodeForwardedRequest({
+    sessionId: SESSION,
+    cxid: 1,
+    type,
+    payload: new Uint8Array(),
+  });
+  expect(
+    packetsAbout('', [
+      sent(PacketType.REQUEST, zxidOf(0), request, 1),
+      sent(PacketType.PROPOSAL, zxidOf(1), proposed(zxidOf(1), { type, paths2Delete }), 2),
+      sent(PacketType.COMMIT, zxidOf(1), null, 3),
+    ]),
+  ).toEqual(expected);
 });
