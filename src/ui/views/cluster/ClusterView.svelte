@@ -73,6 +73,9 @@
   );
   let selection = $state.raw<Selection | null>(null);
   let countText = $state('');
+  let hasLabelledPills = $state(false);
+  /** A server stays selected while its card has the focus, which returns there when its details close. */
+  let focusedSid: number | null = $state(null);
 
   const { layout, space } = $derived(diagram);
   const isLive = $derived(cluster.playhead.isLive);
@@ -94,6 +97,20 @@
       .filter((server) => controls !== null && controls.processOf(server) !== 'unavailable')
       .map(({ sid }) => sid),
   );
+
+  $effect(() => {
+    const sid = selected?.server.sid ?? focusedSid;
+    diagram.selectedSids = sid === null ? [] : [sid];
+  });
+
+  function noteFocus(target: EventTarget | null): void {
+    const sid =
+      target instanceof Element
+        ? target.closest<HTMLElement>('li[data-sid]')?.dataset['sid']
+        : undefined;
+    // A removed button loses the focus while the page is being drawn, when no state may change.
+    queueMicrotask(() => (focusedSid = sid === undefined ? null : Number(sid)));
+  }
 
   const close = (): void => void (selection = null);
   const askPartition = (sid: number): void => void (selection = { type: 'partition', sid });
@@ -175,7 +192,12 @@
       highlighted={cluster.highlight.clients ?? []}
       now={() => cluster.nowMs}
     />
-    <ul aria-label="Servers" data-testid="members">
+    <ul
+      aria-label="Servers"
+      onfocusin={({ target }) => noteFocus(target)}
+      onfocusout={({ relatedTarget }) => noteFocus(relatedTarget)}
+      data-testid="members"
+    >
       {#each diagram.servers as { server, status, lines } (server.sid)}
         {const box = $derived(layout.servers.find(({ sid }) => sid === server.sid))}
         {const wait = $derived(server.picture?.finalizeWait ?? null)}
@@ -198,7 +220,7 @@
         {/if}
       {/each}
     </ul>
-    <Strands {...diagram.strands} />
+    <Strands {...diagram.strands} hidesLabels={isLive && hasLabelledPills} />
     <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
     {#if isLive}
       <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
@@ -210,6 +232,7 @@
         directionOf={diagram.directionOf}
         onselect={({ from, to }) => selectLink(from, to)}
         onnote={(text) => (countText = text)}
+        onlabelled={(isAny) => (hasLabelledPills = isAny)}
       />
     {:else}
       <PausedMessages

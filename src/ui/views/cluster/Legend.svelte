@@ -52,10 +52,12 @@
       <li><span class="dot" style:background="var(--{kind})"></span>{name}</li>
     {/each}
   </ul>
-  <LogLegend marks={['epochs', 'committed', 'logged', 'snapshot', 'removed', 'sessions']} />
+  <LogLegend marks={['epochs', 'committed', 'logged', 'snapshot', 'removed']} />
   <p class="muted small">
-    An arrow starts at the server that opened the connection. Messages wait on a cut link until it
-    heals. Broken connections lose theirs, and can be opened again at once.
+    A dot marks the server that opened a connection, which then carries messages both ways. Among
+    four or more voters, election connections appear only for a server that is voting or selected.
+    Messages wait on a cut link until it heals. Broken connections lose theirs, and can be opened
+    again at once.
   </p>
   {#if isLive}
     <p class="muted small">

@@ -35,9 +35,12 @@
     onselect: (row: MessageRow) => void;
     /** Reports how many messages of the last second were drawn, or '' if nearly all were. */
     onnote: (text: string) => void;
+    /** Reports whether any pill in flight has a label, which would cover those of the strands. */
+    onlabelled: (isAny: boolean) => void;
   }
 
-  const { cluster, servers, links, space, directionOf, onselect, onnote }: Props = $props();
+  const { cluster, servers, links, space, directionOf, onselect, onnote, onlabelled }: Props =
+    $props();
 
   /** More labels than this cannot be read while they move. */
   const MAX_LABEL_COUNT = 12;
@@ -154,6 +157,10 @@
   $effect(() => {
     if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });
+
+  $effect(() =>
+    onlabelled([...pills.values()].some((pill) => pill !== null && pill.label !== null)),
+  );
 
   onDestroy(() => (isDestroyed = true));
 </script>

@@ -1,4 +1,4 @@
-<!-- The open election and quorum connections. Each is an arrow from the server that opened it. -->
+<!-- The open election and quorum connections. A dot marks the server that opened each, since an arrow would suggest one-way traffic. -->
 <script lang="ts">
   import { angleOf, boxAt, boxStyle, distance, pointAt } from './geometry.ts';
   import type { Strand, StrandLabel } from './strands.ts';
@@ -6,17 +6,18 @@
   interface Props {
     strands: readonly Strand[];
     labels: readonly StrandLabel[];
+    hidesLabels?: boolean;
   }
 
-  const { strands, labels }: Props = $props();
+  const { strands, labels, hidesLabels = false }: Props = $props();
 
-  const HEAD_WIDTH = 0.5;
+  const DOT_SIZE = 0.5;
 </script>
 
 {#each strands as { kind, opener, acceptor, path, isFaulty } (`${kind} ${opener} ${acceptor}`)}
   <i
     class={[kind, { faulty: isFaulty }]}
-    style={boxStyle(boxAt(pointAt(path, 0.5), { width: distance(...path), height: HEAD_WIDTH }))}
+    style={boxStyle(boxAt(pointAt(path, 0.5), { width: distance(...path), height: DOT_SIZE }))}
     style:rotate="{angleOf(path)}rad"
     data-testid="strand"
     data-kind={kind}
@@ -25,7 +26,12 @@
   ></i>
 {/each}
 {#each labels as label, index (index)}
-  <span class={label.kind} style={boxStyle(label)} aria-hidden="true" data-testid="strand-label">
+  <span
+    class={[label.kind, { hidden: hidesLabels }]}
+    style={boxStyle(label)}
+    aria-hidden="true"
+    data-testid="strand-label"
+  >
     {label.text}
   </span>
 {/each}
@@ -44,8 +50,19 @@
     pointer-events: none;
   }
 
-  i {
-    opacity: 0.55;
+  /* The delay keeps a label from blinking between two messages. */
+  span {
+    transition: visibility 0s 1s;
+  }
+
+  span.hidden {
+    visibility: hidden;
+    transition: none;
+  }
+
+  /* Faded, so that in dark mode it does not take on the brightness of the election's colour. */
+  i.quorum {
+    opacity: 0.6;
   }
 
   .quorum {
@@ -55,7 +72,7 @@
   }
 
   /* Still open, but the link's fault matters more. */
-  .faulty {
+  i.faulty {
     opacity: 0.25;
   }
 
@@ -67,14 +84,19 @@
   }
 
   i::before {
-    inset: calc(50% - var(--thickness) / 2) 0.55rem auto 0;
+    inset: calc(50% - var(--thickness) / 2) 0.1rem auto 0.5rem;
     height: var(--thickness);
   }
 
   i::after {
-    inset: 0 0.1rem 0 auto;
-    width: 0.55rem;
-    clip-path: polygon(0 0, 100% 50%, 0 100%);
+    inset: 0 auto 0 0.05rem;
+    width: 0.5rem;
+    border-radius: 50%;
+  }
+
+  i:not(.quorum)::after {
+    border: var(--thickness) solid;
+    background: var(--surface);
   }
 
   .dropped::before {

@@ -39,6 +39,8 @@ export class Diagram {
   height = $state(0);
   cornerWidth = $state(0);
   cornerHeight = $state(0);
+  /** The servers whose election connections are drawn even among many voters. */
+  selectedSids: readonly number[] = $state.raw([]);
 
   readonly #getInput: () => DiagramInput;
   readonly #getClients: () => readonly ClientMark[];
@@ -107,7 +109,7 @@ export class Diagram {
   readonly links = $derived(
     drawnLinks(
       this.layout.servers,
-      this.#context,
+      { ...this.#context, selectedSids: this.selectedSids },
       !this.#input.cluster.hasPlainLinks &&
         hasRoomForStrands(this.layout.servers, this.layout.area),
     ),

@@ -59,7 +59,7 @@ const LABEL_HEIGHT = 1.3;
 const DOT: Size = { width: 0.65, height: 0.65 };
 const GAP = 0.1;
 /** A pill that stands still leaves this much of a strand's ends uncovered. */
-const ARROWHEAD = 0.8;
+const STRAND_END = 0.8;
 const CUT_FRACTION = 0.35;
 /** A label needs this much travel to be seen moving. */
 const MIN_TRAVEL = 0.75;
@@ -91,7 +91,7 @@ export function placePill(route: Route, fraction: number, { area, obstacles }: S
   for (const label of [...route.labels, null]) {
     const path = pathOf(route, label);
     if (path === null) continue;
-    const margin = route.aside ? Math.min(ARROWHEAD / distance(...path), 0.3) : 0;
+    const margin = route.aside ? Math.min(STRAND_END / distance(...path), 0.3) : 0;
     const point = pointAt(path, margin + fraction * (1 - 2 * margin));
     const size = sizeOf(label);
     for (const aside of SIDESTEPS) {

@@ -7,7 +7,7 @@ import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
 import { MAX_CARD_COUNT, type ServerBox } from './layout.ts';
-import type { StrandedLink } from './strands.ts';
+import { chooseConnections, type StrandedLink } from './strands.ts';
 import type { PeerLink, ShownFault } from './types.ts';
 
 export interface LinkContext {
@@ -17,6 +17,8 @@ export interface LinkContext {
   readonly directionOf: DirectionOf;
   /** The page's own links, which replace those in the picture. */
   readonly links?: readonly PeerLink[] | undefined;
+  /** The servers that the user has selected. */
+  readonly selectedSids?: readonly number[];
 }
 
 export interface DrawnLink extends StrandedLink {
@@ -56,7 +58,7 @@ export function drawnLinks(
   context: LinkContext,
   wantsStrands = false,
 ): readonly DrawnLink[] {
-  const { picture, servers, links } = context;
+  const { picture, servers, links, selectedSids = [] } = context;
   const polygon = boxes.filter(({ isOnPolygon }) => isOnPolygon);
   const hasCards = boxes.length <= MAX_CARD_COUNT && polygon[0]?.shape === 'card';
   const hasStrands =
@@ -73,8 +75,11 @@ export function drawnLinks(
     if (state === null && !isExpected) return [];
     const fault = faultOf(from.sid, to.sid, context) ?? (state === 'down' ? 'down' : null);
     const hasLeader = ends.some((end) => end.state === 'LEADING');
-    const connections =
-      hasStrands && state !== null ? picture.connectionsBetween(from.sid, to.sid) : null;
+    const connections = chooseConnections(
+      hasStrands && state !== null ? picture.connectionsBetween(from.sid, to.sid) : null,
+      picture.membership.allVoters.length,
+      ends.some((end) => end.state === 'LOOKING' || selectedSids.includes(end.sid)),
+    );
     return [{ from, to, state, fault, connections, isRelayed: known?.relayed === true, hasLeader }];
   });
   if (hasCards || polygon.length <= 3) return all;

@@ -54,10 +54,12 @@ export interface LabelRequest {
 }
 
 const ASIDE = 0.35;
+/** With more voters, all election connections together would hide the quorum connections. */
+const MAX_FULL_MESH_COUNT = 3;
 const MIN_AREA: Size = { width: 30, height: 13 };
-/** An arrowhead and a bit of line. */
+/** The opener's dot and a bit of line. */
 const MIN_LENGTH = 1;
-const LABEL = { fontSize: 0.72, height: 1, gap: 0.2, fractions: [0.5, 0.3, 0.7, 0.15, 0.85] };
+const LABEL = { fontSize: 0.72, height: 1, gap: 0.35, fractions: [0.5, 0.3, 0.7, 0.15, 0.85] };
 
 /** A strand keeps its side of the link, whichever way one looks along it. */
 const findAside = (kind: StrandKind, from: number, to: number): number =>
@@ -71,6 +73,21 @@ export const hasRoomForStrands = (boxes: readonly Box[], area: Size): boolean =>
     const path = pathBetween(...pair);
     return path !== null && distance(...path) >= MIN_LENGTH;
   });
+
+/**
+ * The connections to draw for one link. Among many voters, the election connection is drawn only while one of its ends
+ * is voting or selected. If that leaves none, the link is a plain line, since an empty list would mean "not connected".
+ */
+export function chooseConnections(
+  open: StrandedLink['connections'],
+  voterCount: number,
+  isOfInterest: boolean,
+): StrandedLink['connections'] {
+  if (open === null || open.length === 0 || voterCount <= MAX_FULL_MESH_COUNT || isOfInterest)
+    return open;
+  const shown = open.filter(({ port }) => port !== 'election');
+  return shown.length === 0 ? null : shown;
+}
 
 export const layOutStrands = (links: readonly StrandedLink[]): readonly Strand[] =>
   links.flatMap(({ from, to, connections, fault }) =>
@@ -101,12 +118,13 @@ export function findMessageAside(
 }
 
 export const requestPortLabels = (strands: readonly Strand[]): readonly LabelRequest[] =>
-  Object.entries({ election: 'election: from the higher id', quorum: 'quorum: to the leader' }).map(
-    ([port, text]) => ({
-      strands: strands.filter(({ kind }) => kind === port),
-      texts: [text, port],
-    }),
-  );
+  Object.entries({
+    election: 'election: the higher id connects',
+    quorum: 'quorum: the follower connects',
+  }).map(([port, text]) => ({
+    strands: strands.filter(({ kind }) => kind === port),
+    texts: [text, port],
+  }));
 
 /** Puts each label beside the most level strand that has room for it. */
 export function placeStrandLabels(

@@ -18,6 +18,7 @@
   import {
     findMessageAside,
     hasRoomForStrands,
+    chooseConnections,
     layOutStrands,
     placeStrandLabels,
     requestPortLabels,
@@ -92,7 +93,14 @@
         port: from < to ? 'dropped' : 'election',
         opener: from,
       }));
-    return hasStrands ? (step.connections.get(ends.join()) ?? null) : null;
+    return chooseConnections(
+      hasStrands ? (step.connections.get(ends.join()) ?? null) : null,
+      replay.voters.length,
+      step.servers.some(({ sid, state }) => ends.includes(sid) && state === 'LOOKING') ||
+        routes.some(
+          (route) => route.kind === 'vote' && route.ends.every((sid) => ends.includes(sid)),
+        ),
+    );
   }
 
   const isCut = (ends: readonly number[]): boolean =>

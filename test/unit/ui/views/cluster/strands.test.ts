@@ -19,7 +19,7 @@ import { momentAt, playRun } from '../../../events/labRun.ts';
 
 const timeline = playRun(['@500 crash 3', '@1500 start 3'], { untilMs: 2_500 });
 
-function draw(atMs: number, width = 54, run = timeline) {
+function draw(atMs: number, width = 54, run = timeline, selectedSids: readonly number[] = []) {
   const moment = momentAt(run, atMs);
   const { servers, area } = layOut({
     area: { width, height: 26 },
@@ -31,7 +31,7 @@ function draw(atMs: number, width = 54, run = timeline) {
   });
   const links = drawnLinks(
     servers,
-    { ...moment, faults: [], directionOf: () => 'open' },
+    { ...moment, selectedSids, faults: [], directionOf: () => 'open' },
     hasRoomForStrands(servers, area),
   );
   return { servers, links, strands: layOutStrands(links), space: { area, obstacles: servers } };
@@ -90,6 +90,7 @@ it.each([3, 5])(
       400,
       54,
       playRun([], { voterCount, untilMs: 400 }),
+      [2],
     );
     const labels = placeStrandLabels(requestPortLabels(strands), links, space);
     expect(labels.map(({ kind }) => kind)).toEqual(['election', 'quorum']);
@@ -126,4 +127,20 @@ it('names only what carries a working link', () => {
   expect(after(2, 'webrtc')).toBe('Carried by WebRTC data channels');
   expect(after(3, null)).toBe('Carried by WebRTC data channels and the relay');
   expect(after(2, 'webrtc', 'down')).toBe('Carried by the relay');
+});
+
+it('five voters have election strands only while they vote, or for the selected one', () => {
+  const run = playRun(['@500 crash 5'], { voterCount: 5, untilMs: 1_500 });
+  const listElection = (atMs: number, selected: readonly number[] = []) =>
+    draw(atMs, 54, run, selected)
+      .strands.filter(({ kind }) => kind === 'election')
+      .map(({ opener, acceptor }) => `${opener}>${acceptor}`);
+  expect(listElection(400)).toEqual([]);
+  expect(listElection(400, [2])).toEqual(['2>1', '3>2', '4>2', '5>2']);
+  const lastVote = run.explained.findLast(({ record }) => record.event.type === 'roundStarted');
+  expect(listElection(lastVote?.atMs ?? 0)).toHaveLength(6);
+  // Null is the plain line, and an empty list the faint one of "no connection".
+  const counts = draw(400, 54, run).links.map(({ connections }) => connections?.length ?? null);
+  expect(counts.filter((count) => count === 1)).toHaveLength(4);
+  expect(counts.filter((count) => count === null)).toHaveLength(6);
 });
