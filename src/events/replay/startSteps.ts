@@ -112,13 +112,25 @@ export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): rea
     narrated.find(({ from, to }) => from < to) ??
     narrated.find(({ from }) => starters.includes(from));
   if (first === undefined) return [];
-  if (first.from > first.to) {
-    const later = dials.filter(({ entry }) => entry.atMs >= first.entry.atMs);
-    return [
-      { entry: first.entry, kind: 'kept', describe: (step) => describeKept(first, later, step) },
-    ];
-  }
+  const keptKey = (dial: Dial): KeyEvent => {
+    const later = dials.filter(({ entry }) => entry.atMs >= dial.entry.atMs);
+    return {
+      entry: dial.entry,
+      kind: 'kept',
+      describe: (step) => describeKept(excerpt, dial, later, step),
+    };
+  };
+  if (first.from > first.to) return [keptKey(first)];
   const kept = findKept(excerpt, first, own.at(-1)?.atMs ?? Infinity);
+  // If the kept connection has already carried a vote, a step about both would introduce it too late.
+  const hasCarriedVote = select(excerpt.entries, 'notificationReceived').some(
+    ({ atMs, record }) =>
+      atMs > (kept?.atMs ?? Infinity) &&
+      atMs < first.entry.atMs &&
+      Number(record.sid) === first.from &&
+      Number(record.event.peer) === first.to,
+  );
+  if (hasCarriedVote) return narrated.filter(({ entry }) => entry === kept).map(keptKey);
   // The step waits for the second of its two connections, since votes may change between them.
   const entry = kept !== undefined && kept.atMs > first.entry.atMs ? kept : first.entry;
   return [{ entry, kind: 'dropped', describe: () => describeDropped(first, kept) }];
@@ -184,12 +196,31 @@ function describeDropped({ from: low, to: high, entry }: Dial, kept: Entry | und
   };
 }
 
-function describeKept({ from }: Dial, later: readonly Dial[], step: StepContext): StepText {
+function describeKept(
+  { entries }: Excerpt,
+  { from }: Dial,
+  later: readonly Dial[],
+  step: StepContext,
+): StepText {
   const firsts = later
     .filter((dial) => dial.from === from && dial.to < from)
     .filter(({ to }, at, all) => all.findIndex((other) => other.to === to) === at);
   step.include(firsts.map(({ entry }) => entry));
   const peers = firsts.filter(({ entry }) => step.hasHappened(entry)).map(({ to }) => to);
+  // Its vote has been waiting for these connections.
+  step.draw(
+    select(entries, 'notificationSent', from).filter((entry) => {
+      const { peer, vote, round } = entry.record.event;
+      const own = step.server(from);
+      const isCurrent = round === own.round && Number(vote.leader) === own.votes.at(-1);
+      return (
+        isCurrent &&
+        peers.includes(Number(peer)) &&
+        step.hasHappened(entry) &&
+        !step.wasDrawn(entry)
+      );
+    }),
+  );
   return {
     title: `Server ${from} connects to ${serverList(peers)}`,
     detail: plural(

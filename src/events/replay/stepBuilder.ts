@@ -157,24 +157,32 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
       wasDrawn: ({ row }) => drawn.has(row),
     });
     if (text === null) continue;
-    for (const row of rows.values()) drawn.add(row);
+    const connections = state.connections(excerpt.sids);
+    const shown = [...rows.values()].filter((row) => !isQueued(row, connections));
+    for (const row of shown) drawn.add(row);
     steps.push({
       method: kind === 'fault' ? undefined : describeRule(first.entry.record.event, '').source,
       ...text,
       kind,
       atMs: first.entry.atMs,
       servers: excerpt.sids.map((sid) => state.server(sid)),
-      messages: [...rows.values()].map((row) => ({
+      messages: shown.map((row) => ({
         row,
         isDelivered:
           row.received !== null && (row.receivedMs ?? Infinity) <= untilMs && cut.has(row.received),
       })),
       cutLinks: findCutLinks(picture, excerpt.sids),
-      connections: state.connections(excerpt.sids),
+      connections,
       logs: state.logs.copy(),
     });
   }
   return steps;
+}
+
+/** A vote waits in its sender's queue until the pair has an election connection. */
+function isQueued({ kind, from, to }: MessageRow, connections: ReplayStep['connections']): boolean {
+  const open = connections.get(`${Math.min(from, to)},${Math.max(from, to)}`);
+  return kind === 'vote' && open?.every(({ port }) => port !== 'election') === true;
 }
 
 function pictureAfter(timeline: Timeline, entry: Entry): EnsemblePicture {

@@ -105,7 +105,7 @@ function describeFirstVotes(
   }
   return {
     title: plural(sids, '{Servers} votes for itself', '{Servers} vote for themselves'),
-    detail: explainLooking(cause, sids),
+    detail: `${explainLooking(cause, sids)} This starts a round: one attempt to elect a leader.`,
     sids,
     evidence: {
       kind: 'votes',

@@ -4,7 +4,7 @@ import type { ActiveFault, EnsembleCommand, ProcessVerb } from '../../core/ports
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { epochOf, type Zxid } from '../../core/wire/ids.ts';
 import type { Entry } from './causalOrder.ts';
-import { findHalt } from '../state/recordedFaults.ts';
+import { cutsLink, findHalt } from '../state/recordedFaults.ts';
 
 export interface Landmark {
   readonly atMs: number;
@@ -25,12 +25,15 @@ export function findLandmarks(explained: readonly Entry[], self: number): readon
     const { event } = record;
     if (event.type === 'deed') faults = event.faults ?? [];
     // The fault has a landmark already.
-    if (
-      event.type === 'presence' &&
-      event.state === 'silent' &&
-      findHalt(faults, Number(event.peer)) !== null
-    )
-      return [];
+    if (event.type === 'presence' && ['silent', 'cutOff'].includes(event.state)) {
+      const ends = [Number(record.sid), Number(event.peer)];
+      const isCut = faults
+        .filter(cutsLink)
+        .some(({ from, server }) => ends.includes(from) && ends.includes(server));
+      const isHalted =
+        event.state === 'silent' && ends.some((sid) => findHalt(faults, sid) !== null);
+      if (isCut || isHalted) return [];
+    }
     if (event.type === 'membership' && why?.weight === 'turn') {
       const { version } = event.active;
       // A server that only catches up with a change does not show when it happened. Text logs have no proposals.

@@ -53,7 +53,7 @@ describe('in real tabs', () => {
     const replay = election(tabs, 1);
     expect(texts(replay)).toEqual([
       'Server 2 closes. It was the leader, and nothing can be written without one.',
-      'Servers 1 and 3 vote for themselves. They have lost their leader, server 2.',
+      'Servers 1 and 3 vote for themselves. They have lost their leader, server 2. This starts a round: one attempt to elect a leader.',
       'Server 1 switches its vote to server 3. The logs are tied, so the higher id wins.',
       'Server 3 wins with a majority. It has the votes of servers 1 and 3: 2 of 3 servers.',
       'Server 3 proposes epoch 2. A server that accepts this message (LEADERINFO) refuses any earlier leader.',

@@ -99,6 +99,11 @@ function checkStep(step: ReplayStep, { voters }: Replay): void {
   }
   for (const { row, isDelivered } of messages) {
     const event = findMessageEvent(row);
+    const open = step.connections.get([row.from, row.to].sort((a, b) => a - b).join());
+    check(
+      row.kind !== 'vote' || open?.some(({ port }) => port === 'election') !== false,
+      'a vote without a connection',
+    );
     if (event?.topic !== 'election' || isDelivered) continue;
     check(step.kind !== 'won', 'a vote still flies');
     check(
