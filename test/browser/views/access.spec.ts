@@ -53,6 +53,30 @@ test.describe('on a single server', () => {
     await expect(page.getByRole('treeitem', { name: 'keys' })).toHaveCount(0);
   });
 
+  test('skip links lead to the side panel, and closing a replay returns the focus', async () => {
+    const page = server();
+    await write(page, '/focus', '');
+    await page.getByRole('link', { name: 'Tabkeeper' }).focus();
+    for (let count = 0; count < 2; count++) await page.keyboard.press('Shift+Tab');
+    const skip = page.getByRole('link', { name: 'Skip to the side panel' });
+    await expect(skip).toBeFocused();
+    await expect(skip).toBeInViewport({ ratio: 1 });
+    await page.keyboard.press('Enter');
+    await page.keyboard.press('Tab');
+    await expect(page.getByTestId('tab-data')).toBeFocused();
+
+    const cell = page.getByRole('link', { name: 'create /focus' });
+    await cell.press('Enter');
+    await expect(page.getByTestId('play')).toBeFocused();
+    await page.keyboard.press('Escape');
+    await expect(cell).toBeFocused();
+
+    await page.getByTestId('replay-menu').press('Enter');
+    await page.getByRole('menuitem', { name: 'Last election' }).press('Enter');
+    await page.getByTestId('replay').getByTestId('back-to-live').press('Enter');
+    await expect(page.getByTestId('replay-menu')).toBeFocused();
+  });
+
   test('the list of reasons is a single Tab stop, and the arrow keys move through it', async () => {
     const page = server();
     await expect(page.getByTestId('reason').nth(1)).toBeAttached();

@@ -13,6 +13,7 @@
   import { listRecentRooms } from '../util/recentRooms.ts';
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
+  import { listSkipTargets } from './skipTargets.svelte.ts';
 
   interface Props {
     page: PageName | 'room' | null;
@@ -73,6 +74,12 @@
 <div class={['shell', { fillsWindow }]}>
   {#if !isEmbedded}
     <header class={{ narrow: pageSize.isNarrow, tight: pageSize.isTight }}>
+      <!-- Not anchors, because the fragment of the URL holds the room or the run. -->
+      {#each listSkipTargets() as { label, element } (element)}
+        <button class="skip visually-hidden" role="link" onclick={() => element.focus()}>
+          {label}
+        </button>
+      {/each}
       <a class="brand" href={FRONT_URL} {target} translate="no">
         <Logo />
         <span class={{ 'visually-hidden': pageSize.isNarrow && status !== undefined }}>
@@ -115,6 +122,21 @@
 
   .shell {
     min-height: 100dvh;
+  }
+
+  .skip {
+    min-height: 0;
+    padding: 0;
+    border: 0;
+  }
+
+  .skip:focus {
+    z-index: 40;
+    width: auto;
+    height: var(--control-height);
+    padding: 0 var(--space-3);
+    clip-path: none;
+    box-shadow: var(--shadow-lg);
   }
 
   .fillsWindow {

@@ -3,6 +3,7 @@
 import { untrack } from 'svelte';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type * as Views from './replayViews.ts';
+import { rememberFocus } from './returnFocus.ts';
 
 export class ReplayLoader {
   open: { readonly views: typeof Views; readonly player: Views.ReplayPlayer } | null =
@@ -13,6 +14,14 @@ export class ReplayLoader {
   /** With `isBrief`, each replay has three steps in plain words. */
   constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
     const cluster = $derived(clusterOf());
+    const isRequested = $derived(cluster.replays.request !== null);
+    $effect.pre(() => {
+      if (!isRequested) return;
+      const returnFocus = rememberFocus(
+        untrack(() => cluster.replays.request?.isAutomatic === true),
+      );
+      return () => void returnFocus();
+    });
     $effect(() => {
       const { replays } = cluster;
       const [request, views] = [replays.request, this.#views];

@@ -9,6 +9,7 @@
   import SplitView from '../../base/design/SplitView.svelte';
   import type { Tab } from '../../base/design/tab.ts';
   import TabStrip from '../../base/design/TabStrip.svelte';
+  import { skipTarget } from '../../base/shell/skipTargets.svelte.ts';
   import TransactionLogs from '../logs/TransactionLogs.svelte';
   import { ReplayLoader } from '../replay/replayLoader.svelte.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
@@ -109,7 +110,13 @@
 {#snippet tabStrip()}<TabStrip label="Details" tabs={allTabs} bind:active={activeTab} />{/snippet}
 
 {#snippet clusterPanel()}
-  <section class="panel cluster" aria-label="Cluster" data-testid="stage">
+  <section
+    class="panel cluster"
+    aria-label="Cluster"
+    tabindex="-1"
+    {@attach skipTarget('Skip to the cluster')}
+    data-testid="stage"
+  >
     {#if replay !== null}<replay.views.ReplayBanner player={replay.player} />{/if}
     {@render headline()}
     {#if !isGuideBeside}<div class="guide">{@render guide?.(false)}</div>{/if}
@@ -138,7 +145,11 @@
 {#snippet sidePanel()}
   <div class="column">
     {#if isGuideBeside}{@render guide?.(true)}{/if}
-    <div class="panel side">
+    <div
+      class="panel side"
+      tabindex="-1"
+      {@attach !isMaximized && !isProjected && skipTarget('Skip to the side panel')}
+    >
       {@render (hasAsidePanel ? asideContent : tabStrip)()}
       {#if replay !== null && hasStepList}
         <replay.views.ReplayControls player={replay.player}>
@@ -165,7 +176,14 @@
     <SplitView first={sidePanel} second={clusterPanel} firstPercent={asidePercent} />
   {/if}
 </div>
-<div class="timeline" hidden={isProjected}>{@render timeline()}</div>
+<div
+  class="timeline"
+  hidden={isProjected}
+  tabindex="-1"
+  {@attach !isProjected && skipTarget('Skip to the timeline')}
+>
+  {@render timeline()}
+</div>
 
 <style>
   .workspace {
@@ -178,6 +196,10 @@
   /* The side panel stays in the page, and keeps what was typed into it. */
   .maximized > :global(.split > :not(:first-child)) {
     display: none;
+  }
+
+  [tabindex='-1'] {
+    outline-offset: -2px;
   }
 
   .column {
