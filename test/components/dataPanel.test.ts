@@ -140,6 +140,36 @@ test('the selected znode, the open znodes and a draft survive the loss of the se
   await expect.element(page.getByTestId('undo')).toHaveTextContent('Saved /app/part.');
 });
 
+test('a notice goes when the next write starts, so “Saved” never stands beside a lost write', async () => {
+  const { client, renewSession } = await showTree();
+  const [saved, problem] = [page.getByTestId('undo'), page.getByTestId('problem')];
+  const save = async (text: string): Promise<void> => {
+    await field.fill(text);
+    await page.getByTestId('save').click();
+  };
+  await znode('app').click();
+  await expect.element(field).toHaveValue('data');
+  await save('first');
+  await expect.element(saved).toHaveTextContent('Saved /app.');
+
+  const answers: ((error: Error) => void)[] = [];
+  vi.spyOn(client, 'setData').mockImplementation(
+    () => new Promise((_, reject) => answers.push(reject)),
+  );
+  const lose = (): void => answers.pop()?.(new KeeperError(ErrorCode.ConnectionLoss, '/app'));
+  await save('second');
+  await expect.element(saved).not.toBeInTheDocument();
+  lose();
+  await expect.element(problem).toHaveTextContent('may or may not have been applied');
+  await save('third');
+  await expect.element(problem).not.toBeInTheDocument();
+  lose();
+  await client.close();
+  renewSession();
+  await znode('app').click();
+  await expect.element(saved).not.toBeInTheDocument();
+});
+
 test('the page keeps fired watches after the session is lost, and says how many pending ones ended', async () => {
   const { writer, client, renewSession } = await showTree();
   await znode('app').click();

@@ -39,6 +39,7 @@ test('in Safari the note also says that the data is deleted after seven days wit
 test('the note says why a server started empty, without repeating the warnings', async () => {
   show(true);
   const firstVisit = page.getByTestId('first-visit');
+  await expect.element(firstVisit).toBeVisible();
   await expect.element(firstVisit).toHaveTextContent(location.origin);
   await expect.element(firstVisit).not.toHaveTextContent('private window');
   await expect.element(note).toHaveTextContent(PRIVATE);
@@ -52,6 +53,7 @@ test.each([
   async (isGranted, text) => {
     vi.spyOn(navigator.storage, 'persist').mockResolvedValue(isGranted);
     show();
+    await page.getByText('How long the browser keeps this data').click();
     await page.getByRole('button', { name: 'Request persistent storage' }).click();
     await expect.element(note).toHaveTextContent(text);
   },

@@ -113,8 +113,8 @@ export type HistoryProgress = (doneCount: number, totalCount: number) => void;
 
 /** Limits the number of rows highlighted on a page. */
 const MAX_MARKS = 500;
-/** Transactions listed on each side of the selected one. */
-const CONTEXT_TXN_COUNT = 3;
+/** The transactions listed around the selected one: enough to fill a tall window. */
+const AROUND_TXN_COUNT = 40;
 const PROGRESS_EVERY = 500;
 
 export class TreeHistory {
@@ -197,12 +197,13 @@ export class TreeHistory {
     const now = this.#versions.nodeAt(moment, selected);
     const before = now === null && moment > 0 ? this.#versions.nodeAt(moment - 1, selected) : null;
     const shown = now ?? before;
+    const first = Math.min(moment - AROUND_TXN_COUNT / 2, this.#txns.length - AROUND_TXN_COUNT);
     return {
       moment,
       zxid: this.zxidAt(moment),
       nodeCount: this.#versions.nodeCountAt(moment),
       txn: this.#summarize(moment),
-      around: this.txnSummaries(moment - 1 - CONTEXT_TXN_COUNT, 2 * CONTEXT_TXN_COUNT + 1),
+      around: this.txnSummaries(Math.max(0, first), AROUND_TXN_COUNT),
       marks: changed.slice(0, MAX_MARKS),
       markCount: changed.length,
       children: [

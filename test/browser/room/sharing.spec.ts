@@ -61,6 +61,7 @@ test(
   { tag: '@journey' },
   async ({ page, context, urls }) => {
     await openInvite(page, urls.local);
+    await expect(page.getByRole('button', { name: 'Share on this network' })).toBeFocused();
     const link = await share(page);
     expect(link).not.toContain(urls.local);
     await expect(page.getByTestId('share-panel')).toContainText('mirrored networking');

@@ -49,6 +49,7 @@ test('the page says whether the browser keeps the server’s data, and can ask t
   const note = page.getByTestId('storage');
   await expect(note).toHaveAttribute('data-promise', /^(kept|mayBeDropped)$/);
   if ((await note.getAttribute('data-promise')) === 'kept') return;
+  await note.locator('summary').click();
   await note.getByRole('button', { name: 'Request persistent storage' }).click();
   // Chromium decides without a prompt, based on how much the site is used.
   await expect(

@@ -52,6 +52,7 @@ const ITEMS: Readonly<Record<string, Reach>> = {
     page.getByRole('dialog').locator('summary').first(),
   ),
   'a server’s answer': behind('data', ['explain-server'], firstItem('why-server')),
+  'the storage note': inTab('storage', firstItem('storage')),
   'an event': behind('events', ['details'], (page) =>
     page.getByTestId('reason').last().locator('summary'),
   ),

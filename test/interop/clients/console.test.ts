@@ -97,6 +97,8 @@ const GREETING =
   /^(SLF4J: |Connecting to |Welcome to |JLine |ZooKeeper CLI version: |ZooKeeper -server )/;
 /** zkCli has no `help` command: it lists the others and then rejects it. */
 const HELP_REFUSED = 'Command not found: Command not found help';
+/** Both name an unknown command. The console adds advice (`console-typos`). */
+const NOT_FOUND = /^Command not found: (?:Command not found )?(\w+).*/;
 const USAGE = /^\t\S/;
 /** Whether zkCli prints this depends on a race between its threads. */
 const DELETE_FAILED = 'Failed to delete some node(s) in the subtree!';
@@ -127,7 +129,9 @@ function sorted(printed: string, complaints: string): Printed {
   return {
     printed: all.filter((line) => !isEvent(line)),
     events: all.filter(isEvent),
-    complaints: said.filter((line) => !USAGE.test(line)),
+    complaints: said
+      .filter((line) => !USAGE.test(line))
+      .map((line) => line.replace(NOT_FOUND, 'Command not found: $1')),
     usages: [...new Set(said.filter((line) => USAGE.test(line)))].sort(),
   };
 }

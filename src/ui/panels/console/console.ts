@@ -14,6 +14,7 @@ import { sortedInSlices } from '../../views/znodes/znodeNames.ts';
 import type { CommandContext, Reconfigure } from './command.ts';
 import { CommandError, wordsOf } from './commandLine.ts';
 import { COMMANDS, runCommand } from './commands.ts';
+import { findNearestName } from './nearestName.ts';
 import { errorText } from './printing.ts';
 import {
   askServers,
@@ -152,7 +153,7 @@ export class ConsoleSession {
     const word = /\S*$/.exec(line)?.[0] ?? '';
     const before = line.slice(0, line.length - word.length);
     if (before.trim() === '') {
-      return [...COMMANDS.keys(), ...ZK_CLI_USAGE.keys(), ...OWN_USAGE.keys()]
+      return listNames()
         .filter((name) => name.startsWith(word))
         .sort()
         .map((name) => `${before}${name} `);
@@ -205,8 +206,9 @@ export class ConsoleSession {
         break;
     }
     if (!COMMANDS.has(name) && !ZK_CLI_USAGE.has(name)) {
-      this.#printUsages();
-      throw new CommandError(`Command not found: Command not found ${name}`);
+      const nearest = findNearestName(name, listNames());
+      const advice = nearest === null ? 'Type help for a list.' : `Did you mean ${nearest}?`;
+      throw new CommandError(`Command not found: ${name}. ${advice}`);
     }
     // Like zkCli, this checks the connection even after commands that do not need one.
     if (!this.#isAlive()) this.#output.print('Not connected');
@@ -347,6 +349,12 @@ function untilCancelled(
     fail: limited((line) => output.fail(line)),
   };
 }
+
+const listNames = (): readonly string[] => [
+  ...COMMANDS.keys(),
+  ...ZK_CLI_USAGE.keys(),
+  ...OWN_USAGE.keys(),
+];
 
 const usages = (): readonly string[] =>
   [

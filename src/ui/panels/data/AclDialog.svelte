@@ -72,7 +72,10 @@
     const isDone = await dryRun.apply(
       'Setting ACLs',
       (paths) => paths.length,
-      (paths, work) => setAcls(tree.client, paths, acl, work),
+      (paths, work) => {
+        tree.startWrite();
+        return setAcls(tree.client, paths, acl, work);
+      },
     );
     void tree.refresh();
     if (isDone) onclose();

@@ -84,7 +84,10 @@
     const isDone = await dryRun.apply(
       'Importing',
       ({ steps }) => steps.length,
-      (previewed, work) => applyImport(tree.client, previewed, work),
+      (previewed, work) => {
+        tree.startWrite();
+        return applyImport(tree.client, previewed, work);
+      },
     );
     if (!isDone) return;
     void tree.reveal(root);

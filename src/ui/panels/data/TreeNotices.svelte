@@ -8,7 +8,6 @@
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { endingText } from '../../state/sessionEndings.ts';
   import type { TreeState } from './treeState.svelte.ts';
-  import type { Undo } from './undo.ts';
 
   interface Props {
     tree: TreeState;
@@ -22,9 +21,6 @@
   }
 
   const { tree, sessions, work, isServing, hasDialog, onundo, ongoto }: Props = $props();
-
-  /** It remains in the menu. */
-  let dismissedUndo: Undo | null = $state.raw(null);
 
   /** The offer also ends when the user moves on to another znode. */
   const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
@@ -58,8 +54,8 @@
       {/snippet}
     </Notice>
   {/if}
-  {#if tree.undo !== null && tree.undo !== dismissedUndo && tree.selectedPath === offeredAt}
-    <Notice ondismiss={() => (dismissedUndo = tree.undo)} data-testid="undo">
+  {#if tree.undo !== null && tree.undo !== tree.dismissedUndo && tree.selectedPath === offeredAt}
+    <Notice ondismiss={() => (tree.dismissedUndo = tree.undo)} data-testid="undo">
       {tree.undo.description}
       {#snippet actions()}
         <button class="link" disabled={!isServing} onclick={onundo}>Undo</button>

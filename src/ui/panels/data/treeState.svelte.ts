@@ -38,6 +38,7 @@ export interface TreeSnapshot {
   readonly tree: KnownTree;
   readonly znode: SelectedZnode | null;
   readonly undo: Undo | null;
+  readonly dismissedUndo: Undo | null;
   readonly watches: PastWatches;
 }
 
@@ -46,6 +47,7 @@ const INITIAL: TreeSnapshot = {
   tree: { expanded: ['/'], children: new Map(), previews: new Map() },
   znode: null,
   undo: null,
+  dismissedUndo: null,
   watches: { fired: [], lostCount: 0 },
 };
 
@@ -55,6 +57,8 @@ export class TreeState implements ShownTree {
   /** Why the user's last action failed, or else why the tree could not be read. */
   readonly problem: string | null = $derived.by(() => this.#actionProblem ?? this.#readProblem);
   undo: Undo | null = $state.raw(null);
+  /** An undo whose notice has gone. It remains in the menu. */
+  dismissedUndo: Undo | null = $state.raw(null);
   readonly watches: OneShotWatches;
   readonly client: ZooKeeper;
 
@@ -72,6 +76,7 @@ export class TreeState implements ShownTree {
     this.selectedPath = snapshot.selectedPath;
     this.znode = snapshot.znode;
     this.undo = snapshot.undo;
+    this.dismissedUndo = snapshot.dismissedUndo;
     this.watches = new OneShotWatches(snapshot.watches);
     this.#live = new LiveTree(client, snapshot.tree, {
       isSelected: (path) => path === this.selectedPath,
@@ -97,8 +102,15 @@ export class TreeState implements ShownTree {
   }
 
   get snapshot(): TreeSnapshot {
-    const { selectedPath, znode, undo, watches } = this;
-    return { selectedPath, tree: this.#live.known, znode, undo, watches: watches.past };
+    const { selectedPath, znode, undo, dismissedUndo, watches } = this;
+    return {
+      selectedPath,
+      tree: this.#live.known,
+      znode,
+      undo,
+      dismissedUndo,
+      watches: watches.past,
+    };
   }
 
   /** Reads the tree each time the client connects. Returns a function that unsubscribes. */
@@ -165,11 +177,18 @@ export class TreeState implements ShownTree {
     return this.#actionProblem === null;
   }
 
+  /** A notice belongs to one write. Beside the next one, it would read as that one's result. */
+  startWrite(): void {
+    this.#actionProblem = null;
+    this.dismissedUndo = this.undo;
+  }
+
   clearProblem(): void {
     this.#actionProblem = this.#readProblem = null;
   }
 
   async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {
+    this.startWrite();
     let created = path;
     const isCreated = await this.attempt(async () => {
       created = await this.client.create(path, data, options).catch((error: unknown) => {
@@ -188,6 +207,7 @@ export class TreeState implements ShownTree {
   async save(data: Uint8Array): Promise<boolean> {
     const { znode } = this;
     if (znode === null) return false;
+    this.startWrite();
     return this.attempt(async () => {
       const saved = await this.client.setData(znode.path, data, znode.stat.version);
       this.undo = undoOfSave(znode.path, znode.data, saved);
@@ -227,6 +247,7 @@ export class TreeState implements ShownTree {
   /** Deletes the znodes of `subtree`. That can be undone even if it fails halfway. */
   async remove(subtree: Subtree, work: LongWork): Promise<boolean> {
     const path = subtree.root;
+    this.startWrite();
     return this.attempt(async () => {
       let deletedCount = 0;
       const progress = (count: number): void => work.progress((deletedCount = count));
@@ -251,6 +272,7 @@ export class TreeState implements ShownTree {
   async runUndo(work: LongWork): Promise<boolean> {
     const { undo } = this;
     if (undo === null) return false;
+    this.#actionProblem = null;
     return this.attempt(async () => {
       await undo.run(this.client, work).catch((error: unknown) => {
         if (error instanceof OutdatedUndoError) this.undo = null;

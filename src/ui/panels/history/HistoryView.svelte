@@ -8,6 +8,7 @@
   import Notice from '../../base/design/Notice.svelte';
   import TabStrip from '../../base/design/TabStrip.svelte';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
+  import { listKeys } from '../../base/util/listKeys.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { holderText, serverText } from '../../state/sessionHolders.ts';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
@@ -42,6 +43,23 @@
   const page = $derived(log.tree.page);
   const onzxid = (zxid: string): void => void log.seekZxid(zxid);
 
+  let list: HTMLElement | null = null;
+  const rows = (): readonly HTMLElement[] => [...(list?.querySelectorAll('button') ?? [])];
+  const onkeydown = listKeys({
+    at: () => rows().findIndex((row) => row === document.activeElement),
+    count: () => rows().length,
+    go: (index) => rows()[index]?.focus(),
+  });
+
+  /** `scrollIntoView` would also scroll the strip of tabs to this one. */
+  function keepCurrentInView(element: HTMLElement): void {
+    list = element;
+    const row = page && element.querySelector<HTMLElement>('[aria-current]');
+    if (row === null) return;
+    const lowest = row.offsetTop + row.offsetHeight - element.clientHeight;
+    element.scrollTop = Math.min(row.offsetTop, Math.max(lowest, element.scrollTop));
+  }
+
   onMount(() => {
     if (path !== null) log.tree.pin(path);
     void log.open(opensAt?.zxid);
@@ -68,14 +86,16 @@
 {/snippet}
 
 {#snippet logTab()}
-  <div class="stack padded">
-    <ol aria-label="Nearby transactions">
+  <div class="log padded">
+    <ol class="scroll" aria-label="Nearby transactions" {@attach keepCurrentInView}>
       {#each page?.around ?? [] as { moment, zxid, time, sentence } (moment)}
         <li>
           <button
             class="pick small"
             aria-current={moment === page?.moment ? 'step' : undefined}
+            tabindex={moment === Math.max(1, page?.moment ?? 1) ? null : -1}
             onclick={() => void log.seek(moment)}
+            {onkeydown}
           >
             <span class="mono" translate="no">{zxid}</span>
             <span class="mono muted">{time === null ? '' : preciseTimeOfDay(time)}</span>
@@ -193,7 +213,16 @@
     flex: 1;
   }
 
+  .log {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    gap: var(--space-3);
+  }
+
   ol {
+    flex: 1 1 0;
+    min-height: 7rem;
     margin: 0 calc(-1 * var(--space-2));
     padding: 0;
     list-style: none;

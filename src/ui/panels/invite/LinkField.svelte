@@ -34,7 +34,7 @@
     aria-label="Room link"
     translate="no"
     data-testid="room-link"
-    onfocus={() => field.select()}
+    onclick={() => field.select()}
   />
   <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
   <button class={{ primary: isPrimary }} disabled={link === null} onclick={() => copy(link ?? '')}>

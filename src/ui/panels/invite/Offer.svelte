@@ -12,6 +12,12 @@
 
   const { title, action, isPrimary = false, onclick, children }: Props = $props();
   const uid = $props.id();
+
+  /** The dialog opens before the room server has answered, with the focus on a link that is not for guests. */
+  function takeFocus(button: HTMLElement): void {
+    const { activeElement } = document;
+    if (activeElement?.matches('body, [role=dialog], input[readonly]') === true) button.focus();
+  }
 </script>
 
 <div class="card row">
@@ -19,7 +25,14 @@
     <h3>{title}</h3>
     <p id={uid} class="muted small">{@render children()}</p>
   </div>
-  <button class={{ primary: isPrimary }} aria-describedby={uid} {onclick}>{action}</button>
+  <button
+    class={{ primary: isPrimary }}
+    aria-describedby={uid}
+    {onclick}
+    {@attach isPrimary && takeFocus}
+  >
+    {action}
+  </button>
 </div>
 
 <style>

@@ -42,7 +42,8 @@
     </p>
   {/if}
   {#if persistence !== null}
-    <p data-testid="storage" data-promise={persistence}>
+    <details data-testid="storage" data-promise={persistence}>
+      <summary>How long the browser keeps this data</summary>
       {TEXTS[persistence]}
       {#if persistence !== 'kept'}
         Closing a private window deletes it.
@@ -55,7 +56,7 @@
           <button class="link" onclick={request}>Request persistent storage</button>
         {/if}
       {/if}
-    </p>
+    </details>
   {/if}
 </div>
 

@@ -135,11 +135,14 @@
           </li>
         {/each}
       </ul>
-      <p class="muted small">
-        {sizeText(sumBytes(files))} in IndexedDB, in Apache ZooKeeper’s file format.
-        {#if storage.quotaBytes !== null}This site may use {sizeText(storage.quotaBytes)}.{/if}
-        The server keeps three snapshots and the logs they need.
-      </p>
+      <details class="muted small">
+        <summary>{sizeText(sumBytes(files))} in IndexedDB</summary>
+        <p>
+          The files are in Apache ZooKeeper’s format.
+          {#if storage.quotaBytes !== null}This site may use {sizeText(storage.quotaBytes)}.{/if}
+          The server keeps three snapshots and the logs they need.
+        </p>
+      </details>
     {:else if storage.listing !== null}
       <EmptyState title="No files yet">The server creates them when it first starts.</EmptyState>
     {/if}

@@ -102,7 +102,15 @@ it('local commands work without a connection, and then print “Not connected”
   await run('close');
   expect((await run('history')).at(-1)).toBe('Not connected');
   expect(await run('version')).toEqual(['Not connected']);
-  expect((await run('nothing')).at(-1)).toBe('! Command not found: Command not found nothing');
+  for (const [typed, advice] of [
+    ['nothing', 'Type help for a list.'],
+    ['x', 'Type help for a list.'],
+    ['craete', 'Did you mean create?'],
+    ['sl', 'Did you mean ls?'],
+    ['getacl', 'Did you mean getAcl?'],
+    ['histry', 'Did you mean history?'],
+  ])
+    expect(await run(`${typed} /a`)).toEqual([`! Command not found: ${typed}. ${advice}`]);
 });
 
 it('quit resets the console to its initial state', async () => {
