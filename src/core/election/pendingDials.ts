@@ -78,10 +78,14 @@ export class PendingDials {
   /**
    * Cancels a dial that started before the server was up, which would otherwise block a new dial
    * until it timed out. Returns the cancelled connection, if any.
+   *
+   * A dial from after `wasUpMs` is only slow. On a slow link, the server asks again and again while
+   * it is under way, and would never let one finish.
    */
-  cancelIfStale(sid: Sid): Connection | null {
+  cancelIfStale(sid: Sid, wasUpMs: number): Connection | null {
     const dial = this.#dials.get(sid);
-    if (dial === undefined || this.#world.clock.now() - dial.startedMs < STALE_DIAL_MS) return null;
+    if (dial === undefined || dial.startedMs > wasUpMs) return null;
+    if (this.#world.clock.now() - dial.startedMs < STALE_DIAL_MS) return null;
     dial.connection.destroy();
     return this.#remove(sid).connection;
   }

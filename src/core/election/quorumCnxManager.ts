@@ -330,7 +330,8 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
       this.#replace(worker, conflictingOrigin, 'the peer asked to reconnect');
       this.#lost.delete(announced);
       accepted.close(`server ${announced} has the lower sid and will be dialled back`);
-      const stale = this.#dials.cancelIfStale(announced);
+      const wasUpMs = this.#config.finalizeEarly === true ? accepted.startedMs : Infinity;
+      const stale = this.#dials.cancelIfStale(announced, wasUpMs);
       if (stale !== null) {
         this.#emitClosed(stale, announced, 'the dial is stale and will be retried', 'us');
       }

@@ -31,6 +31,8 @@ export interface RecoveryPlan {
   readonly steps: readonly { readonly afterMs: number; readonly fault: RecoveryFault }[];
   /** The order in which servers come back after the last fault, until a majority runs. */
   readonly returnOrder: readonly number[];
+  /** As with the `slow` fault on real sockets, a slow link delays data, but a dial arrives at once. */
+  readonly hasQuickDials: boolean;
 }
 
 const MAX_DELAY_MS = 2_000;
@@ -82,5 +84,12 @@ export function drawRecoveryPlan(seed: number, mix: FaultMix): RecoveryPlan {
     })),
     { afterMs: gapMs(), fault: { kind: 'heal' } as const },
   ];
-  return { seed, voterCount, serverCount: sids.length, steps, returnOrder: random.shuffle(sids) };
+  return {
+    seed,
+    voterCount,
+    serverCount: sids.length,
+    steps,
+    returnOrder: random.shuffle(sids),
+    hasQuickDials: seed % 4 < 2,
+  };
 }

@@ -9,7 +9,7 @@ import { KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { type Sid, sid as sidOf } from '../../../src/core/wire/ids.ts';
 import { FAILPOINT_TOPICS, StepFinder } from '../../../src/faults/failpoints.ts';
 import { machineName, serverLine, SUPER_USER } from '../../../src/platform/sim/members.ts';
-import { SERVER_TOPICS } from '../../../src/platform/sim/simWorld.ts';
+import { SERVER_TOPICS, type Simulation } from '../../../src/platform/sim/simWorld.ts';
 import type { ScriptedClient } from '../scriptedClient.ts';
 import { ScriptedEnsemble } from '../scriptedEnsemble.ts';
 import type { RecoveryFault, RecoveryPlan, Victim } from './recoveryPlan.ts';
@@ -56,6 +56,7 @@ export class RecoveryRun {
       config: { ...settings, reconfigEnabled: true, superDigest: SUPER_USER.digest },
     });
     const { simulation } = this.#ensemble;
+    if (plan.hasQuickDials) speedUpDials(simulation);
     simulation.subscribe(SERVER_TOPICS, (record) => this.#observe(record));
     simulation.subscribe(FAILPOINT_TOPICS, (record) => this.#checkFailpoint(record));
   }
@@ -286,4 +287,16 @@ export class RecoveryRun {
       if (this.#isOut(sid) && !configs.every(hasMajority)) this.#revive(sid);
     }
   }
+}
+
+/** A dial draws its delay right after it is intercepted. */
+function speedUpDials({ network }: Simulation): void {
+  network.interceptDial = (host, _port, { remoteHost }, handler) => {
+    const route = network.route(host.name, remoteHost);
+    const { latencyMs } = route;
+    if (latencyMs === null) return handler;
+    route.latencyMs = null;
+    network.time.schedule(0, () => (route.latencyMs ??= latencyMs));
+    return handler;
+  };
 }
