@@ -3,7 +3,6 @@
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import type { Members } from '../faults/membershipCommand.ts';
-import { connect } from '../platform/node/client.ts';
 import type { EnsembleServers } from './ensembleServers.ts';
 import { findLeader, reachableFrom } from './ensembleStatus.ts';
 
@@ -31,7 +30,7 @@ export async function changeMembers(servers: EnsembleServers, after: Members): P
 
 async function reconfigure(servers: EnsembleServers, after: Members): Promise<void> {
   const leader = await servers.waitForLeader();
-  const client = await connect(servers.clientAddress(leader), { maxReconnectPauseMs: 50 });
+  const client = await servers.connect(servers.clientAddress(leader), { maxReconnectPauseMs: 50 });
   let version: bigint;
   try {
     version = await servers.members.change(client, after);

@@ -12,7 +12,7 @@ import { FaultError, readFault } from '../faults/fault.ts';
 import { findFaults, hasProcess } from '../faults/faultState.ts';
 import { membersAfter, readMembershipCommand } from '../faults/membershipCommand.ts';
 import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
-import { type ConnectOptions, connect, type ZooKeeper } from '../platform/node/client.ts';
+import type { ConnectOptions, ZooKeeper } from '../platform/node/client.ts';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import type { Failpoint, FailpointOptions } from './shared/armedFailpoints.ts';
 import { changeMembers } from './changeMembers.ts';
@@ -81,7 +81,6 @@ export interface WayOptions {
 
 export class Ensemble {
   readonly #servers: EnsembleServers;
-  readonly #clients = new Set<ZooKeeper>();
 
   private constructor(options: EnsembleOptions, verifier: QuorumVerifier, ports: PortReservations) {
     this.#servers = new EnsembleServers(options, verifier, ports);
@@ -153,9 +152,7 @@ export class Ensemble {
     const { juteMaxBufferBytes } = this.#servers.get(this.servers[0] ?? 1).options.config;
     const defaults = { maxReconnectPauseMs: 50, juteMaxBufferBytes };
     const address = server === undefined ? this.connectString : this.clientAddress(server);
-    const client = await connect(address, { ...defaults, ...options });
-    this.#clients.add(client);
-    return client;
+    return this.#servers.connect(address, { ...defaults, ...options });
   }
 
   status(server: number): ServerStatus {
@@ -422,7 +419,7 @@ export class Ensemble {
     this.#servers.inject({ verb: 'heal' });
   }
 
-  /** Closes the clients opened with {@link connect} and stops all servers. Data in `dataDir` is kept. */
+  /** Closes the clients opened with {@link connect} and stops all servers. Pending waits reject. Data in `dataDir` is kept. */
   async close(): Promise<void> {
     this.#servers.film.end();
     const disarmed = this.#servers.failpoints.disarmAll();
@@ -430,7 +427,7 @@ export class Ensemble {
     for (const server of this.servers) this.#servers.get(server).host.closeSilentConnections();
     this.heal();
     for (const server of this.servers) if (this.status(server).frozen) this.thaw(server);
-    await Promise.all([disarmed, ...[...this.#clients].map((client) => client.close())]);
+    await Promise.all([disarmed, this.#servers.beginClosing()]);
     await this.#servers.changeProcesses({ verb: 'crash', servers: this.servers });
     this.#servers.unlockDirectories();
     await this.#servers.ports.release();

@@ -1,5 +1,6 @@
 /** The servers of a test ensemble: creates and discards them, applies faults to them, and follows their events. */
 
+import { waitForSession } from '../client/connecting.ts';
 import { callAll, reportToConsole } from '../client/listeners.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import type { Fault, ProcessFault } from '../core/ports/command.ts';
@@ -21,7 +22,9 @@ import {
   withProcessState,
 } from '../faults/faultState.ts';
 import { getServerCondition } from '../faults/serverCondition.ts';
+import { type ConnectOptions, ZooKeeper } from '../platform/node/client.ts';
 import { DirectoryLocks } from '../platform/node/directoryLock.ts';
+import { nodeClock } from '../platform/node/nodeClock.ts';
 import { ArmedFailpoints } from './shared/armedFailpoints.ts';
 import { fileDirectory, memoryDirectory } from './dataDirectory.ts';
 import { EnsembleEvents } from './shared/ensembleEvents.ts';
@@ -36,6 +39,8 @@ import { TestServer } from './testServer.ts';
 import { Waiter } from './waiter.ts';
 
 const SERVING_TIMEOUT_MS = 30_000;
+/** The same as that of `connect`. */
+const CONNECT_TIMEOUT_MS = 15_000;
 
 /** The servers of each `Ensemble`, for `tabkeeper ensemble`. */
 export const serversByEnsemble = new WeakMap<object, EnsembleServers>();
@@ -61,6 +66,10 @@ export class EnsembleServers {
   #faults: FaultState;
   /** The version of each server's active configuration, once it has been reconfigured. */
   readonly #versions = new Map<number, bigint>();
+  /** Includes those that are still connecting. */
+  readonly #clients = new Set<ZooKeeper>();
+  /** From the call of `close` until a server is started again. */
+  #isClosed = false;
 
   constructor(options: EnsembleOptions, verifier: QuorumVerifier, ports: PortReservations) {
     this.ports = ports;
@@ -73,6 +82,7 @@ export class EnsembleServers {
     };
     this.waiter = new Waiter(options.timeoutMs ?? SERVING_TIMEOUT_MS, {
       hasFailedServer: () => this.exitReasons.length > 0,
+      isClosed: () => this.#isClosed,
       describe: () => describeServers(this),
     });
     this.film = new EnsembleFilm(verifier.votingMembers.size, options.filmData ?? false);
@@ -99,6 +109,34 @@ export class EnsembleServers {
     return member?.clientAddress ?? config.clientAddress ?? '';
   }
 
+  async connect(address: string, options: ConnectOptions): Promise<ZooKeeper> {
+    this.#requireOpen();
+    const client = new ZooKeeper(address, options);
+    this.#clients.add(client);
+    try {
+      return await waitForSession(
+        client,
+        nodeClock,
+        options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
+        address,
+      );
+    } catch (error) {
+      this.#requireOpen();
+      throw error;
+    }
+  }
+
+  /** Closes the clients, and fails the calls that are under way, so that none of them starts anything later. */
+  async beginClosing(): Promise<void> {
+    this.#isClosed = true;
+    this.waiter.checkSoon();
+    await Promise.all([...this.#clients].map((client) => client.close()));
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) throw new Error('the ensemble was closed');
+  }
+
   waitForLeader(timeoutMs?: number): Promise<number> {
     return this.waiter.until({ what: 'a leader', timeoutMs }, () => findLeader(this));
   }
@@ -108,7 +146,16 @@ export class EnsembleServers {
     const serving = await this.waiter.until({ what: `${wanted} to serve`, timeoutMs }, () =>
       findServing(this, servers),
     );
-    await Promise.all(serving.map((server) => waitUntilListening(this.clientAddress(server))));
+    const throwIfGone = (): void => {
+      this.#requireOpen();
+      if (this.exitReasons.length > 0)
+        throw new Error(
+          `a server exited unexpectedly while waiting for ${wanted} to serve${describeServers(this)}`,
+        );
+    };
+    await Promise.all(
+      serving.map((server) => waitUntilListening(this.clientAddress(server), throwIfGone)),
+    );
   }
 
   async restart(server: number): Promise<void> {
@@ -120,7 +167,10 @@ export class EnsembleServers {
 
   /** Starts a new server as a non-voting follower, so that it is in sync by the time it gets a vote. */
   async startJoiner(server: number): Promise<void> {
-    this.#create(server, await this.members.joinerConfig(server, this.ports));
+    const verifier = await this.members.joinerConfig(server, this.ports);
+    if (this.#isClosed) await this.ports.release();
+    this.#requireOpen();
+    this.#create(server, verifier);
     this.#faults = withNewServer(this.#faults, server);
     await this.restart(server);
   }
@@ -234,6 +284,7 @@ export class EnsembleServers {
   }
 
   async changeProcesses(fault: ProcessFault): Promise<void> {
+    if (fault.verb === 'start') this.#isClosed = false;
     if (fault.verb === 'start' || fault.verb === 'wipe') this.lockDirectories(fault.servers);
     this.#advanceState(fault);
     const done = fault.servers.map((server) => this.get(server).changeProcess(fault.verb));

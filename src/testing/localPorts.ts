@@ -50,9 +50,13 @@ export function listen(host: string, port: number): Promise<Server> {
 }
 
 /** Waits until the address accepts connections. */
-export async function waitUntilListening(address: Address): Promise<void> {
+export async function waitUntilListening(
+  address: Address,
+  throwIfCancelled = (): void => {},
+): Promise<void> {
   const deadlineMs = monotonicNow() + ACCEPT_TIMEOUT_MS;
   while (!(await accepts(address))) {
+    throwIfCancelled();
     if (monotonicNow() > deadlineMs) throw new Error(`nothing is listening on ${address}`);
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }

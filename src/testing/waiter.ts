@@ -6,6 +6,8 @@ import { type Wait, withStackOf } from './shared/waits.ts';
 export interface EnsembleSummary {
   /** Whether a server has exited by itself, and not because of an injected fault. If so, pending waits fail immediately. */
   hasFailedServer(): boolean;
+  /** If so, pending waits fail immediately too. */
+  isClosed(): boolean;
   /** The state of the servers, for error messages. */
   describe(): string;
 }
@@ -51,6 +53,7 @@ export class Waiter {
         try {
           const value = find();
           if (value !== null) settle(() => resolve(value));
+          else if (this.#summary.isClosed()) fail('the ensemble was closed');
           else if (this.#summary.hasFailedServer()) fail('a server exited unexpectedly');
         } catch (error) {
           settle(() => reject(error));

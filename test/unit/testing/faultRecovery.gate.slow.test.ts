@@ -92,3 +92,27 @@ it('leaves nothing running if it is closed at any moment of a recovery', async (
     expect(leftovers, `run ${run}`).toEqual([]);
   }
 });
+
+it.each<[string, (ensemble: Ensemble) => Promise<unknown>]>([
+  ['connect', (ensemble) => ensemble.connect()],
+  ['addServer', (ensemble) => ensemble.addServer()],
+  ['demote', (ensemble) => ensemble.demote(1)],
+  [
+    'waitForEvent',
+    (ensemble) => ensemble.waitForEvent('peer.state', { server: 1, state: 'OBSERVING' }),
+  ],
+])('leaves nothing running if it is closed during %s', async (_, begin) => {
+  for (const turnCount of [0, 1, 3, 10, 30]) {
+    const leftovers = await findLeftovers(async () => {
+      const ensemble = await Ensemble.start({ servers: 3, settings: { reconfigEnabled: true } });
+      const call = Promise.allSettled([begin(ensemble)]);
+      for (let turn = 0; turn < turnCount; turn++) await nextTurn();
+      await ensemble.close();
+      const [outcome] = await call;
+      if (outcome.status === 'rejected')
+        expect(String(outcome.reason)).toMatch(/closed|ConnectionLoss|SessionExpired/);
+      expect(ensemble.servers.filter((server) => ensemble.status(server).running)).toEqual([]);
+    });
+    expect(leftovers, `after ${turnCount} turns`).toEqual([]);
+  }
+});
