@@ -228,7 +228,7 @@ async function tryDisk(config: PeerConfig): Promise<Disk | null> {
     if (swapped !== null) return failStartup(EXIT.dataDirectory, `Cannot start: ${swapped}`);
     return new FileDisk({
       ...config,
-      flushWasSlow: warn,
+      warn,
       // `diagnose` learns from this line how far the data went.
       logCreated: (name) => log('INFO', `Creating new log file: ${name}`, 'FileTxnLog'),
     });

@@ -40,6 +40,7 @@ export const buildDatabaseOptions = (config: PeerConfig): ZKDatabaseOptions => (
   snapshotTrustEmpty: config.snapshotTrustEmpty,
   dbAutocreate: config.dbAutocreate,
   purgeIntervalHours: config.purgeIntervalHours,
+  snapRetainCount: config.snapRetainCount,
   gzipSnapshots: config.gzipSnapshots,
   initialZxidCounter: config.initialZxidCounter,
   digestEnabled: config.digestEnabled,

@@ -4,6 +4,8 @@ import { sizeText } from '../base/sizeText.ts';
 import type { KeptFolder, KeptFolders, NeededSpace } from '../ports/disk.ts';
 import type { World } from '../ports/world.ts';
 import { epochOf, type Zxid } from '../wire/ids.ts';
+import { purgeTxnLog } from './purgeTxnLog.ts';
+import type { StorageContext } from './storageContext.ts';
 
 /** Only a standalone server writes in epoch 0. Its data may exist nowhere else, so it is never purged. */
 export const STANDALONE_PREFIX = 'replaced';
@@ -68,11 +70,11 @@ export function warnOfFolder({ probe }: Ports, folder: string, message: string):
 }
 
 /**
- * Removes the folders that have expired, and then the oldest ones until there is the
- * `needed` space. The server does not need them, so a failure is only a warning.
+ * Removes the folders that have expired, and then the oldest ones until there is the `needed` space. A folder may be the
+ * last copy of its writes, so obsolete snapshots and logs go first. The server needs none of this, so a failure is only a warning.
  */
 export function purgeKeptFolders(
-  ports: Ports,
+  ports: StorageContext,
   kept: KeptFolders,
   needed: NeededSpace,
   done: () => void,
@@ -80,6 +82,23 @@ export function purgeKeptFolders(
   const fail = (message: string): void => {
     warnOfFolder(ports, '', `Cannot purge the old histories: ${message}`);
     done();
+  };
+  let hasPurgedFiles = false;
+  const purgeFiles = (next: () => void): void => {
+    const { disk, options, probe } = ports;
+    hasPurgedFiles = true;
+    purgeTxnLog(
+      disk,
+      options.snapRetainCount,
+      () => false,
+      (purged) => {
+        if (!purged.ok) return fail(purged.error.message);
+        const { removed } = purged.value;
+        if (removed.length > 0 && probe.watches('storage'))
+          probe.emit({ topic: 'storage', type: 'purged', removed });
+        next();
+      },
+    );
   };
   const purge = (folders: readonly KeptFolder[]): void => {
     if (folders.length === 0) return done();
@@ -98,7 +117,8 @@ export function purgeKeptFolders(
       if (!names.ok) return fail(names.error.message);
       const oldest = folders.find(({ name }) => names.value.includes(name));
       if (oldest === undefined) done();
-      else remove(oldest, 'the disk is nearly full');
+      else if (hasPurgedFiles) remove(oldest, 'the disk is nearly full');
+      else purgeFiles(() => purge(folders));
     });
   };
   kept.list((listed) =>

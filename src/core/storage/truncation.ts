@@ -35,7 +35,12 @@ export function truncateDatabase(
   done: StorageDone<LoadedState>,
 ): void {
   loadDatabaseUpTo(context, zxid, (loaded) => {
-    if (!loaded.ok) return done(loaded);
+    if (!loaded.ok) {
+      // An older file that a start does not need may be gone, such as the target of a link.
+      if (loaded.error.kind !== 'missing') return done(loaded);
+      const message = `the log cannot be truncated to ${zxidToString(zxid)}: ${loaded.error.message}.`;
+      return done(failure('cannotTruncate', '', message));
+    }
     if (!isStateAtZxid(loaded.value, zxid)) {
       return done(failure('cannotTruncate', '', describeFailure(loaded.value, zxid)));
     }

@@ -53,15 +53,24 @@ export type LogItem =
    * should be truncated.
    */
   | { readonly kind: 'end'; readonly sizeBytes: number; readonly torn: string | null }
-  | { readonly kind: 'corrupt'; readonly offset: number; readonly reason: string };
+  /** `isBlank`: the whole file is zeros. */
+  | {
+      readonly kind: 'corrupt';
+      readonly offset: number;
+      readonly reason: string;
+      readonly isBlank?: true;
+    };
 
 type State =
   | { readonly at: 'header' }
+  /** There have been only zeros so far, in place of the header. */
+  | { readonly at: 'blank' }
   | { readonly at: 'records' }
   /** After the last record, where only zeros may follow. */
   | { readonly at: 'padding'; readonly sizeBytes: number; readonly torn: string | null }
   | { readonly at: 'finished'; readonly item: LogItem };
 
+const NOT_A_LOG = 'not a transaction log: it does not begin with ZKLG';
 const NO_BYTES = new Uint8Array(0);
 const MORE: LogItem = { kind: 'more' };
 
@@ -112,6 +121,8 @@ export class TxnLogParser {
     switch (state.at) {
       case 'header':
         return this.#readHeader();
+      case 'blank':
+        return this.#readBlank();
       case 'records':
         return this.#readRecord();
       case 'padding':
@@ -136,10 +147,14 @@ export class TxnLogParser {
       const partial = this.#bytes.subarray(this.#next);
       return partial.every((byte, at) => byte === expected[at])
         ? this.#finish({ kind: 'end', sizeBytes: 0, torn: 'its header is incomplete' })
-        : this.#corrupt(0, 'not a transaction log: it does not begin with ZKLG');
+        : this.#corrupt(0, NOT_A_LOG);
+    }
+    if (this.#restIsZero()) {
+      this.#state = { at: 'blank' };
+      return null;
     }
     if (this.#view.getInt32(this.#next) !== MAGIC) {
-      return this.#corrupt(0, 'not a transaction log: it does not begin with ZKLG');
+      return this.#corrupt(0, NOT_A_LOG);
     }
     const version = this.#view.getInt32(this.#next + 4);
     if (version !== VERSION) {
@@ -148,6 +163,13 @@ export class TxnLogParser {
     this.#next += LOG_HEADER_BYTES;
     this.#state = { at: 'records' };
     return null;
+  }
+
+  #readBlank(): LogItem {
+    if (!this.#restIsZero()) return this.#corrupt(0, NOT_A_LOG);
+    this.#next = this.#bytes.length;
+    if (!this.#ended) return MORE;
+    return this.#finish({ kind: 'corrupt', offset: 0, reason: NOT_A_LOG, isBlank: true });
   }
 
   #readRecord(): LogItem | null {

@@ -117,6 +117,7 @@ class LogReader {
       case 'more':
         return this.#readMore(open);
       case 'corrupt':
+        if (item.isBlank && open.index === this.#files.length - 1) return this.#blank(open.file);
         return this.#damaged(open.file, item.offset, item.reason);
       case 'end':
         return this.#endFile(open, item.sizeBytes, item.torn);
@@ -132,6 +133,15 @@ class LogReader {
           'Restore the file from a copy, or replace this server with a new one.',
       ),
     );
+  }
+
+  /** Only the operator can know whether it once held transactions. */
+  #blank({ name, zxid }: DataFile): void {
+    const message =
+      `${name}, the last log, holds only zeros. Tabkeeper 1.4.0 and older could leave such a file on a full disk, and then nothing is lost. ` +
+      `But if the disk has erased it, the transactions from ${zxidToString(zxid)} on are gone, even acknowledged ones. ` +
+      `To start without them, move ${name} out of version-2. In an ensemble, first wait until the other servers have a leader.`;
+    this.#done(failure('corrupt', name, message));
   }
 
   #endFile(open: OpenFile, sizeBytes: number, torn: string | null): void {

@@ -24,6 +24,8 @@ export interface ZKDatabaseOptions {
   readonly initialZxidCounter: bigint | null;
   /** `autopurge.purgeInterval`; with 0, nothing removes the folders with old histories. */
   readonly purgeIntervalHours: number;
+  /** `autopurge.snapRetainCount` */
+  readonly snapRetainCount: number;
   /** `snapshot.compression.method=gz` */
   readonly gzipSnapshots: boolean;
   /** `digest.enabled` */
@@ -41,6 +43,7 @@ export const DEFAULT_DATABASE_OPTIONS: ZKDatabaseOptions = {
   dbAutocreate: true,
   initialZxidCounter: null,
   purgeIntervalHours: 0,
+  snapRetainCount: 3,
   gzipSnapshots: false,
   digestEnabled: true,
   extendedTypesEnabled: false,

@@ -88,7 +88,6 @@ export class AppendedFiles {
       const bytes = file.pending.length === 1 ? file.pending[0] : Buffer.concat(file.pending);
       if (bytes === undefined) continue;
       file.pending.length = 0;
-      this.#preallocate(name, file, bytes.length);
       let written = 0;
       while (written < bytes.length) {
         written += writeSync(
@@ -99,6 +98,8 @@ export class AppendedFiles {
           file.sizeBytes + written,
         );
       }
+      // Padding needs no space. If it came first, a full disk would leave a new log with only zeros and no header.
+      this.#preallocate(name, file, bytes.length);
       file.sizeBytes += bytes.length;
       file.allocatedBytes = Math.max(file.allocatedBytes, file.sizeBytes);
       file.dirty = true;

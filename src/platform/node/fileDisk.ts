@@ -41,8 +41,8 @@ export interface FileDiskOptions extends AppendOptions {
   readonly dataDir: string;
   /** Folder for `log.*`. The same as `dataDir` unless logs have their own device. */
   readonly dataLogDir: string;
-  /** Gets a warning for each slow flush. */
-  readonly flushWasSlow?: (message: string) => void;
+  /** Gets a warning for each slow flush, and for each dangling link to an obsolete file. */
+  readonly warn?: (message: string) => void;
 }
 
 /** An I/O error breaks the disk, so every later operation fails with it. */
@@ -57,7 +57,7 @@ export class FileDisk implements Disk {
   readonly #appended: AppendedFiles;
   readonly #queue: DiskQueue;
 
-  /** Creates missing folders. Throws if that is not allowed, or if a symbolic link dangles. */
+  /** Creates missing folders. Throws if that is not allowed, or if the link to a needed file dangles. */
   constructor(options: FileDiskOptions) {
     this.#options = options;
     this.#dataFolder = join(options.dataDir, VERSION_FOLDER);
@@ -68,7 +68,8 @@ export class FileDisk implements Disk {
     this.#logFolder = isShared ? this.#dataFolder : logFolder;
     accessSync(this.#dataFolder, constants.R_OK | constants.W_OK);
     accessSync(this.#logFolder, constants.R_OK | constants.W_OK);
-    for (const folder of new Set([this.#dataFolder, this.#logFolder])) checkLinks(folder);
+    for (const warning of checkLinks([...new Set([this.#dataFolder, this.#logFolder])]))
+      options.warn?.(warning);
     this.#kept = new KeptDirectories(this.#dataFolder, this.#logFolder);
     this.#appended = new AppendedFiles(options, (name) => this.#path(name));
     this.#queue = new DiskQueue(() => adviseOnSpace([options.dataDir, options.dataLogDir]));
@@ -118,7 +119,7 @@ export class FileDisk implements Disk {
       await this.#appended.flush();
       const tookMs = Math.round(performance.now() - startMs);
       if (tookMs > SLOW_FLUSH_MS)
-        this.#options.flushWasSlow?.(`Flushing the transaction log took ${tookMs} ms`);
+        this.#options.warn?.(`Flushing the transaction log took ${tookMs} ms`);
     });
   }
 

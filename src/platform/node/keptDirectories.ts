@@ -4,7 +4,17 @@
  */
 
 import { existsSync } from 'node:fs';
-import { link, mkdir, open, readdir, realpath, rm, rmdir, symlink } from 'node:fs/promises';
+import {
+  link,
+  mkdir,
+  open,
+  readdir,
+  readlink,
+  realpath,
+  rm,
+  rmdir,
+  symlink,
+} from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { KeptChange, KeptFolder, NeededSpace } from '../../core/ports/disk.ts';
 import { errorCodeOf } from './errorCode.ts';
@@ -88,7 +98,10 @@ export class KeptDirectories {
 
 /** The new link is absolute, because a relative one would lead elsewhere from its new folder. */
 async function keepLink(from: string, to: string, kind: 'move' | 'link'): Promise<void> {
-  const target = await realpath(from);
+  // An obsolete file's link may dangle.
+  const target = existsSync(from)
+    ? await realpath(from)
+    : resolve(await realpath(dirname(from)), await readlink(from));
   // A crash may have left it.
   if (isLink(to)) await rm(to);
   await symlink(target, to);

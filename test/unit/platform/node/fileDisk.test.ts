@@ -169,13 +169,13 @@ test('a finished log is still listed without its padding', async () => {
 });
 
 test('a flush of more than a second is reported', async () => {
-  const flushWasSlow = vi.fn();
+  const warn = vi.fn();
   const disk = new FileDisk({
     dataDir: folder,
     dataLogDir: folder,
     preAllocSizeBytes: 0,
     forceSync: true,
-    flushWasSlow,
+    warn,
   });
   const now = vi.spyOn(performance, 'now');
   onTestFinished(() => now.mockRestore());
@@ -183,6 +183,6 @@ test('a flush of more than a second is reported', async () => {
     now.mockImplementation(() => now.mock.calls.length * stepMs);
     await flush(disk);
   }
-  expect(flushWasSlow.mock.calls).toEqual([[expect.stringMatching(/log took \d+000 ms$/)]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/log took \d+000 ms$/)]]);
   await disk.close();
 });

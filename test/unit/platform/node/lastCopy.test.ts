@@ -60,7 +60,13 @@ const probe = {
 
 function openDisk(below = '', preAllocSizeBytes = 8192): FileDisk {
   const [dataDir = '', dataLogDir = ''] = ['data', 'logs'].map((name) => join(root, name, below));
-  const disk = new FileDisk({ dataDir, dataLogDir, preAllocSizeBytes, forceSync: false });
+  const disk = new FileDisk({
+    dataDir,
+    dataLogDir,
+    preAllocSizeBytes,
+    forceSync: false,
+    warn: (message) => warnings.push(message),
+  });
   onTestFinished(() => disk.close());
   return disk;
 }
@@ -305,7 +311,7 @@ describe('linked logs and snapshots', () => {
     expect(zxidsIn(await load())).toEqual(written);
   });
 
-  it.each(['log.100000003', 'snapshot.100000002'])(
+  it.each(['log.100000001', 'log.100000003', 'snapshot.100000002'])(
     'prevent a start if %s dangles',
     async (name) => {
       await writeLinked();
@@ -330,6 +336,41 @@ describe('linked logs and snapshots', () => {
       expect(readTargets()).toEqual(before);
     },
   );
+
+  describe('that are obsolete and dangle', () => {
+    const OBSOLETE = ['snapshot.0', 'snapshot.100000002', 'log.100000001'];
+
+    async function writeDangling() {
+      const written = await writeLinked(3);
+      for (const name of OBSOLETE) rmSync(join(root, 'moved', name));
+      return written;
+    }
+
+    it('only cause a warning', async () => {
+      const written = await writeDangling();
+      expect(zxidsIn(await load())).toEqual(written);
+      expect(warnings).toEqual(
+        OBSOLETE.map((name) =>
+          expect.stringMatching(`${name} is a symbolic link .*you can remove the link$`),
+        ),
+      );
+    });
+
+    it('prevent a start if a damaged snapshot makes them necessary', async () => {
+      await writeDangling();
+      writeFileSync(join(root, 'moved', 'snapshot.100000004'), 'damaged');
+      await expect(load()).rejects.toThrow('snapshot.100000002');
+    });
+
+    it('turn a TRUNC that needs them into a SNAP, which keeps the old history', async () => {
+      const written = await writeDangling();
+      const db = await load();
+      const result = await new Promise((done) => db.truncateLog(z(1, 3), done));
+      expect(result).toMatchObject({ error: { kind: 'cannotTruncate' } });
+      await install(db, 2);
+      expect(await loadKept('superseded-1')).toEqual(written);
+    });
+  });
 
   it('lose only their links in a purge', async () => {
     await writeLinked(6);
@@ -428,6 +469,28 @@ describe('autopurge', () => {
       isKept.push(list('data').includes('superseded-1'));
     }
     expect(isKept).toEqual([true, true, true, true, false, false]);
+  });
+
+  it.each([
+    ['a log roll', async (db: ZKDatabase) => db.rollLog()],
+    ['a SNAP', (db: ZKDatabase) => install(db, 2)],
+  ])('keeps a folder at %s if the ordinary purge makes enough room', async (_what, act) => {
+    await writeHistory(1, 6);
+    const db = await load();
+    makeFolders({ 'superseded-1': 1 });
+    vi.mocked(statfs).mockImplementation(async (path) => {
+      const stats = await real.statfs(path);
+      return list('data', 'version-2').includes('snapshot.0')
+        ? Object.assign(stats, { bavail: 0 })
+        : stats;
+    });
+    await act(db);
+    await settle(db);
+    expect(list('data')).toContain('superseded-1');
+    const folder = list('data').includes('superseded-2') ? 'superseded-2' : '';
+    expect(list('data', folder, 'version-2')).toEqual(
+      ['6', '8', 'a'].map((id) => `snapshot.10000000${id}`),
+    );
   });
 
   it('leaves a folder whose removal frees nothing', async () => {
@@ -577,5 +640,29 @@ describe('a server on a disk that is full of snapshots', () => {
     await call<void>((done) => peer.db.flush(done));
     await new Promise<void>((stopped) => peer.stop(stopped));
     expect(zxidsIn(await load())).toHaveLength(13);
+  });
+});
+
+describe('a log that holds only zeros', () => {
+  const zeroOut = (name: string, tail = ''): void =>
+    writeFileSync(join(root, 'logs/version-2', name), '\0'.repeat(600_000) + tail);
+
+  it('prevents a start until it is moved away, as the message says, if it is the last', async () => {
+    const written = await writeHistory(1);
+    zeroOut('log.100000005');
+    await expect(load()).rejects.toThrow(
+      /only zeros.* from 0x100000005 on are gone.* move log.100000005 out of version-2/,
+    );
+    renameSync(join(root, 'logs/version-2/log.100000005'), join(root, 'log.100000005'));
+    expect(zxidsIn(await load())).toEqual(written);
+  });
+
+  it.each([
+    ['another log follows', 'log.100000001', ''],
+    ['data follows the zeros', 'log.100000003', 'data'],
+  ])('counts as damaged if %s', async (_when, name, tail) => {
+    await writeHistory(1);
+    zeroOut(name, tail);
+    await expect(load()).rejects.toThrow(`${name} is damaged at byte 0`);
   });
 });
