@@ -84,12 +84,14 @@ export function readConfig(configFile: string, environment: Environment): Server
 function relativeWarning({ key, value, line }: PropertyEntry): readonly ConfigWarning[] {
   const folder = value.trim();
   if (isAbsolute(folder) || /^\.([\\/]|$)/.test(folder)) return [];
-  const message = `${key} leads to ${resolve(folder)}, since ${whyRelative(folder)}; write the whole path, or ./${folder} if that is the folder`;
+  const problem = /^[a-z]:[^\\/]*$/i.test(folder)
+    ? 'a single \\ is left out; write forward slashes, as in C:/zookeeper/data'
+    : `${whyRelative(folder)}; write the whole path, or ./${folder} if that is the folder`;
+  const message = `${key} leads to ${resolve(folder)}, since ${problem}`;
   return [{ line, key, message }];
 }
 
 function whyRelative(folder: string): string {
-  if (/^[a-z]:[^\\/]*$/i.test(folder)) return 'a single \\ is left out';
   const [shellWord] = /^(~|\$\w+|\$\{\w+\})/.exec(folder) ?? [];
   return shellWord === undefined ? 'it is relative' : `${shellWord} is not replaced`;
 }

@@ -76,7 +76,6 @@ describe('configuration files', () => {
 });
 
 test.each([
-  ['C:\\data\\zk', 'C:datazk', 'a single \\ is left out'],
   ['~/zk', '~/zk', '~ is not replaced'],
   ['$HOME/zk', '$HOME/zk', '$HOME is not replaced'],
   ['data', 'data', 'it is relative'],
@@ -88,6 +87,13 @@ test.each([
   expect(warnings).toEqual([
     { line: 1, key: 'dataDir', message: message('dataDir') },
     { line: 2, key: 'dataLogDir', message: message('dataLogDir') },
+  ]);
+});
+
+test('a Windows path with single backslashes gets the advice to write forward slashes', () => {
+  const message = `dataDir leads to ${resolve('C:zkdata')}, since a single \\ is left out; write forward slashes, as in C:/zookeeper/data`;
+  expect(read(utf8('dataDir=C:\\zk\\data\n')).warnings).toEqual([
+    { line: 1, key: 'dataDir', message },
   ]);
 });
 
