@@ -107,6 +107,8 @@ export type MemberReport =
       readonly sentAtMs?: number;
       /** The latest notice of each server, as far as the sender knows. Version 1.3.0 and older do not send it. */
       readonly wipes?: readonly WipeNotice[];
+      /** The voters of each unfinished change that the sender knows of. Version 1.4.0 and older do not send it. */
+      readonly nextVoters?: readonly (readonly number[])[];
     }
   /** The sender is a bridge on the machine with this name. */
   | { readonly kind: 'bridge'; readonly host: string };
@@ -160,6 +162,9 @@ const faultField = shape<ReportedFault>({
   active: maybe(activeFaultField),
 });
 
+/** Server ids go up to 255. */
+const MAX_SEAT_COUNT = 255;
+
 export const messageField = variants<'kind', ControlMessage>('kind', {
   order: { signed: signedField },
   answer: { nonce: anyText, refusal: nullable(anyText), code: maybe(number) },
@@ -171,6 +176,7 @@ export const messageField = variants<'kind', ControlMessage>('kind', {
     wipes: maybe(
       listOf(shape<WipeNotice>({ sid: number, number, isWiped: flag }), MAX_FAULT_COUNT),
     ),
+    nextVoters: maybe(listOf(listOf(number, MAX_SEAT_COUNT), MAX_SEAT_COUNT)),
   },
   bridge: { host: displayText },
   hello: {},

@@ -83,7 +83,10 @@ export class MemberReports {
   }
 
   /** What this member reports. */
-  own(wipes: readonly WipeNotice[]): readonly MemberReport[] {
+  own(
+    wipes: readonly WipeNotice[],
+    nextVoters: readonly (readonly number[])[],
+  ): readonly MemberReport[] {
     const { bridgeHost: host, clock } = this.#world;
     const nowMs = clock.wallTime();
     const faults = this.#world
@@ -97,6 +100,7 @@ export class MemberReports {
       canRestrictViewers: true,
       sentAtMs: nowMs,
       wipes,
+      ...(nextVoters.length > 0 && { nextVoters }),
     };
     return host === undefined ? [report] : [{ kind: 'bridge', host }, report];
   }

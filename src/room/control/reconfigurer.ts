@@ -35,6 +35,7 @@ import {
   MAX_STORE_MS,
   waitWhileInContact,
 } from './deadlines.ts';
+import type { WipeGuard } from './wipeGuard.ts';
 
 /** A removed observer needs a moment to reconnect as a follower. */
 const FOLLOW_RETRY_MS = 200;
@@ -44,6 +45,7 @@ const SETTINGS = { standaloneEnabled: false, multiAddressEnabled: false };
 
 export interface ReconfigurerWorld extends Pick<World, 'clock' | 'network' | 'random'> {
   readonly roster: Roster;
+  readonly wipeGuard: Pick<WipeGuard, 'changeVotersIfSafe'>;
   /** The initial number of voters. */
   readonly servers: number;
   readonly sid: number;
@@ -75,7 +77,9 @@ export async function reconfigureRoom(
   const newVoters = target.voters.filter((sid) => !current.voters.includes(sid));
   // That seat is about to go to another disk.
   if (newVoters.some((sid) => roster.grants.isPending(sid))) return NOT_STORED;
-  return roster.grants.whileReconfiguring(newVoters, () => changeVoters(world, current, target));
+  return world.wipeGuard.changeVotersIfSafe(target.voters, () =>
+    roster.grants.whileReconfiguring(newVoters, () => changeVoters(world, current, target)),
+  );
 }
 
 async function changeVoters(

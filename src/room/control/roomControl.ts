@@ -370,7 +370,10 @@ export class RoomControl implements ControlAdmin {
       case 'faults':
       case 'bridge': {
         this.#reports.receive(tab, message);
-        if (message.kind === 'faults') this.wipeGuard.wiped.receive(from, message.wipes);
+        if (message.kind === 'faults') {
+          this.wipeGuard.wiped.receive(from, message.wipes);
+          this.wipeGuard.changes.receive(from, message.nextVoters);
+        }
         this.wipeGuard.update();
         const sentAtMs = message.kind === 'faults' ? message.sentAtMs : undefined;
         const atMs = sentAtMs === undefined ? null : this.#reports.clocks.toLocalMs(tab, sentAtMs);
@@ -400,7 +403,8 @@ export class RoomControl implements ControlAdmin {
   }
 
   #sendReports(tab: TabId): void {
-    for (const report of this.#reports.own(this.wipeGuard.wiped.notices)) this.#send(tab, report);
+    const { wiped, nextVoters } = this.wipeGuard;
+    for (const report of this.#reports.own(wiped.notices, nextVoters)) this.#send(tab, report);
   }
 
   #send(tab: TabId, message: ControlMessage): void {

@@ -1,5 +1,6 @@
 /**
  * Refuses a wipe that would end the room. A server without data cannot vote, so a majority of the voters must keep theirs.
+ * So must a majority of the voters of an unfinished change.
  *
  * The sender of the order checks that, but its order may arrive late or cross another. So the voter to be wiped announces
  * its wipe, waits for the others' answers, and checks again. Of two simultaneous wipes, at least one then sees the other.
@@ -10,8 +11,10 @@ import { FaultError } from '../../faults/fault.ts';
 import type { RoomFault } from '../membership/admin.ts';
 import { Conditions } from '../membership/seats/conditions.ts';
 import type { RosterEntry } from '../membership/seats/roster.ts';
+import type { Refusal } from '../membership/seats/voterChange.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import { LOST_CONTACT_MS, MAX_TRANSIT_MS, REPEAT_MS, waitWhileInContact } from './deadlines.ts';
+import { UnfinishedChanges, type VoterSet } from './unfinishedChanges.ts';
 import { isTrusted, WipedServers, type WipesWorld } from './wipedServers.ts';
 
 interface Messaging {
@@ -31,9 +34,15 @@ interface Reachability {
 
 const NO_MAJORITY =
   'More than half of the voting servers must keep their data, or the room could never elect a leader again.';
+const NO_NEXT_MAJORITY =
+  'The voters are being changed. More than half of the new voters must keep their data too, or the room could never elect a leader again.';
+const NEW_VOTERS_WIPED: Refusal = {
+  text: 'Too few of the new voters have their data, because of a wipe. Try again when they serve.',
+};
 
 export class WipeGuard {
   readonly wiped: WipedServers;
+  readonly changes: UnfinishedChanges;
   readonly #world: WipesWorld;
   readonly #messaging: Messaging;
   readonly #conditions: Conditions;
@@ -44,16 +53,23 @@ export class WipeGuard {
     this.#world = world;
     this.#messaging = messaging;
     this.wiped = new WipedServers(world);
+    this.changes = new UnfinishedChanges(world);
     this.#conditions = new Conditions(world.clock);
   }
 
   /** Call when a report, a fault or a member may have changed. Sends the notices to each member that may lack some. */
   update(): void {
     this.wiped.update(this.#messaging.faults);
+    this.changes.update();
     const { notices } = this.wiped;
     if (notices.length === 0) return;
     for (const member of this.#members) {
-      const sent = JSON.stringify([notices, member.reach.size, member.helloCount]);
+      const sent = JSON.stringify([
+        notices,
+        this.changes.own,
+        member.reach.size,
+        member.helloCount,
+      ]);
       if (this.#sent.get(member) === sent) continue;
       this.#sent.set(member, sent);
       this.#messaging.sendReport(member.tab);
@@ -61,12 +77,34 @@ export class WipeGuard {
     this.#conditions.check();
   }
 
+  /** For our report. Until the first wipe, reports are not repeated when this changes, so they leave it out. */
+  get nextVoters(): readonly VoterSet[] {
+    return this.wiped.notices.length === 0 ? [] : this.changes.own;
+  }
+
+  /** The leader's check of a change. A wipe that is announced later learns of the change from the leader's answer. */
+  async changeVotersIfSafe(
+    voters: VoterSet,
+    change: () => Promise<Refusal | null>,
+  ): Promise<Refusal | null> {
+    this.update();
+    if (!this.#keepsMajority(voters, this.wiped.announced)) return NEW_VOTERS_WIPED;
+    const ended = this.changes.intend(voters);
+    this.update();
+    try {
+      return await change();
+    } finally {
+      ended();
+      this.update();
+    }
+  }
+
   /** The sender's check. Throws a {@link FaultError}. */
   checkOrder(servers: readonly number[]): void {
     this.update();
     // The news that a server serves again can arrive before its notice.
     const announced = this.wiped.announced.filter((sid) => !this.wiped.serves(sid));
-    this.#requireMajority([...servers, ...announced], NO_MAJORITY);
+    this.#requireMajorities(servers, [...servers, ...announced]);
   }
 
   /** Announces a wipe of our own disk, and runs it without waiting for answers. */
@@ -77,11 +115,15 @@ export class WipeGuard {
   /** The check of the server to be wiped. Calls `wipe`, which must use {@link announce}, or rejects with a {@link FaultError}. */
   wipeIfSafe(wipe: () => Promise<void>, reachability: Reachability): Promise<void> {
     const { sid, roster } = this.#world;
-    if (!roster.voters.has(sid)) return wipe();
+    // A promotion that needs the observer's ACKs starts by removing it.
+    const { voters, removed } = roster.voters.current;
+    this.changes.update();
+    if (![voters, removed, ...this.changes.all].flat().includes(sid)) return wipe();
     return this.#whileAnnounced(async () => {
       const unheard = await this.#awaitAnswers(reachability);
-      this.#requireMajority(this.wiped.announced, NO_MAJORITY);
-      this.#requireMajority(
+      this.#requireMajorities([sid], this.wiped.announced);
+      this.#requireMajorities(
+        [sid],
         [...this.wiped.announced, ...unheard],
         `Server ${sid} was not wiped, because too few voting servers have confirmed that they keep their data. Try again when it can reach them.`,
       );
@@ -164,10 +206,20 @@ export class WipeGuard {
     return !this.wiped.isOlder(member) && !this.wiped.hasAnswered(member);
   }
 
-  #requireMajority(withoutData: readonly number[], refusal: string): void {
+  /** Checks each set of voters that has one of the `victims`. */
+  #requireMajorities(
+    victims: readonly number[],
+    withoutData: readonly number[],
+    refusal?: string,
+  ): void {
+    const isEndangered = (voters: VoterSet): boolean =>
+      victims.some((sid) => voters.includes(sid)) && !this.#keepsMajority(voters, withoutData);
+    if (isEndangered(this.#world.roster.voters.sids)) throw new FaultError(refusal ?? NO_MAJORITY);
+    if (this.changes.all.some(isEndangered)) throw new FaultError(refusal ?? NO_NEXT_MAJORITY);
+  }
+
+  #keepsMajority(voters: VoterSet, withoutData: readonly number[]): boolean {
     const lost = new Set([...withoutData, ...this.wiped.suspected]);
-    const { sids } = this.#world.roster.voters;
-    if (!new Membership(sids).isQuorum(sids.filter((sid) => !lost.has(sid))))
-      throw new FaultError(refusal);
+    return new Membership(voters).isQuorum(voters.filter((sid) => !lost.has(sid)));
   }
 }

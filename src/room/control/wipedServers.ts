@@ -131,7 +131,9 @@ export class WipedServers {
     const { sid, roster } = this.#world;
     if (this.serves(sid)) this.#hasData = true;
     else if (isAbstaining(roster.report)) this.#hasData = false;
-    if (!roster.voters.has(sid)) return;
+    // Every new observer starts without data, so an observer announces only a wipe. It may be promoted.
+    const wasWiped = this.#ownWipeCount > 0 || this.#notices.has(sid);
+    if (!roster.voters.has(sid) && !wasWiped) return;
     if (this.#ownWipeCount > 0) this.#announce(sid, true);
     else if (this.#hasData !== null) this.#announce(sid, !this.#hasData);
   }

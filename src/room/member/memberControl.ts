@@ -48,7 +48,14 @@ export function connectControl(
         ({ reconfigureRoom }) => {
           const { servers } = link;
           return reconfigureRoom(
-            { ...clientWorld, roster, servers, sid, superCredentials },
+            {
+              ...clientWorld,
+              roster,
+              wipeGuard: member.control.wipeGuard,
+              servers,
+              sid,
+              superCredentials,
+            },
             request,
           );
         },

@@ -103,13 +103,42 @@ class CommandRun {
     this.#check();
   }
 
+  /** Wipes meet changes of the voters, which a held link often keeps unfinished. */
+  async playVoterChanges(): Promise<void> {
+    const [room, plan] = [this.#room, this.#plan];
+    const give = (line: string, isShared: boolean): GivenCommand =>
+      this.#give(plan.pick(this.#servers), line, 600_000, isShared);
+    const leader = this.#servers.find(({ tab }) => tab.isLeader) ?? this.#target;
+    const others = plan.shuffle(this.#servers.filter((server) => server !== leader));
+    for (const { sid } of others.slice(0, plan.integer(0, 2)))
+      give(`hold ${leader.sid} > ${sid}`, true);
+    for (let count = plan.integer(3, 6); count > 0; count--) {
+      const server = plan.pick(this.#servers);
+      const { voters } = room.factsOf(server.tab).membership;
+      const verb = plan.pick(['change', 'change', 'change', 'wipe', 'wipe', 'wipe', 'crash']);
+      if (verb !== 'change') server.process.expect(give(`${verb} ${server.sid}`, false), 'down');
+      else give(`${voters.includes(server.sid) ? 'demote' : 'promote'} ${server.sid}`, false);
+      await room.run(plan.between(0, plan.pick([5, 50, 200, 1_000, 4_000])));
+    }
+    await this.#settle();
+    this.#check();
+  }
+
+  /** Checks the voters, and those of each change that a running server has logged. */
   #checkMajority(): void {
-    const { link, violations } = this.#room;
-    const withData = this.#servers.filter(
-      ({ sid, tab }) => sid <= link.servers && tab.browser.disks.get(sid)?.isWiped !== true,
+    const { membership } = this.#room.factsOf(this.#target.tab);
+    const nextVoters = this.#servers.flatMap(({ tab }) =>
+      tab.nextVoters === null ? [] : [tab.nextVoters],
     );
-    if (withData.length < majorityOf(link.servers))
-      violations.push(`wiped: only ${withData.length} of ${link.servers} voters have their data`);
+    for (const voters of [membership.voters, ...nextVoters]) {
+      const withData = this.#servers.filter(
+        ({ sid, tab }) => voters.includes(sid) && tab.browser.disks.get(sid)?.isWiped !== true,
+      );
+      if (withData.length >= majorityOf(voters.length)) continue;
+      this.#room.violations.push(
+        `wiped: only ${withData.length} of the voters ${voters.join()} have their data`,
+      );
+    }
   }
 
   /** A Heal in a calm room ends every fault, and the room then serves every acknowledged write. */
@@ -278,6 +307,8 @@ export async function runCommands(seed: number): Promise<RoomRun> {
   for (let round = 0; round < ROUND_COUNT && room.violations.length === 0; round++)
     await run.playRound();
   if (room.violations.length === 0) await run.playWipes();
+  if (room.violations.length === 0) await run.heal();
+  if (room.violations.length === 0) await run.playVoterChanges();
   if (room.violations.length === 0) await run.heal();
   const acknowledgedCount = [...room.histories.values()].flatMap(
     (each) => each.acknowledged,

@@ -129,6 +129,13 @@ export const ROOM_MUTANTS = [
     to: '[]',
   },
   {
+    name: 'a wipe ignores the next voters',
+    scenario: 'runCommands',
+    file: 'room/control/wipeGuard.ts',
+    from: 'this.changes.all.some(isEndangered)',
+    to: 'false',
+  },
+  {
     name: 'a voter is wiped although too few have answered',
     test: 'refuses to wipe a voter that has lost its network',
     file: 'room/control/wipeGuard.ts',

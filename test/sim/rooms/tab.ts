@@ -115,6 +115,11 @@ export class SimTab {
     return this.isServing && this.#peer?.status().state === 'LEADING';
   }
 
+  /** The voters of the unfinished change that its server has logged. */
+  get nextVoters(): readonly number[] | null {
+    return this.#peer?.status().nextVoters?.map(Number) ?? null;
+  }
+
   /** The page that this tab shows after its reloads. */
   get latest(): SimTab {
     return this.#reloaded?.latest ?? this;
@@ -245,7 +250,14 @@ export class SimTab {
     const { clientWorld, sid, superCredentials } = this.seated;
     const { roster } = this.session;
     return reconfigureRoom(
-      { ...clientWorld, roster, servers: this.link.servers, sid, superCredentials },
+      {
+        ...clientWorld,
+        roster,
+        wipeGuard: this.seated.control.wipeGuard,
+        servers: this.link.servers,
+        sid,
+        superCredentials,
+      },
       { joiningServers: null, leavingServers: null, newMembers, curConfigId: -1n },
     );
   }

@@ -1,6 +1,6 @@
 /** No sequence of wipes leaves a room without a majority that has data. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { scene } from '../scene.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
@@ -198,4 +198,97 @@ it('keeps the disk of a member that leaves while it waits for answers', async ()
   await room.run(4_000);
   expect(await answer).toContain('has left the room');
   expect(isWiped(third)).toBe(false);
+});
+
+describe('during an unfinished change of the voters', () => {
+  /** The change waits for the ACK of server 3. */
+  async function changing(line: string) {
+    const controlled = await controlledRoom();
+    const { room, host, leader, give } = controlled;
+    await give('hold 2 > 3');
+    void host.control.fault(line);
+    expect(await room.until(() => leader.tab.nextVoters !== null, 5_000)).toBe(true);
+    return controlled;
+  }
+
+  it('refuses a wipe that leaves the next voters without a majority', async () => {
+    const { room, give } = await changing('demote 1');
+    expect((await give('wipe 3')).answer).toContain(REFUSAL);
+    expect((await give('wipe 1')).answer).toBeNull();
+    await give('heal');
+    expect(await room.until(() => room.tabs.every(({ isServing }) => isServing), 60_000)).toBe(
+      true,
+    );
+  });
+
+  it('remembers the change while the servers that have logged it are down', async () => {
+    const { room, join, give } = await changing('demote 1');
+    await give('crash 1 2');
+    await room.run(5_000);
+    const answer = (await join()).control.fault('wipe 3');
+    await room.run(5_000);
+    expect(await answer).toContain(REFUSAL);
+  });
+
+  it('remembers the change while a server that has logged it is loading', async () => {
+    const { room, host, leader, third, give } = await changing('demote 1');
+    await give('crash 1 2');
+    const loading = { ...(third.tab.session.roster.report ?? expect.fail()), serving: false };
+    for (const { tab } of [host, leader]) tab.session.roster.setReport(loading);
+    await room.run(1_000);
+    expect(third.control.wipeGuard.changes.own).toEqual([[2, 3]]);
+  });
+
+  it('counts the wipe of an observer that is being promoted', async () => {
+    const { viewer, give } = await changing('promote 4');
+    expect((await give('wipe 4')).answer).toBeNull();
+    expect((await give('wipe 3')).answer).toContain(REFUSAL);
+    expect(isWiped(viewer)).toBe(true);
+  });
+
+  it('refuses to wipe an observer that the next voters need', async () => {
+    const { viewer, give } = await changing('promote 4');
+    expect((await give('wipe 3')).answer).toBeNull();
+    expect((await give('wipe 4')).answer).toContain(REFUSAL);
+    expect(isWiped(viewer)).toBe(false);
+  });
+
+  it('forgets the change once it is over, even if a server that logged it stays down', async () => {
+    const { room, leader, give } = await changing('demote 1');
+    await give('crash 1');
+    await give('hold 2 > 3', 1);
+    await room.until(() => leader.tab.nextVoters === null, 60_000);
+    await room.run(2_000);
+    expect((await give('promote 4')).answer).toBeNull();
+    expect((await give('wipe 3')).answer).toBeNull();
+  });
+});
+
+describe('a change of the voters that the leader has not proposed yet', () => {
+  it('is refused if a wipe that it would make unsafe has been announced', async () => {
+    const { room, host, third, give } = await controlledRoom();
+    // Server 3 keeps serving while it waits for the answer of server 1.
+    host.tab.browser.signallingDelayMs = 3_000;
+    const wipe = third.control.fault('wipe 3');
+    await room.run(500);
+    const change = third.control.fault('demote 1');
+    await room.run(20_000);
+    expect(await Promise.all([wipe, change])).toEqual([
+      null,
+      expect.stringContaining('because of a wipe'),
+    ]);
+    expect((await give('heal')).answer).toBeNull();
+  });
+
+  it('makes a later wipe unsafe', async () => {
+    const { room, leader, third, give } = await controlledRoom();
+    // The leader first stores that the room is being reconfigured.
+    leader.tab.browser.storeMs = 3_000;
+    const change = third.control.fault('demote 1');
+    await room.run(500);
+    expect(leader.tab.nextVoters).toBeNull();
+    expect((await give('wipe 3')).answer).toContain(REFUSAL);
+    await room.run(20_000);
+    expect(await change).toBeNull();
+  });
 });

@@ -49,6 +49,7 @@ function promoteServer4({ clock }: ServingRoom['room'], { roster }: ServingRoom[
       random: nodeRandom,
       network,
       roster,
+      wipeGuard: { changeVotersIfSafe: (_voters, change) => change() },
       servers: 3,
       sid: 2,
       superCredentials: 'super:test',
