@@ -16,7 +16,13 @@ import { Maintenance } from './maintenance.ts';
 import { diagnoseDuplicateIds, diagnoseMemberLists } from './members.ts';
 import { capitalized, formatLaneNames, formatMyids } from './clues.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
-import { type Availability, computeAvailability, isLongOutage, isStartUp } from './outages.ts';
+import {
+  type Availability,
+  computeAvailability,
+  hasLongLeaderGap,
+  isLongOutage,
+  isStartUp,
+} from './outages.ts';
 import { diagnoseLockConflicts } from './owners.ts';
 import { diagnoseMissingQuorums, diagnoseUnreachablePeers } from './quorum.ts';
 import {
@@ -230,7 +236,11 @@ function findDoubt(
       isLongOutage(each) ||
       (each.end === 'endOfLog' && !(isShutDown && maintenance.isLastToStop(each.lane, each.toMs))),
   );
-  if (down.length === 0) return null;
+  if (down.length === 0) {
+    return hasLongLeaderGap(log)
+      ? 'The ensemble may have had no leader for more than 30 seconds, and these files do not show why.'
+      : null;
+  }
   const names = formatLaneNames([...new Set(down.map(({ lane }) => lane))]);
   return capitalized(`${names} stopped serving clients, and these files do not show why.`);
 }

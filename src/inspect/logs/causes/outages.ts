@@ -6,6 +6,7 @@ import type { Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType } from '../logEvent.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
+import { findLastAtOrBefore, firstBetween } from './timeSearch.ts';
 
 /** A period in which a server ran but served no clients. */
 export interface Outage extends Span {
@@ -37,6 +38,8 @@ const NOT_SERVING: ReadonlySet<LogEventType> = new Set([
 ]);
 /** A server still refuses clients for a moment after it logs that it is ready. */
 const READY_DELAY_MS = 5_000;
+/** How far the clocks of two servers may differ. */
+const CLOCK_MARGIN_MS = 1_000;
 /** Longest normal election. Most take a few seconds. */
 const MAX_ELECTION_MS = 30_000;
 /** Longest normal startup, which includes loading the data and waiting for the other servers. */
@@ -101,5 +104,38 @@ export function isLongOutage(outage: Outage): boolean {
     outage.entries.some(
       ({ event }) => event.type === 'nobodyAnswered' && event.waitMs >= MAX_ELECTION_MS,
     )
+  );
+}
+
+/**
+ * Whether the ensemble may have been without a leader for longer than a normal election. Each server's own outage can
+ * look normal in that case, for example if they all restart.
+ */
+export function hasLongLeaderGap(log: MergedLog): boolean {
+  const leaders = log.of('established');
+  return leaders.some((next, at) => {
+    const previous = leaders[at - 1];
+    // A server whose log is missing may have led in between.
+    if (previous === undefined || log.lanes.length < log.voterCountAt(next.atMs)) return false;
+    return next.atMs - findEndOfLeadership(previous, log) > MAX_ELECTION_MS;
+  });
+}
+
+/** Infinity if the logs do not show it. */
+function findEndOfLeadership({ lane, atMs }: Occurrence, log: MergedLog): number {
+  const firstAfter = (type: LogEventType): Occurrence | undefined =>
+    firstBetween(log.of(type, lane), atMs + 1);
+  const endMs = Math.min(
+    ...(['leadershipEnded', 'electionStarted', 'shutDown', 'stopped', 'started'] as const).map(
+      (type) => firstAfter(type)?.atMs ?? Infinity,
+    ),
+  );
+  const restart = firstBetween(log.of('started', lane), atMs + 1);
+  if (restart?.atMs !== endMs || restart.event.logsShutdown !== true) return endMs;
+  // It was killed. If no follower noticed, they were killed too, at any time after its last line.
+  const lastMs = findLastAtOrBefore(log.entriesOf(lane), endMs - 1)?.atMs ?? atMs;
+  return (
+    firstBetween(log.of('leaderLost'), lastMs - CLOCK_MARGIN_MS, endMs + CLOCK_MARGIN_MS)?.atMs ??
+    lastMs
   );
 }

@@ -21,8 +21,11 @@ interface Absence {
   readonly start: Occurrence | null;
   /** The entry in which another server noticed; null if none did. */
   readonly noticed: Occurrence | null;
+  /** Its own line about the shutdown, which only Tabkeeper writes. */
+  readonly shutDown: Occurrence | null;
 }
 
+const REFUSED = /Connection refused|ECONNREFUSED/;
 const NOTICE_MARGIN_MS = 1_000;
 /** Shorter quorum losses are ignored, since they also occur while an ensemble shuts down. */
 const MIN_LOSS_MS = 3_000;
@@ -80,20 +83,22 @@ function causeOf(
   const names = together.map(({ lane }) => lane.name.replace('Server', 'server'));
   return {
     kind: 'overlappingRestarts',
-    certainty:
-      isBack && causedOutage && together.every(({ noticed }) => noticed !== null)
-        ? 'certain'
-        : 'likely',
+    certainty: isBack && causedOutage && together.every(hasKnownStop) ? 'certain' : 'likely',
     title: `${names.join(' and ')} were ${isBack ? 'restarted' : 'gone'} at the same time.`.replace(
       /^s/,
       'S',
     ),
-    text: `For ${formatClueSeconds(toMs - fromMs)}, too few servers ran to form a quorum, so no client could write. The logs do not distinguish a shutdown from a crash.`,
+    text: `For ${formatClueSeconds(toMs - fromMs)}, too few servers ran to form a quorum, so no client could write. ${
+      together.every(({ shutDown }) => shutDown !== null)
+        ? 'They were stopped on request.'
+        : 'The logs do not distinguish a shutdown from a crash.'
+    }`,
     remedy: 'Restart one server at a time, and wait until it follows the leader again.',
     servers: together.map(({ lane }) => lane.server),
     span: { fromMs, toMs },
     evidence: [
-      ...together.flatMap(({ lane, noticed, start }) => [
+      ...together.flatMap(({ lane, noticed, shutDown, start }) => [
+        ...(shutDown === null ? [] : [createLineClue(`${lane.name} is stopped.`, shutDown)]),
         ...(noticed === null
           ? []
           : [
@@ -109,34 +114,46 @@ function causeOf(
       ),
     ].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
     against: together
-      .filter(({ noticed }) => noticed === null)
+      .filter((absence) => !hasKnownStop(absence))
       .map(({ lane }) =>
         createGeneralClue(`No line shows when ${formatLaneNames([lane])} stopped.`, lane),
       ),
   };
 }
 
+const hasKnownStop = ({ noticed, shutDown }: Absence): boolean =>
+  noticed !== null || shutDown !== null;
+
 function absencesOf(lane: ServerLane, log: MergedLog): readonly Absence[] {
   const own = log.entriesOf(lane);
   const silences = listSilencesByEnd(lane, log);
   const losses = lossesOf(lane, log);
   const returns = own.filter(({ event }) => event.type === 'upToDate' || event.type === 'state');
+  const refusals = log
+    .of('notReached')
+    .filter(({ event }) => Number(event.peer) === lane.myid && REFUSED.test(event.reason));
   const restarts = own.flatMap((start, at): readonly Absence[] => {
     const last = own[at - 1];
     if (start.event.type !== 'started' || last === undefined) return [];
     const before = findLastAtOrBefore(silences, start.atMs);
     const silence = before !== undefined && before.toMs > last.atMs ? before : undefined;
     const lastMs = Math.max(last.atMs, silence?.fromMs ?? 0);
-    const noticed = firstLoss(losses, lastMs, start.atMs);
+    const shutDown = last.event.type === 'shutDown' ? last : null;
+    // Nobody may lose a follower that stops together with its leader. A refusal shows that it was down by then.
+    const noticed =
+      firstLoss(losses, lastMs, start.atMs) ?? firstBetween(refusals, lastMs, start.atMs) ?? null;
     const back = firstBetween(returns, start.atMs);
     // If no peer noticed the stop, the server may have run until just before its restart.
-    const fromMs = noticed?.atMs ?? silence?.toMs ?? start.atMs;
-    return [{ lane, fromMs, toMs: back?.atMs ?? start.atMs, start, noticed }];
+    const fromMs = shutDown?.atMs ?? noticed?.atMs ?? silence?.toMs ?? start.atMs;
+    return [{ lane, fromMs, toMs: back?.atMs ?? start.atMs, start, noticed, shutDown }];
   });
   const last = own.at(-1);
   const noticed = last === undefined ? null : firstLoss(losses, log.endOf(lane), Infinity);
   if (noticed === null) return restarts;
-  return [...restarts, { lane, fromMs: noticed.atMs, toMs: log.endMs, start: null, noticed }];
+  return [
+    ...restarts,
+    { lane, fromMs: noticed.atMs, toMs: log.endMs, start: null, noticed, shutDown: null },
+  ];
 }
 
 /** The entries in which other servers see their connection to this one close. */

@@ -1,6 +1,7 @@
 /** Recovery as a rule: whenever a majority runs and can communicate, it serves again and has every acknowledged write. */
 
 import { describe, expect, it } from 'vitest';
+import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { drawRecoveryPlan, type FaultMix } from '../../../sim/recovery/recoveryPlan.ts';
 import { RecoveryRun } from '../../../sim/recovery/recoveryRun.ts';
 import { RECOVERY_SETTINGS } from '../../../sim/recovery/recoverySettings.ts';
@@ -18,6 +19,9 @@ const BOUNDS_MS = {
   'tabkeeper server': { crashes: 25_000, all: 75_000 },
 } as const;
 
+/** `diagnose` takes a shorter outage for an ordinary election; see docs/after-an-incident.md. */
+const MAX_NORMAL_OUTAGE_MS = 30_000;
+
 type Name = keyof typeof BOUNDS_MS;
 
 async function checkRecovery(name: Name, mix: FaultMix, seed: number): Promise<void> {
@@ -25,6 +29,13 @@ async function checkRecovery(name: Name, mix: FaultMix, seed: number): Promise<v
   const recovery = await new RecoveryRun(plan, RECOVERY_SETTINGS[name]).play();
   expect(recovery.lostWrites, `seed ${seed}`).toEqual([]);
   expect(recovery.tookMs, `seed ${seed}`).toBeLessThan(BOUNDS_MS[name][mix]);
+  if (recovery.longestOutageMs <= MAX_NORMAL_OUTAGE_MS) return;
+  const files = recovery.logs.map((text, at) => ({
+    path: `zk${at + 1}.log`,
+    content: new Blob([text]),
+  }));
+  const { finding } = await new IncidentHost().read(files, () => {});
+  expect(finding.outcome, `seed ${seed}: ${finding.summary}`).not.toBe('nothingWrong');
 }
 
 describe.each<Name>(['test ensemble', 'room', 'tabkeeper server'])('a %s recovers', (name) => {
@@ -40,5 +51,6 @@ describe.each<Name>(['test ensemble', 'room', 'tabkeeper server'])('a %s recover
 
 it.each([
   ['crossed dials keep replacing an election connection', 'room', 22],
+  ['requests to dial back keep cancelling a slow dial', 'test ensemble', 80],
   ['the best candidate is on a slow link', 'test ensemble', 479],
 ] as const)('an ensemble recovers if %s', (_, name, seed) => checkRecovery(name, 'all', seed));
