@@ -53,6 +53,8 @@ interface Session {
   password: Uint8Array;
   lastZxid: bigint;
   nextXid: number;
+  /** The zxid in the reply to its last barrier. */
+  syncedZxid?: bigint;
 }
 
 export class Conversation {
@@ -62,6 +64,8 @@ export class Conversation {
   /** Disconnected sessions that would otherwise expire later. They are closed at the end. */
   readonly #left: { readonly id: bigint; readonly password: Uint8Array; address: string }[] = [];
   #barrierXid = FIRST_BARRIER_XID;
+  /** The highest zxid in any reply. */
+  #latestZxid = 0n;
 
   /** `addresses`: the servers of one ensemble. Sessions are assigned to them round-robin. */
   constructor(addresses: readonly string[], base: string) {
@@ -97,8 +101,11 @@ export class Conversation {
         return this.#send(step.session, step.operations, null, { kind: 'none' });
       case 'reattach':
         return this.#reattach(step);
-      case 'connect':
-        return { asked: [], heard: [await this.#connectOddly(step.request, step.damage)] };
+      case 'connect': {
+        // It may open and close a session, which are two transactions.
+        const greeting = await this.#connectOddly(step.request, step.damage);
+        return { asked: [], heard: [greeting, ...(await this.#settle(0))] };
+      }
     }
   }
 
@@ -126,10 +133,40 @@ export class Conversation {
    * The step's own session syncs first, after its requests. The others sync after their effects.
    */
   async #settle(first: number, ends = false): Promise<Received[]> {
-    const heard = [ends ? await this.#farewell(first) : await this.#barrier(first)];
+    const own = ends ? await this.#farewell(first) : await this.#barrier(first);
     const others = this.#sessions.map((_, index) => index).filter((index) => index !== first);
-    heard.push(...(await Promise.all(others.map((index) => this.#barrier(index)))));
-    return heard.filter(({ frames, end }) => frames.length > 0 || end !== 'answer');
+    const sync = async (index: number) => [index, await this.#barrier(index)] as const;
+    const heard = [[first, own] as const, ...(await Promise.all(others.map(sync)))];
+    const all: Received[] = [];
+    for (const [index, received] of heard) all.push(await this.#catchUp(index, received));
+    return all.filter(({ frames, end }) => frames.length > 0 || end !== 'answer');
+  }
+
+  /**
+   * Repeats the barrier until the session has seen what any other has. Apache's leader answers a `sync` like a read, so
+   * the reply can overtake a commit that a follower has already applied.
+   */
+  async #catchUp(index: number, heard: Received): Promise<Received> {
+    let all = heard;
+    const hasCaughtUp = async (): Promise<Received | null> => {
+      const session = this.#sessions[index];
+      if (
+        session === null ||
+        session === undefined ||
+        (session.syncedZxid ?? 0n) >= this.#latestZxid
+      )
+        return all;
+      const more = await this.#barrier(index);
+      all = { ...more, frames: [...all.frames, ...more.frames] };
+      return null;
+    };
+    return until(`${heard.who} sees zxid 0x${this.#latestZxid.toString(16)}`, hasCaughtUp);
+  }
+
+  #noteZxids(frames: readonly Buffer[]): void {
+    // A `createSession` request gets a connect response, which starts with 0 and has no zxid.
+    const replies = frames.filter((frame) => frame.length >= 4 && frame.readInt32BE(0) !== 0);
+    for (const zxid of replies.map(zxidIn)) if (zxid > this.#latestZxid) this.#latestZxid = zxid;
   }
 
   /**
@@ -142,6 +179,7 @@ export class Conversation {
     if (session === null || session === undefined) throw new Error(`${who} has no connection`);
     const end = await session.connection.until(() => false);
     const frames = session.connection.takeFrames();
+    this.#noteZxids(frames);
     this.#leave(index, session);
     return { who, kind: 'replies', frames, end };
   }
@@ -167,6 +205,8 @@ export class Conversation {
     const end = await session.connection.until(isBarrier);
     const taken = session.connection.takeFrames();
     for (const frame of taken) noteZxid(session, frame);
+    this.#noteZxids(taken);
+    for (const frame of taken.filter(isBarrier)) session.syncedZxid = zxidIn(frame);
     if (end !== 'answer') this.#leave(index, session);
     return { who, kind: 'replies', frames: taken.filter((frame) => !isBarrier(frame)), end };
   }
@@ -290,6 +330,7 @@ export class Conversation {
           encodeFrame({ op: 'closeSession' }, 1, { kind: 'none' }, { base: '', lastZxid: 0n }),
         );
         await connection.until(() => false);
+        this.#noteZxids(connection.takeFrames());
       }
     }
     connection.hangUp();
@@ -373,9 +414,11 @@ function childrenIn({ asked, heard }: Outcome): string[] {
   return [];
 }
 
+const zxidIn = (frame: Buffer): bigint =>
+  frame.length < XID_AND_ZXID_BYTES ? 0n : frame.readBigInt64BE(4);
+
 function noteZxid(session: Session, frame: Buffer): void {
-  if (frame.length < XID_AND_ZXID_BYTES) return;
-  const seen = frame.readBigInt64BE(4);
+  const seen = zxidIn(frame);
   if (seen > session.lastZxid) session.lastZxid = seen;
 }
 
