@@ -1,6 +1,7 @@
 /** No sequence of wipes leaves a room without a majority that has data. */
 
 import { describe, expect, it } from 'vitest';
+import { UnfinishedChanges } from '../../../../src/room/control/unfinishedChanges.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { scene } from '../scene.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
@@ -230,13 +231,23 @@ describe('during an unfinished change of the voters', () => {
     expect(await answer).toContain(REFUSAL);
   });
 
-  it('remembers the change while a server that has logged it is loading', async () => {
-    const { room, host, leader, third, give } = await changing('demote 1');
-    await give('crash 1 2');
-    const loading = { ...(third.tab.session.roster.report ?? expect.fail()), serving: false };
-    for (const { tab } of [host, leader]) tab.session.roster.setReport(loading);
-    await room.run(1_000);
-    expect(third.control.wipeGuard.changes.own).toEqual([[2, 3]]);
+  it('takes only a serving server’s word that it has logged no change', async () => {
+    const { leader } = await changing('demote 1');
+    const { roster } = leader.tab.session;
+    const report = { ...(roster.report ?? expect.fail()), nextVoters: undefined };
+    const own = {
+      report: roster.report,
+      members: new Map(),
+      voters: roster.voters,
+      holderOf: () => null,
+    };
+    const changes = new UnfinishedChanges({ clock: leader.tab.clock, sid: 2, roster: own });
+    const seen = [own.report, { ...report, serving: false }, report].map((each) => {
+      own.report = each;
+      changes.update();
+      return changes.own;
+    });
+    expect(seen).toEqual([[[2, 3]], [[2, 3]], []]);
   });
 
   it('counts the wipe of an observer that is being promoted', async () => {
