@@ -51,7 +51,17 @@ const LAYERS = {
     'replay',
     'workspace',
   ],
-  'src/ui/panels': ['data', 'history', 'storage', 'console', 'guide', 'guests', 'invite', 'demo'],
+  'src/ui/panels': [
+    'data',
+    'history',
+    'storage',
+    'console',
+    'guide',
+    'guests',
+    'invite',
+    'demo',
+    'catchUp',
+  ],
   'src/ui/pages': [
     'lab',
     'learn',

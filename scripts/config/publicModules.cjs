@@ -124,6 +124,7 @@ const PUBLIC_MODULES = {
     'timelineScale',
   ],
   'events/state': [
+    'ballotBox',
     'ensemblePicture',
     'news',
     'recordedFaults',
@@ -134,7 +135,15 @@ const PUBLIC_MODULES = {
     'sessionEnd',
     'timeouts',
   ],
-  events: ['committingLeader', 'eventCodec', 'membership', 'outlineCodec', 'ownBytes', 'thinning'],
+  events: [
+    'committingLeader',
+    'eventCodec',
+    'membership',
+    'outlineCodec',
+    'ownBytes',
+    'slowMotion',
+    'thinning',
+  ],
   'events/txns': [
     'logGrid',
     'logRuns',
@@ -203,7 +212,7 @@ const PUBLIC_MODULES = {
     'sharingMessages',
     'signalling',
   ],
-  'room/control': ['faultText', 'reconfigurer', 'roomControl', 'roomSettings'],
+  'room/control': ['roomSettings', 'faultText', 'reconfigurer', 'roomControl', 'roomSettings'],
   'room/member': ['hostedRun', 'hostedServer', 'joiningMember', 'memberPlatform', 'seatedMember'],
   'room/session': [
     'batchingProbe',
@@ -353,7 +362,7 @@ const PUBLIC_MODULES = {
     'shared/arguments',
     'shared/ensembleEvents',
   ],
-  'events/replay': ['briefReplay', 'buildReplay', 'replay', 'stepProcessors'],
+  'events/replay': ['stepWords', 'briefReplay', 'buildReplay', 'replay', 'stepProcessors'],
 };
 
 module.exports = { PUBLIC_MODULES };

@@ -49,6 +49,41 @@ test('a lost connection is reported for a write, but not for a read that will be
   expect(tree.problem).toContain('may or may not have been applied');
 });
 
+test.each([
+  ['create', false],
+  ['create', true],
+  ['setData', false],
+  ['setData', true],
+] as const)(
+  'after reconnecting, a %s is called dropped unless it was committed (%s)',
+  async (op, isCommitted) => {
+    const server = await liveServer();
+    const [client, other] = [server.client(), server.client()];
+    await client.create('/app');
+    const tree = new TreeState(client);
+    await tree.select('/app');
+    vi.spyOn(client, op).mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
+    const path = op === 'create' ? '/new' : '/app';
+    await (op === 'create'
+      ? tree.create(path, new Uint8Array(), {})
+      : tree.save(new Uint8Array(1)));
+    if (isCommitted) await other[op](path, 'value');
+    // An ephemeral znode would be gone again like this.
+    if (isCommitted && op === 'create') await other.delete(path);
+
+    // The session has expired meanwhile.
+    const renewed = new TreeState(server.client(), tree.snapshot);
+    const dropped: string[] = [];
+    onTestFinished(renewed.listen((each) => dropped.push(each)));
+    await expect.poll(() => renewed.snapshot.unanswered).toBeNull();
+    expect([dropped, renewed.problem]).toEqual(
+      isCommitted
+        ? [[], null]
+        : [[path], `Your write to ${path} was never committed, and was dropped.`],
+    );
+  },
+);
+
 test('rows preview their values, follow changes, and name the owner of an ephemeral znode', async () => {
   const { writer, owners } = await showTree();
   await writer.create('/lock', 'held', { mode: CreateMode.EPHEMERAL });

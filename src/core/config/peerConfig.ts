@@ -44,6 +44,8 @@ export interface PeerConfig extends AuthConfig {
    */
   readonly restrictedReconfig?: true;
   readonly writePolicy?: WritePolicy;
+  /** Added to the timers of an election and of dialling a new leader, for a host that delays their messages. It may change at any time. */
+  readonly extraElectionTimeMs?: () => number;
   /**
    * For two-server ensembles: a file that contains `1` if this server may continue alone. Null for
    * no oracle.

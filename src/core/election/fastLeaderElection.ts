@@ -44,6 +44,7 @@ export type ElectionConfig = Pick<
   | 'maxNotificationIntervalMs'
   | 'finalizeEarly'
   | 'observerElectionDelayMs'
+  | 'extraElectionTimeMs'
 >;
 
 type Done = (outcome: ElectionOutcome) => void;
@@ -109,6 +110,10 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
 
   get logicalClock(): bigint {
     return this.#tally.logicalClock;
+  }
+
+  get #extraTimeMs(): number {
+    return this.#config.extraElectionTimeMs?.() ?? 0;
   }
 
   start(): void {
@@ -227,7 +232,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   #takeEarlyVotes(): BufferedMessages {
     const votes: BufferedMessages = new Map();
     for (const [from, { received, atMs }] of this.#earlyVotes) {
-      const isRecent = this.#world.clock.now() - atMs < EARLY_VOTE_MS;
+      const isRecent = this.#world.clock.now() - atMs < EARLY_VOTE_MS + this.#extraTimeMs;
       const isPresent = this.#electorate.isVoter(from) && this.#channel.connectedToPeer(from);
       if (isRecent && isPresent) votes.set(from, received);
     }
@@ -422,9 +427,10 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
 
   #finalizeWaitMs({ startedMs }: Election): number {
     const missed = this.#missed.betterThan(this.#tally.proposal);
-    if (missed === null || !this.#channel.connectedToPeer(missed)) return FINALIZE_WAIT_MS;
+    const waitMs = FINALIZE_WAIT_MS + this.#extraTimeMs;
+    if (missed === null || !this.#channel.connectedToPeer(missed)) return waitMs;
     const leftMs = startedMs + MISSED_CANDIDATE_WAIT_MS - this.#world.clock.now();
-    return Math.max(FINALIZE_WAIT_MS, Math.round(leftMs));
+    return Math.max(waitMs, Math.round(leftMs) + this.#extraTimeMs);
   }
 
   /**
@@ -474,7 +480,8 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   /** Enters or stays in the `looking` state and restarts the notification timeout. */
   #awaitNotification(election: Election): void {
     if (this.#state.kind === 'looking') this.#state.timer.cancel();
-    const timer = this.#world.clock.after(election.notTimeoutMs, () => this.#timedOut(election));
+    const waitMs = election.notTimeoutMs + this.#extraTimeMs;
+    const timer = this.#world.clock.after(waitMs, () => this.#timedOut(election));
     this.#state = { kind: 'looking', election, timer };
   }
 
@@ -488,7 +495,7 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     election.notTimeoutMs = Math.min(election.notTimeoutMs * 2, maxNotificationIntervalMs);
     const { probe } = this.#world;
     if (probe.watches('election')) {
-      const nextWaitMs = election.notTimeoutMs;
+      const nextWaitMs = election.notTimeoutMs + this.#extraTimeMs;
       this.#emit({ topic: 'election', type: 'timedOut', nextWaitMs, action });
     }
     if (this.#oracleGrantsQuorum()) this.#elect(election);

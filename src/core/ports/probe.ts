@@ -193,6 +193,8 @@ export type ElectionEvent = {
       readonly state: ServerState;
       readonly supporters: readonly Sid[];
       readonly tookMs: number;
+      /** A room was in slow motion. */
+      readonly isSlowed?: boolean;
     }
   | {
       readonly type: 'timedOut';
@@ -330,6 +332,8 @@ export type ZabEvent = { readonly topic: 'zab' } & (
       readonly hasDiverged?: boolean;
       /** How long the learner will wait for a silent leader (`syncLimit`). */
       readonly timeoutMs?: number;
+      /** A room's slow motion delayed this synchronization. */
+      readonly isSlowed?: boolean;
     }
   | { readonly type: 'learnerDropped'; readonly learner: Sid; readonly reason: string }
   | {

@@ -7,9 +7,10 @@ import type { Entry } from '../timeline/causalOrder.ts';
 import {
   findElectionSpans,
   findJoinSpans,
-  LATE_LEARNER_MS,
+  lateLearnerMs,
   startsLooking,
 } from '../timeline/elections.ts';
+import { isSlowed, slowedSuffix } from '../slowMotion.ts';
 import { serverList } from '../text/sentence.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { formatTxnLabel } from '../txns/txnLabels.ts';
@@ -55,7 +56,16 @@ export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs =
       'This run has a rule or a bug fix switched off, so it may break the rules described here.',
     );
   }
-  return { ...replay, steps: shorten(replay.steps), caveats };
+  const [fromMs, untilMs] = [replay.steps[0]?.atMs ?? 0, replay.steps.at(-1)?.atMs ?? 0];
+  const wasSlowed =
+    subject.kind !== 'write' &&
+    between(entries, fromMs, untilMs).some(({ record }) => isSlowed(record.event));
+  return {
+    ...replay,
+    summary: replay.summary + slowedSuffix(wasSlowed),
+    steps: shorten(replay.steps),
+    caveats,
+  };
 }
 
 const nearest = <Span extends { readonly fromMs: number }>(
@@ -107,7 +117,11 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   const decision = leader === null ? undefined : select(during, 'state', leader).at(-1);
   const decidedMs = decision?.record.event.state === 'LEADING' ? decision.atMs : endMs;
   // The followers finish just after the leader, unless the next fault comes first.
-  const after = between(entries, endMs, endMs + LATE_LEARNER_MS);
+  const after = between(
+    entries,
+    endMs,
+    endMs + lateLearnerMs(during.some(({ record }) => isSlowed(record.event))),
+  );
   const nextFault = after.findIndex((entry) => outages.has(entry));
   const established = select(during, 'established').find(({ atMs }) => atMs === endMs);
   const finished = select(nextFault < 0 ? after : after.slice(0, nextFault), 'upToDate').filter(

@@ -2,7 +2,6 @@
 
 import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
-import { serverList, serverListTitle } from '../text/sentence.ts';
 import type { StepText } from './replay.ts';
 import {
   type EntryOf,
@@ -12,7 +11,8 @@ import {
   sidOf,
   type StepContext,
 } from './stepBuilder.ts';
-import { note, NOTES, plural } from './stepText.ts';
+import { note, NOTES } from './stepText.ts';
+import { describeFound, describeWinner } from './stepWords.ts';
 
 /** Timers may fire this much early by the clock that stamps the events. */
 const TIMER_TOLERANCE_MS = 2;
@@ -66,10 +66,7 @@ function describeWin(excerpt: Excerpt, decision: EntryOf<'state'>, step: StepCon
     : 'ZooKeeper then waits 200 ms. Tabkeeper ended that wait early: all connected voters agreed.';
   const rule = 'Each server counts its own ballots (recvset).';
   return {
-    title: membership.isQuorum(supporters)
-      ? `Server ${sid} wins with a majority`
-      : `Server ${sid} wins`,
-    detail: `It has the votes of ${serverList(supporters)}: ${formatTally(membership, supporters)}.`,
+    ...describeWinner(sid, supporters, membership),
     sids,
     evidence: note(
       'How the voting ends',
@@ -87,11 +84,7 @@ export function findLeaderFoundKeys(excerpt: Excerpt, own: readonly Entry[]): re
     const describe = ({ sids, draw }: StepContext): StepText => {
       draw(findSupport(excerpt, entry));
       return {
-        title: `${serverListTitle(sids)} finds the leader, server ${cause.vote.leader}`,
-        detail:
-          supporters.length === 0
-            ? 'The recording does not say who named it.'
-            : plural(supporters, '{Servers} names it.', '{Servers} name it.'),
+        ...describeFound(cause.vote.leader, supporters, sids),
         sids,
         evidence: cause.kind === 'joined' ? NOTES.existingLeader : NOTES.majority,
       };

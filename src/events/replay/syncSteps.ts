@@ -2,7 +2,6 @@
 
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
-import { counted, serverList } from '../text/sentence.ts';
 import { zxidText } from '../text/zxidText.ts';
 import type { Evidence, StepText } from './replay.ts';
 import {
@@ -14,6 +13,7 @@ import {
   type StepContext,
 } from './stepBuilder.ts';
 import { NOTES, plural } from './stepText.ts';
+import { describeEpoch, describeSync } from './stepWords.ts';
 import { explainSync } from './syncEvidence.ts';
 
 const logsOf = (...sids: readonly number[]): Evidence => ({ kind: 'logs', sids, zxids: [] });
@@ -34,8 +34,7 @@ export const epochKey = (excerpt: Excerpt, entry: EntryOf<'epochProposed'>): Key
   describe({ sids, draw }) {
     draw(sentAfter(excerpt, entry, PacketType.LEADERINFO));
     return {
-      title: `Server ${sidOf(entry)} proposes epoch ${entry.record.event.epoch}`,
-      detail: 'A server that accepts this message (LEADERINFO) refuses any earlier leader.',
+      ...describeEpoch(sidOf(entry), entry.record.event.epoch),
       sids,
       evidence: explainEpoch(entry),
     };
@@ -87,55 +86,11 @@ export function syncKey(excerpt: Excerpt, entry: EntryOf<'syncChosen'>): KeyEven
       const packets = sentAfter(excerpt, entry, PacketType.DIFF, PacketType.TRUNC, PacketType.SNAP);
       draw(packets.filter(({ record }) => sids.includes(Number(record.event.peer))));
       return {
-        ...describeSync(entry, sids),
+        ...describeSync(entry.record.event, sidOf(entry), sids),
         sids,
         evidence: explainSync(excerpt.timeline, entry, sids, logs),
       };
     },
-  };
-}
-
-function describeSync(
-  { record }: EntryOf<'syncChosen'>,
-  sids: readonly number[],
-): Pick<StepText, 'title' | 'detail'> {
-  const { sync, proposalCount, learnerZxid, leaderZxid, cause } = record.event;
-  const [sender, learners] = [`Server ${record.sid}`, serverList(sids)];
-  const missed = counted(proposalCount, 'missing transaction');
-  if (sync === 'SNAP') {
-    return {
-      title: `${sender} sends ${learners} a snapshot`,
-      detail:
-        cause === 'uncommitted'
-          ? 'A copy of the whole tree (SNAP) replaces a log with transactions that the leader lacks.'
-          : 'It copies the whole tree (SNAP) instead of single transactions.',
-    };
-  }
-  if (sync !== 'DIFF') {
-    return {
-      title: `${sender} tells ${learners} to roll back`,
-      detail:
-        proposalCount === 0
-          ? 'Transactions that the leader does not have must go (TRUNC).'
-          : `Transactions that the leader does not have must go (TRUNC), and it sends ${missed}.`,
-    };
-  }
-  if (proposalCount > 0) {
-    return {
-      title: `${sender} brings ${learners} up to date`,
-      detail: `It sends ${missed} (DIFF).`,
-    };
-  }
-  return {
-    title: plural(
-      sids,
-      `${sender} checks the log of ${learners}`,
-      `${sender} checks the logs of ${learners}`,
-    ),
-    detail:
-      learnerZxid === leaderZxid || cause === 'prefix'
-        ? 'Nothing is missing, so the list of changes (DIFF) is empty.'
-        : 'It answers with a list of changes (DIFF).',
   };
 }
 

@@ -4,7 +4,7 @@ import type { StateCause, VoteView } from '../../core/ports/probe.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { serverListTitle, votesForNobody } from '../text/sentence.ts';
 import { isCounted } from '../state/ballotBox.ts';
-import type { StepText, VoteField } from './replay.ts';
+import type { StepText } from './replay.ts';
 import {
   type EntryOf,
   type Excerpt,
@@ -13,7 +13,15 @@ import {
   sidOf,
   type StepContext,
 } from './stepBuilder.ts';
-import { durationText, NOTES, plural } from './stepText.ts';
+import { NOTES, plural } from './stepText.ts';
+import {
+  describeAsking,
+  describeOwnVotes,
+  explainComparison,
+  explainLooking,
+  nameSwitch,
+  SWITCH_REASONS,
+} from './stepWords.ts';
 
 type Casting = EntryOf<'roundStarted' | 'voteChanged'>;
 
@@ -50,24 +58,6 @@ export function findFirstVoteKeys(excerpt: Excerpt, own: readonly Entry[]): read
   });
 }
 
-function explainLooking(cause: StateCause | undefined, sids: readonly number[]): string {
-  if (cause?.kind !== 'leaderLost') return 'Every voter without a leader begins that way.';
-  const { leader, timeoutMs } = cause;
-  if (timeoutMs === undefined) {
-    return plural(
-      sids,
-      `It has lost its leader, server ${leader}.`,
-      `They have lost their leader, server ${leader}.`,
-    );
-  }
-  const timeout = durationText(timeoutMs);
-  return plural(
-    sids,
-    `It has heard nothing from its leader, server ${leader}, for ${timeout}.`,
-    `They have heard nothing from their leader, server ${leader}, for ${timeout}.`,
-  );
-}
-
 function describeFirstVotes(
   excerpt: Excerpt,
   vote: VoteView,
@@ -80,15 +70,12 @@ function describeFirstVotes(
   );
   step.draw(findAnnouncements(excerpt, castings, step));
   if (!isCounted(vote)) {
-    const title = plural(sids, '{Servers} asks who leads', '{Servers} ask who leads');
-    return votesForNobody(vote)
-      ? { title, detail: 'Only voters propose a leader.', sids, evidence: NOTES.observer }
-      : {
-          title,
-          detail: 'A server that may have lost its data does not vote.',
-          sids,
-          evidence: NOTES.majority,
-        };
+    const isObserver = votesForNobody(vote);
+    return {
+      ...describeAsking(isObserver, sids),
+      sids,
+      evidence: isObserver ? NOTES.observer : NOTES.majority,
+    };
   }
   // A text log may lack a server's first vote.
   if (!sids.includes(Number(vote.leader))) {
@@ -103,9 +90,10 @@ function describeFirstVotes(
       evidence: NOTES.majority,
     };
   }
+  const words = describeOwnVotes(cause, sids);
   return {
-    title: plural(sids, '{Servers} votes for itself', '{Servers} vote for themselves'),
-    detail: `${explainLooking(cause, sids)} This starts a round: one attempt to elect a leader.`,
+    title: words.title,
+    detail: `${words.detail} This starts a round: one attempt to elect a leader.`,
     sids,
     evidence: {
       kind: 'votes',
@@ -188,21 +176,17 @@ function describeSwitch(
       ({ row }) => row?.type === 'message' && row.to === Number(vote.leader),
     ),
   );
-  const title = plural(
-    sids,
-    `{Servers} switches its vote to server ${vote.leader}`,
-    `{Servers} switch their votes to server ${vote.leader}`,
-  );
+  const title = nameSwitch(vote.leader, sids);
   if (decidedBy === 'round') {
     return {
       title,
-      detail: 'Votes of the earlier round no longer count.',
+      detail: SWITCH_REASONS.round,
       sids,
       evidence: NOTES.round,
     };
   }
   if (!isCounted(oldVote)) {
-    return { title, detail: 'Any candidate is better than none.', sids, evidence: NOTES.majority };
+    return { title, detail: SWITCH_REASONS.noVote, sids, evidence: NOTES.majority };
   }
   const isOwn = oldVote.leader === first.record.sid;
   const name = serverListTitle([sidOf(first)]);
@@ -259,15 +243,5 @@ function explainTie(
         );
       }),
   );
-  return areLogsTied
-    ? 'The logs are tied, so the higher id wins.'
-    : 'The two votes are tied in epoch and zxid, so the higher id wins.';
-}
-
-function explainComparison(vote: VoteView, oldVote: VoteView, field: VoteField): string {
-  if (field === 'peerEpoch')
-    return `Server ${vote.leader} has been in a later epoch, which counts first.`;
-  return vote.zxid > oldVote.zxid
-    ? `Server ${vote.leader} has the newer log, which counts before the id.`
-    : 'In this run the older log wins, which ZooKeeper never allows.';
+  return areLogsTied ? SWITCH_REASONS.tiedLogs : SWITCH_REASONS.tiedVotes;
 }

@@ -8,6 +8,7 @@ import type { ProbeEvent } from '../../core/ports/probe.ts';
 export interface RoleFacts {
   /** How long the server took to settle on the leader; null if there was no election. */
   readonly electionMs: number | null;
+  readonly wasSlowed?: boolean | undefined;
   /** The learners that are connected to it. One that has just reconnected may appear twice. */
   readonly learners: readonly { readonly sid: number; readonly isObserver: boolean }[];
   /** Whether a leader has begun its own epoch. Until then it has its predecessor's. */
@@ -21,11 +22,15 @@ const NO_FACTS: RoleFacts = { electionMs: null, learners: [], sync: null };
 /** `facts` is null until the start of a role has been seen, because the list of learners would be incomplete. */
 export function roleFactsAfter(facts: RoleFacts | null, event: ProbeEvent): RoleFacts | null {
   if (event.topic === 'election' && event.type === 'decided') {
-    return { ...NO_FACTS, electionMs: event.tookMs };
+    return { ...NO_FACTS, electionMs: event.tookMs, wasSlowed: event.isSlowed };
   }
   if (event.topic === 'peer' && event.type === 'state') {
     const isElected = event.cause.kind === 'elected' || event.cause.kind === 'joined';
-    return { ...NO_FACTS, electionMs: isElected ? (facts?.electionMs ?? null) : null };
+    return {
+      ...NO_FACTS,
+      ...(isElected &&
+        facts !== null && { electionMs: facts.electionMs, wasSlowed: facts.wasSlowed }),
+    };
   }
   if (facts === null || event.topic !== 'zab') return facts;
   if (event.type === 'established') return { ...facts, isEstablished: true };

@@ -14,6 +14,7 @@ import {
   votesForNobody,
   voteText,
 } from './sentence.ts';
+import { isSlowed, slowedSuffix } from '../slowMotion.ts';
 import { zxidText } from './zxidText.ts';
 
 export function peerSentence(
@@ -126,8 +127,8 @@ export function electionSentence(event: ElectionEvent, self: Sid): Sentence | nu
     case 'decided':
       return step(
         event.vote.leader === self
-          ? `Server ${self} settled on itself as the leader after ${Math.round(event.tookMs)} ms.`
-          : `Server ${self} settled on server ${event.vote.leader} as the leader after ${Math.round(event.tookMs)} ms.`,
+          ? `Server ${self} settled on itself as the leader after ${Math.round(event.tookMs)} ms${slowedSuffix(isSlowed(event))}.`
+          : `Server ${self} settled on server ${event.vote.leader} as the leader after ${Math.round(event.tookMs)} ms${slowedSuffix(isSlowed(event))}.`,
       );
     case 'timedOut':
       return detail(

@@ -74,6 +74,12 @@ export function createAutomation(
       const refusal = await (await server.control()).fault(line, durationMs);
       if (refusal !== null) throw new Error(refusal);
     },
+    setSlowMotion: async (isOn) => {
+      if (typeof isOn !== 'boolean')
+        throw new TypeError(`setSlowMotion takes true or false, not ${String(isOn)}`);
+      await (await server.control()).setSlowMotion(isOn);
+    },
+    slowMotion: async () => (await server.control()).slowMotion.isOn,
     faults: async () =>
       (await server.control()).faults
         .filter(({ isNotice }) => isNotice !== true)

@@ -82,6 +82,10 @@ export interface Automation {
   fault(line: string, durationMs?: number): Promise<void>;
   /** The faults in force on all servers. */
   faults(): Promise<readonly AutomationFault[]>;
+  /** Switches the room's slow motion on or off. Rejects unless the tab's link has full control. */
+  setSlowMotion(isOn: boolean): Promise<void>;
+  /** The room's setting, as this tab knows it. */
+  slowMotion(): Promise<boolean>;
 }
 
 declare global {

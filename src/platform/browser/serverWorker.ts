@@ -38,6 +38,7 @@ export class ServerWorker implements MemberServer {
   #handler: ServerHandler | null = null;
   #resolveBroken = (_reason: string): void => {};
   #editors: readonly number[] | null = null;
+  #isSlowed = false;
 
   constructor(worker: Worker) {
     this.#worker = worker;
@@ -90,6 +91,12 @@ export class ServerWorker implements MemberServer {
     if (editors?.join() === this.#editors?.join()) return;
     this.#editors = editors;
     void this.#reportFailure(this.#remote.setEditors(editors));
+  }
+
+  setSlowMotion(isOn: boolean): void {
+    if (isOn === this.#isSlowed) return;
+    this.#isSlowed = isOn;
+    void this.#reportFailure(this.#remote.setSlowMotion(isOn));
   }
 
   learnMembers(members: string): void {

@@ -103,6 +103,8 @@ export type MemberReport =
       readonly faults: readonly ReportedFault[];
       /** Older builds, which cannot enforce "Viewers cannot edit", do not send it. */
       readonly canRestrictViewers?: boolean;
+      /** Version 1.4.0 and older do not send it. */
+      readonly hasSlowMotion?: boolean;
       /** By the sender's wall clock. Version 1.0.0 and older, which ignore signed commands, do not send it. */
       readonly sentAtMs?: number;
       /** The latest notice of each server, as far as the sender knows. Version 1.3.0 and older do not send it. */
@@ -172,6 +174,7 @@ export const messageField = variants<'kind', ControlMessage>('kind', {
   faults: {
     faults: listOf(faultField, MAX_FAULT_COUNT),
     canRestrictViewers: maybe(flag),
+    hasSlowMotion: maybe(flag),
     sentAtMs: maybe(number),
     wipes: maybe(
       listOf(shape<WipeNotice>({ sid: number, number, isWiped: flag }), MAX_FAULT_COUNT),

@@ -30,6 +30,7 @@ export class MemberReports {
   readonly #faults = new Map<TabId, readonly TabFault[]>();
   readonly #bridges = new Map<TabId, string>();
   readonly #olderBuilds = new Set<TabId>();
+  readonly #withoutSlowMotion = new Set<TabId>();
   /** The members that ignore signed commands, and so have only the faults that they report. */
   readonly #unshared = new Set<TabId>();
 
@@ -75,10 +76,16 @@ export class MemberReports {
 
   /** The voters that are present and cannot enforce "Viewers cannot edit". */
   get olderVoters(): readonly number[] {
+    return this.#listVoters(this.#olderBuilds);
+  }
+
+  get votersWithoutSlowMotion(): readonly number[] {
+    return this.#listVoters(this.#withoutSlowMotion);
+  }
+
+  #listVoters(tabs: ReadonlySet<TabId>): readonly number[] {
     const { members, voters } = this.#world.roster;
-    const older = [...members.values()].filter(
-      ({ tab, admitted }) => admitted && this.#olderBuilds.has(tab),
-    );
+    const older = [...members.values()].filter(({ tab, admitted }) => admitted && tabs.has(tab));
     return voters.sids.filter((sid) => older.some(({ state }) => seatSid(state.seat) === sid));
   }
 
@@ -98,6 +105,7 @@ export class MemberReports {
       kind: 'faults',
       faults,
       canRestrictViewers: true,
+      hasSlowMotion: true,
       sentAtMs: nowMs,
       wipes,
       ...(nextVoters.length > 0 && { nextVoters }),
@@ -111,6 +119,7 @@ export class MemberReports {
       return;
     }
     if (report.canRestrictViewers !== true) this.#olderBuilds.add(tab);
+    if (report.hasSlowMotion !== true) this.#withoutSlowMotion.add(tab);
     const nowMs = this.#world.clock.wallTime();
     if (report.sentAtMs === undefined) this.#unshared.add(tab);
     else this.clocks.observe(tab, report.sentAtMs, nowMs);
@@ -126,7 +135,13 @@ export class MemberReports {
 
   membersChanged(present: ReadonlySet<TabId>): void {
     this.clocks.membersChanged(present);
-    for (const reports of [this.#faults, this.#bridges, this.#olderBuilds, this.#unshared]) {
+    for (const reports of [
+      this.#faults,
+      this.#bridges,
+      this.#olderBuilds,
+      this.#withoutSlowMotion,
+      this.#unshared,
+    ]) {
       for (const tab of reports.keys()) if (!present.has(tab)) reports.delete(tab);
     }
   }

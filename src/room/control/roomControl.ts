@@ -10,7 +10,7 @@ import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { FaultError, isClientDelay, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
-import type { Bridge, ControlAdmin, RoomFault, TabFault } from '../membership/admin.ts';
+import type { Bridge, ControlAdmin, RoomFault, SlowMotion, TabFault } from '../membership/admin.ts';
 import { ControlKey } from '../membership/invites/control.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
@@ -137,6 +137,17 @@ export class RoomControl implements ControlAdmin {
 
   setViewersCannotEdit(viewersCannotEdit: boolean): Promise<void> {
     return this.#settings.change({ viewersCannotEdit });
+  }
+
+  get slowMotion(): SlowMotion {
+    return {
+      isOn: this.#settings.isSlowMotion,
+      olderVoters: this.#reports.votersWithoutSlowMotion,
+    };
+  }
+
+  setSlowMotion(isSlowMotion: boolean): Promise<void> {
+    return this.#settings.change({ isSlowMotion });
   }
 
   /** The seats that may write while this server leads, which it cannot without `vote`. Null if everyone may. */

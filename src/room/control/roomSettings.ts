@@ -1,10 +1,11 @@
 /**
- * The room's signed settings: whether it is closed to new servers, and whether viewers may edit. Every member stores
- * and forwards the newest version. Both are in one signed text, so older builds carry the second without knowing it.
+ * The room's signed settings: whether it is closed to new servers, whether viewers may edit, and slow motion. Every member
+ * stores and forwards the newest version. All are in one signed text, so older builds carry those that they do not know.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
 import { flag, maybe, readOrNull, shape, tryParseJson, whole } from '../../core/wire/fieldCodec.ts';
+import type { SlowMotion } from '../membership/admin.ts';
 import type { AdmissionSetting } from '../membership/seats/bindings.ts';
 import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
@@ -16,13 +17,20 @@ interface Settings {
   readonly isClosed: boolean;
   /** Older builds omit it, which leaves it as it was. */
   readonly viewersCannotEdit?: boolean;
+  /** Version 1.4.0 and older omit it, which switches it off. */
+  readonly isSlowMotion?: boolean;
 }
 
 const settingsField = shape<Settings>({
   number: whole,
   isClosed: flag,
   viewersCannotEdit: maybe(flag),
+  isSlowMotion: maybe(flag),
 });
+
+/** A voter that knows no slow motion would keep its short timeouts, and vote again and again. */
+export const isInEffect = ({ isOn, olderVoters }: SlowMotion): boolean =>
+  isOn && olderVoters.length === 0;
 
 interface Version extends Settings {
   readonly signed: SignedText;
@@ -71,6 +79,10 @@ export class RoomSettings {
     return this.#newestComplete?.viewersCannotEdit === true;
   }
 
+  get isSlowMotion(): boolean {
+    return this.#newest?.isSlowMotion === true;
+  }
+
   /** What to forward. Null if no setting was ever changed. */
   get signed(): SignedSettings | null {
     const [newest, complete] = [this.#newest, this.#newestComplete];
@@ -86,6 +98,7 @@ export class RoomSettings {
     const settings: Settings = {
       isClosed: this.#newest?.isClosed ?? false,
       viewersCannotEdit: this.viewersCannotEdit,
+      isSlowMotion: this.isSlowMotion,
       ...change,
       number: Math.max((this.#newest?.number ?? 0) + 1, Math.floor(this.#world.clock.wallTime())),
     };

@@ -98,16 +98,21 @@ export class GatedPipes implements FaultyConnections {
   }
 
   #gate(open: OpenPipe, pipe: () => Pipe, handler: PipeHandler): PipeHandler {
-    const deliver = (call: () => void): void => {
-      if (!this.#hasEnded) this.#faults.pass(call, open.other);
+    let isOver = false;
+    const deliver = (call: () => void, from = open.other): void => {
+      if (!this.#hasEnded) this.#faults.pass(call, from);
     };
-    const closed = (reason: string): void => {
-      this.#open.delete(open);
-      deliver(() => handler.closed(reason));
-    };
+    // The pipe stays listed while its close is held, so that a `break` still drops the messages before that.
+    const closed = (reason: string): void =>
+      deliver(() => {
+        this.#open.delete(open);
+        if (!isOver) handler.closed(reason);
+      });
     const cut = (): void => {
+      isOver = true;
+      this.#open.delete(open);
       pipe().close();
-      closed('a fault has cut this connection');
+      deliver(() => handler.closed('a fault has cut this connection'), 0);
     };
     this.#open.set(open, cut);
     return {
@@ -116,7 +121,7 @@ export class GatedPipes implements FaultyConnections {
           open.firstReceived = message;
           if (this.#isCutOffClient(open)) return cut();
         }
-        deliver(() => handler.message(message));
+        deliver(() => isOver || handler.message(message));
       },
       closed,
     };

@@ -13,6 +13,7 @@ import type { World } from '../../core/ports/world.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
 import { startMember } from '../../core/quorum/startMember.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
+import { SLOW_MESSAGE_MS } from '../../events/slowMotion.ts';
 import { isHeartbeat } from '../../events/thinning.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import type { ServerParts } from '../../faults/serverInstance.ts';
@@ -26,6 +27,7 @@ import { GatedPipes } from './gatedPipes.ts';
 import type { RunOptions, ServerHandler } from './memberPlatform.ts';
 import { OutlineTracker } from './outlineTracker.ts';
 import { SessionCensus } from './sessionCensus.ts';
+import { SlowedNetwork } from './slowedNetwork.ts';
 
 /** How often the member gets a status in which only zxids or sessions have changed. State changes are reported at once. */
 const STATUS_INTERVAL_MS = 200;
@@ -46,6 +48,7 @@ interface RunContext {
   readonly faults: ServerFaults;
   readonly writePolicy: WritePolicy;
   readonly handler: ServerHandler;
+  isSlowed(): boolean;
   /** Called when the server has stopped, on request or by itself. */
   exited(reason: string): void;
   /** Called when the disk can be opened again. */
@@ -73,6 +76,7 @@ export class HostedRun implements ServerParts {
   readonly #outline: OutlineTracker;
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
+  #slowed: SlowedNetwork | null = null;
   #isClosed = false;
   /** A server enters its first state when it has read its disk. */
   #isLoading = true;
@@ -84,7 +88,9 @@ export class HostedRun implements ServerParts {
     const { clock, faults, handler, writePolicy } = context;
     this.#platform = platform;
     this.#context = context;
-    this.#config = { ...roomConfig(options, false), writePolicy };
+    // A reply takes a round trip.
+    const extraElectionTimeMs = (): number => (context.isSlowed() ? 2 * SLOW_MESSAGE_MS : 0);
+    this.#config = { ...roomConfig(options, false), writePolicy, extraElectionTimeMs };
     this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
     this.#outline = new OutlineTracker(options.sid, () => this.#nowMs);
     this.#roleChangedMs = this.#nowMs;
@@ -129,7 +135,14 @@ export class HostedRun implements ServerParts {
     const { sid, quorumVerifier: verifier } = this.#config;
     assert(sid !== null && verifier !== null, 'a seat is a member of its room');
     const { environment } = this.#platform;
-    this.#peer = startMember(this.#config, { sid, verifier }, world, { environment });
+    const network = new SlowedNetwork(world.network, world.clock, this.#context.isSlowed());
+    this.#slowed = network;
+    this.#peer = startMember(
+      this.#config,
+      { sid, verifier },
+      { ...world, network },
+      { environment },
+    );
     this.reportStatus();
     this.#pollSoon();
     return this.#peer;
@@ -147,11 +160,19 @@ export class HostedRun implements ServerParts {
     return this.connections.accept(header, pipe, (gated) => this.network.incoming(header, gated));
   }
 
+  slowMotionChanged(): void {
+    this.#slowed?.setOn(this.#context.isSlowed());
+  }
+
   learnMembers(members: string): void {
     this.#peer?.learnConfig(parseQuorumVerifier(members));
   }
 
-  #emit(event: ProbeEvent): void {
+  #emit(emitted: ProbeEvent): void {
+    this.#slowed?.observe(emitted);
+    const hasDuration = emitted.type === 'decided' || emitted.type === 'upToDate';
+    const event =
+      hasDuration && this.#context.isSlowed() ? { ...emitted, isSlowed: true } : emitted;
     if (event.topic === 'peer') {
       const { clock, handler } = this.#context;
       if (event.type === 'stopped') this.#context.exited(event.reason);

@@ -30,6 +30,7 @@ export class HostedServer implements MemberServer {
   #isActive = false;
   #failure: string | null = null;
   #editors: readonly number[] | null = null;
+  #isSlowed = false;
   #watched: Parameters<MemberServer['watch']> = [[], 0];
   #ticking: Timer | null = null;
 
@@ -102,6 +103,12 @@ export class HostedServer implements MemberServer {
     this.#editors = editors;
   }
 
+  setSlowMotion(isOn: boolean): void {
+    if (isOn === this.#isSlowed) return;
+    this.#isSlowed = isOn;
+    this.run?.slowMotionChanged();
+  }
+
   learnMembers(members: string): void {
     if (!this.host.condition.isFrozen) this.run?.learnMembers(members);
   }
@@ -128,6 +135,7 @@ export class HostedServer implements MemberServer {
       faults,
       writePolicy: createViewerPolicy(() => this.#editors),
       handler: this.#handler,
+      isSlowed: () => this.#isSlowed,
       exited: (reason) => {
         const isCurrent = (): boolean => this.host.instance?.parts === run;
         if (!isCurrent()) return;

@@ -32,6 +32,8 @@ export interface MemberServer {
   setCondition(condition: ServerCondition): Promise<void>;
   /** See `RoomControl.editors`. */
   setEditors(editors: readonly number[] | null): void;
+  /** Delays the messages of elections and synchronizations. */
+  setSlowMotion(isOn: boolean): void;
   /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
   learnMembers(members: string): void;
   /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */

@@ -8,6 +8,7 @@ import { sid as sidOf, type Zxid, zxid as zxidOf } from '../../core/wire/ids.ts'
 import { HEALTHY, type ServerCondition } from '../../faults/serverCondition.ts';
 import type { RoomControl } from '../control/roomControl.ts';
 import type { SeatFaults } from '../control/seatFaults.ts';
+import { isInEffect } from '../control/roomSettings.ts';
 import type { Member, TabServerStatus } from '../membership/admin.ts';
 import type { RoomLink } from '../membership/invites/roomLink.ts';
 import type { ClaimedSeat } from '../membership/seats/claimSeat.ts';
@@ -261,6 +262,7 @@ export class SeatedMember {
 
   membersChanged(): void {
     this.parts.server.setEditors(this.control.editors);
+    this.parts.server.setSlowMotion(isInEffect(this.control.slowMotion));
     this.changed();
   }
 

@@ -162,6 +162,13 @@ export interface Bridge {
   readonly host: string;
 }
 
+export interface SlowMotion {
+  /** The room's setting. */
+  readonly isOn: boolean;
+  /** The voters of version 1.4.0 or older that are present. While there are any, it has no effect. */
+  readonly olderVoters: readonly number[];
+}
+
 /** The operations that require the room's control right. */
 export interface ControlAdmin {
   /** The active faults of all servers, including those whose tab is closed. */
@@ -185,6 +192,9 @@ export interface ControlAdmin {
   /** Disconnects the bridge. Resolves with null, or with a message for the user if that failed. */
   sendAway(bridge: Bridge): Promise<string | null>;
   readonly viewersCannotEdit: boolean;
+  readonly slowMotion: SlowMotion;
+  /** Delays the messages of every election and synchronization in the room. */
+  setSlowMotion(isOn: boolean): Promise<void>;
   readonly isDoorClosed: boolean;
   /** Closes the room to new servers, or reopens it. Servers that have joined before can always return. */
   setDoor(isClosed: boolean): Promise<void>;

@@ -27,7 +27,14 @@ import { closeTab, crash, newLink, status } from './tabs.ts';
 import { ROOM_TICK_TIME_MS } from './tabSettings.ts';
 import { TestBridge } from './testBridge.ts';
 import { exposeChannels, showViews } from './testChannel.ts';
-import { poll, timeoutError, waitForEffect, waitForQuorum, waitForTransport } from './waiting.ts';
+import {
+  poll,
+  timeoutError,
+  waitForEffect,
+  waitForQuorum,
+  waitForSlowMotion,
+  waitForTransport,
+} from './waiting.ts';
 
 /** The ensembles that were opened on each context, so that the fixtures can report on them and close them. */
 export const ensemblesByContext = new WeakMap<BrowserContext, readonly TabEnsemble[]>();
@@ -295,15 +302,19 @@ export class TabEnsemble extends TabFaults {
     }
     const ms = durationMs ?? (this.#options.autoHeal ? undefined : Infinity);
     await reportStep(line, async () => {
-      // Some commands go to the leader, which a tab outside the quorum may not know.
-      const sender = findQuorum(await this.#room.read())?.tabs[0];
-      const tab =
-        sender === undefined ? this.tabs.find((one) => !isFrozen(one)) : this.tab(sender.sid);
-      if (tab === undefined)
-        throw new Error('injecting a fault needs an open tab that is not frozen');
-      await this.#room.seated(tab);
+      const tab = await this.#findSender('injecting a fault');
       await tab.evaluate((args) => globalThis.tabkeeper?.fault(...args), [line, ms] as const);
       await waitForEffect(this.#room, line);
+    });
+  }
+
+  /** Switches the room's slow motion on or off, and waits until the tabs of the quorum obey it. */
+  async setSlowMotion(isOn: boolean): Promise<void> {
+    if (typeof isOn !== 'boolean') throw wrongArgument('isOn', 'true or false', isOn);
+    await reportStep(`Switch slow motion ${isOn ? 'on' : 'off'}`, async () => {
+      const sender = await this.#findSender('switching slow motion');
+      await sender.evaluate((on) => globalThis.tabkeeper?.setSlowMotion(on), isOn);
+      await waitForSlowMotion(this.#room, isOn);
     });
   }
 
@@ -381,6 +392,16 @@ export class TabEnsemble extends TabFaults {
     this.#bridge = null;
     await this.#room.close();
     await Promise.all(this.#ownContexts.splice(0).map((context) => context.close()));
+  }
+
+  /** Some commands go to the leader, which a tab outside the quorum may not know. */
+  async #findSender(action: string): Promise<Page> {
+    const sender = findQuorum(await this.#room.read())?.tabs[0];
+    const tab =
+      sender === undefined ? this.tabs.find((one) => !isFrozen(one)) : this.tab(sender.sid);
+    if (tab === undefined) throw new Error(`${action} needs an open tab that is not frozen`);
+    await this.#room.seated(tab);
+    return tab;
   }
 
   #changeVoters(line: string): Promise<void> {

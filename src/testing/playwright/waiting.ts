@@ -108,6 +108,22 @@ export async function waitForEffect(tabs: Tabs, line: string): Promise<void> {
   throw await timeoutError(tabs, { what: `"${line}" to take effect` });
 }
 
+/** Otherwise a test could close the only tab that knows the setting. */
+export async function waitForSlowMotion(tabs: Tabs, isOn: boolean): Promise<void> {
+  for await (const room of poll(tabs)) {
+    const settings = await Promise.all(
+      (findQuorum(room)?.tabs ?? []).map(({ sid }) =>
+        within(
+          CONFIRM_TIMEOUT_MS,
+          tabs.tab(sid).evaluate(() => globalThis.tabkeeper?.slowMotion()),
+        ),
+      ),
+    );
+    if (settings.every((setting) => setting === isOn)) return;
+  }
+  throw await timeoutError(tabs, { what: 'every tab to learn the setting for slow motion' });
+}
+
 export async function waitForTransport(
   tabs: Tabs,
   transport: 'auto' | 'webrtc' | 'relay',

@@ -18,7 +18,13 @@ import type { Explanation } from '../../events/text/reasons.ts';
 import type { Timeline } from '../../events/timeline/timeline.ts';
 import type { TxnLabels } from '../../events/txns/txnLabels.ts';
 import type { TxnLogs } from '../../events/txns/txnLogs.ts';
-import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import { isInEffect } from '../../room/control/roomSettings.ts';
+import type {
+  Member,
+  RoomFault,
+  SlowMotion,
+  TabServerStatus,
+} from '../../room/membership/admin.ts';
 import { findPhase, type Phase } from './phase.ts';
 import { canElect, type Reaches } from './reach.ts';
 import { assessHealth, type Circumstances, type RoomHealth } from './roomHealth.ts';
@@ -57,6 +63,9 @@ export interface RoomFacts {
   /** The members' reports, with the roles and votes that `servers` has. */
   readonly members: readonly Member[];
   readonly faults: readonly RoomFault[];
+  readonly slowMotion: SlowMotion;
+  /** Slow motion is in effect. */
+  readonly isSlowed: boolean;
   readonly circumstances: Circumstances;
   readonly health: RoomHealth;
   /** `health`, if the user should hear of it now. Null while the room may still recover by itself. */
@@ -89,6 +98,7 @@ const EXPLANATION_COUNT = 400;
 const ADVICE_DELAY_MS = 4_000;
 /** Each step of starting an epoch takes one round trip. */
 const STALL_MS = 2_500;
+const SLOW_MOTION_FACTOR = 2;
 
 /** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
 const MAJORITY_RULES: readonly RuleId[] = [
@@ -147,7 +157,9 @@ export function buildRoomSnapshot(
   input: RoomInput,
   previous: RoomSnapshot | null,
 ): RoomSnapshot {
-  const { faults, circumstances, nowMs } = input;
+  const { faults, slowMotion, circumstances, nowMs } = input;
+  const isSlowed = isInEffect(slowMotion);
+  const slack = isSlowed ? SLOW_MOTION_FACTOR : 1;
   const reports = readReports(input, previous?.room.reports ?? null);
   const moment = { scene: 'room', atMs: Infinity, self: Number(input.status.sid) } as const;
   const snapshot = buildSnapshot(timeline, moment, { reports, nowMs });
@@ -163,7 +175,7 @@ export function buildRoomSnapshot(
   const health = assessHealth(status, { ...snapshot, members }, circumstances);
 
   const unsettledMs = phase.kind === 'settled' ? null : (previous?.room.unsettledMs ?? nowMs);
-  const adviceMs = (unsettledMs ?? -Infinity) + ADVICE_DELAY_MS;
+  const adviceMs = (unsettledMs ?? -Infinity) + slack * ADVICE_DELAY_MS;
   const isComing = phase.kind === 'starting' || phase.kind === 'reconnecting';
   const isDue =
     health.kind === 'stopped' ||
@@ -171,7 +183,7 @@ export function buildRoomSnapshot(
     phase.kind === 'settled' ||
     (health.kind === 'electing' && !isComing && nowMs >= adviceMs);
   const wait = findLeaderWait(snapshot, timeline);
-  const stalledMs = wait === null ? Infinity : wait.endsAtMs - wait.timeoutMs + STALL_MS;
+  const stalledMs = wait === null ? Infinity : wait.endsAtMs - wait.timeoutMs + slack * STALL_MS;
   const waits = [
     adviceMs,
     stalledMs,
@@ -183,6 +195,8 @@ export function buildRoomSnapshot(
       status,
       members,
       faults,
+      slowMotion,
+      isSlowed,
       circumstances,
       health,
       advice: isDue ? health : null,

@@ -6,7 +6,12 @@ import { Membership } from '../../events/membership.ts';
 import type { RoomReports } from '../../events/state/ensemblePicture.ts';
 import { findHalt, type Halt } from '../../events/state/recordedFaults.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
-import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import type {
+  Member,
+  RoomFault,
+  SlowMotion,
+  TabServerStatus,
+} from '../../room/membership/admin.ts';
 import type { Circumstances } from './roomHealth.ts';
 
 /** A live room, as one tab knows it at one instant. */
@@ -14,6 +19,7 @@ export interface RoomInput {
   readonly status: TabServerStatus;
   readonly members: readonly Member[];
   readonly faults: readonly RoomFault[];
+  readonly slowMotion: SlowMotion;
   readonly circumstances: Circumstances;
   /** By the clock of the tab's events. */
   readonly nowMs: number;

@@ -16,7 +16,7 @@ import type { TxnLabel } from '../../events/txns/txnLabels.ts';
 import type { TxnLogs } from '../../events/txns/txnLogs.ts';
 import type { ProbeEvent, ProbeTopic } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
-import { isHeartbeat } from '../../events/thinning.ts';
+import { isHeartbeat, isRare } from '../../events/thinning.ts';
 import { frameBudget } from '../base/scheduling/frameBudget.ts';
 import {
   buildSnapshot,
@@ -91,6 +91,9 @@ const DETAILS: readonly ProbeTopic[] = ['txn', 'request'];
 /** The room draws the urgent parts of its reports at once. */
 const canWait = (event: ProbeEvent): boolean =>
   isHeartbeat(event) || event.type === 'pingCheck' || event.type === 'seat';
+
+const isSlowedMessage = (event: ProbeEvent): boolean =>
+  (event.topic === 'packet' || event.topic === 'election') && isRare(event);
 
 export class ClusterState {
   /** Replaced when another run is opened. */
@@ -222,6 +225,10 @@ export class ClusterState {
     return this.playhead.momentMs ?? this.#nowMs();
   }
 
+  get #isSlowed(): boolean {
+    return untrack(() => this.#room?.snapshot.room?.isSlowed === true);
+  }
+
   get liveMs(): number {
     return this.#nowMs();
   }
@@ -265,7 +272,10 @@ export class ClusterState {
     const nowMs = performance.now();
     if (!hasOnly(isHeartbeat)) this.#activeMs = nowMs;
     const isQuiet = !this.listsPings && nowMs - this.#activeMs >= QUIET_MS;
-    if (!isQuiet || (this.#isVisible && nowMs - this.#drawnMs >= QUIET_MS))
+    // A slowed message is on its way for less than the longest beat of a busy machine.
+    if (this.#isVisible && this.#isSlowed && records.some(({ event }) => isSlowedMessage(event)))
+      this.#draw();
+    else if (!isQuiet || (this.#isVisible && nowMs - this.#drawnMs >= QUIET_MS))
       this.#drawSoon(hasOnly(canWait));
   }
 

@@ -36,15 +36,15 @@ export class RoomSessions {
     this.#server = server;
   }
 
-  /** Subscribes to the servers' events. Returns a function that unsubscribes. */
-  listen(): () => void {
+  /** Subscribes to the servers' events. Returns a function that unsubscribes. See `SessionEndings.read` for `isRejoining`. */
+  listen(isRejoining?: (sid: number) => boolean): () => void {
     let stopped = false;
     let stopListening = (): void => {};
     void this.#server.roomEvents().then((events) => {
       if (stopped) return;
       stopListening = events.listen((batch) => {
         this.#holders.read(batch);
-        this.#endings.read(batch);
+        this.#endings.read(batch, isRejoining);
       });
     });
     return () => {

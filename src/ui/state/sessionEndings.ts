@@ -23,9 +23,10 @@ export class SessionEndings {
   /** In order of arrival. */
   readonly #endings = new SvelteMap<SessionId, SessionEnding>();
 
-  read({ records }: EventBatch): void {
+  /** `isRejoining`: slow motion is delaying that server's return to the quorum. */
+  read({ records }: EventBatch, isRejoining = (_sid: number): boolean => false): void {
     for (const record of records) {
-      const ending = endingOf(record);
+      const ending = endingOf(record, isRejoining);
       // Every server reports it; the first event is enough.
       if (ending !== null && !this.#endings.has(ending.sessionId)) this.#add(ending);
     }
@@ -48,12 +49,15 @@ export class SessionEndings {
   }
 }
 
-function endingOf({ event, wallTimeMs }: ProbeRecord): SessionEnding | null {
+function endingOf(
+  { event, wallTimeMs }: ProbeRecord,
+  isRejoining: (sid: number) => boolean,
+): SessionEnding | null {
   if (event.topic !== 'session' || event.type !== 'closed') return null;
   const { sessionId, ephemerals: paths } = event;
-  return paths.length === 0
-    ? null
-    : { sessionId, wallTimeMs, reason: sessionEndText(event), paths };
+  const isSlowed = event.expired === true && isRejoining(Number(sidOfSession(sessionId)));
+  const reason = `${sessionEndText(event)}${isSlowed ? ', while slow motion delayed the return of that server' : ''}`;
+  return paths.length === 0 ? null : { sessionId, wallTimeMs, reason, paths };
 }
 
 export const endingText = ({ sessionId, reason }: SessionEnding): string =>

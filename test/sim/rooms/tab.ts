@@ -136,6 +136,7 @@ export class SimTab {
       status: seated.status(),
       members: seated.members(),
       faults: seated.control.faults,
+      slowMotion: seated.control.slowMotion,
       circumstances: {
         mayVote,
         mayControl,

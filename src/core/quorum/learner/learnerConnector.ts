@@ -76,7 +76,7 @@ export function connectToLeader(
   const mayStillElect = (): boolean =>
     config.finalizeEarly &&
     outcome.isLeader &&
-    clock.now() - startedMs < LEADER_LAG_MS &&
+    clock.now() - startedMs < LEADER_LAG_MS + (config.extraElectionTimeMs?.() ?? 0) &&
     outcome.hasElectionConnection();
   const extraDelayMs = (attempt: number): number =>
     Math.max(

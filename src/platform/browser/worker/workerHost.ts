@@ -127,6 +127,10 @@ class WorkerHost implements WorkerApi {
     this.#server.setEditors(editors);
   }
 
+  setSlowMotion(isOn: boolean): void {
+    this.#server.setSlowMotion(isOn);
+  }
+
   learnMembers(members: string): void {
     this.#server.learnMembers(members);
   }

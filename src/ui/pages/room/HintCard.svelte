@@ -10,10 +10,10 @@
   import type { Hint, Hints } from '../../panels/guide/hints.svelte.ts';
   import {
     describeRecap,
+    describeReplay,
     FINAL_HINT,
     type HintAction,
     previewStep,
-    REPLAY_HINT,
   } from '../../panels/guide/hintSteps.ts';
 
   interface Props {
@@ -45,9 +45,11 @@
     if (recap !== null)
       return {
         step: recap,
-        ...(subject?.kind === 'join' ? describeRecap(recap, subject.sid) : REPLAY_HINT),
+        ...(subject?.kind === 'join'
+          ? describeRecap(recap, subject.sid)
+          : describeReplay(room.snapshot.room.isSlowed)),
       };
-    if (asksToWatch) return { step: 'succession', ...REPLAY_HINT };
+    if (asksToWatch) return { step: 'succession', ...describeReplay(room.snapshot.room.isSlowed) };
     return (
       next ?? {
         step: hints.step,
@@ -88,6 +90,8 @@
         return frames.stateOf(action.sid) === null && !room.isOneWindow
           ? { label: 'Bring it back', href: formatSeatLink(server.shareUrl, action.sid) }
           : { label: 'Bring it back', onclick: () => frames.open(action.sid) };
+      case 'slowMotion':
+        return { label: 'Slow it down first', onclick: () => room.setSlowMotion(true) };
       case 'learn':
         return { label: 'Start learning', href: pageUrl('learn') };
     }

@@ -18,6 +18,7 @@
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { formatSeatLink } from './seatLink.ts';
+  import SlowMotionSwitch from './SlowMotionSwitch.svelte';
   import VoterChangeDialog from './VoterChangeDialog.svelte';
   import { voterMenu } from './voterChanges.ts';
 
@@ -125,6 +126,7 @@
       <Plus />Add a server
     </a>
   {/if}
+  <SlowMotionSwitch {room} />
   {@render children()}
 {/snippet}
 

@@ -4,6 +4,7 @@
   import { parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
   import SpeakerPanel from '../audience/SpeakerPanel.svelte';
   import { SpeakerState } from '../audience/speakerState.svelte.ts';
+  import { CatchUpState } from '../../panels/catchUp/catchUpState.svelte.ts';
   import ConsolePanel from '../../panels/console/ConsolePanel.svelte';
   import { DemoLoader } from '../../panels/demo/demoLoader.svelte.ts';
   import DemoTab from '../../panels/demo/DemoTab.svelte';
@@ -19,10 +20,13 @@
   import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
   import { autoplayElections } from '../../views/replay/autoplay.svelte.ts';
   import { isSessionCutOff } from '../../snapshot/clusterSnapshot.ts';
+  import { isUp } from '../../snapshot/servers.ts';
   import { RoomSessions } from '../../state/roomSessions.ts';
   import StorageTab from '../../panels/storage/StorageTab.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';
   import DataPanel from '../../panels/data/DataPanel.svelte';
+  import { describeDroppedWrite } from '../../panels/data/droppedWrite.ts';
+  import { Announcement } from '../../views/headline/announcement.svelte.ts';
   import { isUserBusy } from '../../base/util/isUserBusy.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';
@@ -53,6 +57,15 @@
   const speaker = secret && new SpeakerState(server.clients, server.sid, secret);
   // svelte-ignore state_referenced_locally
   const demo = new DemoLoader(room, cluster);
+
+  // svelte-ignore state_referenced_locally
+  const announcement = new Announcement(room);
+  // svelte-ignore state_referenced_locally
+  const catchUps = new CatchUpState(room, {
+    announcement,
+    hasDemo: () => demo.exists,
+    ondropped: (path) => dataPanel?.showDropped(path),
+  });
 
   let dataPanel: DataPanel | undefined = $state();
   let showsPolls = $state(false);
@@ -93,6 +106,10 @@
     { id: 'console', label: 'Console', content: commandLine },
     { id: 'storage', label: 'Storage', content: storage },
   ]);
+
+  const isRejoiningSlowly = (sid: number): boolean =>
+    room.snapshot.room.isSlowed &&
+    room.snapshot.servers.some((one) => one.sid === sid && isUp(one) && !one.serving);
 
   function showTab(id: string): void {
     activeTab = id;
@@ -179,7 +196,7 @@
   });
 
   onMount(() => {
-    const stops = [sessions.listen(), hints.listen()];
+    const stops = [sessions.listen(isRejoiningSlowly), hints.listen()];
     return () => {
       for (const stop of stops) stop();
       speaker?.close();
@@ -200,6 +217,14 @@
   {@render liveNote()}
   <DataPanel
     bind:this={dataPanel}
+    ondropped={(path) =>
+      announcement.tell(
+        {
+          title: describeDroppedWrite(path),
+          detail: 'It was not acknowledged, and the leader’s history lacks it.',
+        },
+        'result',
+      )}
     {server}
     clients={server.clients}
     members={room.members}
@@ -263,7 +288,8 @@
         hasCountdown={demo.state?.marks.some(
           ({ hasLock, timeout }) => hasLock && timeout !== undefined,
         ) ?? false}
-        story={room.isPastShown ? null : demo.state?.story}
+        story={room.isPastShown ? null : (announcement.message ?? demo.state?.story)}
+        menuItems={catchUps.menuItems}
       />
       <RoomNotice {room} {signallingUrl} {isFirstVisit} />
       {#if cluster.hasLoadFailed}<LoadError />{/if}

@@ -14,8 +14,8 @@ const MAX_HOLD_MS = 400;
 const REQUESTS_MS = 50;
 
 interface Page {
-  /** If no election can succeed, there is nothing to wait for. */
-  canElect(): boolean;
+  /** False if no election can succeed, or it runs in slow motion. There is then nothing to wait for. */
+  isQuick(): boolean;
   /** Settles when the page's client has reconnected, or has lost its session. */
   resumed(): Promise<unknown>;
 }
@@ -67,7 +67,7 @@ export function holdDuringElection(
       if (wasServing && !serving) hold();
       else if (serving && !wasServing && limit !== null) releaseWhenResumed(limit);
       wasServing = serving;
-      if (limit !== null && !serving && (stopped !== null || !page.canElect())) release();
+      if (limit !== null && !serving && (stopped !== null || !page.isQuick())) release();
     }),
   ];
   isListening = true;

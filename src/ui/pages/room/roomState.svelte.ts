@@ -57,6 +57,8 @@ export class RoomState {
   isInvitingAudience = $state(false);
   /** The room has the znodes for audience polls. */
   hasPolls = $state(false);
+  /** Why the last change of slow motion could not be stored. */
+  slowMotionError: unknown = $state.raw(null);
   /** The timeline shows an earlier moment, so whatever is still live must say so. */
   isPastShown = $state(false);
   newerData: TabServer['newerData'];
@@ -89,7 +91,14 @@ export class RoomState {
     const stops = [
       // The hold must begin before the change that it is for can be drawn.
       holdDuringElection(server, clientWorld.clock, frameBudget, {
-        canElect: () => buildRoomSnapshot(cluster.timeline, this.#read(), this.snapshot).hasQuorum,
+        isQuick: () => {
+          const { hasQuorum, room } = buildRoomSnapshot(
+            cluster.timeline,
+            this.#read(),
+            this.snapshot,
+          );
+          return hasQuorum && !room.isSlowed;
+        },
         resumed: () => server.clients.pageClient.connected(),
       }),
       recordSeats(server, nowMs, (batch) => cluster.addEvents(batch)),
@@ -101,6 +110,13 @@ export class RoomState {
     return () => {
       for (const stop of stops) stop();
     };
+  }
+
+  setSlowMotion(isOn: boolean): void {
+    this.slowMotionError = null;
+    this.server.roomControl
+      .setSlowMotion(isOn)
+      .catch((error: unknown) => (this.slowMotionError = error));
   }
 
   /** Gives the whole page a new snapshot, unless drawing is held. */
@@ -125,6 +141,7 @@ export class RoomState {
       status: server.status(),
       members: server.members(),
       faults: roomControl.faults,
+      slowMotion: roomControl.slowMotion,
       circumstances: {
         mayVote: right !== 'watch',
         mayControl: right === 'control',
@@ -141,8 +158,18 @@ export class RoomState {
 
   #changed(): void {
     const { server } = this;
-    const list = ({ status, members, faults, circumstances }: RoomInput): readonly object[] => [
-      { faults: faults.map(({ text, server: sid, by }) => [text, sid, by]), circumstances },
+    const list = ({
+      status,
+      members,
+      faults,
+      slowMotion,
+      circumstances,
+    }: RoomInput): readonly object[] => [
+      {
+        faults: faults.map(({ text, server: sid, by }) => [text, sid, by]),
+        slowMotion,
+        circumstances,
+      },
       status,
       ...members,
     ];

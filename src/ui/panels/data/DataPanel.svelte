@@ -52,6 +52,8 @@
     hasStoredData?: boolean | null;
     highlightedPaths?: readonly string[] | undefined;
     onhistory: (path: string) => void;
+    /** A write from this panel has turned out to be dropped. */
+    ondropped?: (path: string) => void;
   }
 
   type DialogName = 'create' | 'delete' | 'acl' | 'import' | 'compare' | 'ephemerals';
@@ -68,6 +70,7 @@
     hasStoredData = false,
     highlightedPaths,
     onhistory,
+    ondropped,
   }: Props = $props();
 
   // When the session expires, the page gets a new client.
@@ -81,7 +84,7 @@
   });
   $effect(() => {
     const current = tree;
-    return untrack(() => current.listen());
+    return untrack(() => current.listen(ondropped));
   });
 
   const work = new WorkState();
@@ -128,6 +131,10 @@
   export function goTo(path: string): void {
     treeList?.focus();
     void tree.reveal(path);
+  }
+
+  export function showDropped(path: string): void {
+    tree.showDropped(path);
   }
 
   const isReadOnly = $derived(!canWrite || tree.znode?.isDeleted === true);

@@ -17,6 +17,7 @@ import {
 } from '../../views/znodes/problemText.ts';
 import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../../views/znodes/treeRows.ts';
 import { nameOf } from '../../views/znodes/znodeNames.ts';
+import { describeDroppedWrite, type UnansweredWrite, wasDropped } from './droppedWrite.ts';
 import { type KnownTree, LiveTree } from './liveTree.svelte.ts';
 import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatches.svelte.ts';
 import { findMaskedUser } from './permissions.ts';
@@ -40,6 +41,7 @@ export interface TreeSnapshot {
   readonly undo: Undo | null;
   readonly dismissedUndo: Undo | null;
   readonly watches: PastWatches;
+  readonly unanswered: UnansweredWrite | null;
 }
 
 const INITIAL: TreeSnapshot = {
@@ -49,6 +51,7 @@ const INITIAL: TreeSnapshot = {
   undo: null,
   dismissedUndo: null,
   watches: { fired: [], lostCount: 0 },
+  unanswered: null,
 };
 
 export class TreeState implements ShownTree {
@@ -69,6 +72,7 @@ export class TreeState implements ShownTree {
   /** Reads of the selected znode are numbered, so that one that waits for a frame cannot replace a newer one. */
   #readCount = 0;
   #shownRead = 0;
+  #unanswered: UnansweredWrite | null;
 
   constructor(client: ZooKeeper, snapshot = INITIAL, sessions?: SessionSource) {
     this.client = client;
@@ -77,6 +81,7 @@ export class TreeState implements ShownTree {
     this.znode = snapshot.znode;
     this.undo = snapshot.undo;
     this.dismissedUndo = snapshot.dismissedUndo;
+    this.#unanswered = snapshot.unanswered;
     this.watches = new OneShotWatches(snapshot.watches);
     this.#live = new LiveTree(client, snapshot.tree, {
       isSelected: (path) => path === this.selectedPath,
@@ -110,16 +115,18 @@ export class TreeState implements ShownTree {
       undo,
       dismissedUndo,
       watches: watches.past,
+      unanswered: this.#unanswered,
     };
   }
 
   /** Reads the tree each time the client connects. Returns a function that unsubscribes. */
-  listen(): () => void {
+  listen(ondropped?: (path: string) => void): () => void {
     const load = (): void =>
       void this.#inBackground(async () => {
         await this.#dropOutdatedUndo();
         await this.#live.load();
         await this.#readSelected();
+        await this.#checkUnanswered(ondropped);
       });
     const { client } = this;
     const loadIfConnected = (): void => {
@@ -187,11 +194,18 @@ export class TreeState implements ShownTree {
     this.#actionProblem = this.#readProblem = null;
   }
 
+  /** Replaces "may or may not have been applied". */
+  showDropped(path: string): void {
+    this.#actionProblem = describeDroppedWrite(path);
+  }
+
   async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {
     this.startWrite();
     let created = path;
     const isCreated = await this.attempt(async () => {
-      created = await this.client.create(path, data, options).catch((error: unknown) => {
+      created = await this.#write('create', path, () =>
+        this.client.create(path, data, options),
+      ).catch((error: unknown) => {
         // ZooKeeper's error names the new znode, although the parent is what is missing.
         if (!isNoNode(error)) throw error;
         throw new Error(`${parentPath(path)} does not exist. Create it first.`, { cause: error });
@@ -209,7 +223,9 @@ export class TreeState implements ShownTree {
     if (znode === null) return false;
     this.startWrite();
     return this.attempt(async () => {
-      const saved = await this.client.setData(znode.path, data, znode.stat.version);
+      const saved = await this.#write('setData', znode.path, () =>
+        this.client.setData(znode.path, data, znode.stat.version),
+      );
       this.undo = undoOfSave(znode.path, znode.data, saved);
       await this.#readSelected();
     });
@@ -252,7 +268,10 @@ export class TreeState implements ShownTree {
       let deletedCount = 0;
       const progress = (count: number): void => work.progress((deletedCount = count));
       try {
-        await deleteSubtree(this.client, subtree, { ...work, progress });
+        const remove = (): Promise<void> =>
+          deleteSubtree(this.client, subtree, { ...work, progress });
+        // A subtree takes several writes, of which some may have been committed.
+        await (subtree.znodes.length === 1 ? this.#write('delete', path, remove) : remove());
       } catch (error) {
         if (deletedCount > 0 || isConnectionLoss(error)) {
           this.undo = undoOfDeletion(subtree, `Part of ${path} may have been deleted.`);
@@ -281,6 +300,32 @@ export class TreeState implements ShownTree {
       this.undo = null;
       await this.#readSelected();
     });
+  }
+
+  async #write<Result>(
+    op: UnansweredWrite['op'],
+    path: string,
+    send: () => Promise<Result>,
+  ): Promise<Result> {
+    const seenZxid = this.client.lastZxid;
+    this.#unanswered = null;
+    try {
+      return await send();
+    } catch (error) {
+      if (isConnectionLoss(error)) this.#unanswered = { op, path, seenZxid };
+      throw error;
+    }
+  }
+
+  async #checkUnanswered(ondropped?: (path: string) => void): Promise<void> {
+    const write = this.#unanswered;
+    if (write === null || this.client.readOnly) return;
+    const isDropped = await wasDropped(this.client, write);
+    if (this.#unanswered !== write) return;
+    this.#unanswered = null;
+    if (!isDropped) return;
+    this.showDropped(write.path);
+    ondropped?.(write.path);
   }
 
   /** The znode may have changed while the client was disconnected, or ended with its session. */

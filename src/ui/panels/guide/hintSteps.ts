@@ -22,7 +22,7 @@ export type StepName =
   | 'heal';
 
 export type HintAction =
-  | { readonly kind: 'openTab' | 'create' | 'demo' | 'replay' | 'learn' }
+  | { readonly kind: 'openTab' | 'create' | 'demo' | 'replay' | 'learn' | 'slowMotion' }
   | { readonly kind: 'reopen'; readonly sid: number };
 
 export interface HintText {
@@ -48,11 +48,11 @@ export const FINAL_HINT: HintText = {
   action: { kind: 'learn' },
 };
 
-export const REPLAY_HINT: HintText = {
-  title: 'That was too fast to see',
-  text: 'Watch the election again, slowly: who voted for whom, and why.',
+export const describeReplay = (isSlowed: boolean): HintText => ({
+  title: isSlowed ? 'See it again, step by step' : 'That was too fast to see',
+  text: `Watch the election again${isSlowed ? '' : ', slowly'}: who voted for whom, and why.`,
   action: { kind: 'replay' },
-};
+});
 
 /** The steps that end by offering the replay of the server that came back. */
 export const RECAP_STEPS = ['return', 'heal'] as const;
@@ -317,9 +317,13 @@ function describeClosingLeader(room: RoomView): HintText {
   const { leader, servers } = snapshot;
   const sid = Number(leader?.sid);
   const hint = (title: string, text: string, endsWorker: boolean): HintText => {
+    const action =
+      right === 'control' && !snapshot.room.slowMotion.isOn
+        ? ({ kind: 'slowMotion' } as const)
+        : undefined;
     if (endsWorker && holderWithLeader !== null)
-      return { title, text: `${text} ${warnOfHolder(holderWithLeader)}` };
-    return { title, text: hasDemo ? `${text} ${LEADER_AND_LOCK}` : text };
+      return { title, text: `${text} ${warnOfHolder(holderWithLeader)}`, action };
+    return { title, text: hasDemo ? `${text} ${LEADER_AND_LOCK}` : text, action };
   };
   const close = (text: string): HintText => hint('Close the leader', text, true);
   if (isInFrame(sid))

@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { SLOW_MESSAGE_MS } from '../../../events/slowMotion.ts';
   import type { MessageRow } from '../../../events/timeline/rows.ts';
   import type { ServerView } from '../../../events/state/serverViews.ts';
   import type { MenuItem } from '../../base/design/menuItems.ts';
@@ -27,6 +28,7 @@
   import ServerCard from './ServerCard.svelte';
   import ServerDetails from './ServerDetails.svelte';
   import ServerMenu from './ServerMenu.svelte';
+  import SlowMessages from './SlowMessages.svelte';
   import Strands from './Strands.svelte';
   import type * as View from './types.ts';
 
@@ -79,11 +81,13 @@
 
   const { layout, space } = $derived(diagram);
   const isLive = $derived(cluster.playhead.isLive);
+  const isSlowed = $derived(cluster.snapshot.room?.isSlowed === true);
   const needsRoomForFaults = $derived(
     faults.length > 0 && (pageSize.isNarrow || pageSize.isOnProjector),
   );
   const note = $derived.by(() => {
     if (!isLive || needsRoomForFaults) return '';
+    if (isSlowed) return `Election messages really take ${SLOW_MESSAGE_MS / 1_000} s`;
     return countText || 'Messages are shown slowed down';
   });
   const selected = $derived(
@@ -234,6 +238,16 @@
         onnote={(text) => (countText = text)}
         onlabelled={(isAny) => (hasLabelledPills = isAny)}
       />
+      {#if isSlowed}
+        <SlowMessages
+          {cluster}
+          servers={layout.servers}
+          links={diagram.links}
+          {space}
+          directionOf={diagram.directionOf}
+          onselect={({ from, to }) => selectLink(from, to)}
+        />
+      {/if}
     {:else}
       <PausedMessages
         {cluster}

@@ -24,6 +24,7 @@
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { isOutdated } from './outdatedMessages.ts';
+  import { isSlowKind } from './slowFlights.ts';
   import { findMessageAside, type StrandedLink } from './strands.ts';
 
   interface Props {
@@ -66,7 +67,11 @@
     // Off screen, messages are neither drawn nor counted as left out.
     const [fresh, missedCount] =
       onScreen.seen && !document.hidden ? [rows, unreportedCount] : [[], 0];
-    const current = fresh.filter((row) => !isOutdated(row, cluster.servers));
+    // Slow motion has pills of its own.
+    const isSlowed = cluster.snapshot.room?.isSlowed === true;
+    const current = fresh.filter(
+      (row) => !isOutdated(row, cluster.servers) && !(isSlowed && isSlowKind(row)),
+    );
     const active = flights.advance(current, missedCount, nowMs, frameBudget.allowance);
     if (active.length > 0 || pills.size > 0) pills = plan(active);
     const { counts } = flights;

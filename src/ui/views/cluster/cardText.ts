@@ -281,11 +281,16 @@ function leaderTexts(server: SnapshotServer, context: StatusContext): Texts {
 }
 
 function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
-  const { sid, state, epoch } = server;
+  const { sid, state, epoch, history } = server;
   const { scene, servers, directionOf } = context;
+  // The leader has sent it nothing to synchronize with yet.
+  const isWaiting =
+    context.room?.isSlowed === true &&
+    server.picture?.role?.sync === null &&
+    history.leader !== null;
   if (scene !== 'logs' && !server.serving) {
     return {
-      line: 'syncing with the leader',
+      line: isWaiting ? `joining server ${history.leader}` : 'syncing with the leader',
       summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
     };
   }

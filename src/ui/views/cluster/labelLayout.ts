@@ -74,13 +74,13 @@ export function pillLabels(row: MessageRow): readonly string[] {
   return row.kind === 'vote' ? [label] : [label, ...label.split(' ', 1)];
 }
 
-const sizeOf = (label: string | null): Size =>
+export const sizeOfPill = (label: string | null): Size =>
   label === null
     ? DOT
     : { width: textWidth(label, FONT_SIZE) + LABEL_EXTRA_WIDTH, height: LABEL_HEIGHT };
 
 function pathOf({ from, to, aside }: Route, label: string | null): Segment | null {
-  const { width, height } = sizeOf(label);
+  const { width, height } = sizeOfPill(label);
   const path = pathBetween(from, to, { width: width + 2 * GAP, height: height + 2 * GAP }, aside);
   return path !== null && label !== null && distance(...path) < MIN_TRAVEL ? null : path;
 }
@@ -93,7 +93,7 @@ export function placePill(route: Route, fraction: number, { area, obstacles }: S
     if (path === null) continue;
     const margin = route.aside ? Math.min(STRAND_END / distance(...path), 0.3) : 0;
     const point = pointAt(path, margin + fraction * (1 - 2 * margin));
-    const size = sizeOf(label);
+    const size = sizeOfPill(label);
     for (const aside of SIDESTEPS) {
       const box = boxAt(stepAside(point, angle, aside), size);
       if (isInside(box, area) && !obstacles.some((other) => overlaps(box, other, GAP))) {
@@ -117,7 +117,7 @@ export function planFlight(
     const whole = pathOf(route, label);
     if (whole === null) continue;
     const path: Segment = route.isCut === true ? [whole[0], pointAt(whole, CUT_FRACTION)] : whole;
-    const size = sizeOf(label);
+    const size = sizeOfPill(label);
     const pill = { ...boxAt(path[0], size), label, angle, path, startMs };
     // Dots pass behind whatever is in their way.
     if (label === null) return pill;

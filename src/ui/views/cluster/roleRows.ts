@@ -2,6 +2,7 @@
 
 import type { ZabState } from '../../../core/ports/probe.ts';
 import type { RoleFacts } from '../../../events/state/roleFacts.ts';
+import { slowedSuffix } from '../../../events/slowMotion.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import type { ServerView } from '../../../events/state/serverViews.ts';
 
@@ -30,7 +31,7 @@ export function roleRows({ state, picture }: ServerView): readonly RoleRow[] {
   const phase = state === 'LOOKING' ? 'ELECTION' : picture.zab;
   const rows = phase === null ? [] : [{ label: 'Phase', text: PHASES[phase] }];
   if (state === 'LOOKING' || picture.role === null) return rows;
-  const { learners, sync, electionMs } = picture.role;
+  const { learners, sync, electionMs, wasSlowed = false } = picture.role;
   const connected = (isObserver: boolean): readonly number[] => [
     ...new Set(learners.filter((each) => each.isObserver === isObserver).map(({ sid }) => sid)),
   ];
@@ -48,7 +49,7 @@ export function roleRows({ state, picture }: ServerView): readonly RoleRow[] {
   if (electionMs !== null && state !== 'OBSERVING') {
     rows.push({
       label: 'Voting ended',
-      text: `${Math.round(electionMs).toLocaleString('en')} ms after its first vote`,
+      text: `${Math.round(electionMs).toLocaleString('en')} ms after its first vote${slowedSuffix(wasSlowed)}`,
     });
   }
   return rows;

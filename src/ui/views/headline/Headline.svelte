@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import LoadError from '../../base/design/LoadError.svelte';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { Caption, HeadlineMessage } from './caption.ts';
@@ -12,8 +13,10 @@
     cluster: ClusterState;
     /** Replaces the description of the cluster. */
     message?: HeadlineMessage | null | undefined;
-    /** What the demo's workers are doing. */
+    /** What the demo or a staged catch-up is doing. */
     story?: HeadlineMessage | null | undefined;
+    /** More entries for the menu of replays. */
+    menuItems?: readonly MenuItem[];
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
     why?: Snippet | undefined;
     /** Smaller type. Narrow panels get this without asking. */
@@ -28,6 +31,7 @@
     cluster,
     message: pageMessage = null,
     story,
+    menuItems = [],
     why,
     isCompact = false,
     isBrief = false,
@@ -101,7 +105,11 @@
       </button>
     {/if}
   </p>
-  {#if hasOffers}<ReplayOffers {replays} isMenuOnly={hasCountdown || isCountingDown} />{/if}
+  {#if hasOffers}<ReplayOffers
+      {replays}
+      moreItems={menuItems}
+      isMenuOnly={hasCountdown || isCountingDown}
+    />{/if}
 </div>
 
 {#if isLoaded}

@@ -3,14 +3,16 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import Play from '@lucide/svelte/icons/play';
   import Menu from '../../base/design/Menu.svelte';
+  import type { MenuItem } from '../../base/design/menuItems.ts';
   import type { Replays } from '../../state/replays.svelte.ts';
 
   interface Props {
     replays: Replays;
+    moreItems?: readonly MenuItem[];
     isMenuOnly: boolean;
   }
 
-  const { replays, isMenuOnly }: Props = $props();
+  const { replays, moreItems = [], isMenuOnly }: Props = $props();
 
   const { lastElection, lastWrite, lastJoin } = $derived(replays);
   const offer = $derived(isMenuOnly ? null : replays.offer);
@@ -27,7 +29,7 @@
   );
 </script>
 
-{#if offer !== null || items.some(({ isDisabled }) => !isDisabled)}
+{#if offer !== null || moreItems.length > 0 || items.some(({ isDisabled }) => !isDisabled)}
   <div class={['offers', { split: offer !== null }]}>
     {#if offer !== null}
       <button onclick={() => replays.open(offer)} data-testid="watch-{offer.kind}">
@@ -35,7 +37,7 @@
         {offer.kind === 'join' ? `Watch server ${offer.sid} catch up` : 'Watch the election'}
       </button>
     {/if}
-    <Menu {items} class="replays" testid="replay-menu">
+    <Menu items={[...items, ...moreItems]} class="replays" testid="replay-menu">
       <span class={{ 'visually-hidden': offer !== null }}>Replay</span><ChevronDown />
     </Menu>
   </div>

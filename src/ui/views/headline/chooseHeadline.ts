@@ -5,12 +5,12 @@ import type { Caption, HeadlineMessage } from './caption.ts';
 import { describeCluster } from './describeCluster.ts';
 import { describeAdvice } from './healthMessage.ts';
 import { describeOutcome } from './outcomeCaption.ts';
-import { describePhase, describeUnknown } from './phaseCaption.ts';
+import { describePhase, describeSlowStep, describeUnknown } from './phaseCaption.ts';
 
 export interface HeadlineOptions {
   /** A replay's step, or what a lesson or the lab has to say. */
   readonly message?: HeadlineMessage | null | undefined;
-  /** What the demo's workers are doing. */
+  /** What the demo's workers are doing, or the step of a catch-up that the user has asked for. */
   readonly story?: HeadlineMessage | null | undefined;
   /** The headline may then mention steps that pass too quickly to read during playback. */
   readonly isPaused?: boolean;
@@ -26,6 +26,7 @@ export function chooseHeadline(snapshot: ClusterSnapshot, options: HeadlineOptio
     fromPage(options.message) ??
     describeUnknown(snapshot) ??
     (advice?.trouble === undefined ? null : advice) ??
+    (advice === null ? describeSlowStep(snapshot) : null) ??
     fromPage(options.story) ??
     advice ??
     describePhase(snapshot) ??

@@ -7,6 +7,7 @@ import { endOf, sidsOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
+import { findSlowMotionStep } from './slowMotionStep.ts';
 
 /** Says that this tab does not know the room, since any description of it would be a guess. */
 export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot): Caption | null {
@@ -28,6 +29,13 @@ export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot
         detail: 'It knows only a part of what happened.',
       }
     : null;
+}
+
+/** In slow motion there is time to tell each step of the phase. */
+export function describeSlowStep(snapshot: ClusterSnapshot): Caption | null {
+  const words = findSlowMotionStep(snapshot)?.words;
+  const phase = words && describePhase(snapshot);
+  return phase ? { ...phase, title: `${words.title}.`, detail: words.detail } : null;
 }
 
 export function describePhase(snapshot: ClusterSnapshot): Caption | null {

@@ -30,7 +30,7 @@ export const autoplayMenuItem: MenuItem = {
   },
 };
 
-/** Call while a component initialises. An election waits until the tab is visible and live. */
+/** Call while a component initialises. A slowed election has been seen already. Any other waits until the tab is visible and live. */
 export function autoplayElections(
   cluster: ClusterState,
   isVisible: () => boolean,
@@ -42,7 +42,8 @@ export function autoplayElections(
   $effect(() => {
     const { election } = replays;
     if (election === null || election.fromMs <= sinceMs) return;
-    if (!untrack(isOn) || isSuspended()) return void (sinceMs = cluster.liveMs);
+    if (!untrack(() => isOn() && cluster.snapshot.room?.isSlowed !== true) || isSuspended())
+      return void (sinceMs = cluster.liveMs);
     if (!isVisible() || !playhead.isLive) return;
     const timer = setTimeout(() => {
       if (isUserBusy()) sinceMs = cluster.liveMs;

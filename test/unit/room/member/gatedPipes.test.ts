@@ -52,6 +52,16 @@ describe('a fault that breaks connections', () => {
     expect(happened).toEqual(['quorum 2 outside', 'quorum 2 inside']);
   });
 
+  it.each([false, true])('drops the messages that are held (other end closed: %s)', (isClosed) => {
+    const { outside } = connect('quorum', { port: 'quorum', from: 2 });
+    gate.apply({ ...HEALTHY, delays: [[2, Infinity]] });
+    outside.message(new Uint8Array(1));
+    if (isClosed) outside.closed('its server has crashed');
+    pipes.break(2);
+    gate.apply(HEALTHY);
+    expect(happened).toEqual(['quorum outside', 'quorum inside']);
+  });
+
   it('finds a client by its session, and refuses it when it reconnects', () => {
     const client = connect('first', { port: 'client', from: 0 });
     const other = connect('other', { port: 'client', from: 0 });

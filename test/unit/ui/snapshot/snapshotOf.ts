@@ -18,6 +18,7 @@ interface Options {
   readonly circumstances?: Circumstances;
   readonly timeline?: Timeline;
   readonly previous?: RoomSnapshot;
+  readonly isSlowed?: boolean;
   readonly nowMs?: number;
 }
 
@@ -42,7 +43,14 @@ export function snapshotOf(members: readonly Member[], options: Options = {}): R
   const shown = showFaults(faults).map((fault) => ({ ...fault, by: 1, endsAtMs: Infinity }));
   return buildRoomSnapshot(
     timeline,
-    { status, members, faults: shown, circumstances, nowMs },
+    {
+      status,
+      members,
+      faults: shown,
+      slowMotion: { isOn: options.isSlowed ?? false, olderVoters: [] },
+      circumstances,
+      nowMs,
+    },
     previous,
   );
 }

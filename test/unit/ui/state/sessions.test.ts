@@ -137,9 +137,12 @@ describe('a deleted ephemeral node', () => {
   test('keeps its session, why that session ended, and the other nodes deleted with it', async () => {
     const ensemble = new ScriptedEnsemble({ seed: 8, participantCount: 3 });
     const endings = new SessionEndings();
-    ensemble.simulation.subscribe(['session'], (record) =>
-      endings.read({ sid: record.sid, records: [record], missedCount: 0 }),
-    );
+    const whileRejoining = new SessionEndings();
+    ensemble.simulation.subscribe(['session'], (record) => {
+      const batch = { sid: record.sid, records: [record], missedCount: 0 };
+      endings.read(batch);
+      whileRejoining.read(batch, () => true);
+    });
     ensemble.startAll();
     await ensemble.untilServing();
     const { simulation } = ensemble;
@@ -165,6 +168,10 @@ describe('a deleted ephemeral node', () => {
     expect(textOf('/too')).toMatch(
       /^Session 0x2[0-9a-f]+, which started on server 2, expired after 4 seconds without a heartbeat\.$/,
     );
+    expect(whileRejoining.all.map(({ reason }) => reason.includes('slow motion'))).toEqual([
+      false,
+      true,
+    ]);
     expect(endings.of('/too')?.paths).toEqual(['/silent', '/too']);
     expect(textOf('/left')).toMatch(/which started on server 3, was closed by its client\.$/);
     expect(endings.all.map(({ paths }) => paths[0])).toEqual(['/left', '/silent']);

@@ -24,7 +24,7 @@ async function watchFollower(resumeMs = 0) {
       clock,
       { hold: record('hold'), release: record('release') },
       {
-        canElect: () => follower.snapshot.hasQuorum,
+        isQuick: () => follower.snapshot.hasQuorum,
         resumed: () => new Promise<void>((resolve) => clock.after(resumeMs, resolve)),
       },
     );

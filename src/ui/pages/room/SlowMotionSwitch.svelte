@@ -1,0 +1,100 @@
+<!-- The room's switch for slow motion, and the stage that a slowed election has reached. -->
+<script lang="ts">
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import { serverList } from '../../../events/text/sentence.ts';
+  import ErrorText from '../../base/design/ErrorText.svelte';
+  import { findSlowMotionStep, type Stage, STAGES } from '../../views/headline/slowMotionStep.ts';
+  import type { RoomState } from './roomState.svelte.ts';
+
+  const { room }: { room: RoomState } = $props();
+
+  const LABELS: Readonly<Record<Stage, string>> = {
+    vote: 'Vote',
+    epoch: 'New epoch',
+    sync: 'Synchronize',
+    serve: 'Serve',
+  };
+
+  const { isOn, olderVoters } = $derived(room.snapshot.room.slowMotion);
+  const mayChange = $derived(room.server.right === 'control');
+  const stage = $derived(room.isPastShown ? undefined : findSlowMotionStep(room.snapshot)?.stage);
+</script>
+
+{#if mayChange || isOn}
+  <button
+    class="ghost small"
+    role="switch"
+    aria-checked={isOn}
+    disabled={!mayChange}
+    title="Delays each message of an election, in every tab of this room."
+    onclick={() => room.setSlowMotion(!isOn)}
+    data-testid="slow-motion"
+  >
+    <i></i>Slow motion
+  </button>
+{/if}
+{#if room.slowMotionError !== null}
+  <ErrorText>{errorMessage(room.slowMotionError)}</ErrorText>
+{:else if isOn && olderVoters.length > 0}
+  <span class="muted small" data-testid="slow-motion-blocked">
+    It has no effect until the older version of Tabkeeper on {serverList(olderVoters)} is reloaded.
+  </span>
+{:else if stage !== undefined}
+  <ol aria-label="Stages of the election" data-testid="election-stage" data-stage={stage}>
+    {#each STAGES as each (each)}
+      <li aria-current={each === stage ? 'step' : undefined}>{LABELS[each]}</li>
+    {/each}
+  </ol>
+{/if}
+
+<style>
+  button:disabled {
+    opacity: 1;
+  }
+
+  i {
+    flex: none;
+    width: 1.625rem;
+    padding: 0.125rem;
+    border-radius: 1rem;
+    background: var(--text-muted);
+  }
+
+  i::before {
+    content: '';
+    display: block;
+    width: 0.75rem;
+    height: 0.75rem;
+    border-radius: 50%;
+    background: var(--surface);
+  }
+
+  [aria-checked='true'] i {
+    background: var(--accent);
+  }
+
+  [aria-checked='true'] i::before {
+    translate: 0.625rem;
+  }
+
+  ol {
+    display: flex;
+    margin: 0;
+    padding: 0;
+    color: var(--text-muted);
+    font-size: var(--text-sm);
+    list-style: none;
+    white-space: nowrap;
+  }
+
+  li {
+    padding: 0.125rem var(--space-2);
+    border-radius: 1rem;
+  }
+
+  [aria-current] {
+    background: var(--looking-soft);
+    color: var(--looking);
+    font-weight: 600;
+  }
+</style>

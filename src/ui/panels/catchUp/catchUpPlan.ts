@@ -1,0 +1,43 @@
+/** The catch-ups that a user can ask for, and whether the room can show one now. Pure. */
+
+import { isInSync, type RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { canElect } from '../../snapshot/reach.ts';
+import type { SnapshotServer } from '../../snapshot/servers.ts';
+
+export const METHODS = ['DIFF', 'TRUNC', 'SNAP'] as const;
+export type Method = (typeof METHODS)[number];
+
+/** Every write of a catch-up goes to this znode or a child of it. */
+export const CATCH_UP_PATH = '/catch-up';
+
+export const SUMMARIES: Readonly<Record<Method, string>> = {
+  DIFF: `Crashes a follower, which misses a write under ${CATCH_UP_PATH}`,
+  TRUNC: `Crashes the leader with an uncommitted write under ${CATCH_UP_PATH}`,
+  SNAP: `As TRUNC, but the new leader writes under ${CATCH_UP_PATH} too`,
+};
+
+/** The server that will have to catch up, or why none can. */
+export function chooseLearner(
+  method: Method,
+  snapshot: RoomSnapshot,
+  hasDemo: boolean,
+): SnapshotServer | string {
+  const { leader, servers, phase, picture, room } = snapshot;
+  if (hasDemo) return 'The demo’s writes would interfere. Stop it first.';
+  if (picture.faults.length > 0) return 'Heal the faults first.';
+  if (leader === null || phase.kind !== 'settled' || !room.isCurrent)
+    return 'Wait until a leader serves this tab.';
+  const voters = servers.filter((one) => one.kind === 'participant' && isInSync(one, snapshot));
+  // The user's own server is the last choice, since its panels would go blank.
+  const followers = voters
+    .filter((one) => one !== leader)
+    .sort((a, b) => Number(a.isSelf) - Number(b.isSelf));
+  const learner = method === 'DIFF' ? followers[0] : leader;
+  const hasSpare = canElect(
+    voters.filter((one) => one !== learner),
+    snapshot,
+  );
+  return learner !== undefined && hasSpare
+    ? learner
+    : 'The room cannot spare a voter. Start one more server.';
+}

@@ -1,0 +1,99 @@
+<!-- In slow motion: the messages of an election or a synchronization. Each travels for as long as it is really delayed. -->
+<script lang="ts">
+  import type { Attachment } from 'svelte/attachments';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { SLOW_MESSAGE_MS } from '../../../events/slowMotion.ts';
+  import { explainMessage } from '../../../events/text/messageLabels.ts';
+  import type { MessageRow } from '../../../events/timeline/rows.ts';
+  import { isUp } from '../../snapshot/servers.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { findSlowMotionStep } from '../headline/slowMotionStep.ts';
+  import type { DirectionOf } from './faults.ts';
+  import { pointAt } from './geometry.ts';
+  import type { MovingPill, Space } from './labelLayout.ts';
+  import type { ServerBox } from './layout.ts';
+  import MessagePill from './MessagePill.svelte';
+  import { findSlowFlights, LINGER_MS, planSlowFlight } from './slowFlights.ts';
+  import { findMessageAside, type StrandedLink } from './strands.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    servers: readonly ServerBox[];
+    links: readonly StrandedLink[];
+    space: Space;
+    directionOf: DirectionOf;
+    onselect: (row: MessageRow) => void;
+  }
+
+  const { cluster, servers, links, space, directionOf, onselect }: Props = $props();
+
+  /** From this many servers on, only the messages that the headline talks about have labels. */
+  const CROWDED_COUNT = 5;
+
+  /** The timeline runs ahead of the cards, so it is read only when they change. */
+  const moment = $derived({
+    snapshot: cluster.snapshot,
+    found: findSlowFlights(cluster.timeline.rows, cluster.liveMs),
+  });
+
+  const flights = $derived.by(() => {
+    const { snapshot, found } = moment;
+    const focus = findSlowMotionStep(snapshot)?.focus;
+    const findBox = (sid: number): ServerBox | undefined =>
+      snapshot.servers.some((one) => one.sid === sid && (isUp(one) || one.condition === 'frozen'))
+        ? servers.find((box) => box.sid === sid)
+        : undefined;
+    return found.flatMap((flight) => {
+      const { row } = flight;
+      const [from, to] = [findBox(row.from), findBox(row.to)];
+      if (from === undefined || to === undefined) return [];
+      const isLabelled = servers.length < CROWDED_COUNT || row.from === focus || row.to === focus;
+      const isCut = directionOf(row.from, row.to) === 'held';
+      const route = { from, to, isCut, aside: findMessageAside(row, links) };
+      const pill = planSlowFlight(flight, route, isLabelled, space);
+      return pill === null ? [] : { row, pill };
+    });
+  });
+
+  /** It starts when the message was sent, so it may be attached again at any time. */
+  const animate =
+    ({ path, startMs }: MovingPill): Attachment<HTMLElement> =>
+    (element) => {
+      const points = prefersReducedMotion.current ? [pointAt(path, 0.5), pointAt(path, 0.5)] : path;
+      const [start, end] = points.map(({ x, y }) => `${x}rem ${y}rem`);
+      const duration = SLOW_MESSAGE_MS + LINGER_MS;
+      const animation = element.animate(
+        [
+          { translate: start ?? '', opacity: 1 },
+          { translate: end ?? '', opacity: 1, offset: SLOW_MESSAGE_MS / duration },
+          { translate: end ?? '', opacity: 0 },
+        ],
+        { duration },
+      );
+      animation.currentTime = Math.max(0, cluster.liveMs - startMs);
+      return () => animation.cancel();
+    };
+</script>
+
+<div aria-hidden="true">
+  {#each flights as { row, pill } (row.id)}
+    <MessagePill
+      {pill}
+      kind={row.kind}
+      isAnimated
+      title={explainMessage(row)}
+      data-testid="message"
+      onclick={() => onselect(row)}
+      {@attach animate(pill)}
+    />
+  {/each}
+</div>
+
+<style>
+  div {
+    position: absolute;
+    inset: 0;
+    contain: strict;
+    pointer-events: none;
+  }
+</style>

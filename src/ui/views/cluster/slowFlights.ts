@@ -1,0 +1,110 @@
+/** In slow motion: the messages that are really on their way, and the pill of each. Pure. */
+
+import { epochOf } from '../../../core/wire/ids.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
+import { SLOW_MESSAGE_MS } from '../../../events/slowMotion.ts';
+import { findMessageEvent, formatMessageLabel } from '../../../events/text/messageLabels.ts';
+import { isRare } from '../../../events/thinning.ts';
+import {
+  findIndexAtTime,
+  type MessageRow,
+  type TimelineRow,
+} from '../../../events/timeline/rows.ts';
+import { angleOf, type Box } from './geometry.ts';
+import { type MovingPill, planFlight, sizeOfPill, type Space } from './labelLayout.ts';
+
+/** A pill waits this long at its receiver for the news that it has arrived, and then fades. */
+export const LINGER_MS = 500;
+/** Messages that are sent within this time share a pill, as DIFF and NEWLEADER do. */
+const TOGETHER_MS = 250;
+
+export interface SlowFlight {
+  /** The first of its messages. */
+  readonly row: MessageRow;
+  readonly sentMs: number;
+  /** Longest first. */
+  readonly labels: readonly string[];
+}
+
+/** Whether slow motion delays messages of this kind. */
+export function isSlowKind(row: MessageRow): boolean {
+  const event = findMessageEvent(row);
+  return event !== null && isRare(event);
+}
+
+function formatLabel(row: MessageRow): string {
+  const event = findMessageEvent(row);
+  const label = formatMessageLabel(row);
+  if (event?.topic !== 'packet') return label;
+  const [name = label] = label.split(' ');
+  return event.packetType === PacketType.LEADERINFO ? `${name} epoch ${epochOf(event.zxid)}` : name;
+}
+
+function isPacket(row: TimelineRow, type: number): row is MessageRow {
+  const event = row.type === 'message' ? findMessageEvent(row) : null;
+  return event?.topic === 'packet' && event.packetType === type;
+}
+
+/** A learner that is up to date is no longer delayed. */
+const answersUpToDate = (row: MessageRow, earlier: readonly TimelineRow[]): boolean =>
+  earlier.some(
+    (each) =>
+      isPacket(each, PacketType.UPTODATE) &&
+      each.to === row.from &&
+      each.atMs < row.atMs &&
+      isPacket(row, PacketType.ACK),
+  );
+
+export function findSlowFlights(
+  rows: readonly TimelineRow[],
+  nowMs: number,
+): readonly SlowFlight[] {
+  const groups: MessageRow[][] = [];
+  const oldestMs = nowMs - SLOW_MESSAGE_MS - LINGER_MS;
+  const earlier = rows.slice(findIndexAtTime(rows, oldestMs - SLOW_MESSAGE_MS - LINGER_MS));
+  for (const row of rows.slice(findIndexAtTime(rows, oldestMs))) {
+    if (row.type !== 'message' || row.sent === null || row.received !== null || !isSlowKind(row))
+      continue;
+    if (answersUpToDate(row, earlier)) continue;
+    const group = groups.find(
+      ([first]) =>
+        row.kind !== 'vote' &&
+        first?.kind === row.kind &&
+        first.from === row.from &&
+        first.to === row.to &&
+        row.atMs - first.atMs < TOGETHER_MS,
+    );
+    if (group === undefined) groups.push([row]);
+    else group.push(row);
+  }
+  return groups.flatMap((group) => {
+    const [row] = group;
+    if (row === undefined) return [];
+    const first = formatLabel(row);
+    const short = row.kind === 'vote' ? [] : first.split(' ', 1);
+    return { row, sentMs: row.atMs, labels: [group.map(formatLabel).join(', '), ...short] };
+  });
+}
+
+/** Votes cross on their way, so each keeps to the right of its strand if there is room. */
+export function planSlowFlight(
+  { row, sentMs, labels }: SlowFlight,
+  route: { readonly from: Box; readonly to: Box; readonly aside: number; readonly isCut: boolean },
+  isLabelled: boolean,
+  space: Space,
+): MovingPill | null {
+  const plan = (aside: number): MovingPill | null =>
+    planFlight(
+      { ...route, aside, labels: isLabelled ? labels : [] },
+      sentMs,
+      SLOW_MESSAGE_MS,
+      [],
+      space,
+    );
+  if (row.kind !== 'vote' || !isLabelled) return plan(route.aside);
+  const angle = angleOf([route.from, route.to]);
+  const { width, height } = sizeOfPill(labels[0] ?? null);
+  const lane = (Math.abs(Math.sin(angle)) * width + Math.abs(Math.cos(angle)) * height) / 2;
+  const pill = plan(route.aside + lane);
+  return pill?.label ? pill : plan(route.aside);
+}

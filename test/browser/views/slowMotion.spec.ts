@@ -1,0 +1,96 @@
+/** Slow motion and the catch-ups of the replay menu, in real tabs. */
+
+import type { Page } from '@playwright/test';
+import { closeTab } from '../../../src/testing/playwright/fixtures.ts';
+import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
+import { openAtFollower, ready, showViews, splitByLeader } from '../harness/ensemble.ts';
+import { status } from '../harness/room.ts';
+import { expect, test } from '../harness/servers.ts';
+
+/** Records each text that elements with this test id have from now on. */
+async function recordTexts(page: Page, testid: string): Promise<() => Promise<string>> {
+  const texts = await page.evaluateHandle((id) => {
+    const seen = new Set<string>();
+    new MutationObserver(() => {
+      for (const element of document.querySelectorAll(`[data-testid=${id}]`))
+        seen.add(element.textContent.replace(/\s+/g, ' ').trim());
+    }).observe(document, { subtree: true, childList: true, characterData: true });
+    return seen;
+  }, testid);
+  return () => texts.evaluate((seen) => [...seen].join('\n'));
+}
+
+test('a slowed re-election shows a vote change, the new epoch and the synchronization', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page, other } = await openAtFollower(context, appUrl);
+  await showViews(other);
+  await other.getByTestId('slow-motion').click();
+  await expect(page.getByTestId('slow-motion')).toBeChecked();
+  await page.bringToFront();
+  const [headlines, pills] = [
+    await recordTexts(page, 'why-now'),
+    await recordTexts(page, 'message'),
+  ];
+  await closeTab(leader);
+  await expect(page.getByTestId('election-stage')).toBeVisible();
+  await expect(page.getByTestId('watch-election')).toBeVisible({ timeout: 20_000 });
+  expect(await headlines()).toMatch(
+    /vote for themselves.*switches its vote.*proposes epoch 2.*took over/s,
+  );
+  expect(await pills()).toMatch(/Vote for.*FOLLOWERINFO.*LEADERINFO.*ACKEPOCH.*DIFF.*UPTODATE/s);
+  await page.getByTestId('watch-election').click();
+  await expect(page.getByText(/in slow motion/).first()).toBeVisible();
+});
+
+test('a test can switch slow motion on, and Heal does not end it', async ({ context, appUrl }) => {
+  const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
+  const settings = () =>
+    Promise.all(ensemble.tabs.map((tab) => tab.evaluate(() => tabkeeper?.slowMotion())));
+  await ensemble.setSlowMotion(true);
+  await ensemble.fault('heal');
+  expect(await settings()).toEqual([true, true, true]);
+  await ensemble.setSlowMotion(false);
+  expect(await settings()).toEqual([false, false, false]);
+});
+
+test('the replay menu makes a server catch up by DIFF, TRUNC and SNAP, and offers the replay', async ({
+  context,
+  appUrl,
+}) => {
+  test.slow();
+  const { page } = await openAtFollower(context, appUrl);
+  for (const method of ['DIFF', 'TRUNC', 'SNAP']) {
+    await page.getByTestId('replay-menu').click();
+    await page.getByTestId(`catch-up-${method.toLowerCase()}`).click();
+    const headline = page.getByTestId('why-now');
+    await expect(headline).toContainText(`caught up by ${method}.`, { timeout: 30_000 });
+    await expect(page.getByTestId('watch-join')).toBeVisible();
+    if (method === 'DIFF') continue;
+    const dropped = 'Your write to /catch-up/lost was never committed, and was dropped.';
+    await expect(headline).toContainText(dropped);
+    await expect(page.getByTestId('problem')).toContainText(dropped);
+  }
+});
+
+test('a write that never reached the closed leader is reported as dropped', async ({
+  context,
+  appUrl,
+}) => {
+  const { tabs } = await TabEnsemble.open(context, appUrl, { ui: false });
+  await ready(...tabs);
+  const { leader, others } = await splitByLeader(tabs);
+  const page = others[0] as Page;
+  await page.bringToFront();
+  await showViews(page);
+  await page.getByTestId('create').click();
+  await page.getByTestId('create-path').fill('/hello');
+  const line = `hold ${(await status(page)).sid} ${(await status(leader)).sid}`;
+  await page.evaluate((text) => tabkeeper?.fault(text), line);
+  await page.keyboard.press('Enter');
+  await closeTab(leader);
+  const dropped = 'Your write to /hello was never committed, and was dropped.';
+  await expect(page.getByTestId('why-now')).toContainText(dropped);
+  await expect(page.getByRole('dialog')).toContainText(dropped);
+});
