@@ -37,6 +37,18 @@ it('phones leave a frozen server in time to keep a session of 10 s', async () =>
   expect([servers[1].clientCount, connectedCount()]).toEqual([PHONE_COUNT, PHONE_COUNT]);
 });
 
+it('phones reconnect within a second after an election in slow motion', async () => {
+  const { hall, servers, connectedCount } = await openHall();
+  for (const server of servers) {
+    server.serve(false);
+    server.hangUp();
+  }
+  await hall.run(7_500, 10);
+  for (const server of servers) server.serve(true);
+  await hall.run(1_000, 10);
+  expect(connectedCount()).toBe(PHONE_COUNT);
+});
+
 it.each([100, 400, 700])(
   'phones wait out an election without a search, and reconnect at once (offset %i ms)',
   async (offsetMs) => {

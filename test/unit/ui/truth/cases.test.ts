@@ -370,10 +370,18 @@ test('a leader that has lost both followers gets its advice before it steps down
 test('a new leader that has lost its supporter counts down initLimit, and then steps down', async () => {
   const room = await openRoom();
   const leader = room.page(3);
-  // Server 1 stores its new epoch slowly, and closes before it has joined server 3.
+  // Server 1 closes after it has stored the new epoch, and before it has said so. Its later ACKEPOCH does not count.
   await room.fault(1, 'disk 1 slow');
   room.close(2);
-  while (room.peer(3)?.status().state !== 'LEADING') await room.room.run(1);
+  while (
+    !leader
+      .read()
+      .snapshot.explanations.some(
+        ({ record: { event } }) => event.type === 'epochProposed' && event.epoch === 2n,
+      )
+  )
+    await room.room.run(1);
+  await room.room.run(15);
   room.close(1);
   await room.open(1);
   await room.room.run(1_000);
