@@ -52,11 +52,16 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
   }
   if (starting.length > 0) return { kind: 'starting', sids: starting };
   const { leader, followers, missing } = situation;
+  // A server that looks for the leader believes only a majority of the voters.
+  const canFindLeader = (one: SnapshotServer): boolean =>
+    one.state !== 'LOOKING' ||
+    membership.isQuorum(sidsOf([leader, ...followers, one]).filter((sid) => reaches(sid, one.sid)));
   const joining = relevant.filter(
     (one) =>
       one.condition === 'running' &&
       one.state !== 'LEADING' &&
       reaches(leader.sid, one.sid) &&
+      canFindLeader(one) &&
       (one === self || !missing.includes(one)) &&
       (!one.isSynced || situation.joining.includes(one)) &&
       !isChangingRole(one) &&

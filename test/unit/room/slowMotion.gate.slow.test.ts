@@ -145,9 +145,9 @@ it('has no effect while a voter of an older version is present', async () => {
   const own = MemberReports.prototype.own;
   const spy = vi.spyOn(MemberReports.prototype, 'own').mockImplementation(function (
     this: MemberReports,
-    wipes,
+    ...args
   ) {
-    return own.call(this, wipes).map((report) => ({ ...report, hasSlowMotion: false }));
+    return own.apply(this, args).map((report) => ({ ...report, hasSlowMotion: false }));
   });
   onTestFinished(() => spy.mockRestore());
   const { control, failOver } = await openRoom(3);

@@ -78,6 +78,7 @@
     <RoomPlaceholder
       message={{ title: `This tab is server ${server.sid}.` }}
       voterCount={server.voterCount}
+      members={hasLoadFailed ? readFacts().members : undefined}
     >
       {#if hasLoadFailed}<LoadError />{/if}
     </RoomPlaceholder>

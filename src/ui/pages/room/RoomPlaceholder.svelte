@@ -1,17 +1,21 @@
 <!-- A light copy of the room's layout. Shown while the tab joins and the live views load, or if they fail to. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import type { Member } from '../../../room/membership/admin.ts';
+  import RoleBadge from '../../base/design/RoleBadge.svelte';
   import type { HeadlineMessage } from '../../views/headline/caption.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
 
   interface Props {
     message: HeadlineMessage;
     voterCount: number;
+    /** What the servers report. Set only if the views have failed to load, since those would draw it differently. */
+    members?: readonly Member[] | undefined;
     /** Notices below the headline. */
     children: Snippet;
   }
 
-  const { message, voterCount, children }: Props = $props();
+  const { message, voterCount, members, children }: Props = $props();
 
   const TAB_LABELS = ['Data', 'Messages', 'Events', 'Console', 'Storage'];
 
@@ -33,10 +37,20 @@
       <p class="headline" role="status"><strong>{message.title}</strong> {message.detail}</p>
       {@render children()}
     </div>
-    <ul class={{ many: voterCount > 3 }}>
+    <ul class={{ many: voterCount > 3 }} data-testid={members && 'members'}>
       {#each seats as { x, y }, index (index)}
-        <li style:--x={x} style:--y={y} data-testid="empty-seat" data-sid={index + 1}>
+        {const member = $derived(members?.[index])}
+        {const state = $derived(member?.presence === 'here' ? member.state : null)}
+        <li
+          style:--x={x}
+          style:--y={y}
+          data-testid={member === undefined ? 'empty-seat' : 'member'}
+          data-sid={index + 1}
+          data-state={member && (state ?? 'ABSENT')}
+          data-presence={member?.presence}
+        >
           <strong>Server {index + 1}</strong>
+          {#if state !== null}<RoleBadge {state} />{/if}
         </li>
       {/each}
     </ul>

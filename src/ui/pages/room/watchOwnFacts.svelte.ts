@@ -1,10 +1,17 @@
 /** Follows this tab's server for a page that has no views, or none yet. Call it while a component initialises. */
 
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { Member } from '../../../room/membership/admin.ts';
 import type { OwnFacts } from './ownServer.ts';
 
-export function watchOwnFacts(server: TabServer, isWanted = (): boolean => true): () => OwnFacts {
-  const read = (): OwnFacts => ({ status: server.status(), faults: server.roomControl.faults });
+type Facts = OwnFacts & { readonly members: readonly Member[] };
+
+export function watchOwnFacts(server: TabServer, isWanted = (): boolean => true): () => Facts {
+  const read = (): Facts => ({
+    status: server.status(),
+    members: server.members(),
+    faults: server.roomControl.faults,
+  });
   let facts = $state.raw(read());
   $effect(() => {
     if (!isWanted()) return undefined;
