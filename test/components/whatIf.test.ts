@@ -117,6 +117,7 @@ test('each branch shows its outcome, and returns to the moment where the user le
   await expect
     .element(branches.nth(1))
     .toHaveTextContent(/crash 3 at 610.00 ms Server 2 leads. \/hello is 42. Outage: \d+/);
+  await expect.element(page.getByTestId('branches')).toHaveTextContent('skips ZooKeeper’s 200 ms');
   await branches.nth(0).click();
   await expect.poll(() => lab.cluster.playhead.momentMs).toBe(610);
   expect(lab.seenMs).toBe(620);

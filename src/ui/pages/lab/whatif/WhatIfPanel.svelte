@@ -11,6 +11,7 @@
     describeOutages,
     describeOutcome,
     describeWrite,
+    explainShortOutages,
     tallyContinuations,
   } from './whatIfText.ts';
 
@@ -21,6 +22,13 @@
   }
 
   const { lab, whatIf, isActive }: Props = $props();
+
+  const branchNote = $derived(
+    explainShortOutages(
+      lab.branches.all.flatMap(({ run }) => whatIf.outcomes.get(run) ?? []),
+      lab.run.setup.pace,
+    ),
+  );
 
   /** Keeps the slider just after the write's command. Before it, the chart would be about another write. */
   const AFTER_REQUEST_MS = 0.01;
@@ -78,6 +86,7 @@
       <p class="muted small">
         {describeOutages(continuations)}
         Based on {continuations.length} runs from this moment, each with its own random timing.
+        {explainShortOutages(continuations, lab.run.setup.pace)}
       </p>
     {/if}
   </section>
@@ -134,6 +143,7 @@
           </button>
         {/each}
       </div>
+      {#if branchNote !== ''}<p class="muted small">{branchNote}</p>{/if}
     {/if}
   </section>
 </div>

@@ -6,7 +6,10 @@ import type { DurabilityCurves } from '../../../../lab/durabilityCurves.ts';
 import type { Continuation, ContinuationFault } from '../../../../lab/continuations.ts';
 import type { RunOutcome } from '../../../../lab/outcome.ts';
 import { capitalize } from '../../../../lab/rules/clientViolation.ts';
+import type { Pace } from '../../../../lab/runText.ts';
 
+/** ZooKeeper's `finalizeWait`. None of its elections is shorter. */
+const FINALIZE_WAIT_MS = 200;
 const MAX_VALUE_LENGTH = 24;
 const UNAVAILABLE = 'Unavailable until a quorum is back.';
 
@@ -86,6 +89,19 @@ function describeOutage(outagesMs: readonly number[]): string {
     inSeconds ? (timeMs / 1_000).toFixed(1) : timeMs.toFixed(maxMs < 100 ? 1 : 0);
   const [min, max] = [format(minMs), format(maxMs)];
   return `Outage: ${min === max ? max : `${min} to ${max}`} ${inSeconds ? 's' : 'ms'}.`;
+}
+
+/** Says why an outage can be shorter than any election of Apache ZooKeeper. Empty if none of these is. */
+export function explainShortOutages(
+  results: readonly Pick<Continuation, 'leader' | 'outageMs'>[],
+  pace: Pace,
+): string {
+  const isShort = results.some(
+    ({ leader, outageMs }) => leader !== null && outageMs > 0 && outageMs < FINALIZE_WAIT_MS,
+  );
+  return isShort && pace === 'quick'
+    ? `Once every reachable voter agrees, no better vote can arrive, so the lab skips ZooKeeper’s ${FINALIZE_WAIT_MS} ms wait for one. “Realistic timing” keeps the wait.`
+    : '';
 }
 
 /** How a branch ends: `Server 2 leads. /hello is 42. Outage: 0.4 s.` */
