@@ -1,9 +1,11 @@
 /** The server variables that a lesson can show and assert, by their names in Apache ZooKeeper's source. */
 
+import { QuorumHierarchical } from '../../core/config/quorumHierarchical.ts';
+import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { Vote } from '../../core/election/vote.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import type { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
-import { type Sid, zxidToString } from '../../core/wire/ids.ts';
+import { type Sid, sid as sidOf, zxidToString } from '../../core/wire/ids.ts';
 import { RunTextError } from '../runTextError.ts';
 
 /**
@@ -31,6 +33,49 @@ const onLeader =
 const formatProposed = (value: bigint | number, text = String(value)): string =>
   value < -1 ? 'MIN_VALUE' : text;
 
+/** The weights of `weightedQuorum`. Every other voter has weight 1. */
+const EXAMPLE_WEIGHTS: ReadonlyMap<Sid, number> = new Map([[sidOf(1), 3]]);
+
+/** The votes that agree with this server's, or the ACKs of its latest proposal. Null if it is counting neither. */
+function findCountedSet(peer: QuorumPeer, events: readonly ProbeEvent[]): readonly Sid[] | null {
+  if (peer.serverState() === 'LOOKING') {
+    const { recvset, proposal } = peer.tally;
+    return [...recvset].flatMap(([voter, { id }]) => (id === proposal.id ? voter : []));
+  }
+  const zxid = events.findLast((event) => event.type === 'proposed')?.zxid;
+  if (zxid !== undefined) {
+    return events.flatMap((event) =>
+      event.type === 'acked' && event.zxid === zxid ? event.by : [],
+    );
+  }
+  const [first] = events;
+  const isJustElected = first?.type === 'state' && peer.zabState() !== 'BROADCAST';
+  return isJustElected && first.cause.kind === 'elected' ? first.cause.supporters : null;
+}
+
+/** Shows the comparison that a verifier makes, as in `{2 3}: 2 > 1, true`. */
+const showQuorumCheck =
+  (chooseVerifier: (active: QuorumVerifier) => QuorumVerifier): VariableReader =>
+  (peer, events) => {
+    const counted = findCountedSet(peer, events);
+    if (counted === null) return null;
+    const verifier = chooseVerifier(peer.quorumVerifier());
+    const voters = [...verifier.votingMembers.keys()];
+    const agreeing = voters.filter((sid) => counted.includes(sid));
+    const weigh = (sids: readonly Sid[]): number =>
+      sids.reduce((sum, sid) => sum + verifier.weight(sid), 0);
+    const half = Math.floor(weigh(voters) / 2);
+    const isQuorum = verifier.containsQuorum(new Set(agreeing));
+    return `{${formatSet(agreeing)}}: ${weigh(agreeing)} > ${half}, ${isQuorum}`;
+  };
+
+/** The same voters in one group, with `EXAMPLE_WEIGHTS`. */
+const addExampleWeights = ({ votingMembers }: QuorumVerifier): QuorumVerifier =>
+  new QuorumHierarchical(votingMembers.values(), {
+    groups: new Map([[1n, [...votingMembers.keys()]]]),
+    weights: new Map([...EXAMPLE_WEIGHTS].filter(([sid]) => votingMembers.has(sid))),
+  });
+
 const VARIABLES: Readonly<Record<string, VariableReader>> = {
   state: (peer) => peer.serverState(),
   zabState: (peer) => peer.zabState(),
@@ -48,6 +93,8 @@ const VARIABLES: Readonly<Record<string, VariableReader>> = {
   minCommittedLog: ({ db }) => zxidToString(db.minCommittedLog),
   maxCommittedLog: ({ db }) => zxidToString(db.maxCommittedLog),
   votingMembers: (peer) => formatSet(peer.quorumVerifier().votingMembers.keys()),
+  containsQuorum: showQuorumCheck((active) => active),
+  weightedQuorum: showQuorumCheck(addExampleWeights),
   senderWorkerMap: (peer) =>
     formatSet(
       [...peer.quorumVerifier().allMembers.keys()].filter((sid) => peer.connectedToPeer(sid)),
