@@ -59,3 +59,30 @@ test('a question about a term finds its definition first', async ({ page, appUrl
     await expect(first).toHaveAttribute('href', `#docs/concepts#${heading}`);
   }
 });
+
+test('a hit in a lesson opens that lesson', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}docs`);
+  await page.getByRole('searchbox').fill('quorum verifier');
+  await page.getByRole('link', { name: /^Lesson › How QuorumVerifier/ }).click();
+  await expect(page.getByTestId('lesson-state')).toContainText('{2 3}: 2 > 1, true');
+});
+
+test('the sections for operators and contributors are folded until they or their pages are opened', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}docs`);
+  const sidebar = page.getByRole('navigation', { name: 'Manual' });
+  const link = (name: string) => sidebar.locator(`a[href="#docs/${name}"]`);
+  await expect(link('lab')).toBeVisible();
+  await expect(link('tls')).toBeHidden();
+  await expect(link('contributing')).toBeHidden();
+
+  await sidebar.getByText('Internals').press('Enter');
+  await link('lab').click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('The lab');
+  await expect(link('contributing')).toBeVisible();
+
+  await page.goto(`${appUrl}docs#docs/server`);
+  await expect(link('tls')).toBeVisible();
+});

@@ -5,7 +5,7 @@
   import AppShell from '../../base/shell/AppShell.svelte';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Article from './Article.svelte';
-  import { parseDocsHash, SECTIONS } from './contents.ts';
+  import { FOLDED_SECTIONS, parseDocsHash, SECTIONS } from './contents.ts';
   import { PAGES } from './pages.ts';
   import SearchResults from './SearchResults.svelte';
 
@@ -39,13 +39,26 @@
 <svelte:window {onhashchange} />
 <svelte:head><title>{page?.title ?? 'Docs'} · Tabkeeper</title></svelte:head>
 
+{#snippet links(pages: readonly string[])}
+  {#each pages as other (other)}
+    <a
+      class="pick"
+      href="#docs/{other}"
+      onclick={closeSearch}
+      aria-current={other === name ? 'page' : undefined}
+    >
+      {titleOf(other)}
+    </a>
+  {/each}
+{/snippet}
+
 <AppShell page="docs">
   <div class={['docs', { narrow: pageSize.isNarrow }]}>
     <nav aria-label="Manual">
       <input
         type="search"
         aria-label="Search the manual"
-        placeholder="Search"
+        placeholder="Search docs and lessons"
         maxlength="200"
         bind:value={query}
         oninput={() => scrollTo(0, 0)}
@@ -65,17 +78,16 @@
         </select>
       {:else}
         {#each SECTIONS as { title, pages } (title)}
-          <p>{title}</p>
-          {#each pages as other (other)}
-            <a
-              class="pick"
-              href="#docs/{other}"
-              onclick={closeSearch}
-              aria-current={other === name ? 'page' : undefined}
-            >
-              {titleOf(other)}
-            </a>
-          {/each}
+          {#if FOLDED_SECTIONS.has(title)}
+            {const hasOpenPage = $derived(pages.some((other) => other === name))}
+            <details open={hasOpenPage}>
+              <summary>{title}</summary>
+              {@render links(pages)}
+            </details>
+          {:else}
+            <p>{title}</p>
+            {@render links(pages)}
+          {/if}
         {/each}
       {/if}
     </nav>
@@ -115,7 +127,8 @@
     margin-block: var(--space-2);
   }
 
-  nav p {
+  nav p,
+  summary {
     margin: var(--space-4) var(--space-2) var(--space-1);
     font-size: var(--text-sm);
     font-weight: 650;

@@ -1,4 +1,4 @@
-<!-- The sections of the manual that match a query. -->
+<!-- The sections of the manual and the lessons that match a query. -->
 <script lang="ts" module>
   import type { loadSearch } from './search.ts';
 

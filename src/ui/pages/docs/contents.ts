@@ -33,6 +33,12 @@ export const SECTIONS = [
   },
 ] as const;
 
+/** The sections for operators and contributors, which the sidebar folds. */
+export const FOLDED_SECTIONS: ReadonlySet<(typeof SECTIONS)[number]['title']> = new Set([
+  'Run a server',
+  'Internals',
+] as const);
+
 export interface DocsAddress {
   readonly page: string;
   readonly heading: string | null;

@@ -1,0 +1,94 @@
+/** The search, over the real manual and course. */
+
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { renderManualPage } from '../../../../../scripts/vite/manual.ts';
+import { SECTIONS } from '../../../../../src/ui/pages/docs/contents.ts';
+import { createSearch } from '../../../../../src/ui/pages/docs/searchIndex.ts';
+import {
+  listLessonSections,
+  splitIntoSections,
+} from '../../../../../src/ui/pages/docs/searchSections.ts';
+import { CHAPTERS } from '../../../lab/lessons/readCourse.ts';
+
+function readPage(name: string): ReturnType<typeof splitIntoSections> {
+  const isInRoot = name === 'changelog' || name === 'contributing';
+  const file = isInRoot ? `${name.toUpperCase()}.md` : `docs/${name}.md`;
+  const markdown = readFileSync(file, 'utf8');
+  const title = /^# (.+)/.exec(markdown)?.[1] ?? name;
+  return splitIntoSections(name, title, renderManualPage(markdown, file, false).html);
+}
+
+const search = createSearch([
+  ...SECTIONS.flatMap(({ pages }) => pages.flatMap(readPage)),
+  ...listLessonSections(CHAPTERS),
+]);
+const findLinks = (query: string): readonly string[] => search(query).map(({ href }) => href);
+
+it.each([
+  ['How does an observer learn the election result?', 'observer-joins'],
+  ['How does QuorumVerifier check whether a set contains a quorum?', 'quorum-verifier'],
+  ['What is wrong with computing the new epoch after an election?', 'epoch-quorum'],
+  ['What problem does the calculation of the new epoch have?', 'epoch-quorum'],
+])('answers "%s" with a lesson', (query, id) => {
+  expect(findLinks(query)[0]).toContain(`learn.html#lesson=${id}`);
+});
+
+it('finds a Java name by its words', () => {
+  expect(findLinks('quorum verifier').slice(0, 2)).toEqual([
+    '#docs/concepts#quorum',
+    './learn.html#lesson=quorum-verifier&step=1',
+  ]);
+});
+
+it('ranks the guide and the lessons on TRUNC above the compatibility notes', () => {
+  const links = findLinks('TRUNC');
+  const notesIndex = links.findIndex((href) => /^#docs\/(fidelity|upgrading|changelog)/.test(href));
+  const above = notesIndex < 0 ? links : links.slice(0, notesIndex);
+  expect(links[0]).toContain('#lesson=synchronisation');
+  expect(above).toContain('#docs/guide#watch-a-server-catch-up');
+  expect(above.join()).toContain('#lesson=catching-up');
+});
+
+it('ranks equal text by its page', () => {
+  const pages = ['fidelity', 'server', 'concepts'];
+  const sections = pages.flatMap((page) => splitIntoSections(page, 'Title', '<p>A zebra.</p>'));
+  expect(createSearch(sections)('zebra').map(({ href }) => href)).toEqual([
+    '#docs/concepts',
+    '#docs/server',
+    '#docs/fidelity',
+  ]);
+});
+
+it('still finds what only the compatibility notes say', () => {
+  expect(findLinks('crossed-dials')[0]).toMatch(/^#docs\/fidelity#/);
+});
+
+it('leads to the step of a lesson that has the word, and quotes it without markup', () => {
+  const hit = search('termPredicate').find(({ pageTitle }) => pageTitle === 'Lesson');
+  expect(hit?.href).toBe('./learn.html#lesson=rounds-and-votes&step=4');
+  expect(hit?.excerpt.match).toBe('termPredicate.');
+});
+
+it('does not quote the answers of a lesson', () => {
+  expect(JSON.stringify(listLessonSections(CHAPTERS))).not.toContain('It stays forever');
+});
+
+it('needs every word of a short query', () => {
+  expect(findLinks('quorum leader xylophone')).toEqual([]);
+});
+
+it('reads a page as text, by its headings', () => {
+  const { html } = renderManualPage(
+    '# T\n\nUse `<id>` & "x".\n\n## A `b`\n\nC',
+    'docs/a.md',
+    false,
+  );
+  const sections = splitIntoSections('a', 'T', html);
+  expect(
+    sections.map(({ href, heading, passages }) => [href, heading, passages[0]?.text.trim()]),
+  ).toEqual([
+    ['#docs/a', '', 'Use <id> & "x".'],
+    ['#docs/a#a-b', 'A b', 'C'],
+  ]);
+});
