@@ -148,8 +148,11 @@ function divergence({ followers }: Leading): Remark | null {
   };
 }
 
-function formerLeader({ missing, joining }: Leading, snapshot: ClusterSnapshot): Remark | null {
-  const server = [...missing, ...joining].find(({ state }) => state === 'LEADING');
+function formerLeader({ leader }: Leading, snapshot: ClusterSnapshot): Remark | null {
+  // It may have lost its vote too.
+  const server = snapshot.servers.find(
+    ({ sid, state }) => state === 'LEADING' && sid !== leader.sid,
+  );
   if (server === undefined) return null;
   return {
     detail: ignoresMajority(snapshot)
