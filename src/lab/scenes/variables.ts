@@ -1,7 +1,7 @@
 /** The server variables that a lesson can show and assert, by their names in Apache ZooKeeper's source. */
 
-import { QuorumHierarchical } from '../../core/config/quorumHierarchical.ts';
-import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
+import { parseQuorumVerifier } from '../../core/config/configText.ts';
+import { memberLines, type QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { Vote } from '../../core/election/vote.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import type { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
@@ -32,9 +32,6 @@ const onLeader =
 /** Non-voters propose `Long.MIN_VALUE`. */
 const formatProposed = (value: bigint | number, text = String(value)): string =>
   value < -1 ? 'MIN_VALUE' : text;
-
-/** The weights of `weightedQuorum`. Every other voter has weight 1. */
-const EXAMPLE_WEIGHTS: ReadonlyMap<Sid, number> = new Map([[sidOf(1), 3]]);
 
 /** The votes that agree with this server's, or the ACKs of its latest proposal. Null if it is counting neither. */
 function findCountedSet(peer: QuorumPeer, events: readonly ProbeEvent[]): readonly Sid[] | null {
@@ -69,12 +66,12 @@ const showQuorumCheck =
     return `{${formatSet(agreeing)}}: ${weigh(agreeing)} > ${half}, ${isQuorum}`;
   };
 
-/** The same voters in one group, with `EXAMPLE_WEIGHTS`. */
-const addExampleWeights = ({ votingMembers }: QuorumVerifier): QuorumVerifier =>
-  new QuorumHierarchical(votingMembers.values(), {
-    groups: new Map([[1n, [...votingMembers.keys()]]]),
-    weights: new Map([...EXAMPLE_WEIGHTS].filter(([sid]) => votingMembers.has(sid))),
-  });
+/** The same voters in one group, in which server 1 has weight 3 and the others have weight 1. */
+function addExampleWeights({ votingMembers }: QuorumVerifier): QuorumVerifier {
+  const group = `group.1=${[...votingMembers.keys()].join(':')}`;
+  const weights = votingMembers.has(sidOf(1)) ? ['weight.1=3'] : [];
+  return parseQuorumVerifier([...memberLines(votingMembers), group, ...weights].join('\n'));
+}
 
 const VARIABLES: Readonly<Record<string, VariableReader>> = {
   state: (peer) => peer.serverState(),
