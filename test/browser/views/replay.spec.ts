@@ -132,7 +132,7 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   expect(film?.match(/(?<="command":")\w+/g)).toEqual(['freeze', 'thaw', 'partition']);
 });
 
-test.describe('the recipe in docs/guide.md', () => {
+test.describe('a catch-up that is staged by hand', () => {
   async function expectSync(page: Page, sid: number, sync: string, path: string): Promise<void> {
     await page.bringToFront();
     await page.getByRole('button', { name: `Watch server ${sid} catch up` }).click();

@@ -57,6 +57,14 @@ test('every link from the app leads to a page and a heading that exist', () => {
   expect(links.filter(isBroken)).toEqual([]);
 });
 
+test('links to the sections of the guide in 1.4.0 still work', () => {
+  const headings =
+    'open-three-tabs connections one-window close-the-leaders-tab watch-the-election watch-a-server-catch-up clients ' +
+    'watch-a-timeout lose-the-quorum read-only-mode follow-a-write look-inside-a-server edit-the-data storage ' +
+    'look-into-files what-a-tab-records';
+  expect(headings.split(' ').filter((id) => isBroken(`#docs/guide#${id}`))).toEqual([]);
+});
+
 test('HTML in a page is shown as text, and a link to a source file is not a link', () => {
   const { html } = renderManualPage('Use <room> in [a test](../test/a.py).', 'docs/a.md', true);
   expect(html).toBe('<p>Use &#60;room&#62; in a test.</p>\n');

@@ -3,7 +3,7 @@
 export const SECTIONS = [
   {
     title: 'Start here',
-    pages: ['guide', 'concepts', 'sharing', 'demo', 'troubleshooting', 'upgrading'],
+    pages: ['guide', 'panels', 'concepts', 'sharing', 'demo', 'troubleshooting', 'upgrading'],
   },
   { title: 'Learn and teach', pages: ['lab', 'teaching', 'lessons', 'challenges'] },
   { title: 'Test your code', pages: ['testing-with-tabkeeper', 'simulate', 'faults', 'recipes'] },
@@ -50,9 +50,22 @@ const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['on-the-internet', 'sharing'],
 ]);
 
+/** The sections that moved from the guide to the page on panels. */
+const MOVED_HEADINGS: ReadonlySet<string> = new Set([
+  'connections',
+  'clients',
+  'look-inside-a-server',
+  'edit-the-data',
+  'storage',
+  'look-into-files',
+  'what-a-tab-records',
+]);
+
 /** Parses `#docs/<page>#<heading>`. Without a page, it is the first one. */
 export function parseDocsHash(hash: string): DocsAddress {
   const [, page = SECTIONS[0].pages[0], heading] =
     /^#docs\/([^#%]+)(?:(?:#|%23)(.+))?/.exec(hash) ?? [];
+  if (page === 'guide' && heading !== undefined && MOVED_HEADINGS.has(heading))
+    return { page: 'panels', heading };
   return { page: MOVED_PAGES.get(page) ?? page, heading: heading ?? null };
 }
