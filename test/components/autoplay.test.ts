@@ -7,29 +7,38 @@ import type { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { show } from './harness/shown.svelte.ts';
 
 test.each([
-  ['', 1],
-  ['create /hel', 0],
-])('with "%s" in the focused field, %i replay opens', (typed, count) => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  const toggle = (autoplayMenuItem as { onselect(): void }).onselect;
-  toggle();
-  onTestFinished(() => {
+  ['', 1, false],
+  ['create /hel', 0, false],
+  ['', 0, true],
+])(
+  'with "%s" in the focused field, %i replay opens (slow motion: %s)',
+  (typed, count, isSlowed) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const toggle = (autoplayMenuItem as { onselect(): void }).onselect;
     toggle();
-    vi.useRealTimers();
-  });
-  const open = vi.fn();
-  const replays = { election: { fromMs: 2 }, open };
-  const cluster = { replays, playhead: { isLive: true }, liveMs: 1 } as unknown as ClusterState;
-  const autoplay = (): void =>
-    autoplayElections(
-      cluster,
-      () => true,
-      () => false,
-    );
-  const { host } = show(autoplay as unknown as Component, {});
-  const field = host.appendChild(document.createElement('input'));
-  field.value = typed;
-  field.focus();
-  vi.runOnlyPendingTimers();
-  expect(open).toHaveBeenCalledTimes(count);
-});
+    onTestFinished(() => {
+      toggle();
+      vi.useRealTimers();
+    });
+    const open = vi.fn();
+    const replays = { election: { fromMs: 2 }, open };
+    const cluster = {
+      replays,
+      snapshot: { room: { isSlowed } },
+      playhead: { isLive: true },
+      liveMs: 1,
+    } as unknown as ClusterState;
+    const autoplay = (): void =>
+      autoplayElections(
+        cluster,
+        () => true,
+        () => false,
+      );
+    const { host } = show(autoplay as unknown as Component, {});
+    const field = host.appendChild(document.createElement('input'));
+    field.value = typed;
+    field.focus();
+    vi.runOnlyPendingTimers();
+    expect(open).toHaveBeenCalledTimes(count);
+  },
+);

@@ -230,7 +230,11 @@ export const isInSync = (
   (epoch ?? leader.epoch) === (leader.epoch ?? epoch);
 
 export const isSessionCutOff = ({ picture }: ClusterSnapshot, id: SessionId): boolean =>
-  picture.faults.some((fault) => fault.kind === 'cutOff' && fault.client === sessionIdToString(id));
+  picture.faults.some(
+    (fault) =>
+      (fault.kind === 'cutOff' || (fault.kind === 'clientDelay' && fault.delayMs === Infinity)) &&
+      fault.client === sessionIdToString(id),
+  );
 
 function mergeMember(member: Member, { servers, membership }: ClusterSnapshot): Member {
   const server = servers.find(({ sid }) => sid === Number(member.sid));

@@ -1,11 +1,12 @@
 import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
+import { sessionIdToString, sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
 import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
+import { isSessionCutOff } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
 import { markClientCounts } from '../../../../src/ui/views/cluster/roomClients.ts';
 import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
@@ -439,4 +440,19 @@ test('a guest that reaches only the leader does not deny its quorum', async () =
   room.close(1);
   await room.settle();
   expect(guest.read().headline).toContain('No quorum.');
+});
+
+test('a held client counts as cut off, and a slow one does not', async () => {
+  const room = await openRoom();
+  const client = new ZooKeeper(room.page(1).tab.seated.clientWorld, { addresses: ['tab-1'] });
+  await room.room.run(500);
+  const isCutOffAfter = async (line: string) => {
+    expect(await room.fault(1, line.replace('ID', sessionIdToString(client.sessionId)))).toBeNull();
+    await room.room.run(500);
+    return isSessionCutOff(room.page(3).read().snapshot, client.sessionId);
+  };
+  expect([await isCutOffAfter('slow ID 100'), await isCutOffAfter('hold ID')]).toEqual([
+    false,
+    true,
+  ]);
 });
