@@ -112,7 +112,7 @@ it('a session and its ephemeral znode survive a failover, and a waiting write su
   await room.run(3_000);
   const failedOver = failOver();
   let created: Promise<unknown> | undefined;
-  seated.parts.clock.after(200, () => (created = client.create('/waiting')));
+  seated.parts.clock.after(200, () => void (created = client.create('/waiting')));
   await failedOver;
   await room.run(15_000);
   await created;

@@ -17,8 +17,11 @@ import { findSlowMotionStep } from '../../../../src/ui/views/headline/slowMotion
 import type { SimPage } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
-async function openRoom({ isSlow = true, servers = 3 as 3 | 5, seed = 1 } = {}) {
-  const room = new WatchedRoom(seed, servers);
+async function openRoom({
+  isSlow = true,
+  servers = 3,
+}: { isSlow?: boolean; servers?: 3 | 5 } = {}) {
+  const room = new WatchedRoom(1, servers);
   for (let sid = 1; sid <= servers; sid++) await room.open(sid, { isGuest: sid === 3 });
   await room.write(1, 'hello');
   void room.page(1).tab.seated.control.setSlowMotion(isSlow);
