@@ -93,4 +93,7 @@ test('a write that never reached the closed leader is reported as dropped', asyn
   const dropped = 'Your write to /hello was never committed, and was dropped.';
   await expect(page.getByTestId('why-now')).toContainText(dropped);
   await expect(page.getByRole('dialog')).toContainText(dropped);
+  // The notice does not outlast the next outage.
+  await closeTab(others[1] as Page);
+  await expect(page.getByRole('dialog')).not.toContainText(dropped);
 });

@@ -8,12 +8,12 @@
 
   const { room }: { room: RoomState } = $props();
 
-  const LABELS: Readonly<Record<Stage, string>> = {
+  const labels: Readonly<Record<Stage, string>> = $derived({
     vote: 'Vote',
-    epoch: 'New epoch',
+    epoch: room.snapshot.phase.kind === 'joining' ? 'Epoch' : 'New epoch',
     sync: 'Synchronize',
     serve: 'Serve',
-  };
+  });
 
   const { isOn, olderVoters } = $derived(room.snapshot.room.slowMotion);
   const mayChange = $derived(room.server.right === 'control');
@@ -42,7 +42,7 @@
 {:else if stage !== undefined}
   <ol aria-label="Stages of the election" data-testid="election-stage" data-stage={stage}>
     {#each STAGES as each (each)}
-      <li aria-current={each === stage ? 'step' : undefined}>{LABELS[each]}</li>
+      <li aria-current={each === stage ? 'step' : undefined}>{labels[each]}</li>
     {/each}
   </ol>
 {/if}

@@ -13,7 +13,7 @@ export const CATCH_UP_PATH = '/catch-up';
 export const SUMMARIES: Readonly<Record<Method, string>> = {
   DIFF: `Crashes a follower, which misses a write under ${CATCH_UP_PATH}`,
   TRUNC: `Crashes the leader with an uncommitted write under ${CATCH_UP_PATH}`,
-  SNAP: `As TRUNC, but the new leader writes under ${CATCH_UP_PATH} too`,
+  SNAP: `As TRUNC, but a new write under ${CATCH_UP_PATH} makes the logs diverge`,
 };
 
 /** The server that will have to catch up, or why none can. */

@@ -7,6 +7,7 @@ import type { World } from '../../../core/ports/world.ts';
 import { KeeperError } from '../../../core/wire/errorCodes.ts';
 import { describeSync } from '../../../events/replay/stepWords.ts';
 import { formatFault } from '../../../faults/fault.ts';
+import type { RoomFault } from '../../../room/membership/admin.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
@@ -32,6 +33,7 @@ type SyncChosen = Extract<ProbeEvent, { type: 'syncChosen' }>;
 
 const MISSED_PATH = `${CATCH_UP_PATH}/missed`;
 const LOST_PATH = `${CATCH_UP_PATH}/lost`;
+const DIVERGED = 'TRUNC cannot cross an epoch. ';
 /** The faults end by themselves if this tab closes. */
 const FAULT_MS = 60_000;
 /** Longer than a failover in slow motion. */
@@ -95,6 +97,7 @@ class Staging {
       detail: 'It tells the leader where its log ends.',
     });
     await this.#endFaults();
+    if (method !== 'DIFF') await this.#clearNotices();
     const { leader, sync } = await this.#waitFor(
       `server ${learner} has not caught up`,
       (snapshot) => {
@@ -174,7 +177,12 @@ class Staging {
     const { detail } = describeSync(sync, leader, [this.#learner]);
     const wasDropped = method === 'TRUNC' || sync.cause === 'uncommitted';
     return wasDropped
-      ? { method, title, detail: describeDroppedWrite(LOST_PATH), droppedPath: LOST_PATH }
+      ? {
+          method,
+          title,
+          detail: `${method === 'SNAP' ? DIVERGED : ''}${describeDroppedWrite(LOST_PATH)}`,
+          droppedPath: LOST_PATH,
+        }
       : { method, title, detail };
   }
 
@@ -208,6 +216,13 @@ class Staging {
     if (undo !== undefined) this.#undo.push(undo);
     const refusal = await this.#room.fault(formatFault(fault), FAULT_MS);
     if (refusal !== null) throw new Error(refusal);
+  }
+
+  /** A `break` marks its links for some seconds, although they work again. Heal must not end a fault of the user's. */
+  async #clearNotices(): Promise<void> {
+    const isOwn = ({ isNotice, active }: RoomFault): boolean =>
+      isNotice === true || (active?.kind === 'process' && active.server === this.#learner);
+    if (this.#room.snapshot().room.faults.every(isOwn)) await this.#inject({ verb: 'heal' });
   }
 
   /** Tries them all, even if one is refused. */

@@ -72,6 +72,7 @@ export class TreeState implements ShownTree {
   /** Reads of the selected znode are numbered, so that one that waits for a frame cannot replace a newer one. */
   #readCount = 0;
   #shownRead = 0;
+  #droppedText: string | null = null;
   #unanswered: UnansweredWrite | null;
 
   constructor(client: ZooKeeper, snapshot = INITIAL, sessions?: SessionSource) {
@@ -131,6 +132,8 @@ export class TreeState implements ShownTree {
     const { client } = this;
     const loadIfConnected = (): void => {
       if (client.state === 'connected' || client.readOnly) load();
+      // It would seem to be about this outage.
+      else if (this.#actionProblem === this.#droppedText) this.#actionProblem = null;
     };
     loadIfConnected();
     const stops = [client.on('state', loadIfConnected), client.on('readOnly', loadIfConnected)];
@@ -196,7 +199,7 @@ export class TreeState implements ShownTree {
 
   /** Replaces "may or may not have been applied". */
   showDropped(path: string): void {
-    this.#actionProblem = describeDroppedWrite(path);
+    this.#actionProblem = this.#droppedText = describeDroppedWrite(path);
   }
 
   async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {

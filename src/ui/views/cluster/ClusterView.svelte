@@ -87,7 +87,7 @@
   );
   const note = $derived.by(() => {
     if (!isLive || needsRoomForFaults) return '';
-    if (isSlowed) return `Election messages really take ${SLOW_MESSAGE_MS / 1_000} s`;
+    if (isSlowed) return `Election messages are delayed by ${SLOW_MESSAGE_MS / 1_000} s`;
     return countText || 'Messages are shown slowed down';
   });
   const selected = $derived(

@@ -78,7 +78,12 @@ function findVoteStep(voters: readonly SnapshotServer[], snapshot: ClusterSnapsh
   if (latest?.type !== 'voteChanged') return findFirstVotes(voters);
   const { leader } = latest.vote;
   const sids = sidsOf(switches.filter(({ event }) => event.vote.leader === leader));
-  const words = { title: nameSwitch(leader, sids), detail: explainSwitch(latest) };
+  // A new connection repeats the last vote that was sent, which compares the logs as they were then.
+  const isLeftOver = Number(leader) === snapshot.leader?.sid;
+  const detail = isLeftOver
+    ? 'It has received a vote left over from the last election.'
+    : explainSwitch(latest);
+  const words = { title: nameSwitch(leader, sids), detail };
   return { stage: 'vote', words, focus: Number(leader) };
 }
 

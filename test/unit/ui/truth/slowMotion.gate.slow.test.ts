@@ -104,6 +104,18 @@ test('the headline tells each step of a slowed rejoin', async () => {
   expect(untruthsOf(room)).toEqual([]);
 });
 
+test('a returning leader’s vote for its successor is not explained by their logs', async () => {
+  const room = await openRoom();
+  room.close(2);
+  await room.settle();
+  const headlines = follow(room.page(1), ({ headline }) => headline);
+  await room.open(2);
+  await room.settle();
+  expect(headlines.filter((text) => text.includes('switches'))).toEqual([
+    'Server 2 switches its vote to server 3. It has received a vote left over from the last election.',
+  ]);
+});
+
 test.each([0, 1, 3, 5])(
   'every frame stays true if the winner closes during message %i',
   async (step) => {
@@ -134,7 +146,7 @@ async function catchUp(room: WatchedRoom, viewer: number, method: Method) {
   );
   await room.room.until(() => result !== undefined, 120_000);
   await room.room.run(1_000);
-  expect(control.faults.filter(({ isNotice }) => !isNotice)).toEqual([]);
+  expect(control.faults).toEqual([]);
   if (result instanceof Error) throw result;
   return result;
 }
