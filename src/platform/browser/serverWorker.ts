@@ -39,6 +39,8 @@ export class ServerWorker implements MemberServer {
   #resolveBroken = (_reason: string): void => {};
   #editors: readonly number[] | null = null;
   #isSlowed = false;
+  /** Why the current run has broken down. */
+  #breakdown: string | null = null;
 
   constructor(worker: Worker) {
     this.#worker = worker;
@@ -71,6 +73,7 @@ export class ServerWorker implements MemberServer {
   }
 
   start(options: ServerStartOptions): void {
+    this.#breakdown = null;
     void this.#reportFailure(this.#remote.start(options));
   }
 
@@ -174,9 +177,9 @@ export class ServerWorker implements MemberServer {
   #received(message: WorkerNotification, clock: PageClock): void {
     switch (message.kind) {
       case 'status':
-        return this.#handler?.status(message.status);
+        return this.#breakdown === null ? this.#handler?.status(message.status) : undefined;
       case 'stopped':
-        return this.#handler?.stopped(message.failure);
+        return this.#handler?.stopped(this.#breakdown ?? message.failure);
       case 'events':
         return this.#handler?.events(message.records, message.missedCount);
       case 'reconfigured':
@@ -202,6 +205,10 @@ export class ServerWorker implements MemberServer {
 
   #broke(reason: string): void {
     this.#resolveBroken(reason);
+    const isRunning = this.#breakdown === null;
+    this.#breakdown = reason;
+    // An uncaught error does not end a Worker, so its server would go on serving from an unknown state.
+    if (isRunning) this.fault({ type: 'crash' });
     this.#handler?.stopped(reason);
   }
 }

@@ -181,6 +181,9 @@ test('a user can start a server again after an uncaught error in its Worker', as
     });
   }
   await expect(page.getByTestId('standing')).toContainText('a fault for the test');
+  await expect
+    .poll(() => page.evaluate(() => globalThis.tabkeeper?.client.state))
+    .not.toBe('connected');
   await page.getByRole('button', { name: 'Start it again' }).click();
   await page.waitForFunction(() => Number(globalThis.tabkeeper?.status().epoch) >= 2);
   await serving(page);
