@@ -7,6 +7,7 @@
   import { formatSeatLink } from './seatLink.ts';
   import type { Replays } from '../../state/replays.svelte.ts';
   import { pageUrl } from '../../base/util/pageUrl.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import type { Hint, Hints } from '../../panels/guide/hints.svelte.ts';
   import {
     describeRecap,
@@ -71,7 +72,7 @@
   /** No label contains that of another button, which a program may look for by name. */
   function controlOf(
     action: HintAction,
-  ): { label: string } & ({ href: string } | { onclick: () => void }) {
+  ): ({ label: string } & ({ href: string } | { onclick: () => void })) | undefined {
     const { frames, server } = room;
     switch (action.kind) {
       case 'openTab':
@@ -91,6 +92,8 @@
           ? { label: 'Bring it back', href: formatSeatLink(server.shareUrl, action.sid) }
           : { label: 'Bring it back', onclick: () => frames.open(action.sid) };
       case 'slowMotion':
+        // On a phone the button would push the switch itself out of view.
+        if (pageSize.isNarrow) return undefined;
         return { label: 'Slow it down first', onclick: () => room.setSlowMotion(true) };
       case 'learn':
         return { label: 'Start learning', href: pageUrl('learn') };
@@ -124,7 +127,13 @@
       {control.label}
     </a>
   {:else if control !== undefined}
-    <button class="primary action" onclick={control.onclick}>{control.label}</button>
+    <!-- Slow motion is an option, and closing the tab is the step. -->
+    <button
+      class={['action', { primary: hint.action?.kind !== 'slowMotion' }]}
+      onclick={control.onclick}
+    >
+      {control.label}
+    </button>
   {/if}
   <span class="buttons">
     {#if step !== null && next !== null}

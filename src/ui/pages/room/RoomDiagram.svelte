@@ -15,6 +15,7 @@
   import { isSeatFree } from '../../base/util/isSeatFree.ts';
   import BridgeList from './BridgeList.svelte';
   import { spellNumber } from '../../views/headline/healthMessage.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import PastCard from './PastCard.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { formatSeatLink } from './seatLink.ts';
@@ -107,10 +108,15 @@
 
 {#snippet corner()}<PastCard onlive={() => cluster.playhead.live()} />{/snippet}
 
+<!-- Beside the switch for slow motion, a phone has room only for the icon. -->
+{#snippet addLabel()}<span class={{ 'visually-hidden': pageSize.isNarrow }}>
+    Add a server
+  </span>{/snippet}
+
 {#snippet actions()}
   {#if mayOpenSeats && room.faults.length === 0 && room.isOneWindow}
     <button class="ghost small" onclick={() => frames.openNext()} data-testid="add-server">
-      <Plus />Add a server
+      <Plus />{@render addLabel()}
     </button>
   {:else if mayOpenSeats && room.faults.length === 0}
     <a
@@ -123,7 +129,7 @@
         : 'Opens a tab that joins as an observer. With full control, its ⋯ menu makes it a voter.'}
       data-testid="add-server"
     >
-      <Plus />Add a server
+      <Plus />{@render addLabel()}
     </a>
   {/if}
   <SlowMotionSwitch {room} />
@@ -170,7 +176,7 @@
       padding-bottom: var(--space-1);
     }
 
-    span {
+    p span {
       display: none;
     }
   }

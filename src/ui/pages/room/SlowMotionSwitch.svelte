@@ -87,6 +87,17 @@
     white-space: nowrap;
   }
 
+  /* The headline names the step too. */
+  @container (width < 32rem) {
+    ol {
+      display: none;
+    }
+
+    button {
+      padding-inline: 0;
+    }
+  }
+
   li {
     padding: 0.125rem var(--space-2);
     border-radius: 1rem;

@@ -385,6 +385,16 @@
 
   /* A phone has room for one note. The legend also says that messages are slowed down. */
   @container (width < 29rem) {
+    .footer {
+      gap: var(--space-1);
+      padding-left: var(--space-2);
+    }
+
+    .footer > .row {
+      flex: 1 0 auto;
+      max-width: 60%;
+    }
+
     span + .usual,
     .count > span:has(+ :not(.usual)) {
       display: none;

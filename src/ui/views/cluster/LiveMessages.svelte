@@ -8,6 +8,7 @@
   import { prefersReducedMotion } from 'svelte/motion';
   import { explainMessage } from '../../../events/text/messageLabels.ts';
   import type { MessageRow } from '../../../events/timeline/rows.ts';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { frameBudget } from '../../base/scheduling/frameBudget.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { OnScreen } from '../../base/util/onScreen.ts';
@@ -88,7 +89,7 @@
 
   function noteOf({ shownCount, allCount }: MessageCounts): string {
     if (allCount - shownCount < MIN_OMITTED_COUNT) return '';
-    return frameBudget.isShort
+    return frameBudget.isShort && !pageSize.isNarrow
       ? `Showing ${shownCount} of ${allCount} messages a second (this machine is busy)`
       : `Showing ${shownCount} of ${allCount} messages a second`;
   }
