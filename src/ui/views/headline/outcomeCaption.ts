@@ -98,10 +98,11 @@ function describeReturn(
   snapshot: ClusterSnapshot,
 ): Outcome | null {
   const { leader, followers } = situation;
-  if (followers.find((one) => one.sid === sid)?.history.cause?.kind !== 'joined') return null;
   const catchUp = describeCatchUp(situation, snapshot);
-  const about = { sids: [sid], why: WHY_JOINING };
+  // Whatever its cause: a server can also find the leader by votes that are left over from the election.
   if (catchUp?.sids?.includes(sid) === true) return catchUp;
+  if (followers.find((one) => one.sid === sid)?.history.cause?.kind !== 'joined') return null;
+  const about = { sids: [sid], why: WHY_JOINING };
   if (isNew !== true) return { ...about, detail: `Server ${sid} is back, and follows it.` };
   return sid > leader.sid
     ? { ...about, detail: `Server ${sid} came later, and ids count only in an election.` }

@@ -116,6 +116,18 @@ test('a returning leader’s vote for its successor is not explained by their lo
   ]);
 });
 
+test('a server that returns on left-over votes is said to be back', async () => {
+  const room = await openRoom();
+  room.close(2);
+  await room.settle();
+  await room.write(1, 'missed');
+  await room.open(2);
+  await room.settle();
+  const { snapshot, headline } = room.page(1).read();
+  expect(snapshot.servers[1]?.history.cause?.kind).toBe('elected');
+  expect(headline).toContain('Server 2 caught up: it received the write to /missed.');
+});
+
 test.each([0, 1, 3, 5])(
   'every frame stays true if the winner closes during message %i',
   async (step) => {
