@@ -165,7 +165,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   reportLookingSid(sid: Sid, vote: Vote): void {
     if (!this.#isDialling(sid)) return;
     const round = this.#vote.electionEpoch;
-    // A vote from an earlier round is stale, unless the server has restarted and counts its rounds anew.
+    // A vote from an earlier round is stale, unless the server has restarted, which resets its round.
     if (vote.electionEpoch < round && !this.#leaderMayHaveRestarted) return;
     if (vote.id !== sid) this.end(`server ${sid} now votes for server ${vote.id}`);
     else if (vote.electionEpoch !== round) this.end(`server ${sid} has started another election`);
