@@ -99,10 +99,11 @@ export class PendingDials {
       dial.connection.destroy();
       cancelled(this.#remove(sid).connection);
     };
-    const leftMs = dial.startedMs + QUICK_DIAL_MS - clock.now();
-    if (leftMs <= 0) return cancel();
+    const setDeadline = (deadline: Timer): void => void this.#dials.set(sid, { ...dial, deadline });
+    const leftMs = Math.max(0, dial.startedMs + QUICK_DIAL_MS - clock.now());
     dial.deadline.cancel();
-    this.#dials.set(sid, { ...dial, deadline: clock.after(leftMs, cancel) });
+    // A busy process may not have seen yet that the dial has succeeded, so pending events come first.
+    setDeadline(clock.after(leftMs, () => setDeadline(clock.soon(cancel))));
   }
 
   cancelAll(): void {
