@@ -25,7 +25,13 @@ const SERVERS = [1, 2, 3];
 function usedBytes(path: string): number {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory() !== true) return (stats?.blocks ?? 0) * 512;
-  return readdirSync(path).reduce((sum, name) => sum + usedBytes(join(path, name)), 0);
+  try {
+    return readdirSync(path).reduce((sum, name) => sum + usedBytes(join(path, name)), 0);
+  } catch (error) {
+    // The server has just purged the folder.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
+    throw error;
+  }
 }
 
 const listOpenFiles = (): string[] =>
@@ -34,14 +40,14 @@ const listOpenFiles = (): string[] =>
     .filter(existsSync)
     .map((path) => readlinkSync(path));
 
-/** Does what `zkCleanup.sh` does beside a running server. */
+/** Does what `zkCleanup.sh` does beside a running server, which may be purging the same files. */
 function cleanUp(folder: string): void {
   const { snapshots, logs } = readDirectory(
     readdirSync(folder).map((name) => ({ name, sizeBytes: 0 })),
   );
   const needed = snapshots[2] === undefined ? logs : logsFrom(logs, snapshots[2].zxid);
   for (const { name } of [...snapshots.slice(3), ...logs.filter((log) => !needed.includes(log))])
-    rmSync(join(folder, name));
+    rmSync(join(folder, name), { force: true });
 }
 
 it.runIf(existsSync(DESCRIPTORS))(
