@@ -421,5 +421,6 @@ test('a part of the page that fails to load reports it, and the rest keeps worki
   await serving(page);
   await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(page.getByTestId('members')).toBeVisible();
+  await expect(page.getByTestId('standing')).toHaveAttribute('data-standing', 'serving');
   expect((await status(page)).serving).toBe(true);
 });

@@ -44,6 +44,19 @@ test('a slowed re-election shows a vote change, the new epoch and the synchroniz
   await expect(page.getByText(/in slow motion/).first()).toBeVisible();
 });
 
+test('on a phone, the guide makes room for a slowed election', async ({ context, appUrl }) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await page.setViewportSize({ width: 370, height: 680 });
+  await expect(page.getByTestId('hint')).toBeVisible();
+  await page.getByTestId('slow-motion').click();
+  await expect.poll(() => leader.evaluate(() => tabkeeper?.slowMotion())).toBe(true);
+  await closeTab(leader);
+  await expect(page.getByTestId('why-now')).toContainText('proposes epoch 2', { timeout: 20_000 });
+  expect(await page.getByTestId('hint').count()).toBe(0);
+  await expect(page.getByTestId('why-now')).toBeInViewport({ ratio: 1 });
+  await expect(page.getByTestId('hint')).toBeVisible({ timeout: 20_000 });
+});
+
 test('a test can switch slow motion on, and Heal does not end it', async ({ context, appUrl }) => {
   const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
   const settings = () =>

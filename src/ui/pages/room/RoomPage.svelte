@@ -28,6 +28,10 @@
   const readFacts = watchOwnFacts(server, () => room === null);
   const own = $derived(describeOwnServer(room?.snapshot.room ?? readFacts()));
   const { role } = $derived(own);
+  const standing = $derived.by(() => {
+    if (role === null) return 'stopped';
+    return own.status.serving ? 'serving' : undefined;
+  });
   /** Invite can be pressed before its code has loaded. */
   let wantsInvite = $state(false);
   const hints = $derived(views === null ? null : new views.Hints(server));
@@ -79,6 +83,7 @@
       message={{ title: `This tab is server ${server.sid}.` }}
       voterCount={server.voterCount}
       members={hasLoadFailed ? readFacts().members : undefined}
+      standing={hasLoadFailed ? standing : undefined}
     >
       {#if hasLoadFailed}<LoadError />{/if}
     </RoomPlaceholder>

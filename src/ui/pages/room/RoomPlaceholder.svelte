@@ -11,11 +11,13 @@
     voterCount: number;
     /** What the servers report. Set only if the views have failed to load, since those would draw it differently. */
     members?: readonly Member[] | undefined;
+    /** Set with `members`, if this server's own status is enough to tell. */
+    standing?: 'serving' | 'stopped' | undefined;
     /** Notices below the headline. */
     children: Snippet;
   }
 
-  const { message, voterCount, members, children }: Props = $props();
+  const { message, voterCount, members, standing, children }: Props = $props();
 
   const TAB_LABELS = ['Data', 'Messages', 'Events', 'Console', 'Storage'];
 
@@ -33,7 +35,7 @@
 
 <div class={['layout', { narrow: pageSize.isNarrow }]}>
   <section class="panel cluster" aria-label="Cluster">
-    <div>
+    <div data-testid={members && 'standing'} data-standing={standing}>
       <p class="headline" role="status"><strong>{message.title}</strong> {message.detail}</p>
       {@render children()}
     </div>

@@ -14,6 +14,7 @@
   import type { Tab } from '../../base/design/tab.ts';
   import EventList from '../../views/explain/EventList.svelte';
   import Headline from '../../views/headline/Headline.svelte';
+  import { findSlowMotionStep } from '../../views/headline/slowMotionStep.ts';
   import type { Hints } from '../../panels/guide/hints.svelte.ts';
   import HistoryDialog from '../../panels/history/HistoryDialog.svelte';
   import type { HistoryStart } from '../../panels/history/historyState.svelte.ts';
@@ -86,6 +87,8 @@
   const hint = $derived(
     room.advice !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
   );
+  /** Below the headline, the guide would push a slowed election out of view. */
+  const isSlowedStep = $derived(findSlowMotionStep(room.snapshot) !== null);
   const mayEdit = $derived(server.right !== 'watch' || !room.viewersCannotEdit);
   const { isOnProjector } = $derived(pageSize);
   const isInFrame = (sid: number): boolean => room.frames.stateOf(sid) === 'running';
@@ -296,7 +299,7 @@
     </div>
   {/snippet}
   {#snippet guide(isBeside: boolean)}
-    {#if hint !== null || (isBeside && hints.isOn && !room.isPastShown)}
+    {#if isBeside ? hint !== null || (hints.isOn && !room.isPastShown) : hint !== null && !isSlowedStep}
       <HintCard
         {hint}
         {hints}
