@@ -215,6 +215,16 @@ const TABLE = {
     cause: 'It was written under a higher limit, or the file is damaged.',
     remedy: `Set -Djute.maxbuffer above the length in the error, on every server. If that length is absurd, the file is damaged. ${REBUILD}`,
   },
+  blankLog: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [STARTING, /the last log, holds only zeros/],
+    title: '{servers} could not start: the last transaction log holds only zeros.',
+    cause:
+      'Tabkeeper 1.4.0 and older could leave such a file on a full disk, and then nothing is lost. If the disk has erased it, its transactions are gone.',
+    remedy:
+      'Move the log that the error names out of version-2. In an ensemble, first wait until the other servers have a leader.',
+  },
   damagedData: {
     kind: 'failedStart',
     certainty: 'likely',

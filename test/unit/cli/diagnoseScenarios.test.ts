@@ -411,6 +411,37 @@ describe('the logs of our own servers show', () => {
   });
 });
 
+describe('servers that are stopped on request', () => {
+  async function findingAfter(stopped: readonly number[], returning: readonly number[]) {
+    const ensemble = await healthy();
+    for (const sid of stopped) await ensemble.stop(sid);
+    await ensemble.simulation.sleep(40_000);
+    ensemble.start(...returning);
+    await ensemble.simulation.sleep(5_000);
+    return ensemble.finding();
+  }
+
+  test('are all named, also those that stop after the quorum is lost', async () => {
+    const { summary } = await findingAfter([1, 2, 3], [1, 2, 3]);
+    expect(summary).toBe('Servers 1, 2 and 3 were restarted at the same time.');
+  });
+
+  test('and stay down leave nobody serving, and have to be started', async () => {
+    const { summary, causes } = await findingAfter([1, 2], []);
+    expect(summary).toBe(
+      'The logs end with no server serving clients. Servers 1 and 2 were gone at the same time.',
+    );
+    expect(causes[0]?.text).toContain('They were stopped on request.');
+    expect(causes[0]?.remedy).toMatch(/^Start the servers that are still down/);
+  });
+
+  test('are not suspected of a crash', async () => {
+    expect((await findingAfter([1], [])).causes).toMatchObject([
+      { kind: 'stoppedServer', text: expect.stringContaining('stopped on request') },
+    ]);
+  });
+});
+
 test('our own logs show an expired session, and the two owners of its lock', async () => {
   const ensemble = await healthy();
   const { simulation } = ensemble;

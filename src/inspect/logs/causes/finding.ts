@@ -180,11 +180,13 @@ function isNobodyServing(
   { outages }: Availability,
   causes: readonly Cause[],
 ): boolean {
+  const staysDown = ({ kind, span }: Cause): boolean =>
+    kind === 'stoppedServer' || (kind === 'overlappingRestarts' && span.toMs >= log.endMs);
   const down = log.lanes.filter(
     (lane) =>
       outages.some((each) => each.lane === lane && each.end === 'endOfLog') ||
       log.entriesOf(lane).at(-1)?.event.type === 'stopped' ||
-      causes.some(({ kind, servers }) => kind === 'stoppedServer' && servers.includes(lane.server)),
+      causes.some((cause) => staysDown(cause) && cause.servers.includes(lane.server)),
   );
   const voters = down.filter(({ myid }) => !log.lacksVote(myid, log.endMs));
   const voterCount = log.voterCountAt(log.endMs);

@@ -3,7 +3,13 @@
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
-import { createLineClue, createGeneralClue, formatClueSeconds, formatLaneNames } from './clues.ts';
+import {
+  capitalized,
+  createLineClue,
+  createGeneralClue,
+  formatClueSeconds,
+  formatLaneNames,
+} from './clues.ts';
 import { sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
 import { isRetired, SHUTDOWN_MS } from './maintenance.ts';
@@ -47,7 +53,8 @@ export function diagnoseOverlappingRestarts(
   // A server counts once, even if several of its own absences overlap, as in a crash loop.
   const lastToEnd = new Map<ServerLane, Absence>();
   let coveredMs = -Infinity;
-  for (const latest of [...absences].sort((one, other) => one.fromMs - other.fromMs)) {
+  const sorted = [...absences].sort((one, other) => one.fromMs - other.fromMs);
+  for (const [at, latest] of sorted.entries()) {
     if (latest.toMs > (lastToEnd.get(latest.lane)?.toMs ?? -Infinity))
       lastToEnd.set(latest.lane, latest);
     const together = log.lanes
@@ -63,6 +70,14 @@ export function diagnoseOverlappingRestarts(
       ({ lane, spans }) =>
         together.every((each) => each.lane !== lane) && spans.overlaps(latest.fromMs, toMs),
     );
+    // Servers that stop after the quorum is lost belong to the same outage.
+    for (let next = at + 1; ; next++) {
+      const later = sorted[next];
+      if (later === undefined || later.fromMs >= toMs) break;
+      if (hasKnownStop(later) && together.every(({ lane }) => lane !== later.lane))
+        together.push(later);
+    }
+    together.sort((one, other) => one.lane.server - other.lane.server);
     causes.push(causeOf(together, { fromMs: latest.fromMs, toMs }, causedOutage, log));
   }
   return causes;
@@ -80,20 +95,17 @@ function causeOf(
 ): Cause {
   const lost = between(log.of('leadershipEnded'), fromMs - NOTICE_MARGIN_MS, toMs);
   const isBack = together.every(({ start }) => start !== null);
-  const names = together.map(({ lane }) => lane.name.replace('Server', 'server'));
+  const names = capitalized(formatLaneNames(together.map(({ lane }) => lane)));
   return {
     kind: 'overlappingRestarts',
     certainty: isBack && causedOutage && together.every(hasKnownStop) ? 'certain' : 'likely',
-    title: `${names.join(' and ')} were ${isBack ? 'restarted' : 'gone'} at the same time.`.replace(
-      /^s/,
-      'S',
-    ),
+    title: `${names} were ${isBack ? 'restarted' : 'gone'} at the same time.`,
     text: `For ${formatClueSeconds(toMs - fromMs)}, too few servers ran to form a quorum, so no client could write. ${
       together.every(({ shutDown }) => shutDown !== null)
         ? 'They were stopped on request.'
         : 'The logs do not distinguish a shutdown from a crash.'
     }`,
-    remedy: 'Restart one server at a time, and wait until it follows the leader again.',
+    remedy: `${isBack ? '' : 'Start the servers that are still down. '}Restart one server at a time, and wait until it follows the leader again.`,
     servers: together.map(({ lane }) => lane.server),
     span: { fromMs, toMs },
     evidence: [
@@ -147,13 +159,19 @@ function absencesOf(lane: ServerLane, log: MergedLog): readonly Absence[] {
     const fromMs = shutDown?.atMs ?? noticed?.atMs ?? silence?.toMs ?? start.atMs;
     return [{ lane, fromMs, toMs: back?.atMs ?? start.atMs, start, noticed, shutDown }];
   });
-  const last = own.at(-1);
-  const noticed = last === undefined ? null : firstLoss(losses, log.endOf(lane), Infinity);
+  const noticed = own.length === 0 ? null : firstLoss(losses, log.endOf(lane), Infinity);
   if (noticed === null) return restarts;
+  const shutDown = findLastShutdown(lane, log);
   return [
     ...restarts,
-    { lane, fromMs: noticed.atMs, toMs: log.endMs, start: null, noticed, shutDown: null },
+    { lane, fromMs: noticed.atMs, toMs: log.endMs, start: null, noticed, shutDown },
   ];
+}
+
+/** The line with which a log ends if its server was stopped on request. */
+function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence | null {
+  const last = log.entriesOf(lane).at(-1);
+  return last?.event.type === 'shutDown' ? last : null;
 }
 
 /** The entries in which other servers see their connection to this one close. */
@@ -229,14 +247,18 @@ export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]):
     const unknownChange = log.members?.changes.findLast(
       ({ isKnown, atMs }) => !isKnown && atMs < noticed.atMs,
     );
+    const wasRequested = findLastShutdown(lane, log) !== null;
     return [
       {
         kind: 'stoppedServer',
         certainty: unknownChange === undefined ? 'likely' : 'possible',
         title: `${lane.name} stopped and did not come back.`,
-        text: 'Its connections closed and its log ends. ZooKeeper logs nothing when it is shut down or killed.',
-        remedy:
-          'Start it again. Look up the exit reason with kubectl describe pod, journalctl or dmesg.',
+        text: wasRequested
+          ? 'It was stopped on request, and its log ends there.'
+          : 'Its connections closed and its log ends. ZooKeeper logs nothing when it is shut down or killed.',
+        remedy: wasRequested
+          ? 'Start it again.'
+          : 'Start it again. Look up the exit reason with kubectl describe pod, journalctl or dmesg.',
         servers: [lane.server],
         span: computeTimeSpan([noticed]),
         evidence: [

@@ -125,7 +125,7 @@ test('overlapping restarts leave no quorum', async () => {
     ],
   );
   expect(first(incident)).toBe(
-    'certain overlappingRestarts: Server 1 and server 2 were restarted at the same time.',
+    'certain overlappingRestarts: Servers 1 and 2 were restarted at the same time.',
   );
 });
 

@@ -87,6 +87,7 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     unloadable('java.io.IOException: Found null in /data/version-2/currentEpoch'),
   ],
   oversizedRecord: [unloadable('java.io.IOException: Unreasonable length = 7340032')],
+  blankLog: [unloadable('log.34, the last log, holds only zeros.')],
   damagedData: [unloadable('java.io.EOFException'), exit('java.io.IOException: CRC check failed')],
   jaas: [
     exit(
