@@ -76,7 +76,8 @@ const SYNTAX: Readonly<Record<FaultVerb, Syntax<Fault>>> = {
     },
   },
   slow: {
-    usage: 'slow 1 2 50 (milliseconds), or slow 0x... 50 for a session (not in the lab)',
+    usage:
+      'slow 1 2 50 (milliseconds, at most 60000), or slow 0x... 50 for a session (not in the lab)',
     parse: (words, servers) => {
       const latencyMs = Number(words.at(-1));
       if (!(latencyMs >= 0 && latencyMs <= MAX_LATENCY_MS)) return null;

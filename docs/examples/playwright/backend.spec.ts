@@ -64,7 +64,7 @@ async function silenceTheHolder(ensemble: TabEnsemble, program: string) {
   const second = await startBackend(hosts, program);
 
   await ensemble.holdClient(stat.ephemeralOwner);
-  await ensemble.waitForEvent('session.expired', { sessionId: stat.ephemeralOwner });
+  await ensemble.waitForEvent('session.closed', { sessionId: stat.ephemeralOwner });
   await expect.poll(second.role, SLOW).toBe('active');
   return { first, second };
 }

@@ -365,8 +365,8 @@ export class TabEnsemble extends TabFaults {
   }
 
   /**
-   * Ends all faults and failpoints, reopens closed tabs, ends the sessions of {@link connect} and clears the events.
-   * Persistent znodes and voters stay.
+   * Ends all faults, failpoints and slow motion, reopens closed tabs, ends the sessions of {@link connect} and clears the
+   * events. Persistent znodes and voters stay.
    */
   reset(): Promise<void> {
     return reportStep('Reset the ensemble', async () => {
@@ -381,6 +381,10 @@ export class TabEnsemble extends TabFaults {
         ({ tabs }) => tabs.length === this.tabs.length,
       );
       await waitForTransport(this.#room, this.#options.transport);
+      const [first] = this.tabs;
+      // The page of an older release has no slow motion.
+      if ((await first?.evaluate(() => globalThis.tabkeeper?.slowMotion?.())) === true)
+        await this.setSlowMotion(false);
       await this.#bridge?.closeSessions();
       await this.clearEvents();
     });
