@@ -1,21 +1,22 @@
-/** Records the README's animation: three tabs side by side, a write, a failover, and its replay in one of them. */
+/** Records the README's animation: three tabs side by side, and a failover in slow motion as one of them shows it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
-import { create, openRoom, SCREENSHOT_OPTIONS, waitForHeadline } from './room.mjs';
+import {
+  create,
+  openRoom,
+  SCREENSHOT_OPTIONS,
+  waitForHeadline,
+  waitUntilServing,
+} from './room.mjs';
 
 const PATH = 'docs/images/failover.gif';
-const TAB = { width: 370, height: 680 };
+const TAB = { width: 370, height: 720 };
 /** One tab in the place of all three. */
 const WIDE_TAB = { width: 3 * (TAB.width + 2) + 2 * 14 - 2, height: TAB.height };
-/** The moments of each replay step's movement that become frames. */
-const MOVE_FRAMES_MS = [100, 260, 420, 580];
-const READING_MS = 2_700;
 const FRAME_MS = 160;
-/** A step that took more frames than this is played faster. */
-const MAX_STEP_FRAME_COUNT = 10;
-/** How long the result of each step stays. */
+/** How long a still picture, or the first frame of a new headline, stays. */
 const HOLD_MS = 2_200;
 /** The last palette entry marks the pixels that are the same as in the previous frame. */
 const UNCHANGED = 255;
@@ -23,25 +24,36 @@ const FONT = 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-nor
 
 export async function recordAnimation(context) {
   const { tabs, leader, followers } = await openRoom(context);
-  for (const tab of tabs) await tab.setViewportSize(TAB);
-  const leaderIndex = tabs.indexOf(leader);
+  const [watched] = followers;
   const frames = [];
-  const everyTab = (wait) => Promise.all(tabs.filter((tab) => tab !== null).map(wait));
-  const shows = (name) => everyTab((tab) => tab.getByRole('treeitem', { name }).waitFor());
-  const step = async (caption, action) => frames.push(...(await record(tabs, caption, action)));
+  const everyTab = (action) => Promise.all(tabs.filter((tab) => !tab.isClosed()).map(action));
+  const still = async (caption) => {
+    await everyTab((tab) => tab.setViewportSize(TAB));
+    // The last messages have to arrive.
+    await delay(2_000);
+    frames.push({ caption, delayMs: HOLD_MS, windows: await Promise.all(tabs.map(captureTab)) });
+  };
 
+  await create(watched, '/hello', 'world');
+  await watched.getByTestId('slow-motion').click();
+  await watched.getByTestId('slow-motion').blur();
+  await watched.mouse.move(0, 0);
+  await everyTab((tab) => tab.getByRole('treeitem', { name: 'hello' }).waitFor());
   await everyTab((tab) => waitForHeadline(tab, 'is the leader'));
-  await step('Three browser tabs, three ZooKeeper servers', () => shows('zookeeper'));
-  await step('Write in one tab, and all three have it', async () => {
-    await create(followers[0], '/hello', 'world');
-    await shows('hello');
-  });
-  tabs[leaderIndex] = null;
-  await step('Close the leader’s tab, and the others elect a new one', async () => {
+  await still('Three tabs, three ZooKeeper servers, in slow motion');
+
+  await watched.setViewportSize(WIDE_TAB);
+  await delay(1_000);
+  const caption = 'Close the leader’s tab, and watch the real election';
+  frames.push({ caption, delayMs: HOLD_MS, windows: [await captureTab(watched)] });
+  const failOver = async () => {
     await leader.close({ runBeforeUnload: true });
-    await everyTab((tab) => waitForHeadline(tab, 'took over'));
-  });
-  frames.push(...(await recordReplay(followers[0], 'Then watch the election, step by step')));
+    await watched.getByTestId('watch-election').waitFor({ state: 'hidden' });
+    await watched.getByTestId('watch-election').waitFor();
+    await everyTab((tab) => waitUntilServing(tab));
+  };
+  frames.push(...(await record(watched, caption, failOver())));
+  await still('There is a new leader, and the data is still there');
 
   await everyTab((tab) => tab.close());
   const gif = encodeGif(await compose(await context.newPage(), frames));
@@ -49,46 +61,25 @@ export async function recordAnimation(context) {
   console.log(`${PATH} (${frames.length} frames, ${Math.round(gif.length / 1024)} KiB)`);
 }
 
-/** Takes screenshots of the open tabs while the action runs, and until its messages have arrived. */
-async function record(tabs, caption, action) {
+/** Takes screenshots until the action ends. Playback pauses at each new headline, so that it can be read. */
+async function record(tab, caption, action) {
   const frames = [];
-  const done = action().then(() => delay(1_200, true));
+  const done = action.then(() => true);
+  const readHeadline = () => tab.getByTestId('why-now').innerText();
+  const seen = new Set([await readHeadline()]);
   for (let isDone = false; !isDone;) {
     const next = Promise.race([done, delay(FRAME_MS, false)]);
-    frames.push({ caption, delayMs: FRAME_MS, windows: await Promise.all(tabs.map(captureTab)) });
+    const headline = await readHeadline();
+    const delayMs = seen.has(headline) ? FRAME_MS : HOLD_MS;
+    seen.add(headline);
+    frames.push({ caption, delayMs, windows: [await captureTab(tab)] });
     isDone = await next;
-  }
-  const stride = Math.ceil(frames.length / MAX_STEP_FRAME_COUNT);
-  const last = { caption, delayMs: HOLD_MS, windows: await Promise.all(tabs.map(captureTab)) };
-  return [...frames.filter((_, index) => index % stride === 0), last];
-}
-
-/** Steps through the replay, and sets the time of its animations, so that a slow machine gets the same frames. */
-async function recordReplay(tab, caption) {
-  const frames = [];
-  await tab.setViewportSize(WIDE_TAB);
-  await tab.getByTestId('watch-election').click();
-  await tab.getByTestId('play').click();
-  await tab.mouse.move(0, 0);
-  for (const step of await tab.getByTestId('replay-step').all()) {
-    const animations = await step.evaluateHandle(async (button) => {
-      button.click();
-      await new Promise(globalThis.requestAnimationFrame);
-      const started = document.getAnimations();
-      for (const animation of started) animation.pause();
-      return started;
-    });
-    for (const atMs of [...MOVE_FRAMES_MS, READING_MS]) {
-      await animations.evaluate((all, ms) => all.forEach((each) => (each.currentTime = ms)), atMs);
-      const delayMs = atMs === READING_MS ? READING_MS : FRAME_MS;
-      frames.push({ caption, delayMs, windows: [await captureTab(tab)] });
-    }
   }
   return frames;
 }
 
 async function captureTab(tab) {
-  if (tab === null) return null;
+  if (tab.isClosed()) return null;
   const image = await tab.screenshot(SCREENSHOT_OPTIONS);
   const [title, icon] = await tab.evaluate(() => [
     document.title,
