@@ -33,8 +33,14 @@ test('a slowed re-election shows a vote change, the new epoch and the synchroniz
     await recordTexts(page, 'why-now'),
     await recordTexts(page, 'message'),
   ];
+  await page.setViewportSize({ width: 1140, height: 720 });
   await closeTab(leader);
   await expect(page.getByTestId('election-stage')).toBeVisible();
+  const stages = await page.getByTestId('election-stage').boundingBox();
+  const toggle = await page.getByTestId('slow-motion').boundingBox();
+  expect(stages?.y, 'the stages are on the line of the switch').toBeLessThan(
+    (toggle?.y ?? 0) + (toggle?.height ?? 0),
+  );
   await expect(page.getByTestId('watch-election')).toBeVisible({ timeout: 20_000 });
   expect(await headlines()).toMatch(
     /vote for themselves.*switches its vote.*proposes epoch 2.*took over/s,
@@ -57,7 +63,10 @@ test('on a phone, the guide makes room for a slowed election', async ({ context,
   await expect(page.getByTestId('hint')).toBeVisible({ timeout: 20_000 });
 });
 
-test('a test can switch slow motion on, and Heal does not end it', async ({ context, appUrl }) => {
+test('a test can switch slow motion on, and reset ends it but Heal does not', async ({
+  context,
+  appUrl,
+}) => {
   const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
   const settings = () =>
     Promise.all(ensemble.tabs.map((tab) => tab.evaluate(() => tabkeeper?.slowMotion())));
@@ -65,6 +74,9 @@ test('a test can switch slow motion on, and Heal does not end it', async ({ cont
   await ensemble.fault('heal');
   expect(await settings()).toEqual([true, true, true]);
   await ensemble.setSlowMotion(false);
+  expect(await settings()).toEqual([false, false, false]);
+  await ensemble.setSlowMotion(true);
+  await ensemble.reset();
   expect(await settings()).toEqual([false, false, false]);
 });
 

@@ -88,7 +88,7 @@
   }
 
   /* The headline names the step too. */
-  @container (width < 32rem) {
+  @container (width < 36rem) {
     ol {
       display: none;
     }

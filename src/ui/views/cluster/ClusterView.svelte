@@ -383,6 +383,13 @@
     text-align: end;
   }
 
+  /* The list of a slowed election's stages takes the notes' place. On a second line it would make the diagram jump. */
+  @container (36rem <= width < 50rem) {
+    .footer:has(:global(ol)) .count {
+      display: none;
+    }
+  }
+
   /* A phone has room for one note. The legend also says that messages are slowed down. */
   @container (width < 29rem) {
     .footer {
