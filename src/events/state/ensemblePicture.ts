@@ -421,10 +421,13 @@ export class EnsemblePicture {
       before === undefined
         ? seat?.presence === 'here' && this.servers.has(sid)
         : before.state !== null;
+    // It no longer reports a state, so it has died without an event, or this tab has lost it.
+    const hasEnded = wasRunning && seat?.state === null;
+    // The old seat may be all that is known of its last role.
+    if (hasEnded) this.#remove(sid);
     if (seat === null) this.seats.delete(sid);
     else this.seats.set(sid, seat);
-    // Its tab is still present but no longer reports a state, so the server process died without an event.
-    if (wasRunning && seat?.state === null) this.#stop(sid);
+    if (hasEnded) this.#stop(sid);
   }
 
   #readLink(sid: number, peer: number, { state, via, relayed = false, reason }: LinkPicture): void {

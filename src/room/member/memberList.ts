@@ -23,6 +23,7 @@ export class MemberList {
   readonly #departed = new Map<number, Member['presence']>();
   /** Since when others have reported a link to each voter that this tab takes for gone. */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
+  #overdue: readonly number[] = [];
 
   constructor(sid: number, session: RoomSession, events: EventLog) {
     this.#sid = sid;
@@ -72,6 +73,13 @@ export class MemberList {
     return found.length > 0;
   }
 
+  /** Updates {@link Member.isOverdue}. Returns whether the list has changed. */
+  findOverdueLinks(nowMs: number): boolean {
+    const before = this.#overdue;
+    this.#overdue = this.#session.links.listOverdue(nowMs);
+    return this.#overdue.join() !== before.join();
+  }
+
   #listPresent(): ReadonlyMap<number, RosterMember> {
     const here = new Map<number, RosterMember>();
     for (const member of this.#session.roster.members.values()) {
@@ -110,6 +118,7 @@ export class MemberList {
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
       ...readStatus(report && { ...report, sessions }),
+      ...(this.#overdue.includes(sid) && { isOverdue: true }),
       outline,
       links,
       leader: report?.leader,

@@ -52,6 +52,8 @@ export interface Member extends KnownStatus {
   readonly clientCount: number;
   /** The peer link to this server. Null for this tab's own server and for absent servers. */
   readonly link: LinkStatus | null;
+  /** Its link has fallen silent together with another one, and is up only because its timeout is longer. */
+  readonly isOverdue?: boolean;
   /** Its own peer links to the voters. Older versions do not report them. */
   readonly links?: readonly ReportedLink[] | undefined;
 }

@@ -63,6 +63,8 @@ interface Linked {
 
 /** A voter can forward an observer's sessions before this tab has met that observer, so they need a limit of their own. */
 const MAX_FORWARDED_TAB_COUNT = 128;
+/** Two keep-alive intervals. */
+const OVERDUE_MS = 1_000;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
@@ -72,6 +74,8 @@ export class LinkManager {
   #sid: number | null = null;
   readonly #stalls = new StallDetector();
   readonly #lateness = new KeepAliveGapTracker();
+  /** When the link that most recently fell silent was last heard. */
+  #silencedMs = -Infinity;
   /** No signals are sent or handled, because the tab has left or simulates a frozen one. */
   isMuted = false;
   /** Of our own server, for the next keep-alives. */
@@ -164,6 +168,15 @@ export class LinkManager {
     return linked?.pair.forecastTimeout(this.#world.clock.now()) ?? null;
   }
 
+  /** The servers whose links have fallen silent together with another link, but have not timed out yet. */
+  listOverdue(nowMs: number): readonly number[] {
+    const isOverdue = ({ state, heardMs }: LinkPair): boolean =>
+      state === 'up' &&
+      nowMs - heardMs >= OVERDUE_MS &&
+      Math.abs(heardMs - this.#silencedMs) <= OVERDUE_MS;
+    return [...this.#links.values()].filter(({ pair }) => isOverdue(pair)).map(({ sid }) => sid);
+  }
+
   /** Called by the Worker's timer twice a second, with our server's report. */
   tick(report: ServerReport | null): void {
     const nowMs = this.#world.clock.now();
@@ -240,6 +253,7 @@ export class LinkManager {
       changed: (state, via, reason) => {
         const linked = this.#links.get(tab);
         if (linked !== undefined && state === 'up') linked.sent = new SentExtras();
+        if (linked !== undefined && state === 'silent') this.#silencedMs = linked.pair.heardMs;
         this.#world.linkChanged(tab, sid, state, via, reason);
       },
     };

@@ -159,6 +159,11 @@ export class LinkPair {
     return { timeoutMs, leftMs: Math.max(0, heardMs + timeoutMs - nowMs) };
   }
 
+  /** When the other tab was last heard, however much silence has been forgiven since. */
+  get heardMs(): number {
+    return this.#timeout?.heardMs ?? this.#active?.lastHeardMs ?? -Infinity;
+  }
+
   /** Restarts the silence timeout after this page itself was stalled. */
   forgiveSilence(nowMs: number): void {
     if (this.#active !== null) this.#active.lastHeardMs = nowMs;

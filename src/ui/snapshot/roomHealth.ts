@@ -33,7 +33,9 @@ type QuorumRemedy =
 
 /** Why the servers that a quorum needs are missing. */
 type Absence =
-  /** Their tabs are closed or do not respond. */
+  /** Their tabs are open as far as this tab knows, but it hears nothing from them. */
+  | { readonly kind: 'silent' }
+  /** Their tabs are closed, or some of them do not respond. */
   | {
       readonly kind: 'away';
       readonly isSharingOff: boolean;
@@ -240,9 +242,10 @@ function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
   const { isSharingOff = false } = circumstances;
   const unknown = away.filter(({ disk }) => disk === 'unknown').map(({ sid }) => sid);
-  const cause: Absence = mayResume
-    ? (blameNetwork(circumstances) ?? { kind: 'away', isSharingOff, unused: unknown })
-    : { kind: 'wiped' };
+  const absence: Absence = away.every(({ presence }) => presence === 'silent')
+    ? { kind: 'silent' }
+    : { kind: 'away', isSharingOff, unused: unknown };
+  const cause: Absence = mayResume ? (blameNetwork(circumstances) ?? absence) : { kind: 'wiped' };
   return { kind: 'lostData', ...shortage, sids, cause };
 }
 

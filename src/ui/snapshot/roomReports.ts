@@ -88,6 +88,7 @@ export function readReports(input: RoomInput, previous: Reports | null): Reports
   const members = input.members.map((member): Member => {
     const hasNoLinks = isMuted(self) || arrivals.get(Number(member.sid))?.awaits === 'ownLink';
     if (member.isSelf) return { ...member, leader: Number(status.leader) || undefined };
+    if (isOffline && member.isOverdue === true) return { ...member, presence: 'silent' };
     return hasNoLinks && member.presence === 'silent' && !isMuted(member.sid)
       ? { ...member, presence: 'here' }
       : member;
@@ -151,14 +152,15 @@ function hearsNoOtherBrowser(
 ): boolean {
   const remote = members.filter(({ isSelf, disk }) => !isSelf && disk !== 'here');
   const lost = remote.filter(
-    (one) => one.kind === 'participant' && isLost(one) && !isMuted(one.sid),
+    (one) =>
+      one.kind === 'participant' && (isLost(one) || one.isOverdue === true) && !isMuted(one.sid),
   );
   const local = members.filter((one) => !remote.includes(one) && !isGone(one));
   const isQuorum = (group: readonly Member[]): boolean =>
     membership.isQuorum(group.map(({ sid }) => sid));
   return (
     lost.length > 0 &&
-    !remote.some(({ link }) => link?.state === 'up') &&
+    !remote.some(({ link, isOverdue }) => link?.state === 'up' && isOverdue !== true) &&
     !isQuorum(local) &&
     ((circumstances.roomServerProblem ?? null) !== null || isQuorum(lost))
   );

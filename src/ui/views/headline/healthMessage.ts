@@ -124,6 +124,8 @@ function describeAbsence({ sids, cause }: Health<'lostData'>): string {
       return `Sharing is off, so other devices cannot reach this room. It waits for ${servers}: share it again, and open the link where they ran.`;
     case 'cutOff':
       return `The room server has lost contact with ${servers}, so new tabs cannot connect there. Check the network, and that the room is still shared.`;
+    case 'silent':
+      return `This tab hears nothing from ${servers}. Check the network, and that the other devices are awake. It reconnects by itself.`;
     case 'wiped':
       return `The data of ${servers} was deleted. Too few servers still have theirs, so this room cannot elect a leader again.`;
     case 'away': {

@@ -106,6 +106,13 @@ describe('without a leader', () => {
     expect(describeAdvice(alone)?.detail).toMatch(/awake, and that the room server runs/);
   });
 
+  it('a guest that hears nobody is not told to have their tabs reopened', () => {
+    const silent = { presence: 'silent', disk: 'elsewhere' } as const;
+    expect(describeAdvice(roomOf([{ isSelf: true }, silent, silent]))?.trouble?.text).toMatch(
+      /^This tab hears nothing from servers 2 and 3\. Check the network/,
+    );
+  });
+
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
     const found = roomOf([{}, free, free], { circumstances: { mayVote: false } });

@@ -360,6 +360,26 @@ test('a guest whose network drops says so, and afterwards reports no election', 
   expect(headlines.at(-1)).toBe('Server 2 is the leader. Servers 1 and 3 follow it.');
 });
 
+test.each([
+  ['watches', 4],
+  ['leads', 2],
+])('a guest that %s does not count on a link that only has a longer timeout', async (_, sid) => {
+  const room = new WatchedRoom(1);
+  for (let each = 1; each <= Math.max(3, sid); each++)
+    await room.open(each, { isGuest: each === sid });
+  room.close(3);
+  await room.settle();
+  // A new link starts with the longest timeout.
+  await room.open(3);
+  const texts = new Set<string>();
+  room.page(sid).listeners.add(({ headline }) => texts.add(headline));
+  room.room.network.setConnection(room.page(sid).tab.browser, 'offline');
+  await room.room.run(2_600);
+  expect(room.page(sid).screen.caption.topic).toBe('offline');
+  await room.room.run(10_000);
+  expect([...texts].join()).not.toContain('No quorum');
+});
+
 test('a leader that has lost both followers gets its advice before it steps down', async () => {
   const room = await openRoom();
   for (const sid of [1, 3]) room.close(sid);
