@@ -15,7 +15,7 @@ const EXCERPT_WORDS = { before: 8, after: 22 };
 const MIN_FUZZY_LENGTH = 6;
 /** A hit must contain most words of the query, so the filler words of a question would hide its answer. */
 const STOP_WORDS: ReadonlySet<string> = new Set(
-  'a an and are can do does for has have how i in is it mean my of on or s the to what when where which why with'.split(
+  'a an and are can do does for happens has have how i if in is it mean my of on or s the to what when where which why with'.split(
     ' ',
   ),
 );
@@ -58,8 +58,9 @@ function findExcerpt(text: string, terms: readonly string[]): SearchHit['excerpt
   };
 }
 
-/** MiniSearch's default would keep `key=value` and `<id>` as they are. */
-const tokenize = (text: string): string[] => text.match(/[\p{L}\p{N}]+/gu) ?? [];
+/** MiniSearch's default would keep `key=value` and `<id>` as they are. Most people type Wi-Fi without its hyphen. */
+const tokenize = (text: string): string[] =>
+  text.replaceAll(/\bwi-fi\b/gi, 'wifi').match(/[\p{L}\p{N}]+/gu) ?? [];
 
 /** A query of only stop words is kept, because it may be the start of a word: `is` for `isro`. */
 function dropStopWords(query: string): string {

@@ -41,6 +41,11 @@ it('finds a Java name by its words', () => {
   ]);
 });
 
+it('finds Wi-Fi with and without its hyphen', () => {
+  expect(findLinks('wifi').join()).toContain('#docs/sharing');
+  expect(findLinks('wifi')).toEqual(findLinks('Wi-Fi'));
+});
+
 it('ranks the guide and the lessons on TRUNC above the compatibility notes', () => {
   const links = findLinks('TRUNC');
   const notesIndex = links.findIndex((href) => /^#docs\/(fidelity|upgrading|changelog)/.test(href));
