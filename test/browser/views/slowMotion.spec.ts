@@ -63,6 +63,21 @@ test('on a phone, the guide makes room for a slowed election', async ({ context,
   await expect(page.getByTestId('hint')).toBeVisible({ timeout: 20_000 });
 });
 
+test('a slowed message keeps its label on a relayed link', async ({ context, appUrl }) => {
+  const options = { ui: false, separateContexts: true, transport: 'relay' } as const;
+  const ensemble = await TabEnsemble.open(context, appUrl, options);
+  try {
+    const [follower] = await ensemble.followers();
+    const page = await ensemble.showViews(follower as Page);
+    await ensemble.setSlowMotion(true);
+    const pills = await recordTexts(page, 'message');
+    await ensemble.closeLeader();
+    await expect.poll(pills, { timeout: 20_000 }).toContain('LEADERINFO');
+  } finally {
+    await ensemble.close();
+  }
+});
+
 test('a test can switch slow motion on, and reset ends it but Heal does not', async ({
   context,
   appUrl,
@@ -89,6 +104,8 @@ test('the replay menu makes a server catch up by DIFF, TRUNC and SNAP, and offer
   for (const method of ['DIFF', 'TRUNC', 'SNAP']) {
     await page.getByTestId('replay-menu').click();
     await page.getByTestId(`catch-up-${method.toLowerCase()}`).click();
+    // The guide would advise against the staged faults.
+    await expect(page.getByTestId('hint')).toBeHidden();
     const headline = page.getByTestId('why-now');
     await expect(headline).toContainText(`caught up by ${method}.`, { timeout: 30_000 });
     await expect(page.getByTestId('watch-join')).toBeVisible();

@@ -83,9 +83,11 @@
   const { status, isCurrent } = $derived(room.snapshot.room);
   /** A new room has nothing to show before its first leader. */
   const hasLogs = $derived(room.members.some(({ epoch }) => epoch !== null && epoch > 0n));
-  /** The guide gives way to advice, to the past, and to the two quorums of a change. */
+  /** The guide gives way to advice, to the past, to the two quorums of a change, and to the faults of a staged catch-up. */
   const hint = $derived(
-    room.advice !== null || room.isPastShown || cluster.nextVoters !== null ? null : hints.current,
+    room.advice !== null || room.isPastShown || cluster.nextVoters !== null || catchUps.isRunning
+      ? null
+      : hints.current,
   );
   /** Below the headline, the guide would push a slowed election out of view. */
   const isSlowedStep = $derived(findSlowMotionStep(room.snapshot) !== null);

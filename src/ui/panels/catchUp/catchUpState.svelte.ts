@@ -40,6 +40,10 @@ export class CatchUpState {
     this.#page = page;
   }
 
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
   #toItem(method: Method): MenuItem {
     const learner = this.#isRunning
       ? 'One is under way.'

@@ -161,6 +161,8 @@ export function describeStep(step: StepName, room: RoomView): HintText | null {
   if (step === 'cutOff' && hasPartition(snapshot))
     return snapshot.hasQuorum ? PARTITION_HINT : describeHeal(snapshot);
   if (step === 'heal') return describeHeal(snapshot);
+  // Otherwise the card would keep a request that has just been carried out.
+  if (snapshot.room.isSlowed && snapshot.phase.kind === 'electing') return ELECTION_HINT;
   if (snapshot.leader === null || snapshot.phase.kind === 'reconnecting') return null;
   if ((step === 'replicated' || step === 'demo') && !snapshot.room.isCurrent)
     return describeObstacle(
@@ -306,6 +308,11 @@ function describeOutOfReach({ snapshot, right }: RoomView): HintText | null {
         : 'Reopen it in the browser that has its data. If that is gone, the host can replace it.',
   };
 }
+
+const ELECTION_HINT: HintText = {
+  title: 'The servers are choosing a leader',
+  text: 'Follow their messages in the diagram.',
+};
 
 const PARTITION_HINT: HintText = {
   title: 'Watch both sides',

@@ -243,7 +243,7 @@
           {cluster}
           servers={layout.servers}
           links={diagram.links}
-          {space}
+          space={diagram.slowSpace}
           directionOf={diagram.directionOf}
           onselect={({ from, to }) => selectLink(from, to)}
         />
@@ -384,7 +384,7 @@
   }
 
   /* The list of a slowed election's stages takes the notes' place. On a second line it would make the diagram jump. */
-  @container (36rem <= width < 50rem) {
+  @container (36rem <= width < 56rem) {
     .footer:has(:global(ol)) .count {
       display: none;
     }

@@ -129,6 +129,9 @@ export class Diagram {
     obstacles: [...this.#boxes, ...this.linkTags.values()],
   });
 
+  /** A slowed message is what the user is watching, so it may cover a link's tag, such as `relay`. */
+  readonly slowSpace: Space = $derived({ area: this.layout.area, obstacles: this.#boxes });
+
   /** The links are new objects after every write, but their strands rarely change. */
   readonly #strandsKey = $derived(JSON.stringify([this.links, this.space]));
   readonly strands = $derived.by(() => {

@@ -12,6 +12,7 @@ import {
   type CatchUpResult,
   stageCatchUp,
 } from '../../../../src/ui/panels/catchUp/stageCatchUp.ts';
+import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
 import { findSlowMotionStep } from '../../../../src/ui/views/headline/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
@@ -213,4 +214,15 @@ test('a catch-up says why it cannot work now', async () => {
   room.close(3);
   await room.settle();
   expect(ask()).toEqual(all('cannot spare a voter'));
+});
+
+test('the guide does not ask to close the leader during the election that follows', async () => {
+  const room = await openRoom();
+  const view = { right: 'control', mayEdit: true, hasDemo: false, holderWithLeader: null } as const;
+  room.close(2);
+  await room.room.run(2_000);
+  const { snapshot } = room.page(1).read();
+  expect(describeStep('succession', { ...view, snapshot, isInFrame: () => false })?.title).toBe(
+    'The servers are choosing a leader',
+  );
 });
