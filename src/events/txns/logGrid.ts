@@ -42,6 +42,8 @@ export interface ColumnOptions {
   readonly pinned?: readonly Zxid[];
   /** Null for a transaction that needs a column of its own. */
   readonly kindOf?: (zxid: Zxid) => GroupKind | null;
+  /** Such a transaction may need a column of its own, but it must not crowd out the last writes. */
+  readonly isSession?: (zxid: Zxid) => boolean;
   /** Gives each session transaction a column of its own. The last writes still come first. */
   readonly showsSessions?: boolean;
 }
@@ -54,7 +56,7 @@ const MAX_SEARCH_COUNT = 300;
 
 /**
  * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
- * log and of what it lost, the last few writes, and then as many of the newest as fit. Everything between them is collapsed.
+ * log and of what it lost, the last few writes, the last sessions that mattered, and then as many of the newest as fit. Everything between them is collapsed.
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
@@ -63,6 +65,7 @@ export function chooseColumns(
     widthOf,
     pinned = [],
     kindOf = () => null,
+    isSession = () => false,
     showsSessions = false,
   }: ColumnOptions,
 ): readonly LogColumn[] {
@@ -106,22 +109,21 @@ export function chooseColumns(
 
   for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
   for (const zxid of ends) tryToShow(zxid);
-  for (const zxid of findLastWrites(all, newest, kindOf)) tryToShow(zxid);
+  const hasColumn = (zxid: Zxid): boolean => kindOf(zxid) === null;
+  for (const zxid of findLast(all, newest, (one) => hasColumn(one) && !isSession(one)))
+    tryToShow(zxid);
+  for (const zxid of findLast(all, newest, hasColumn)) tryToShow(zxid);
   let next = findPrevious(all, newest);
   while (next !== null && shown.length < MAX_SHOWN_COUNT && tryToShow(next))
     next = findPrevious(all, next);
   return columnsOf(shown);
 }
 
-function findLastWrites(
-  all: Runs,
-  newest: Zxid,
-  kindOf: (zxid: Zxid) => GroupKind | null,
-): readonly Zxid[] {
+function findLast(all: Runs, newest: Zxid, isWanted: (zxid: Zxid) => boolean): readonly Zxid[] {
   const writes: Zxid[] = [];
   let zxid: Zxid | null = newest;
   for (let count = 0; zxid !== null && count < MAX_SEARCH_COUNT; count++) {
-    if (kindOf(zxid) === null) writes.push(zxid);
+    if (isWanted(zxid)) writes.push(zxid);
     if (writes.length === PREFERRED_WRITE_COUNT) break;
     zxid = findPrevious(all, zxid);
   }

@@ -37,6 +37,22 @@ it('shows the last write even if many session transactions follow it', () => {
   expect(columns.map(describeColumn)).toContain(5);
 });
 
+it('shows the last write even if the sessions after it need columns of their own', () => {
+  const options = {
+    availableWidth: 6,
+    widthOf: () => 1,
+    isSession: (zxid: Zxid) => zxid !== nth(5),
+  };
+  expect(chooseColumns([logUpTo(20)], options).map(describeColumn)).toEqual([
+    '…',
+    5,
+    '…',
+    18,
+    19,
+    20,
+  ]);
+});
+
 it('keeps the last write in view when sessions are unfolded', () => {
   const kindOf = (zxid: Zxid) => (zxid === nth(5) ? null : 'sessions');
   const options = { availableWidth: 6, widthOf: () => 1, kindOf, showsSessions: true };

@@ -120,7 +120,8 @@
   const allColumns = $derived.by(() => {
     const availableWidth = width / pageSize.rem - NAME_REM;
     const pinned = change === null ? highlighted : [...highlighted, change];
-    const options = { availableWidth, widthOf, kindOf, pinned, showsSessions };
+    const isSession = (zxid: Zxid): boolean => cluster.timeline.labels.isSession(zxid);
+    const options = { availableWidth, widthOf, kindOf, isSession, pinned, showsSessions };
     const first = chooseColumns(logs, options);
     const padding = groupsOf(first).reduce((sum, group) => sum + group.padding, 0);
     return first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
