@@ -11,6 +11,9 @@ import { recordFaults, recordLinkTimeouts } from './faultRecording.ts';
 import type { SeatPlatform } from './memberPlatform.ts';
 import type { SeatedMember } from './seatedMember.ts';
 
+/** A woken server first has to notice what it has missed, or the others would see its old role on the new link. */
+const RELINK_MS = 250;
+
 /** Call `start` once the member has its control, and before its server starts. */
 export function connectControl(
   member: SeatedMember,
@@ -22,7 +25,10 @@ export function connectControl(
   const faultEvents = recordFaults(member);
   recordLinkTimeouts(member);
   const faults: SeatFaults = new SeatFaults(toFaultyServer(member), sharedFaults, clock, () => {
+    const hasWoken = links.isMuted && !faults.isSilent;
     links.isMuted = faults.isSilent;
+    // The failed attempts meanwhile have put the next one up to 30 s away.
+    if (hasWoken) clock.after(RELINK_MS, () => links.networkChanged());
     faultEvents.update();
     control.ownFaultsChanged();
     platform.faultsChanged?.(faults.list);

@@ -340,6 +340,16 @@ test.each([1, 3])('after Heal, tab %i says that a thawed server reconnects', asy
   expect(headlines.at(-1)).toBe('Server 2 is the leader. Server 3 is back, and follows it.');
 });
 
+test.each([40_000, 55_000])('a server that was frozen for %i ms is back at once', async (forMs) => {
+  const room = await openRoom();
+  await room.fault(1, 'freeze 3');
+  await room.room.run(forMs);
+  await room.fault(1, 'heal');
+  await room.room.run(3_000);
+  const links = room.page(3).tab.session.links.linked();
+  expect([...links.values()].toSorted()).toEqual([1, 2]);
+});
+
 test('a guest whose network drops says so, and afterwards reports no election', async () => {
   const room = await openRoom();
   const guest = await room.open(4, { isGuest: true });
