@@ -69,6 +69,8 @@ export interface RoomReports {
   readonly membership: Membership;
   /** The servers that do not run, or whose keep-alives do not reach this tab. Their zxids and sessions may be outdated. */
   readonly lastKnown: ReadonlySet<number>;
+  /** The servers that need no peer link to this tab, so that none of their events arrive: other observers. */
+  readonly unlinked: ReadonlySet<number>;
   /** The peer link between two tabs. Null if neither has a current report of it. */
   linkBetween(one: number, other: number): Omit<LinkPicture, 'reason'> | null;
 }
@@ -218,10 +220,13 @@ export class EnsemblePicture {
    * runs is always as reported, and a role is taken from whichever is newer by that server's own clock.
    */
   confirm(reports: RoomReports): void {
-    const { seats, faults, membership } = reports;
+    const { seats, faults, membership, unlinked } = reports;
     this.#reports = reports;
     this.faults = faults;
     this.members.confirm(membership);
+    // What an earlier link has brought is outdated.
+    for (const sid of unlinked) this.members.forgetBelief(sid);
+    this.#seenFromStart = this.#seenFromStart.filter((sid) => !unlinked.has(sid));
     for (const sid of [...this.seats.keys(), ...this.servers.keys()]) {
       if ((seats.get(sid)?.state ?? null) === null) this.#remove(sid);
     }

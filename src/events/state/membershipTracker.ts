@@ -83,6 +83,11 @@ export class MembershipTracker {
       this.#current = this.#current.withNext(next);
   }
 
+  forgetBelief(sid: number): void {
+    if (this.#beliefs.has(sid))
+      this.#beliefs = new Map([...this.#beliefs].filter(([each]) => each !== sid));
+  }
+
   /** In a room, a tab without a vote must not be able to change who is shown as a voter. */
   #isTrusted(sid: number): boolean {
     return this.#self === 0 || sid === this.#self || this.#current.allVoters.includes(sid);

@@ -36,12 +36,15 @@ export class MemberList {
     const here = this.#listPresent();
     const { voters, view } = this.#session.roster;
     const next = findNextVoters(view);
+    const overdue = this.#session.links.listOverdue();
     const observers = [...new Set([...here.keys(), this.#sid, ...(next ?? [])])].filter(
       (sid) => !voters.has(sid),
     );
     const sids = [...voters.sids, ...observers.sort((a, b) => a - b)];
     return sids.map((sid) => ({
-      ...(sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null)),
+      ...(sid === this.#sid
+        ? this.#self(own)
+        : this.#other(sid, here.get(sid) ?? null, overdue.includes(sid))),
       isNextVoter: next?.includes(sid),
     }));
   }
@@ -73,10 +76,10 @@ export class MemberList {
     return found.length > 0;
   }
 
-  /** Updates {@link Member.isOverdue}. Returns whether the list has changed. */
-  findOverdueLinks(nowMs: number): boolean {
+  /** Whether {@link Member.isOverdue} has changed for any member since the last call. */
+  haveOverdueChanged(): boolean {
     const before = this.#overdue;
-    this.#overdue = this.#session.links.listOverdue(nowMs);
+    this.#overdue = this.#session.links.listOverdue();
     return this.#overdue.join() !== before.join();
   }
 
@@ -103,7 +106,7 @@ export class MemberList {
     };
   }
 
-  #other(sid: number, member: RosterMember | null): Member {
+  #other(sid: number, member: RosterMember | null, isOverdue: boolean): Member {
     const report = member?.state.report ?? null;
     const {
       outline,
@@ -118,7 +121,7 @@ export class MemberList {
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
       ...readStatus(report && { ...report, sessions }),
-      ...(this.#overdue.includes(sid) && { isOverdue: true }),
+      ...(isOverdue && { isOverdue: true }),
       outline,
       links,
       leader: report?.leader,

@@ -229,7 +229,7 @@ export class SeatedMember {
     session.links.outline = this.#status.outline;
     session.tick(this.#report());
     if (this.#members.findUnmetVoters(this.parts.clock.now())) this.changed();
-    if (this.#members.findOverdueLinks(this.parts.clock.now())) this.changed();
+    if (this.#members.haveOverdueChanged()) this.changed();
     const isLooking = this.run.running && this.#status.state === 'LOOKING';
     if (isLooking && session.roster.voters.isDynamic) server.learnMembers(this.#formatMembers());
   }

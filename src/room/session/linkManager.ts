@@ -63,8 +63,8 @@ interface Linked {
 
 /** A voter can forward an observer's sessions before this tab has met that observer, so they need a limit of their own. */
 const MAX_FORWARDED_TAB_COUNT = 128;
-/** Two keep-alive intervals. */
-const OVERDUE_MS = 1_000;
+/** A little more than one keep-alive interval. Links that fail together were last heard at most this far apart. */
+const OVERDUE_MS = 600;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
@@ -169,7 +169,8 @@ export class LinkManager {
   }
 
   /** The servers whose links have fallen silent together with another link, but have not timed out yet. */
-  listOverdue(nowMs: number): readonly number[] {
+  listOverdue(): readonly number[] {
+    const nowMs = this.#world.clock.now();
     const isOverdue = ({ state, heardMs }: LinkPair): boolean =>
       state === 'up' &&
       nowMs - heardMs >= OVERDUE_MS &&

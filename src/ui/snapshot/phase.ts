@@ -52,10 +52,10 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
   }
   if (starting.length > 0) return { kind: 'starting', sids: starting };
   const { leader, followers, missing } = situation;
-  // A server that looks for the leader believes only a majority of the voters.
+  // A server that looks for the leader believes only a majority of the voters, and its own vote is not for that leader.
   const canFindLeader = (one: SnapshotServer): boolean =>
     one.state !== 'LOOKING' ||
-    membership.isQuorum(sidsOf([leader, ...followers, one]).filter((sid) => reaches(sid, one.sid)));
+    membership.isQuorum(sidsOf([leader, ...followers]).filter((sid) => reaches(sid, one.sid)));
   const joining = relevant.filter(
     (one) =>
       one.condition === 'running' &&

@@ -72,7 +72,9 @@ export function readReports(input: RoomInput, previous: Reports | null): Reports
   const isMuted = (sid: number | bigint): boolean => isMute(findHalt(faults, Number(sid)));
   const membership = readMembership(input);
   const lacksRoomServer = (input.circumstances.roomServerProblem ?? null) !== null;
-  const hearsNobody = !isMuted(self) && hearsNoOtherBrowser(input, membership, isMuted);
+  // A muted tab has no links, and follows the room through the room server.
+  const hearsNobody =
+    (!isMuted(self) || lacksRoomServer) && hearsNoOtherBrowser(input, membership, isMuted);
   const isBackOnline =
     previous?.isOffline === true &&
     (!hearsNobody || (previous.lacksRoomServer && !lacksRoomServer));
@@ -125,6 +127,11 @@ export function readReports(input: RoomInput, previous: Reports | null): Reports
     faults,
     membership,
     lastKnown,
+    unlinked: new Set(
+      members
+        .filter(({ isSelf, presence, link }) => !isSelf && presence === 'here' && link === null)
+        .map(({ sid }) => Number(sid)),
+    ),
     arrivals,
     isOffline,
     lacksRoomServer,

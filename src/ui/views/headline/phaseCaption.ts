@@ -62,6 +62,8 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
         why: 'Tabs close their peer link when they have not heard each other for a while. They need a new one before their servers can connect.',
       };
     case 'joining':
+      // Beside an old leader's card, this would look like a contradiction.
+      if (servers.some((one) => one.state === 'LEADING' && one !== leader)) return null;
       return (
         leader && {
           topic,

@@ -58,7 +58,9 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
   // Several observers share one row.
   for (const row of rows.filter(({ sid }) => sid !== null)) {
     const peer = room.peer(row.sid ?? 0);
-    if (row.isStale !== (peer === null || isFrozen(room, viewer)))
+    // Only the voters forward the zxids of one observer to another.
+    const isUnheard = voters.length === 0 && row.sid !== viewer;
+    if (row.isStale !== (peer === null || isFrozen(room, viewer)) && !(row.isStale && isUnheard))
       yield `${row.name} has isStale ${row.isStale}`;
     if (peer === null || row.isStale) continue;
     const stateOf = (zxid: bigint) =>

@@ -29,9 +29,15 @@ function readTruth(room: WatchedRoom) {
   const awake = [...servers]
     .filter(([, { isOn, isFrozen }]) => isOn && !isFrozen)
     .map(([sid]) => sid);
+  const isSplit = room.room.time.nowMs < room.offlineUntilMs + LINK_RECOVERY_MS;
+  const isLinkBroken = (one: number, other: number) =>
+    isSplit && ![...(servers.get(one)?.tab.session.links.linked().values() ?? [])].includes(other);
   const isOnline = (one: number, other: number) => {
     const browsers = [one, other].map((sid) => servers.get(sid)?.tab.browser);
-    return browsers[0] === browsers[1] || browsers.every((each) => each?.connection === 'online');
+    return (
+      browsers[0] === browsers[1] ||
+      (browsers.every((each) => each?.connection === 'online') && !isLinkBroken(one, other))
+    );
   };
   const isHeld = (from: number, to: number) =>
     servers
@@ -72,7 +78,6 @@ function readTruth(room: WatchedRoom) {
   const canElect = groups.some(
     (group) => group.length > 0 && group.every((sid) => isQuorum(group, sid)),
   );
-  const isSplit = room.room.time.nowMs < room.offlineUntilMs + LINK_RECOVERY_MS;
   return { atMs: room.room.time.nowMs, servers, awake, leader, canElect, isSplit };
 }
 
@@ -107,12 +112,15 @@ function* findStaleFacts({ snapshot, caption, cards }: Screen, recent: readonly 
   // Nobody can know what happens across a broken network.
   if (was(({ isSplit }) => isSplit)) return;
   for (const { sid, condition, state, serving, isLastKnown } of snapshot.servers) {
+    // As in ZooKeeper, the events keep a role until it has shut down. `status()` says LOOKING at once.
+    const isEndingRole =
+      !serving && was(({ servers }) => servers.get(sid)?.status?.state === 'LOOKING');
     const isTrue = was(({ servers, awake }) => {
       const real = servers.get(sid);
       if (condition === 'running')
         return isLastKnown
           ? awake.includes(sid)
-          : real?.status?.state === state && real.status.serving === serving;
+          : real?.status?.state === state && (real.status.serving === serving || isEndingRole);
       if (condition === 'starting') return real?.status?.serving !== true;
       return condition === 'reconnecting' ? awake.includes(sid) : !awake.includes(sid);
     });

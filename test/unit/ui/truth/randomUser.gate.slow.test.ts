@@ -9,8 +9,9 @@ const SEED_COUNT = sampleSize(4, 80);
 /**
  * 14: a report comes before its leader's older events. 30: signalling overtakes a keep-alive to a frozen tab. 8: five voters.
  * 30122075: a server lost power before the viewer joined. 30122090 and 30122093: two observers lose their leader.
+ * 993890814: a server hears no majority. 993890830: a former voter has no link to an observer. 993890879: a server joins beside an old leader.
  */
-const KEPT_SEEDS = [8, 14, 30, 30122075, 30122090, 30122093];
+const KEPT_SEEDS = [8, 14, 30, 30122075, 30122090, 30122093, 993890814, 993890830, 993890879];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
