@@ -26,6 +26,7 @@
   import { describeCarriers } from './peerLinks.ts';
   import SeatButton from './SeatButton.svelte';
   import ServerCard from './ServerCard.svelte';
+  import { findSlowMotionStep } from '../headline/slowMotionStep.ts';
   import ServerDetails from './ServerDetails.svelte';
   import ServerMenu from './ServerMenu.svelte';
   import SlowMessages from './SlowMessages.svelte';
@@ -82,6 +83,7 @@
   const { layout, space } = $derived(diagram);
   const isLive = $derived(cluster.playhead.isLive);
   const isSlowed = $derived(cluster.snapshot.room?.isSlowed === true);
+  const hasSlowedPills = $derived(findSlowMotionStep(cluster.snapshot) !== null);
   const needsRoomForFaults = $derived(
     faults.length > 0 && (pageSize.isNarrow || pageSize.isOnProjector),
   );
@@ -224,7 +226,7 @@
         {/if}
       {/each}
     </ul>
-    <Strands {...diagram.strands} hidesLabels={isLive && hasLabelledPills} />
+    <Strands {...diagram.strands} hidesLabels={isLive && (hasLabelledPills || hasSlowedPills)} />
     <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
     {#if isLive}
       <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
