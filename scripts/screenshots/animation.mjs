@@ -70,9 +70,11 @@ async function record(tab, caption, action) {
   for (let isDone = false; !isDone;) {
     const next = Promise.race([done, delay(FRAME_MS, false)]);
     const headline = await readHeadline();
-    const delayMs = seen.has(headline) ? FRAME_MS : HOLD_MS;
-    seen.add(headline);
-    frames.push({ caption, delayMs, windows: [await captureTab(tab)] });
+    const windows = [await captureTab(tab)];
+    // A headline that changed meanwhile may not be the one in the picture.
+    const isNew = !seen.has(headline) && headline === (await readHeadline());
+    if (isNew) seen.add(headline);
+    frames.push({ caption, delayMs: isNew ? HOLD_MS : FRAME_MS, windows });
     isDone = await next;
   }
   return frames;
