@@ -27,8 +27,7 @@ async function startDemo(context, appUrl) {
   await host.getByRole('tab', { name: 'Demo' }).click();
   await host.getByTestId('start-demo').click();
   await host.getByTestId('share').click();
-  await host.getByText('More options', { exact: true }).click();
-  await host.getByTestId('invite-role').selectOption('watch');
+  await host.getByTestId('invite-watch').check();
   return host.getByTestId('room-link').inputValue();
 }
 

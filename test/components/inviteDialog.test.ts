@@ -2,7 +2,7 @@
 
 import type { ComponentProps } from 'svelte';
 import { afterEach, expect, test, vi } from 'vitest';
-import { page } from 'vitest/browser';
+import { page, userEvent } from 'vitest/browser';
 import { getRoomRight, parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
 import InviteDialog from '../../src/ui/panels/invite/InviteDialog.svelte';
 import { setProjector } from '../../src/ui/base/shell/theme.ts';
@@ -14,7 +14,8 @@ const LAN = 'http://192.168.1.7:8080';
 const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
 const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
-const menu = page.getByRole('combobox', { name: 'What the link allows' });
+const menu = page.getByTestId('invite-role');
+const choose = (name: string): Promise<void> => page.getByRole('radio', { name }).click();
 const showMoreOptions = (): Promise<void> =>
   page.getByText('More options', { exact: true }).click();
 
@@ -83,7 +84,7 @@ test('each role has its own link and QR code, with only that role’s secrets', 
     ['Watch only', /^&observer$/],
     ['Audience', /^&audience$/],
   ] as const) {
-    await menu.selectOptions(name);
+    await choose(name);
     const { value } = field.element() as HTMLInputElement;
     expect(value.replace(`${LAN}/${ROOM}`, '')).toMatch(ending);
     codes.add(code.element().getAttribute('src') ?? '');
@@ -99,7 +100,7 @@ test('projector mode starts with the watch-only link', async () => {
 
 test('the dialog says whether viewers can edit, and names a voter that cannot stop them', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, [2]);
-  await menu.selectOptions('Watch only');
+  await choose('Watch only');
   await expect.element(page.getByTestId('edit-warning')).toBeVisible();
   await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can still edit');
   await expect.element(page.getByRole('alert')).not.toBeInTheDocument();
@@ -126,7 +127,7 @@ test.each([
     invite(link, { isRoomServerAway });
     await expect.element(page.getByTestId('share-panel')).toHaveTextContent(label);
     await expect.element(field).toHaveValue(link);
-    await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeVisible();
+    await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeInViewport();
     expect(page.getByTestId('control-warning').elements()).toHaveLength(
       label.includes('internet') ? 1 : 0,
     );
@@ -136,7 +137,7 @@ test.each([
 test('polls start only on request, after the dialog has named the znodes that they create', async () => {
   const onstartpolls = vi.fn<() => void>();
   invite(`${LAN}/${ROOM}&control=${SECRET}`, { onstartpolls });
-  await menu.selectOptions('Audience');
+  await choose('Audience');
   await expect.element(page.getByRole('dialog')).toHaveTextContent('/hall and /hall/counter');
   expect(onstartpolls).not.toHaveBeenCalled();
   await page.getByRole('button', { name: 'Start polls' }).click();
@@ -151,7 +152,7 @@ test.each([
   invite(`${LAN}/${link}`);
   await expect.element(menu).toHaveAccessibleDescription(new RegExp(first));
   await expect.element(field).toHaveValue(`${LAN}/${link}`);
-  expect(page.getByRole('option').elements()).toHaveLength(count);
+  expect(page.getByRole('radio').elements()).toHaveLength(count);
 });
 
 test('a tab with full control can close the room and open it again', async () => {
@@ -203,3 +204,29 @@ test.each([
     expect(bottom - top).toBeGreaterThan(share * height);
   },
 );
+
+test.each([LAN, 'http://127.0.0.1:8080'])(
+  'at %s, a program of 1.4.0 reaches the folded controls by their test ids',
+  async (origin) => {
+    const control = invite(`${origin}/${ROOM}&control=${SECRET}`);
+    await page.getByTestId('invite-watch').click();
+    await expect.element(field).toHaveValue(`${origin}/${ROOM}&observer`);
+    await page.getByTestId('close-room').click();
+    expect(control.isDoorClosed).toBe(true);
+
+    await showMoreOptions();
+    await expect.element(page.getByTestId('close-room')).not.toBeInViewport();
+    await page.getByTestId('close-room').click();
+    expect(control.isDoorClosed).toBe(false);
+  },
+);
+
+test('the keyboard skips the roles until their menu is open', async () => {
+  invite(`${LAN}/${ROOM}&vote=${SECRET}`);
+  await menu.click();
+  await userEvent.keyboard('{Tab}{ArrowDown}');
+  await expect.element(menu).toHaveTextContent('Watch only');
+  await menu.click();
+  await userEvent.tab();
+  await expect.element(field).toHaveFocus();
+});

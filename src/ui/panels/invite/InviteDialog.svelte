@@ -20,6 +20,7 @@
   import { docsUrl } from '../../base/util/pageUrl.ts';
   import AddressOptions from './AddressOptions.svelte';
   import AddressStatus from './AddressStatus.svelte';
+  import Fold from './Fold.svelte';
   import { isTemporaryAddress } from './guestAddresses.ts';
   import { type InviteRole, listInviteRoles, moveLink } from './inviteRoles.ts';
   import LinkField from './LinkField.svelte';
@@ -172,7 +173,7 @@
             onnewtunnel={startTunnel}
           />
         {/if}
-        <RoleMenu {roles} {role} onchoose={choose} />
+        <RoleMenu {roles} {role} isFolded onchoose={choose} />
       </SharedLink>
       {@render tunnelFailure()}
     {:else}
@@ -197,10 +198,7 @@
   />
   {#if !sharing.isOpeningTunnel}{@render warnings()}{/if}
   <StopSharing {sharing} {neededGuests}>
-    <details>
-      <summary class="muted">More options</summary>
-      <div class="stack">{@render options()}</div>
-    </details>
+    <Fold label="More options"><div class="stack">{@render options()}</div></Fold>
   </StopSharing>
   {#if sharing.problem !== null && hasRoomServer}
     <Notice tone="danger">{sharing.problem}</Notice>
@@ -314,15 +312,6 @@
 {/snippet}
 
 <style>
-  summary {
-    width: fit-content;
-    line-height: var(--control-height);
-  }
-
-  details > .stack {
-    padding-top: var(--space-2);
-  }
-
   .settings {
     column-gap: var(--space-6);
   }

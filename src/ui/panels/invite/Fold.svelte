@@ -1,0 +1,67 @@
+<!--
+  A button that shows or hides a part of the Invite dialog. Programs written for 1.4.0 click the controls inside without
+  opening it, which `<details>` would prevent. So the content keeps its layout, and scrolling it into view opens it.
+-->
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import type { Snippet } from 'svelte';
+  import type { HTMLButtonAttributes } from 'svelte/elements';
+
+  interface Props extends HTMLButtonAttributes {
+    label: string;
+    /** Draws the button like a `<select>`. */
+    isField?: boolean;
+    children: Snippet;
+  }
+
+  const { label, isField = false, children, ...attributes }: Props = $props();
+  const uid = $props.id();
+
+  let isOpen = $state(false);
+</script>
+
+<div>
+  <button
+    {...attributes}
+    class={isField ? 'wide' : 'ghost'}
+    aria-expanded={isOpen}
+    aria-controls={uid}
+    onclick={() => (isOpen = !isOpen)}
+  >
+    {label}
+    <ChevronDown />
+  </button>
+  <div
+    id={uid}
+    class={{ closed: !isOpen }}
+    inert={!isOpen}
+    onscroll={({ currentTarget }) => (isOpen ||= currentTarget.scrollTop > 0)}
+  >
+    {@render children()}
+  </div>
+</div>
+
+<style>
+  .wide {
+    justify-content: space-between;
+    width: 100%;
+  }
+
+  .ghost {
+    margin-left: calc(-1 * var(--space-2));
+    padding-inline: var(--space-2);
+  }
+
+  [aria-expanded='true'] > :global(svg) {
+    rotate: 180deg;
+  }
+
+  .closed {
+    height: 0;
+    overflow: hidden;
+  }
+
+  button + div > :global(:first-child) {
+    padding-top: var(--space-2);
+  }
+</style>
