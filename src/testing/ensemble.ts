@@ -16,6 +16,7 @@ import type { ConnectOptions, ZooKeeper } from '../platform/node/client.ts';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import type { Failpoint, FailpointOptions } from './shared/armedFailpoints.ts';
 import { changeMembers } from './changeMembers.ts';
+import { runAbandonable } from './closedError.ts';
 import type { EnsembleEvent, EventFilter, EventName } from './shared/ensembleEvents.ts';
 import { type EnsembleFilm, saveFilmOnFailure } from './ensembleFilm.ts';
 import { allocateQuorumVerifier, checkOptions, type EnsembleOptions } from './ensembleOptions.ts';
@@ -160,30 +161,36 @@ export class Ensemble {
   }
 
   /** Waits until there is a serving leader, and returns its id. */
-  async leader(options?: WaitOptions): Promise<number> {
-    return this.#servers.waitForLeader(readTimeoutMsOrWarn('leader', options));
+  leader(options?: WaitOptions): Promise<number> {
+    return runAbandonable(() =>
+      this.#servers.waitForLeader(readTimeoutMsOrWarn('leader', options)),
+    );
   }
 
   /** Waits for a quorum, and returns the servers that follow the leader and can reach it, including observers. */
-  async followers(options?: WaitOptions): Promise<readonly number[]> {
-    const timeoutMs = readTimeoutMsOrWarn('followers', options);
-    await this.#servers.waitForServing([], timeoutMs);
-    const leader = await this.#servers.waitForLeader(timeoutMs);
-    return reachableFrom(this.#servers, leader).filter((server) => server !== leader);
+  followers(options?: WaitOptions): Promise<readonly number[]> {
+    return runAbandonable(async () => {
+      const timeoutMs = readTimeoutMsOrWarn('followers', options);
+      await this.#servers.waitForServing([], timeoutMs);
+      const leader = await this.#servers.waitForLeader(timeoutMs);
+      return reachableFrom(this.#servers, leader).filter((server) => server !== leader);
+    });
   }
 
   /** {@link waitForServing} for all servers, as `tabkeeper/playwright` names it. */
-  async waitForQuorum(options?: WaitOptions): Promise<void> {
-    await this.#servers.waitForServing([], readTimeoutMsOrWarn('waitForQuorum', options));
+  waitForQuorum(options?: WaitOptions): Promise<void> {
+    return runAbandonable(() =>
+      this.#servers.waitForServing([], readTimeoutMsOrWarn('waitForQuorum', options)),
+    );
   }
 
   /** Waits until these servers are serving under the same leader. Defaults to all running servers that can reach it. */
-  async waitForServing(
-    ...args: readonly number[] | readonly [...number[], WaitOptions]
-  ): Promise<void> {
-    const options = isPlainObject(args.at(-1)) ? args.at(-1) : undefined;
-    const servers = (options === undefined ? args : args.slice(0, -1)) as readonly number[];
-    await this.#servers.waitForServing(servers, readTimeoutMsOrWarn('waitForServing', options));
+  waitForServing(...args: readonly number[] | readonly [...number[], WaitOptions]): Promise<void> {
+    return runAbandonable(async () => {
+      const options = isPlainObject(args.at(-1)) ? args.at(-1) : undefined;
+      const servers = (options === undefined ? args : args.slice(0, -1)) as readonly number[];
+      await this.#servers.waitForServing(servers, readTimeoutMsOrWarn('waitForServing', options));
+    });
   }
 
   /** The servers' events since the start or {@link clearEvents}: all, or those with this name that pass the filter. */
@@ -198,7 +205,8 @@ export class Ensemble {
     options?: WaitOptions,
   ): Promise<EnsembleEvent<Name>> {
     const { events, waiter } = this.#servers;
-    return events.waitFor((wait, find) => waiter.until(wait, find), name, filter, options);
+    const found = events.waitFor((wait, find) => waiter.until(wait, find), name, filter, options);
+    return runAbandonable(() => found);
   }
 
   /** Forgets the events so far. The film keeps them. */

@@ -26,6 +26,7 @@ import { type ConnectOptions, ZooKeeper } from '../platform/node/client.ts';
 import { DirectoryLocks } from '../platform/node/directoryLock.ts';
 import { nodeClock } from '../platform/node/nodeClock.ts';
 import { ArmedFailpoints } from './shared/armedFailpoints.ts';
+import { ClosedError } from './closedError.ts';
 import { fileDirectory, memoryDirectory } from './dataDirectory.ts';
 import { EnsembleEvents } from './shared/ensembleEvents.ts';
 import { EnsembleFilm, FILMED_TOPICS, RARE_TOPICS } from './ensembleFilm.ts';
@@ -134,7 +135,7 @@ export class EnsembleServers {
   }
 
   #requireOpen(): void {
-    if (this.#isClosed) throw new Error('the ensemble was closed');
+    if (this.#isClosed) throw new ClosedError('the ensemble was closed');
   }
 
   waitForLeader(timeoutMs?: number): Promise<number> {

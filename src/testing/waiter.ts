@@ -1,6 +1,7 @@
 /** Waits for a condition of an ensemble, and checks it again after each event. */
 
 import { clearTimeout, setImmediate, setTimeout } from '../platform/node/realTimers.ts';
+import { ClosedError } from './closedError.ts';
 import { type Wait, withStackOf } from './shared/waits.ts';
 
 export interface EnsembleSummary {
@@ -46,7 +47,8 @@ export class Waiter {
       };
       const fail = (why: string, more?: string): void => {
         const first = `${why} while waiting for ${what}${this.#summary.describe()}`;
-        const error = new Error(more === undefined ? first : `${first}\n${more}`);
+        const message = more === undefined ? first : `${first}\n${more}`;
+        const error = this.#summary.isClosed() ? new ClosedError(message) : new Error(message);
         settle(() => reject(withStackOf(site, error)));
       };
       const check = (): void => {

@@ -116,3 +116,23 @@ it.each<[string, (ensemble: Ensemble) => Promise<unknown>]>([
     expect(leftovers, `after ${turnCount} turns`).toEqual([]);
   }
 });
+
+it('causes no unhandled rejection if it is closed during waits that nobody awaits', async () => {
+  const unhandled: unknown[] = [];
+  const record = (error: unknown) => void unhandled.push(error);
+  process.on('unhandledRejection', record);
+  onTestFinished(() => void process.off('unhandledRejection', record));
+  const ensemble = await Ensemble.start({ servers: 3 });
+  await Promise.all([ensemble.kill(1), ensemble.kill(2)]);
+  const waits = [
+    ensemble.leader(),
+    ensemble.followers(),
+    ensemble.waitForQuorum(),
+    ensemble.waitForServing(1),
+    ensemble.waitForEvent('peer.state', { state: 'OBSERVING' }).then(record),
+  ];
+  await ensemble.close();
+  await nextTurn();
+  expect(unhandled).toEqual([]);
+  for (const wait of waits) await expect(wait).rejects.toThrow('the ensemble was closed');
+});
