@@ -1,8 +1,10 @@
 /** Who can reach whom under the injected faults, and which servers could then elect a leader. Pure. */
 
-import type { Membership } from '../../events/membership.ts';
+import { Membership } from '../../events/membership.ts';
 import { cutsLink } from '../../events/state/recordedFaults.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
+import type { Member } from '../../room/membership/admin.ts';
+import type { RoomInput } from './roomReports.ts';
 
 /** False if a fault holds the messages between two servers in either direction. */
 export type Reaches = (one: number, other: number) => boolean;
@@ -31,4 +33,19 @@ export function canElect(
     membership.allVoters.filter((sid) => sids.includes(sid)),
     [],
   );
+}
+
+/** The voters according to a room's reports. */
+export function readMembership({
+  status,
+  members,
+}: Pick<RoomInput, 'status' | 'members'>): Membership {
+  const sidsOf = (fits: (member: Member) => boolean | undefined): readonly number[] =>
+    members.filter(fits).map(({ sid }) => Number(sid));
+  const next = sidsOf(({ isNextVoter }) => isNextVoter);
+  return new Membership(status.servers, {
+    observers: sidsOf(({ kind }) => kind === 'observer'),
+    version: status.votersVersion,
+    next: next.length === 0 ? null : new Membership(next),
+  });
 }

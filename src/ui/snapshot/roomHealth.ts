@@ -5,8 +5,10 @@ import { majorityOf } from '../../events/membership.ts';
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
 import { cutsLink, findHalt, type Halt } from '../../events/state/recordedFaults.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
+import { listActiveFaults } from '../../room/control/faultText.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
-import { canElect, reachUnder } from './reach.ts';
+import { canElect, reachUnder, readMembership } from './reach.ts';
+import type { RoomInput } from './roomReports.ts';
 
 type QuorumRemedy =
   /** A fault has halted these voters, and their cards can start or resume them. */
@@ -126,7 +128,30 @@ export function assessHealth(
       ? { ...member, presence: 'here', state: 'LOOKING' }
       : member;
   });
-  const room = { members, membership, hasQuorum, faults: picture.faults };
+  return assessRoom(
+    status,
+    { members, membership, hasQuorum, faults: picture.faults },
+    circumstances,
+  );
+}
+
+/** For a page whose views have failed to load, and which therefore has reports but no snapshot. */
+export function assessReports({
+  status,
+  members,
+  faults: listed,
+}: Pick<RoomInput, 'status' | 'members' | 'faults'>): RoomHealth {
+  const faults = listActiveFaults(listed);
+  const membership = readMembership({ status, members });
+  const voting = members.filter(
+    (one) => isVoting(one) && findHalt(faults, Number(one.sid)) === null,
+  );
+  const hasQuorum = canElect(voting, { membership, reaches: reachUnder(faults) });
+  return assessRoom(status, { members, membership, hasQuorum, faults }, {});
+}
+
+function assessRoom(status: TabServerStatus, room: Room, circumstances: Circumstances): RoomHealth {
+  const { members, hasQuorum } = room;
   const voters = members.filter(({ kind }) => kind === 'participant');
   const halt = findHalt(room.faults, Number(status.sid));
   const shortage = hasQuorum ? null : { quorum: assessQuorum(room, circumstances) };

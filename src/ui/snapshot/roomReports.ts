@@ -2,7 +2,7 @@
 
 import type { SeatView } from '../../core/ports/probe.ts';
 import { pickStatus } from '../../core/ports/serverStatus.ts';
-import { Membership } from '../../events/membership.ts';
+import type { Membership } from '../../events/membership.ts';
 import type { RoomReports } from '../../events/state/ensemblePicture.ts';
 import { findHalt, type Halt } from '../../events/state/recordedFaults.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
@@ -12,6 +12,7 @@ import type {
   SlowMotion,
   TabServerStatus,
 } from '../../room/membership/admin.ts';
+import { readMembership } from './reach.ts';
 import type { Circumstances } from './roomHealth.ts';
 
 /** A live room, as one tab knows it at one instant. */
@@ -138,17 +139,6 @@ export function readReports(input: RoomInput, previous: Reports | null): Reports
     linkBetween: (one, other) =>
       other === self ? linkFrom(other, one) : (linkFrom(one, other) ?? linkFrom(other, one)),
   };
-}
-
-function readMembership({ status, members }: RoomInput): Membership {
-  const sidsOf = (fits: (member: Member) => boolean | undefined): readonly number[] =>
-    members.filter(fits).map(({ sid }) => Number(sid));
-  const next = sidsOf(({ isNextVoter }) => isNextVoter);
-  return new Membership(status.servers, {
-    observers: sidsOf(({ kind }) => kind === 'observer'),
-    version: status.votersVersion,
-    next: next.length === 0 ? null : new Membership(next),
-  });
 }
 
 /** Whether the room may well go on without this browser, which would not hear of it. */

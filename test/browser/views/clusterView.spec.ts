@@ -417,7 +417,9 @@ test('a part of the page that fails to load reports it, and the rest keeps worki
   appUrl,
 }) => {
   await context.route(/\/views-.*\.js$/, (route) => route.abort());
-  const page = await openTab(context, appUrl + newLink(1));
+  const page = await openTab(context, appUrl + newLink(3));
+  await expect(page.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
+  await openTab(context, page.url());
   await serving(page);
   await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(page.getByTestId('members')).toBeVisible();

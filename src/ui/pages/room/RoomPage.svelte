@@ -6,6 +6,7 @@
   import type { JoinedRoom } from '../../pageState.svelte.ts';
   import AppShell from '../../base/shell/AppShell.svelte';
   import { forgetRoom } from '../../base/util/recentRooms.ts';
+  import { assessReports } from '../../snapshot/roomHealth.ts';
   import OwnServer from './OwnServer.svelte';
   import { describeOwnServer } from './ownServer.ts';
   import { formatTitle, showRoleIcon } from './roleIcon.ts';
@@ -28,10 +29,6 @@
   const readFacts = watchOwnFacts(server, () => room === null);
   const own = $derived(describeOwnServer(room?.snapshot.room ?? readFacts()));
   const { role } = $derived(own);
-  const standing = $derived.by(() => {
-    if (role === null) return 'stopped';
-    return own.status.serving ? 'serving' : undefined;
-  });
   /** Invite can be pressed before its code has loaded. */
   let wantsInvite = $state(false);
   const hints = $derived(views === null ? null : new views.Hints(server));
@@ -83,7 +80,7 @@
       message={{ title: `This tab is server ${server.sid}.` }}
       voterCount={server.voterCount}
       members={hasLoadFailed ? readFacts().members : undefined}
-      standing={hasLoadFailed ? standing : undefined}
+      standing={hasLoadFailed ? assessReports(readFacts()).kind : undefined}
     >
       {#if hasLoadFailed}<LoadError />{/if}
     </RoomPlaceholder>

@@ -3,6 +3,7 @@
   import type { Snippet } from 'svelte';
   import type { Member } from '../../../room/membership/admin.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
+  import type { RoomHealth } from '../../snapshot/roomHealth.ts';
   import type { HeadlineMessage } from '../../views/headline/caption.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
 
@@ -11,8 +12,8 @@
     voterCount: number;
     /** What the servers report. Set only if the views have failed to load, since those would draw it differently. */
     members?: readonly Member[] | undefined;
-    /** Set with `members`, if this server's own status is enough to tell. */
-    standing?: 'serving' | 'stopped' | undefined;
+    /** Set with `members`. */
+    standing?: RoomHealth['kind'] | undefined;
     /** Notices below the headline. */
     children: Snippet;
   }
