@@ -3,7 +3,6 @@
  * being promoted. For an absent member it says how it left.
  */
 
-import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { KnownStatus } from '../../core/ports/serverStatus.ts';
 import type { Member } from '../membership/admin.ts';
 import { seatSid } from '../membership/signalling/messages.ts';
@@ -11,7 +10,6 @@ import type { RosterEntry as RosterMember } from '../membership/seats/roster.ts'
 import { findNextVoters } from '../membership/seats/rosterView.ts';
 import { readStatus } from '../membership/signalling/serverReport.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
-import type { EventLog } from './eventLog.ts';
 import type { RoomSession } from '../session/roomSession.ts';
 
 /** The others notice a departure a little sooner or later than this tab, so their links count only after this long. */
@@ -20,15 +18,13 @@ const LINK_REPORT_LAG_MS = 4_000;
 export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
-  readonly #departed = new Map<number, Member['presence']>();
   /** Since when others have reported a link to each voter that this tab takes for gone. */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
 
-  constructor(sid: number, session: RoomSession, events: EventLog) {
+  constructor(sid: number, session: RoomSession) {
     this.#sid = sid;
     this.#session = session;
-    events.listen((records) => this.#noteDepartures(records));
   }
 
   /** Returns the voters and then the observers, each in sid order. */
@@ -66,13 +62,13 @@ export class MemberList {
       (sid) =>
         sid !== this.#sid &&
         !here.has(sid) &&
-        this.#departed.get(sid) !== 'cutOff' &&
+        this.#session.departures.get(sid) !== 'cutOff' &&
         this.#session.diskOf(sid) !== 'here' &&
         isLinked(sid),
     );
     this.#linkedSinceMs = new Map(unmet.map((sid) => [sid, this.#linkedSinceMs.get(sid) ?? nowMs]));
     const found = [...this.#linkedSinceMs].filter(([, atMs]) => nowMs - atMs >= LINK_REPORT_LAG_MS);
-    for (const [sid] of found) this.#departed.set(sid, 'cutOff');
+    for (const [sid] of found) this.#session.departures.set(sid, 'cutOff');
     return found.length > 0;
   }
 
@@ -137,16 +133,6 @@ export class MemberList {
 
   #presence(sid: number, member: RosterMember | null): Member['presence'] {
     if (member !== null) return member.silent ? 'silent' : 'here';
-    return this.#departed.get(sid) ?? 'absent';
-  }
-
-  #noteDepartures(records: readonly ProbeRecord[]): void {
-    for (const { event } of records) {
-      if (event.topic !== 'room' || event.type !== 'presence') continue;
-      // A tab can leave the roster without an event, and must not stay `here` then.
-      if (event.state === 'here' || event.state === 'silent')
-        this.#departed.delete(Number(event.peer));
-      else this.#departed.set(Number(event.peer), event.state);
-    }
+    return this.#session.departures.get(sid) ?? 'absent';
   }
 }

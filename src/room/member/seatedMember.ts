@@ -82,7 +82,7 @@ export class SeatedMember {
     this.superCredentials = `super:${platform.superPassword ?? newId(random)}`;
     const network = new PipeNetwork(0, (header, handler) => this.dial(header, handler), clock);
     this.clientWorld = { clock, network, random };
-    this.#members = new MemberList(sid, session, events);
+    this.#members = new MemberList(sid, session);
     this.eventSharing = this.#shareEvents();
     this.restoreGuard = new RestoreGuard(session.roster, clock);
     const zxid = (this.#newerZxid = this.restoreGuard.keptZxid);

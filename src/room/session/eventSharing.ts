@@ -74,6 +74,8 @@ export class EventSharing implements RoomEvents {
   faultEvents: Pick<FaultEvents, 'history' | 'nowMs' | 'adopt'> | null = null;
   readonly #world: SharingWorld;
   readonly #tabs = new Map<TabId, PeerStream>();
+  /** The last tab to leave each seat. One that was only cut off comes back, and both streams then resume, so that no event arrives twice. */
+  readonly #departed = new Map<TabId, PeerStream>();
   readonly #listeners = new Set<(batch: EventBatch) => void>();
   /** Past rare events of this tab's server. */
   readonly #history: EncodedEvent[] = [];
@@ -116,7 +118,12 @@ export class EventSharing implements RoomEvents {
   }
 
   tabGone(tab: TabId): void {
+    const stream = this.#tabs.get(tab);
+    if (stream === undefined) return;
     this.#tabs.delete(tab);
+    for (const [other, { sid }] of this.#departed)
+      if (sid === stream.sid) this.#departed.delete(other);
+    this.#departed.set(tab, stream);
     this.#watchOwn();
   }
 
@@ -133,7 +140,7 @@ export class EventSharing implements RoomEvents {
       this.#send(tab, listener, seated);
     }
     const forgotten = this.#history.splice(0, this.#history.length - HISTORY_COUNT);
-    for (const [, listener] of subscribers) {
+    for (const [, listener] of [...subscribers, ...this.#departed]) {
       listener.skippedCount += eventsAfter(forgotten, listener.lastSent).length;
     }
   }
@@ -327,15 +334,18 @@ export class EventSharing implements RoomEvents {
   #stream(tab: TabId, sid: number): PeerStream {
     const known = this.#tabs.get(tab);
     if (known?.sid === sid) return known;
+    const departed = this.#departed.get(tab);
+    this.#departed.delete(tab);
+    const earlier = departed?.sid === sid ? departed : undefined;
     const listener: PeerStream = {
       sid,
       thinning: new EventSampler(MAX_PER_SECOND_COUNT),
       perSecondCount: 0,
       wants: null,
       readsPacked: false,
-      skippedCount: 0,
-      lastSent: 0,
-      lastHeard: 0,
+      skippedCount: earlier?.skippedCount ?? 0,
+      lastSent: earlier?.lastSent ?? 0,
+      lastHeard: earlier?.lastHeard ?? 0,
       askedMs: -Infinity,
       heardLength: 0,
       heardSinceMs: this.#world.now(),

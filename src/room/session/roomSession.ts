@@ -66,6 +66,8 @@ export class RoomSession {
   readonly #handler: RoomSessionHandler;
   readonly #signalling: Signalling;
   readonly #server: RoomServerChannel | null;
+  /** How each absent server left, by sid. */
+  readonly departures = new Map<number, Departure>();
   readonly #unlinked: UnlinkedMembers;
   readonly #watches = new Map<TabId, () => void>();
   /** The tabs whose link is up. */
@@ -364,13 +366,15 @@ export class RoomSession {
   }
 
   #memberGone(member: RosterEntry, how: Departure): void {
+    const sid = member.admitted ? seatSid(member.state.seat) : null;
+    // First, because each step below notifies pages that read the members.
+    if (sid !== null) this.departures.set(sid, how);
     this.#watches.get(member.tab)?.();
     this.#watches.delete(member.tab);
     this.links.memberGone(member.tab, DEPARTURES[how]);
     this.#handler.tabGone(member.tab);
     this.#handler.changed();
-    const sid = seatSid(member.state.seat);
-    if (sid === null || !member.admitted) return;
+    if (sid === null) return;
     this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state: how });
   }
 
@@ -385,6 +389,7 @@ export class RoomSession {
     this.#handler.event({ topic: 'room', type: 'link', ...link });
     const member = this.roster.members.get(tab);
     const wasUp = this.#linkedTabs.delete(tab);
+    if (state === 'up' || state === 'silent') this.departures.delete(sid);
     if (state === 'up') {
       this.#linkedTabs.add(tab);
       this.roster.setSilent(tab, false);

@@ -90,6 +90,6 @@ export interface RoomSessionHandler {
   control(member: RosterEntry, text: string): void;
   /** A link to that tab is up (again). */
   linkUp(tab: TabId, sid: number): void;
-  /** That tab is gone and sends nothing more. */
+  /** That tab has left the roster. If it was only cut off, it can come back. */
   tabGone(tab: TabId): void;
 }

@@ -208,6 +208,25 @@ describe('tabs that share their events', () => {
     expect(first.perSecondCount).toBe(200);
   });
 
+  it.each([
+    [3, 0],
+    [450, 50],
+  ])(
+    'resume where they were cut off, %i events later, and count %i as lost',
+    (count, lostCount) => {
+      const { first, second } = two();
+      first.happens(warning('before'));
+      second.sharing.tabGone(first.tab);
+      first.sharing.tabGone(second.tab);
+      const meanwhile = Array.from({ length: count }, (_, index) => `${index}`);
+      first.happens(...meanwhile.map(warning));
+      expect(second.warningsOf(first)).toEqual(['before']);
+      second.sharing.linkUp(first.tab, first.sid);
+      expect(second.warningsOf(first)).toEqual(['before', ...meanwhile.slice(lostCount)]);
+      expect(second.missedOf(first)).toBe(lostCount);
+    },
+  );
+
   it('keep the events of a server that has gone', () => {
     const { first, second } = two();
     first.happens(warning('last words'));

@@ -5,9 +5,11 @@ import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
+const MAX_SHIFT_MS = 100;
+
 export function findUntruths(room: WatchedRoom, viewer: number): string[] {
   const screen = room.page(viewer).read();
-  return [checkHeadline, checkCards, checkLogs, checkConnections]
+  return [checkHeadline, checkCards, checkLogs, checkConnections, checkEvents]
     .flatMap((check) => [...check(screen, room, viewer)])
     .map((untruth) => `tab ${viewer}: ${untruth}`);
 }
@@ -119,4 +121,13 @@ function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: numbe
         yield `${opener} has opened "${shown?.join()}" to ${acceptor}`;
     }
   }
+}
+
+/** All simulated tabs have the same clock, so an event's own time is the true one. */
+function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
+  const late = room
+    .page(viewer)
+    .timeline.explained.find(({ atMs, record }) => atMs - record.timeMs > MAX_SHIFT_MS);
+  if (late !== undefined)
+    yield `"${late.why?.sentence}" is listed ${Math.round(late.atMs - late.record.timeMs)} ms late`;
 }
