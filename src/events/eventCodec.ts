@@ -63,7 +63,7 @@ const stateCause = variants<'kind', StateCause>('kind', {
   started: {},
   elected: backing,
   joined: backing,
-  leaderLost: { leader: sidField, ...reason, timeoutMs: maybe(number) },
+  leaderLost: { leader: sidField, ...reason, timeoutMs: maybe(number), wasJoining: maybe(flag) },
   olderEpoch: { leader: sidField, epoch: epochField, acceptedEpoch: epochField },
   steppedDown: {
     ...reason,

@@ -131,6 +131,8 @@ export type StateCause =
       readonly reason: string;
       /** Set if the leader was silent for this long. */
       readonly timeoutMs?: number;
+      /** Set if this server was not up to date yet. The server that it had chosen may never have led. */
+      readonly wasJoining?: boolean;
     }
   /** The server has accepted a later epoch than the leader's, so it refuses to follow. */
   | {

@@ -11,6 +11,12 @@ export type StepWords = Pick<StepText, 'title' | 'detail'>;
 export function explainLooking(cause: StateCause | undefined, sids: readonly number[]): string {
   if (cause?.kind !== 'leaderLost') return 'Every voter without a leader begins that way.';
   const { leader, timeoutMs } = cause;
+  if (cause.wasJoining === true)
+    return plural(
+      sids,
+      `It could not join server ${leader}.`,
+      `They could not join server ${leader}.`,
+    );
   if (timeoutMs === undefined) {
     return plural(
       sids,

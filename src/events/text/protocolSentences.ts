@@ -78,7 +78,9 @@ function stateText(
         ? `Server ${self} took the lead, because a quorum had already chosen it.`
         : `Server ${self} joined server ${cause.vote.leader}, which was already the leader.`;
     case 'leaderLost':
-      return `Server ${self} lost its leader, server ${cause.leader}: ${cause.reason}.`;
+      return cause.wasJoining === true
+        ? `Server ${self} could not join server ${cause.leader}: ${cause.reason}.`
+        : `Server ${self} lost its leader, server ${cause.leader}: ${cause.reason}.`;
     case 'olderEpoch':
       return `Server ${self} refused to follow server ${cause.leader} in epoch ${cause.epoch}, because it had already accepted epoch ${cause.acceptedEpoch}.`;
     case 'steppedDown':

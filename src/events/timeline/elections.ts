@@ -101,6 +101,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
         lookedMs.size === 1 &&
         event.type === 'state' &&
         event.cause.kind === 'leaderLost' &&
+        event.cause.wasJoining !== true &&
         fromMs === null
       )
         leader ??= event.cause.leader;

@@ -198,8 +198,14 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   }
 
   /** Ends the role because it cannot continue. */
-  protected end(reason: string): void {
-    this.#end({ kind: 'leaderLost', leader: this.#vote.id, reason });
+  protected end(reason: string, timeoutMs?: number): void {
+    this.#end({
+      kind: 'leaderLost',
+      leader: this.#vote.id,
+      reason,
+      ...(timeoutMs !== undefined && { timeoutMs }),
+      ...(this.#phase.kind !== 'broadcast' && { wasJoining: true }),
+    });
   }
 
   #end(cause: StateCause): void {
@@ -279,8 +285,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   }
 
   closed(reason: string, timeoutMs?: number): void {
-    if (timeoutMs === undefined) this.end(reason);
-    else this.#end({ kind: 'leaderLost', leader: this.#vote.id, reason, timeoutMs });
+    this.end(reason, timeoutMs);
   }
 
   raw(bytes: Uint8Array): void {

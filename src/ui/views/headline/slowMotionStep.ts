@@ -1,6 +1,6 @@
 /** In slow motion: the step that an election or a join has reached, in the words of a replay. Pure. */
 
-import type { ProbeEvent } from '../../../core/ports/probe.ts';
+import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
 import {
   describeAsking,
   describeEpoch,
@@ -95,6 +95,13 @@ function explainSwitch({ vote, oldVote, decidedBy }: EventOf<'voteChanged'>): st
     : explainComparison(vote, oldVote, decidedBy);
 }
 
+const isSameLoss = (one: StateCause | undefined, other: StateCause | undefined): boolean =>
+  one?.kind === 'leaderLost' &&
+  other?.kind === 'leaderLost' &&
+  one.leader === other.leader &&
+  one.wasJoining === other.wasJoining &&
+  one.timeoutMs === other.timeoutMs;
+
 function findFirstVotes(servers: readonly SnapshotServer[]): Step | null {
   const casts = servers.flatMap((server) => {
     const vote = server.state === 'LOOKING' ? server.picture?.vote : null;
@@ -103,7 +110,7 @@ function findFirstVotes(servers: readonly SnapshotServer[]): Step | null {
   const counted = casts.filter(({ vote }) => isCounted(vote));
   const last = counted.at(-1) ?? casts.at(-1);
   if (last === undefined) return null;
-  const haveOneCause = counted.every(({ cause }) => cause?.kind === last.cause?.kind);
+  const haveOneCause = counted.every(({ cause }) => isSameLoss(cause, last.cause));
   const words =
     counted.length === 0
       ? describeAsking(votesForNobody(last.vote), sidsOf(casts))

@@ -142,6 +142,21 @@ test.each([0, 1, 3, 5])(
   },
 );
 
+test.each([0, 1, 3, 5])(
+  'a candidate that closes during message %i is not called a lost leader',
+  async (step) => {
+    const room = await openRoom({ servers: 5 });
+    room.close(3);
+    await room.room.run((step + 0.5) * SLOW_MESSAGE_MS);
+    const headlines = follow(room.page(1), ({ headline }) => headline);
+    room.close(5);
+    await room.settle();
+    const sentences = room.page(1).screen.snapshot.explanations.map(({ sentence }) => sentence);
+    expect([...headlines, ...sentences].join('\n')).not.toMatch(/leader, server 5/);
+    expect(headlines.join('\n')).toContain('could not join server 5');
+  },
+);
+
 async function catchUp(room: WatchedRoom, viewer: number, method: Method) {
   const page = room.page(viewer);
   const { clientWorld, control } = page.tab.seated;
