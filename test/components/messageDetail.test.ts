@@ -21,7 +21,7 @@ test('a phone shows every line of a message in full', async () => {
   const [first] = messages;
   if (first === undefined) return;
   await page.viewport(390, 844);
-  const { host, change } = show(MessageDetail, { row: first, onclose: () => undefined });
+  const { host, change } = show(MessageDetail, { row: first, timeline, onclose: () => undefined });
   host.style.width = `${PHONE_PIXELS}px`;
   for (const row of messages) {
     change({ row });

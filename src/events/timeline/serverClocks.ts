@@ -105,6 +105,16 @@ export class ServerClocks {
     return estimateMs + this.#offsets.of(clock);
   }
 
+  /** The milliseconds to add to this event's converted time to get the viewer's wall time. Null if the viewer has no server. */
+  ownLagMsAt(record: ProbeRecord): number | null {
+    const first = this.#periods.get(record)?.first;
+    const own =
+      first === undefined
+        ? (this.#ownFirsts.findLast(({ timeMs }) => timeMs <= record.timeMs) ?? this.#ownFirsts[0])
+        : this.#ownFirsts[this.#ownPeriodAt(record.timeMs + lagMsOf(first), first)];
+    return own === undefined ? null : lagMsOf(own) - this.#ownWall.setBackMs;
+  }
+
   /** Call with each event, in its server's order. Returns the largest change of an earlier event's offset. */
   read(record: ProbeRecord): number {
     const sid = Number(record.sid);

@@ -176,6 +176,16 @@ export class Timeline {
     return { endsAtMs: endsAtMs + this.#messages.clocks.offsetMsOf(record), timeoutMs };
   }
 
+  /** The event's time of day by the viewer's clock. The times that servers record would be out of order if their clocks differ. */
+  wallTimeOf(record: ProbeRecord): number {
+    const lagMs = this.self === 0 ? null : this.#messages.clocks.ownLagMsAt(record);
+    if (lagMs === null) return record.wallTimeMs;
+    const backdated = isDeparture(record.event)
+      ? this.explained.findLast((entry) => entry.record === record)
+      : undefined;
+    return (backdated?.clockMs ?? this.#messages.clockMs(record)) + lagMs;
+  }
+
   txn(zxid: Zxid): TxnFacts | null {
     return this.#reader.txns.of(zxid);
   }

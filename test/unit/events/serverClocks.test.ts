@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
+import { isDeparture } from '../../../src/events/timeline/departures.ts';
 import { ServerClocks } from '../../../src/events/timeline/serverClocks.ts';
 import { deliver, readTabFilm } from './replay/tabFilms.ts';
 
@@ -56,4 +57,31 @@ it('corrects a reopened tab’s clock without moving its predecessor’s events'
   expect(timeOf(earlier)).toBe(1_000);
   for (const count of [1, 2, 3]) clocks.note(read(1, count, 9_000), read(2, count, 8_500));
   expect([earlier, read(2, 4, 8_600)].map(timeOf)).toEqual([1_000, 9_100]);
+});
+
+it.each([0, 90_000, -90_000])(
+  'lists times of day in order if another machine’s clock is off by %i ms',
+  (offMs) => {
+    const film = readTabFilm('survivor');
+    const records = film.records.map((record) =>
+      record.sid === 3n
+        ? { ...record, timeMs: record.timeMs + offMs, wallTimeMs: record.wallTimeMs + offMs }
+        : record,
+    );
+    const timeline = deliver({ ...film, records });
+    const main = timeline.explained.filter(
+      ({ why, record }) => why?.weight === 'turn' || isDeparture(record.event),
+    );
+    const times = main.map(({ record }) => timeline.wallTimeOf(record));
+    expect(times).toEqual(times.toSorted((one, other) => one - other));
+    expect(times[0]).toBeCloseTo(main[0]?.record.wallTimeMs ?? NaN, -1);
+  },
+);
+
+it('keeps the time of day of what happened before, during and after the viewer’s sleep', () => {
+  const { clocks, read, timeOf } = viewOfServer1();
+  const records = [read(1, 1, 0), read(2, 1, 500), read(1, 2, 1_000, 60_000), read(2, 2, 30_000)];
+  expect(records.map((record) => timeOf(record) + (clocks.ownLagMsAt(record) ?? NaN))).toEqual([
+    0, 500, 61_000, 30_000,
+  ]);
 });

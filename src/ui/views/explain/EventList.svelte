@@ -105,8 +105,13 @@
     go: (index) => summaries()[index]?.focus(),
   });
 
-  const timeOf = ({ record }: Explanation): string =>
-    cluster.timeline.isLab ? virtualTimeText(record.timeMs) : preciseTimeOfDay(record.wallTimeMs);
+  function timeOf({ record }: Explanation): string {
+    const { timeline } = cluster;
+    if (timeline.isLab) return virtualTimeText(record.timeMs);
+    // Later messages can correct a server's clock.
+    if (isActive) void cluster.version;
+    return preciseTimeOfDay(timeline.wallTimeOf(record));
+  }
 
   function jumpTo(reason: Explanation): void {
     const entry = cluster.timeline.explained.findLast(({ why }) => why === reason);

@@ -8,16 +8,18 @@
     formatMessageLabel,
   } from '../../../events/text/messageLabels.ts';
   import type { MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
+  import type { Timeline } from '../../../events/timeline/timeline.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
   import { parseMessage } from './messageFields.ts';
 
   interface Props {
     row: TimelineRow;
+    timeline: Pick<Timeline, 'wallTimeOf'>;
     onclose: () => void;
   }
 
-  const { row, onclose }: Props = $props();
+  const { row, timeline, onclose }: Props = $props();
 
   const MAX_SHOWN_BYTES = 64;
 
@@ -53,7 +55,7 @@
     {#if row.type === 'message'}
       <b style:color="var(--{row.kind})" translate="no">{formatMessageLabel(row)}</b>
     {/if}
-    <span>{preciseTimeOfDay(record?.wallTimeMs ?? 0)}</span>
+    {#if record !== null}<span>{preciseTimeOfDay(timeline.wallTimeOf(record))}</span>{/if}
     {#if row.type === 'message'}<span>{describeLatency(row)}</span>{/if}
   </p>
   {#if content !== null}

@@ -124,7 +124,11 @@
   </div>
   {#key sequence}<SequenceList {sequence} {isActive} />{/key}
   {#if cluster.selectedRow !== null}
-    <MessageDetail row={cluster.selectedRow} onclose={() => (cluster.selectedRow = null)} />
+    <MessageDetail
+      row={cluster.selectedRow}
+      timeline={cluster.timeline}
+      onclose={() => (cluster.selectedRow = null)}
+    />
   {/if}
   <footer class="small muted">
     <WorkBar {work} />
