@@ -25,7 +25,7 @@ export interface ServerPicture {
   zab: ZabState | null;
   /** When `state` or `serving` last changed, by the server's own clock. */
   roleChangedMs: number;
-  /** It last looked for a leader because it had started, and not because it had lost one. */
+  /** It has started, and has neither served nor lost a leader since. */
   hasJustStarted: boolean;
   serving: boolean;
   /** It has no leader and answers only reads. */
@@ -97,6 +97,7 @@ export function readPeer(server: ServerPicture, event: PeerEvent, timeMs: number
       return;
     case 'serving':
       server.serving = event.serving;
+      if (event.serving) server.hasJustStarted = false;
       server.readOnly = event.readOnly === true;
       return;
     case 'membership':

@@ -20,6 +20,8 @@ const action = (label: string): Caption => ({ label, isFault: false });
 /** `explained` must be in chronological order. `self` is the viewing page's server, whose view of the others counts. */
 export function findLandmarks(explained: readonly Entry[], self: number): readonly Landmark[] {
   const versions = new Set<Zxid>();
+  /** The servers that this page does not hear. */
+  const lost = new Set<bigint>();
   let faults: readonly ActiveFault[] = [];
   return explained.flatMap(({ record, atMs, why }, index) => {
     const { event } = record;
@@ -33,7 +35,13 @@ export function findLandmarks(explained: readonly Entry[], self: number): readon
       const isHalted =
         event.state === 'silent' && ends.some((sid) => findHalt(faults, sid) !== null);
       if (isCut || isHalted) return [];
-    }
+      // A tab cannot tell whose network has failed. A silence that ends in a closed link is one loss.
+      if (self !== 0 && Number(record.sid) === self && event.byHand === undefined) {
+        if (lost.has(event.peer)) return [];
+        lost.add(event.peer);
+        return [{ atMs, ...fault(`No contact with server ${event.peer}`) }];
+      }
+    } else if (event.type === 'presence' && Number(record.sid) === self) lost.delete(event.peer);
     if (event.type === 'membership' && why?.weight === 'turn') {
       const { version } = event.active;
       // A server that only catches up with a change does not show when it happened. Text logs have no proposals.

@@ -37,6 +37,6 @@ it('a partition is named as that, and a server is silent only if no fault explai
   timeline.add({ sid: sid(1), records, missedCount: 0 });
   expect(findLandmarks(timeline.explained, 1).map(({ label }) => label)).toEqual([
     'Partition',
-    'Server 2 silent',
+    'No contact with server 2',
   ]);
 });

@@ -161,6 +161,8 @@
       });
 
   $effect(() => {
+    // A report changes the cards without any event, and can outdate a pill.
+    void cluster.servers;
     if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });
 

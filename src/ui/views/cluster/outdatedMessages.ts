@@ -5,12 +5,12 @@ import type { MessageRow } from '../../../events/timeline/rows.ts';
 import type { ServerView } from '../../../events/state/serverViews.ts';
 import { counterOf } from '../../../core/wire/ids.ts';
 
-/** True for a vote whose election is decided, a step of a finished sync, and a message to a server that has left or from a halted one. */
+/** True for a vote whose election is decided, a step of a finished sync, and a message whose sender is halted or either of whose ends has left. */
 export function isOutdated(row: MessageRow, servers: readonly ServerView[]): boolean {
   const find = (id: number): ServerView | undefined => servers.find(({ sid }) => sid === id);
   const hasRole = (id: number): boolean => (find(id)?.state ?? 'LOOKING') !== 'LOOKING';
-  const presence = find(row.to)?.presence;
-  if (presence === 'closed' || presence === 'crashed') return true;
+  const presences = [find(row.from)?.presence, find(row.to)?.presence];
+  if (presences.includes('closed') || presences.includes('crashed')) return true;
   if (find(row.from)?.halt) return true;
   const event = findMessageEvent(row);
   if (event === null) return false;

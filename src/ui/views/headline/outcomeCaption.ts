@@ -49,7 +49,10 @@ function describeNews(news: News, situation: Leading, snapshot: ClusterSnapshot)
         ? describeNewLeader(news.isRestored, situation, snapshot)
         : null;
     case 'server':
-      return isComplete ? describeReturn(news, situation, snapshot) : null;
+      return (
+        (news.isNew === undefined ? describeReportedTakeover(situation, snapshot) : null) ??
+        (isComplete ? describeReturn(news, situation, snapshot) : null)
+      );
     case 'healed':
       return isComplete ? describeHeal(situation, snapshot) : null;
     case 'voters':
@@ -76,13 +79,46 @@ function describeNewLeader(
     return { ...explanation, ...victory, title };
   }
   if (former === undefined) return victory && { ...explanation, ...victory };
-  const committed = snapshot.txnLogs.logs.get(former.sid)?.committed;
-  const hasAllData = committed !== undefined && election.winner.zxid >= committed;
   return {
     ...explanation,
+    detail: victory?.detail,
+    ...describeTakeover(former, leader.sid, election.winner.zxid, snapshot),
+  };
+}
+
+/** A new leader's report can overtake its events. Until those arrive, the latest news is still the loss of its predecessor. */
+function describeReportedTakeover(
+  { leader, missing }: Leading,
+  snapshot: ClusterSnapshot,
+): Outcome | null {
+  const { explanations, picture } = snapshot;
+  const { epoch } = leader;
+  if (epoch === null || (picture.lastWrite !== null && epochOf(picture.lastWrite) === epoch))
+    return null;
+  const last = explanations.findLast(({ record }) => record.event.type === 'established');
+  const start = last?.record.event;
+  const former = missing.find(({ sid }) => sid === last?.sid);
+  if (former === undefined || start?.type !== 'established' || start.epoch + 1n !== epoch)
+    return null;
+  if (missing.some((voter) => voter !== former && voter.condition !== 'down')) return null;
+  return {
+    ...explainLeader(leader, null, snapshot),
+    ...describeTakeover(former, leader.sid, leader.saved ?? 0n, snapshot),
+  };
+}
+
+/** `zxid` is the last one in the new leader's log. */
+function describeTakeover(
+  former: SnapshotServer,
+  leader: number,
+  zxid: bigint,
+  { txnLogs }: ClusterSnapshot,
+): Outcome {
+  const committed = txnLogs.logs.get(former.sid)?.committed;
+  return {
     sids: [former.sid],
-    title: `Server ${former.sid} ${describeLoss(former)}, and server ${leader.sid} took over.`,
-    detail: hasAllData ? 'The data is still there.' : victory?.detail,
+    title: `Server ${former.sid} ${describeLoss(former)}, and server ${leader} took over.`,
+    ...(committed !== undefined && zxid >= committed && { detail: 'The data is still there.' }),
   };
 }
 

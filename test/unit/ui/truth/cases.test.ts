@@ -2,11 +2,13 @@ import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { sessionIdToString, sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
 import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { isSessionCutOff } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';
 import { markClientCounts } from '../../../../src/ui/views/cluster/roomClients.ts';
 import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
@@ -486,3 +488,74 @@ test('a held client counts as cut off, and a slow one does not', async () => {
     true,
   ]);
 });
+
+test('after a guest’s network has dropped, every tab lists each event once and in order', async () => {
+  const room = await openRoom();
+  await room.open(4, { isGuest: true });
+  await room.dropGuests(15_000);
+  await room.settle();
+  for (const [sid, { timeline }] of room.pages) {
+    const epochs = timeline.explained.filter(({ record }) => record.event.type === 'established');
+    expect(epochs, `tab ${sid}`).toHaveLength(1);
+    expect(findUntruths(room, sid)).toEqual([]);
+  }
+});
+
+test('the timeline of a guest whose network drops does not blame the other servers', async () => {
+  const room = await openRoom();
+  const { timeline } = await room.open(4, { isGuest: true });
+  await room.dropGuests(15_000);
+  await room.settle();
+  await room.dropGuests(15_000);
+  const labels = findLandmarks(timeline.explained, 4).map(({ label }) => label);
+  expect(labels.toSorted()).toEqual(
+    [1, 1, 2, 2, 3, 3].map((sid) => `No contact with server ${sid}`),
+  );
+});
+
+test('a voter that leaves is never shown as one that was not there', async () => {
+  const room = await openRoom();
+  const presences = new Set<string | undefined>();
+  room.page(1).listeners.add(({ snapshot }) => presences.add(snapshot.room.members[2]?.presence));
+  room.close(3);
+  await room.settle();
+  expect([...presences].filter((presence) => presence !== 'here')).toEqual(['closed']);
+});
+
+test('no message travels from a server that has closed', async () => {
+  const room = await openRoom();
+  const page = room.page(1);
+  page.tab.seated.eventSharing.watch(['txn', 'packet'], 200);
+  await room.room.run(100);
+  await room.write(1, 'last');
+  await room.room.run(500);
+  const commit = page.timeline.takeFresh().findLast(({ kind }) => kind === 'commit');
+  const isDrawn = () => commit && !isOutdated(commit, page.read().snapshot.servers);
+  expect(isDrawn()).toBe(true);
+  room.close(2);
+  await room.room.run(100);
+  expect(isDrawn()).toBe(false);
+});
+
+test.each([
+  [1, [3]],
+  [1, [1, 3]],
+  [3, [3]],
+  [3, [1, 3]],
+])(
+  'tab %i tells the outcome of a failover while the events of %j are late',
+  async (viewer, late) => {
+    const room = await openRoom();
+    const page = room.page(viewer);
+    const add = page.timeline.add.bind(page.timeline);
+    vi.spyOn(page.timeline, 'add').mockImplementation((batch) => {
+      const isOfPage = batch.records.every(({ event }) => event.topic === 'room');
+      if (isOfPage || !late.includes(Number(batch.sid))) add(batch);
+      else page.tab.clock.after(600, () => [add(batch), page.read()]);
+    });
+    const headlines = await collectHeadlines(room, viewer, () => room.close(2));
+    expect(headlines.filter((text) => !/electing|is waiting|hello/.test(text))).toEqual([
+      'Server 2 closed, and server 3 took over. The data is still there.',
+    ]);
+  },
+);
