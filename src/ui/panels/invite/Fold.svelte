@@ -18,7 +18,15 @@
   const uid = $props.id();
 
   let isOpen = $state(false);
+  /** Closed content is inert only while Tab is held down, because Playwright does not scroll to an inert element. */
+  let isTabDown = $state(false);
 </script>
+
+<svelte:window
+  onkeydowncapture={({ key }) => (isTabDown = key === 'Tab')}
+  onkeyupcapture={() => (isTabDown = false)}
+  onblur={() => (isTabDown = false)}
+/>
 
 <div>
   <button
@@ -34,7 +42,7 @@
   <div
     id={uid}
     class={{ closed: !isOpen }}
-    inert={!isOpen}
+    inert={!isOpen && isTabDown}
     onscroll={({ currentTarget }) => (isOpen ||= currentTarget.scrollTop > 0)}
   >
     {@render children()}

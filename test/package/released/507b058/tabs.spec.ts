@@ -31,3 +31,15 @@ test('waits with their own timeouts, and the standing of a frozen tab', async ({
   expect((await serving(reopened, LONG)).sid).toBe(former);
   await ensemble.waitForQuorum(LONG);
 });
+
+test('the roles and settings in Invite', async ({ openEnsemble }) => {
+  const ensemble = await openEnsemble({ servers: 1 });
+  const page = await ensemble.leader(LONG);
+  await page.getByTestId('share').click();
+  await page.getByTestId('invite-watch').check();
+  await expect(page.getByTestId('room-link')).toHaveValue(/&observer$/);
+  await page.keyboard.press('Escape');
+  await page.getByTestId('share').click();
+  await page.getByTestId('close-room').check();
+  await expect(page.getByTestId('close-room')).toBeChecked();
+});
