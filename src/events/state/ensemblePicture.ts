@@ -243,7 +243,9 @@ export class EnsemblePicture {
     if (sid !== this.#self && state !== null && roleChangedMs > (seat.roleChangedMs ?? Infinity))
       return { ...seat, state, serving, readOnly, isLoading: false, leader: undefined };
     const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
-    const isOtherRole = hasMissedEpoch && seat.serving && serving;
+    const chosen = server.role?.leader;
+    const hasOtherLeader = chosen !== undefined && (seat.leader ?? chosen) !== chosen;
+    const isOtherRole = hasOtherLeader || (hasMissedEpoch && seat.serving && serving);
     if (state !== seat.state || isOtherRole || seat.isLoading === true) this.missed(sid);
     if (isOtherRole) this.timeouts.forgetLearner(sid);
     server.serving = seat.serving;

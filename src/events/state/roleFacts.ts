@@ -9,6 +9,8 @@ export interface RoleFacts {
   /** How long the server took to settle on the leader; null if there was no election. */
   readonly electionMs: number | null;
   readonly wasSlowed?: boolean | undefined;
+  /** The winner of that election. */
+  readonly leader?: number;
   /** The learners that are connected to it. One that has just reconnected may appear twice. */
   readonly learners: readonly { readonly sid: number; readonly isObserver: boolean }[];
   /** Whether a leader has begun its own epoch. Until then it has its predecessor's. */
@@ -28,6 +30,7 @@ export function roleFactsAfter(facts: RoleFacts | null, event: ProbeEvent): Role
     const isElected = event.cause.kind === 'elected' || event.cause.kind === 'joined';
     return {
       ...NO_FACTS,
+      ...('vote' in event.cause && { leader: Number(event.cause.vote.leader) }),
       ...(isElected &&
         facts !== null && { electionMs: facts.electionMs, wasSlowed: facts.wasSlowed }),
     };

@@ -17,6 +17,12 @@ const MAX_VOTE_FLIGHT_MS = 4_000;
  */
 const MAX_EARLY_MS = 1_000;
 
+/**
+ * A vote that seems to have arrived before it was sent is this much less likely than one that took as long. In slow motion,
+ * the next copy of a vote can be sent sooner after an arrival than the real one was before it.
+ */
+const EARLY_VOTE_WEIGHT = 50;
+
 export interface PairingResult {
   readonly row: MessageRow;
   /** True if the other end of the message had already been recorded. */
@@ -113,7 +119,7 @@ function closest(
   const timeMs = timeOf(record);
   const canRecur = kind === 'vote' || (record.event.topic === 'packet' && record.event.zxid < 0n);
   let best = -1;
-  let bestMs = kind === 'vote' ? MAX_VOTE_FLIGHT_MS : Infinity;
+  let bestMs = Infinity;
   for (const [index, row] of unpaired.entries()) {
     const other = row.sent ?? row.received;
     if (row[end] !== null || other === null) continue;
@@ -123,7 +129,9 @@ function closest(
       (canRecur || isOfPredecessor(row.sent ?? record, row.received ?? record))
     )
       continue;
-    const distanceMs = Math.abs(flightMs);
+    if (kind === 'vote' && flightMs >= MAX_VOTE_FLIGHT_MS) continue;
+    const distanceMs =
+      Math.abs(flightMs) * (kind === 'vote' && flightMs < 0 ? EARLY_VOTE_WEIGHT : 1);
     if (distanceMs >= bestMs) continue;
     best = index;
     bestMs = distanceMs;

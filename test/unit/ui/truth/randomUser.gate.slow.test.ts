@@ -116,6 +116,9 @@ test.each([...KEPT_SEEDS, ...Array.from({ length: SEED_COUNT }, (_, index) => TE
     await room.settle();
     await room.write(1, 'first');
     expect(await room.room.until(() => room.writes.length === 1, 3_000)).toBe(true);
+    // The kept seeds were found at full speed.
+    if (seed % 4 === 2 && !KEPT_SEEDS.includes(seed))
+      void room.page(1).tab.seated.control.setSlowMotion(true);
     for (let step = 0; step < STEP_COUNT; step++) {
       await act(room, random);
       await room.write(room.leader?.sid ?? random.pick([...room.pages.keys()]), `w${step}`);

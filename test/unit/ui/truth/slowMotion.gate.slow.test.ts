@@ -157,6 +157,17 @@ test.each([0, 1, 3, 5])(
   },
 );
 
+test('a leader that freezes while a server joins it shows who has taken over', async () => {
+  const room = await openRoom();
+  room.close(1);
+  await room.open(1);
+  await room.fault(3, 'freeze 2');
+  await room.settle();
+  await room.settle();
+  expect(room.page(2).read().snapshot.leader?.sid).toBe(3);
+  expect(untruthsOf(room)).toEqual([]);
+});
+
 async function catchUp(room: WatchedRoom, viewer: number, method: Method) {
   const page = room.page(viewer);
   const { clientWorld, control } = page.tab.seated;
