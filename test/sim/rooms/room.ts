@@ -175,10 +175,12 @@ export class SimRoom {
     const { acknowledged } = this.factsOf(tab);
     const earlier = [...acknowledged];
     this.attemptedWrites.push(name);
+    const asked = tab.server.run?.peer;
     if (!(await tab.write(name))) return;
     acknowledged.push(name);
     this.#acknowledged.add(name);
-    this.#requireWrites(tab, earlier, 'forked history');
+    // A server can crash while its reply is on the way. Its last tree is then the one that counts.
+    this.#requireWrites(tab, earlier, 'forked history', tab.server.run?.peer ?? asked);
     this.checkServed(tab);
   }
 
@@ -192,9 +194,13 @@ export class SimRoom {
     this.factsOf(tab).disks.set(sid, disk);
   }
 
-  #requireWrites(tab: SimTab, required: readonly string[], kind: string): void {
-    const { names } = tab;
-    const missing = required.filter((name) => !names.includes(name));
+  #requireWrites(
+    tab: SimTab,
+    required: readonly string[],
+    kind: string,
+    peer = tab.server.run?.peer,
+  ): void {
+    const missing = required.filter((name) => !peer?.db.tree.getNode(`/${name}`));
     if (missing.length > 0) this.violations.push(`${kind}: ${String(tab)} lacks ${missing.join()}`);
   }
 
