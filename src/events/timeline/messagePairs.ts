@@ -118,6 +118,8 @@ function closest(
 ): number {
   const timeMs = timeOf(record);
   const canRecur = kind === 'vote' || (record.event.topic === 'packet' && record.event.zxid < 0n);
+  const hasCopyBefore = (received: ProbeRecord): boolean =>
+    unpaired.some(({ sent }) => sent !== null && timeOf(sent) < timeOf(received));
   let best = -1;
   let bestMs = Infinity;
   for (const [index, row] of unpaired.entries()) {
@@ -132,6 +134,9 @@ function closest(
     if (kind === 'vote' && flightMs >= MAX_VOTE_FLIGHT_MS) continue;
     const distanceMs =
       Math.abs(flightMs) * (kind === 'vote' && flightMs < 0 ? EARLY_VOTE_WEIGHT : 1);
+    // A partition can hold a copy for any time. That explains the arrival better than a clock that is so far off.
+    const isUnlikely = kind === 'vote' && distanceMs >= MAX_VOTE_FLIGHT_MS;
+    if (isUnlikely && hasCopyBefore(row.received ?? record)) continue;
     if (distanceMs >= bestMs) continue;
     best = index;
     bestMs = distanceMs;

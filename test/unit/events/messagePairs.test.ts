@@ -9,8 +9,10 @@ const timeOf = ({ timeMs }: ProbeRecord) => timeMs;
 it.each([
   ['a slow link', [0, 1_800], 925, 0],
   ['a lost copy and clocks that differ slightly', [0, 400], 398, 400],
+  ['clocks that differ a lot', [600], 0, 600],
+  ['a partition that held the first copy', [0, 9_150], 9_000, undefined],
 ])(
-  'a repeated vote is paired with the copy that arrived, despite %s',
+  'a repeated vote is paired with no other copy than the one that arrived, despite %s',
   (_, sendTimes, arrivalMs, sentMs) => {
     assert(vote !== undefined);
     const pairs = new MessagePairs();
