@@ -24,7 +24,7 @@ const SEAT: Seat = { kind: 'holding', sid: 2, diskId: 'd'.repeat(32), generation
 const signal = (data: string): LinkSignal => ({ kind: 'webrtc', link: 'c'.repeat(32), data });
 
 /** A roster that saves its memory when the test says so. */
-function roster() {
+function roster(onAdmitted = (): void => {}) {
   const passedOn: string[] = [];
   const sent: RoomMessage[] = [];
   const writes: (() => void)[] = [];
@@ -53,7 +53,10 @@ function roster() {
     new RetryingMemory(memory, clock, () => {}),
     clock,
     {
-      changed: ({ admitted }) => passedOn.push(admitted ? 'admitted' : 'seen'),
+      changed: ({ admitted }) => {
+        passedOn.push(admitted ? 'admitted' : 'seen');
+        if (admitted) onAdmitted();
+      },
       gone: () => {},
       link: (_member, { kind, ...rest }) =>
         passedOn.push('data' in rest ? `${kind} ${rest.data}` : kind),
@@ -123,6 +126,17 @@ describe('the state that a member reports', () => {
     state(SEAT);
     state(SEAT);
     expect(sent).toEqual([expect.objectContaining({ type: 'state', answer: false })]);
+  });
+
+  it('is answered before we offer a link to a member that we were cut off from', async () => {
+    const offer: RoomMessage = { type: 'link', signal: signal('offer') };
+    const { roster: made, sent, state, admit } = roster(() => void sent.push(offer));
+    state(SEAT);
+    await admit();
+    made.remove(OTHER, 'cutOff');
+    sent.splice(0);
+    state(SEAT);
+    expect(sent.map(({ type }) => type)).toEqual(['state', 'link']);
   });
 
   it('is requested again when a member without a known seat wants a link', () => {
