@@ -125,6 +125,9 @@ function describeTakeover(
 function describeLoss(former: SnapshotServer): string {
   if (former.condition === 'down') return END_VERBS[endOf(former)];
   if (former.condition === 'frozen') return 'froze';
+  // This tab was offline then, and another one saw it leave.
+  if (former.condition === 'unreachable' && former.history.departure !== null)
+    return END_VERBS[former.history.departure];
   return former.condition === 'running' ? 'was cut off' : 'stopped responding';
 }
 

@@ -559,3 +559,12 @@ test.each([
     ]);
   },
 );
+
+test('a guest that was offline when the leader closed is told that cause afterwards', async () => {
+  const room = await openRoom();
+  const guest = await room.open(4, { isGuest: true });
+  room.room.time.schedule(12_000, () => room.close(2));
+  await room.dropGuests(15_000);
+  await room.settle();
+  expect(guest.read().caption.title).toBe('Server 2 closed, and server 3 took over.');
+});
