@@ -16,6 +16,8 @@ test('the first tab of a room fits every screen', async ({ page, appUrl }) => {
   await page.getByTestId('share').click();
   await expect(page.getByTestId('room-link')).toBeVisible();
   await checkView(page, 'invite', { part: '[role=dialog]' });
+  await page.getByRole('button', { name: 'More options' }).click();
+  await checkView(page, 'invite-options', { part: '[role=dialog]' });
 });
 
 test('a room fits every screen, with each side tab and without a quorum', async ({

@@ -67,6 +67,7 @@
   .closed {
     height: 0;
     overflow: hidden;
+    opacity: 0;
   }
 
   button + div > :global(:first-child) {
