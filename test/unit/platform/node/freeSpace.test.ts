@@ -4,15 +4,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync }
 import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { hasRoom } from '../../../../src/platform/node/freeSpace.ts';
 import { KeptDirectories } from '../../../../src/platform/node/keptDirectories.ts';
 import { deviceOf } from '../../../../src/platform/node/keptSurvey.ts';
+import { spyOnFiles } from './spyOnFiles.ts';
 
-// An earlier test file may have loaded the sources without the spies.
-vi.hoisted(() => vi.resetModules());
-vi.mock('node:fs/promises', { spy: true });
-afterEach(() => void vi.mocked(statfs).mockReset());
+spyOnFiles('statfs');
 
 const OTHER_DISK = '/dev/shm';
 

@@ -1,7 +1,8 @@
 /** Fills a server's disk at each of its file operations in turn. Once there is room, it starts with all its data. */
 
-import * as fs from 'node:fs';
-import * as promises from 'node:fs/promises';
+import fs from 'node:fs';
+import promises from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -16,14 +17,13 @@ import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
 import { Ensemble, type EnsembleOptions } from '../../../../src/testing/ensemble.ts';
 import { createsAfter, z, zxidsIn } from '../../core/storage/storageWorld.ts';
 
-// An earlier test file may have loaded the sources without the spies.
-vi.hoisted(() => vi.resetModules());
-vi.mock('node:fs', { spy: true });
-vi.mock('node:fs/promises', { spy: true });
-const realFs = await vi.importActual<typeof fs>('node:fs');
-const realPromises = await vi.importActual<typeof promises>('node:fs/promises');
+const [realFs, realPromises] = [{ ...fs }, { ...promises }];
 
-afterEach(() => void vi.resetAllMocks());
+// Not `vi.mock`: test files share their modules, so later files would get the mocks.
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
 
 /**
  * The disk of server 1. After the operation that fills it, no data can be written. Names and sparse padding need no
@@ -39,36 +39,37 @@ class FillingDisk {
   }
 
   constructor() {
-    vi.mocked(fs.openSync).mockImplementation((path, flags, mode) => {
+    vi.spyOn(fs, 'openSync').mockImplementation((path, flags, mode) => {
       if (typeof flags === 'number' && isOwn(path)) this.#use('name');
       const descriptor = realFs.openSync(path, flags, mode);
       if (isOwn(path)) this.#descriptors.add(descriptor);
       else this.#descriptors.delete(descriptor);
       return descriptor;
     });
-    vi.mocked(fs.writeSync).mockImplementation((descriptor: number, ...args: unknown[]) => {
+    vi.spyOn(fs, 'writeSync').mockImplementation((descriptor: number, ...args: unknown[]) => {
       if (this.#descriptors.has(descriptor)) this.#use('data');
       return Reflect.apply(realFs.writeSync, null, [descriptor, ...args]);
     });
-    vi.mocked(fs.ftruncateSync).mockImplementation((descriptor, size) => {
+    vi.spyOn(fs, 'ftruncateSync').mockImplementation((descriptor, size) => {
       if (this.#descriptors.has(descriptor)) this.#use('name');
       realFs.ftruncateSync(descriptor, size);
     });
     // Real flushes would only make the test slow.
-    vi.mocked(fs.fdatasync).mockImplementation((descriptor, done) => {
+    vi.spyOn(fs, 'fdatasync').mockImplementation((descriptor, done) => {
       if (this.#descriptors.has(descriptor)) this.#use('name');
       setImmediate(done, null);
     });
     for (const name of ['mkdir', 'link', 'rename'] as const) {
-      vi.mocked(promises[name]).mockImplementation(async (...args: unknown[]) => {
+      vi.spyOn(promises, name).mockImplementation(async (...args: unknown[]) => {
         if (isOwn(args[0])) this.#use('name');
         return Reflect.apply(realPromises[name], null, args);
       });
     }
-    vi.mocked(promises.open).mockImplementation(async (path, flags) => {
+    vi.spyOn(promises, 'open').mockImplementation(async (path, flags) => {
       if (isOwn(path) && String(flags).startsWith('w')) this.#use('name');
       return this.#wrap(await realPromises.open(path, flags), isOwn(path));
     });
+    syncBuiltinESMExports();
   }
 
   #wrap(file: promises.FileHandle, isOwnFile: boolean): promises.FileHandle {

@@ -32,13 +32,10 @@ import { FileDisk } from '../../../../src/platform/node/fileDisk.ts';
 import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { createsAfter, StorageWorld, z, zxidsIn } from '../../core/storage/storageWorld.ts';
+import { spyOnFiles } from './spyOnFiles.ts';
 
-// An earlier test file may have loaded the sources without the spies.
-vi.hoisted(() => vi.resetModules());
-vi.mock('node:fs/promises', { spy: true });
-const real = await vi.importActual<{ rename: typeof rename; statfs: typeof statfs }>(
-  'node:fs/promises',
-);
+const real = { rename, statfs };
+spyOnFiles('open', 'rename', 'stat', 'statfs');
 
 let root: string;
 let warnings: string[];
@@ -47,8 +44,6 @@ beforeEach(() => {
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-copy-'));
   [root, warnings] = [folder, []];
   return () => {
-    vi.mocked(rename).mockReset();
-    vi.mocked(statfs).mockReset();
     rmSync(folder, { recursive: true, force: true });
   };
 });
