@@ -110,7 +110,9 @@ test('a guest watches a failover through the tunnel of a running room', async ({
   await expect.poll(async () => Number((await serving(guest)).epoch)).toBeGreaterThan(1);
   await write(host, '/after', '');
   await expect(guest.getByRole('treeitem', { name: 'after' })).toBeVisible();
-  await expect(guest.getByTestId('standing')).toContainText(/leader/);
+  // The events of a write can be dropped, so the latest news is either the write or the election.
+  const { leader } = await serving(host);
+  await expect(guest.getByTestId('why-now')).toHaveAttribute('data-leader', `${leader}`);
   await press(host, 'Stop sharing');
   await expect(host.getByRole('dialog')).toContainText('The tunnel has ended');
   await expect(guest.getByTestId('missing-servers')).toContainText('you need their new link');
