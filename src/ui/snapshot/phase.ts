@@ -56,6 +56,10 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
   const canFindLeader = (one: SnapshotServer): boolean =>
     one.state !== 'LOOKING' ||
     membership.isQuorum(sidsOf([leader, ...followers]).filter((sid) => reaches(sid, one.sid)));
+  // A new leader's report can overtake its events, and the news that its first followers serve.
+  const synced = sidsOf([leader, ...followers].filter(({ isSynced }) => isSynced));
+  const isNewLeader =
+    picture.news?.kind === 'election' || (!leader.history.isSynced && !membership.isQuorum(synced));
   const joining = relevant.filter(
     (one) =>
       one.condition === 'running' &&
@@ -66,7 +70,7 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
       (!one.isSynced || situation.joining.includes(one)) &&
       !isChangingRole(one) &&
       // A quorum is enough for the leader to serve, and the last steps of the others are a part of that election.
-      !(picture.news?.kind === 'election' && followers.includes(one)),
+      !(isNewLeader && followers.includes(one)),
   );
   return joining.length > 0 ? { kind: 'joining', sids: sidsOf(joining) } : { kind: 'settled' };
 }
