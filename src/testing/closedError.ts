@@ -4,7 +4,7 @@ export class ClosedError extends Error {}
 
 /**
  * Runs a wait that its test may abandon, as in `waitForEvent(...).then(record)` for an event that must not occur. Closing
- * the ensemble rejects it for whoever awaits it, but causes no unhandled rejection, which would fail the whole test run.
+ * the ensemble rejects the promise but marks it as handled, because an unhandled rejection would fail the test run.
  */
 export function runAbandonable<Value>(wait: () => Promise<Value>): Promise<Value> {
   const result = new Promise<Value>((resolve) => resolve(wait())).catch((error: unknown) => {
