@@ -25,6 +25,7 @@ import type {
   SlowMotion,
   TabServerStatus,
 } from '../../room/membership/admin.ts';
+import { addMissedDepartures } from './missedDepartures.ts';
 import { type ActionProgress, followAction } from './ownAction.ts';
 import { findPhase, type Phase } from './phase.ts';
 import { canElect, type Reaches } from './reach.ts';
@@ -162,7 +163,10 @@ export function buildRoomSnapshot(
   const { faults, slowMotion, circumstances, nowMs } = input;
   const isSlowed = isInEffect(slowMotion);
   const slack = isSlowed ? SLOW_MOTION_FACTOR : 1;
-  const reports = readReports(input, previous?.room.reports ?? null);
+  const reports = readReports(
+    { ...input, members: addMissedDepartures(input.members, timeline) },
+    previous?.room.reports ?? null,
+  );
   const moment = { scene: 'room', atMs: Infinity, self: Number(input.status.sid) } as const;
   const snapshot = buildSnapshot(timeline, moment, { reports, nowMs });
   const { servers, membership, leader, phase, reaches } = snapshot;

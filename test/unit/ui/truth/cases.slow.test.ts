@@ -567,6 +567,20 @@ test('a guest that was offline when the leader closed is told that cause afterwa
   await room.dropGuests(15_000);
   await room.settle();
   expect(guest.read().caption.title).toBe('Server 2 closed, and server 3 took over.');
+  expect(guest.read().cards[1]?.label).toBe('Closed');
+});
+
+test('a guest that missed a departure sees that server’s return', async () => {
+  const room = await openRoom();
+  const guest = await room.open(4, { isGuest: true });
+  room.room.time.schedule(12_000, () => room.close(3));
+  await room.dropGuests(15_000);
+  await room.settle();
+  expect(guest.read().cards[2]?.label).toBe('Closed');
+  await room.open(3);
+  await room.settle();
+  expect(guest.read().cards[2]?.role).toBe('FOLLOWING');
+  expect(findUntruths(room, 4)).toEqual([]);
 });
 
 test.each(['stop', 'freeze'])(
