@@ -259,7 +259,12 @@ test('without a quorum, a demo that exists is not offered to be started', async 
 test('a phone is not "Connected" while its demo session is offline, and is told that it lost its turn', async () => {
   const live = await liveServer();
   await createDemo(live.client());
-  const polls = { server: 1, leader: 3, formerLeader: null, question: null, count: null };
+  const polls = {
+    server: 1,
+    leadership: { leader: 3, formerLeader: null },
+    question: null,
+    count: null,
+  };
   const audience = { ...polls, room: 'room', demoRun: '1', clientWorld: worldOf(live) };
   show(AudiencePage, { audience: audience as AudienceState });
   const [card, header] = [page.getByTestId('phone-demo'), page.getByTestId('audience-state')];

@@ -177,7 +177,13 @@ test.each([
 ])('a phone in the demo, with %s', async (_what, question) => {
   const live = await liveServer();
   await createDemo(live.client());
-  const polls = { server: 1, leader: 2, formerLeader: null, question, chosen: null, count: 4 };
+  const polls = {
+    server: 1,
+    leadership: { leader: 2, formerLeader: null },
+    question,
+    chosen: null,
+    count: 4,
+  };
   const audience = { ...polls, room: 'room', demoRun: '1', clientWorld: worldOf(live) };
   const { host } = show(AudiencePage, { audience: audience as AudienceState });
   const card = page.getByTestId('phone-demo');

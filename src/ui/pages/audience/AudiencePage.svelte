@@ -30,7 +30,9 @@
     );
   });
 
-  const { question, leader, roomServerProblem, demoRun } = $derived(audience);
+  const { question, roomServerProblem, demoRun } = $derived(audience);
+  const leader = $derived(audience.leadership?.leader ?? null);
+  const formerLeader = $derived(audience.leadership?.formerLeader ?? null);
   const server = $derived(isDemoOffline ? null : audience.server);
   const outcome = $derived(question?.outcome ?? null);
   const verdict = $derived.by(() => {
@@ -75,14 +77,14 @@
   <section aria-label="Connection">
     {#if server !== null && leader !== null}
       <h2 data-testid="audience-leader" data-leader={leader}>
-        {audience.formerLeader === null
+        {formerLeader === null
           ? `Server ${leader} is the leader.`
           : `Server ${leader} is the new leader.`}
       </h2>
       <p class="muted">
-        {audience.formerLeader === null
+        {formerLeader === null
           ? 'Each server is a browser tab. They all keep the same data.'
-          : `It took over from server ${audience.formerLeader}. No acknowledged write was lost.`}
+          : `It took over from server ${formerLeader}. No acknowledged write was lost.`}
       </p>
     {:else}
       <h2>Looking for a server.</h2>

@@ -94,7 +94,7 @@
     <p class="muted" role="status" data-testid="poll-status">
       {answerCount === 1 ? '1 answer.' : `${answerCount} answers.`}
       {#if question.leaderAfter !== null && outcome === null}
-        Now close the leader, and watch the election.
+        Now crash or close the leader, and watch the election.
         {#if holderWithLeader !== null}{warnOfHolder(holderWithLeader)}{/if}
       {:else if question.leaderAfter !== null && outcome?.right !== null}
         The server with the newest log is elected. In a tie, the highest id wins.

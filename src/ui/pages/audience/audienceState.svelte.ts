@@ -10,6 +10,7 @@ import type { PollQuestion } from '../../../room/audience/question.ts';
 import { ANY_SERVER, type RoomClient } from '../../../room/session/roomClient.ts';
 import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { AnswerStore } from './answerStore.ts';
+import { type Leadership, trackLeadership } from './leadership.ts';
 
 /** The maximum that a room's servers allow, so that the answer of a phone that sleeps briefly still counts. */
 const SESSION_TIMEOUT_MS = 40_000;
@@ -20,9 +21,7 @@ export class AudienceState {
   server: number | null = $state(null);
   /** A clause that says why the room server cannot be used, or null. */
   roomServerProblem: string | null = $state(null);
-  leader: number | null = $state(null);
-  /** The previous leader, or null until the first failover. */
-  formerLeader: number | null = $state(null);
+  leadership: Leadership | null = $state.raw(null);
   question: PollQuestion | null = $state.raw(null);
   chosen: number | null = $state(null);
   count: number | null = $state(null);
@@ -103,9 +102,6 @@ export class AudienceState {
     const isConnected = this.#zk.state === 'connected';
     this.server = isConnected ? (server?.sid ?? null) : null;
     this.roomServerProblem = serverProblem;
-    const leader = server?.report?.leader ?? null;
-    if (leader === null || leader === this.leader) return;
-    this.formerLeader = this.leader;
-    this.leader = leader;
+    this.leadership = trackLeadership(this.leadership, server?.report);
   }
 }
