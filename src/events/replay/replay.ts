@@ -129,6 +129,8 @@ export interface ReplayServer {
   readonly absence: Absence | null;
   readonly isServing: boolean;
   readonly leader: number | null;
+  /** Its `currentEpoch`, if the recording shows it. */
+  readonly epoch: bigint | null;
   /** Its round (`logicalclock`), while it looks for a leader. */
   readonly round: bigint | null;
   /** Whom it has voted for in its last election, ending with its current vote. Empty if it has no vote. */

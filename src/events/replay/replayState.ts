@@ -12,7 +12,7 @@ import { type BallotBox, ballotBoxAfter, EMPTY_BOX } from '../state/ballotBox.ts
 import type { Outages } from './outages.ts';
 import type { Absence, ReplayServer, ReplayStep } from './replay.ts';
 
-type Role = Omit<ReplayServer, 'sid' | 'round' | 'votes' | 'ballots'>;
+type Role = Omit<ReplayServer, 'sid' | 'epoch' | 'round' | 'votes' | 'ballots'>;
 
 const UNKNOWN: Role = { state: null, absence: 'unknown', isServing: false, leader: null };
 const ABSENCES: Readonly<Record<ServerView['presence'], Absence>> = {
@@ -31,7 +31,7 @@ export class ReplayState {
   /** Servers whose tab has come back since they left. */
   readonly #returned = new Set<number>();
   readonly #outages: Outages;
-  /** Read only for its connections. */
+  /** Read only for its connections and epochs. */
   readonly #picture: EnsemblePicture;
 
   /** The state just before the event at `fromMs`. */
@@ -67,6 +67,7 @@ export class ReplayState {
     return {
       ...role,
       sid,
+      epoch: this.#picture.servers.get(sid)?.epoch ?? null,
       round: box?.round ?? null,
       votes: box?.votes ?? [],
       ballots: hasBallots ? box.ballots : null,

@@ -1,4 +1,4 @@
-<!-- A server in a replay: its role, its vote and its ballot box. -->
+<!-- A server in a replay: its role, its round or epoch, its vote and its ballot box. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { majorityOf } from '../../../events/membership.ts';
@@ -36,7 +36,7 @@
   };
   const MAX_OLD_VOTE_COUNT = 2;
 
-  const { sid, state, absence, isServing, leader, round, votes, ballots } = $derived(server);
+  const { sid, state, absence, isServing, leader, epoch, round, votes, ballots } = $derived(server);
   const role = $derived(absence === null ? state : null);
   const choice = $derived(role === 'LOOKING' ? votes.at(-1) : leader);
   const line = $derived.by(() => {
@@ -85,9 +85,11 @@
       isFrozen={absence === 'frozen'}
       fallback={absence === null ? 'Running' : ABSENCES[absence].label}
     />{/snippet}
-  {#snippet roundText()}
+  {#snippet roundOrEpoch()}
     {#if role === 'LOOKING' && round !== null}<span class="round muted" data-testid="round">
         round {round}
+      </span>{:else if role !== null && epoch !== null}<span class="round muted">
+        epoch {epoch}
       </span>{/if}
   {/snippet}
   <div class="title">
@@ -95,7 +97,7 @@
     {#if isCompact}{@render badge()}{:else if isSelf}<span class="tag accent">this tab</span>{/if}
   </div>
   <div class="body">
-    {#if !isCompact}<div class="role">{@render badge()}{@render roundText()}</div>{/if}
+    {#if !isCompact}<div class="role">{@render badge()}{@render roundOrEpoch()}</div>{/if}
     <div class="role">
       <p class="muted" data-testid="vote">
         {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
@@ -114,7 +116,7 @@
           {line}
         {/if}
       </p>
-      {#if isCompact}{@render roundText()}{/if}
+      {#if isCompact}{@render roundOrEpoch()}{/if}
     </div>
     {#if ballots !== null}
       <BallotBox {voters} {ballots} {choice} {isCompact} />
@@ -186,6 +188,11 @@
 
   .compact .role:has(.round) {
     --text-sm: 0.6875rem;
+  }
+
+  /* The longest lines belong to servers without a ballot box, so the epoch can take its place. */
+  .compact .role:last-child {
+    display: grid;
   }
 
   p {

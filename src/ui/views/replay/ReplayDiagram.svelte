@@ -44,7 +44,7 @@
   /** With more servers, only the links in use are drawn. */
   const MAX_MESH_COUNT = 5;
   /** A card without a ballot box is this much lower, in rem. */
-  const BALLOTS_HEIGHT = { full: 3.375, compact: 2 };
+  const BALLOTS_HEIGHT = { full: 3.375, compact: 1.125 };
 
   let width = $state(0);
   let height = $state(0);

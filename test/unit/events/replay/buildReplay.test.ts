@@ -374,3 +374,9 @@ it('each step of a write names its request processors, and no step of an electio
   expect(named('reply')).toEqual(['FinalRequestProcessor']);
   expect(election(timeline).steps.flatMap(findProcessors)).toEqual([]);
 });
+
+it('shows the survivors in the old epoch, and then in the new one', () => {
+  const { steps } = election(run([...WRITE, '@1000 crash 3']));
+  const epochs = steps.map(({ servers }) => `${servers[0]?.epoch},${servers[1]?.epoch}`);
+  expect([...new Set(epochs)]).toEqual(['1,1', '2,2']);
+});
