@@ -27,6 +27,19 @@ async function showGuide(page: Page): Promise<void> {
   await useScreen(page, 'laptop');
 }
 
+/** On a line of their own, the phases would push a server's log out of view. */
+async function checkPhasesBesidePanel(page: Page): Promise<void> {
+  await useScreen(page, 'projector');
+  await page.getByTestId('side-panel').click();
+  const findBox = (id: string) =>
+    page.getByTestId(id).evaluate((element) => element.getBoundingClientRect().toJSON());
+  await expect(page.getByTestId('tab-events')).toBeVisible();
+  const [phases, toggle] = [await findBox('election-results'), await findBox('slow-motion')];
+  expect(phases.top).toBeLessThan(toggle.bottom);
+  await page.getByTestId('side-panel').click();
+  await useScreen(page, 'laptop');
+}
+
 for (const voterCount of [3, 5] as const) {
   test(`a talk with ${voterCount} servers keeps the headline and every voter in view${voterCount > 3 ? ' @demanding' : ''}`, async ({
     browser,
@@ -77,6 +90,7 @@ for (const voterCount of [3, 5] as const) {
       ]);
       await expect(host.getByTestId('election-stage')).toBeHidden();
       await checkMoment(host, moment('elected', 'election-results'));
+      await checkPhasesBesidePanel(host);
       await host.getByTestId('slow-motion').click();
     });
 
@@ -184,4 +198,20 @@ test('a switch and a selected tab show their state in forced colours', async ({
     await control.dispatchEvent('click');
     await expect.poll(async () => before.equals(await control.screenshot())).toBe(false);
   }
+});
+
+test('links and connections stay visible in forced colours', async ({ context, appUrl }) => {
+  const url = appUrl + newLink(3);
+  const page = await openTab(context, url);
+  await ready(page, await openWithoutViews(context, url));
+  const lines = ['[data-testid=strand].quorum', '.line.missing'].map((selector) =>
+    page.locator(selector).first(),
+  );
+  const readPaint = () =>
+    Promise.all(
+      lines.map((line) => line.evaluate((one) => getComputedStyle(one, '::before').background)),
+    );
+  const paint = await readPaint();
+  await page.emulateMedia({ forcedColors: 'active' });
+  expect(await readPaint()).toEqual(paint);
 });

@@ -16,7 +16,7 @@
   let isCut = $state(false);
 
   function watchOverflow(text: HTMLElement): () => void {
-    // Observing anew measures after the next layout, instead of forcing one. The button changes the width, so it waits a frame.
+    // A new observation measures after the next layout, instead of forcing one. The button changes the width, so it waits a frame.
     const sizes = new ResizeObserver(() => {
       const overflows = text.scrollWidth > line.clientWidth;
       requestAnimationFrame(() => (isCut = overflows));

@@ -1,5 +1,6 @@
 <!-- The live views of a room: the headline, the cluster, the tabs of the side panel and the timeline. -->
 <script lang="ts">
+  import PanelRightClose from '@lucide/svelte/icons/panel-right-close';
   import { onMount, tick, untrack } from 'svelte';
   import { parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
   import SpeakerPanel from '../audience/SpeakerPanel.svelte';
@@ -319,8 +320,16 @@
   {#snippet diagram()}
     <RoomDiagram {room} {cluster} {sessions} workers={demo.state?.marks}>
       {#if isOnProjector}
-        <button class="small" onclick={() => (wantsPanel = !wantsPanel)} data-testid="side-panel">
-          {wantsPanel ? 'Hide the side panel' : 'Show the side panel'}
+        {const label = $derived(wantsPanel ? 'Hide the side panel' : 'Show the side panel')}
+        <button
+          class="small"
+          title={label}
+          onclick={() => (wantsPanel = !wantsPanel)}
+          data-testid="side-panel"
+        >
+          <!-- Beside the panel, the label would push the phases onto a second line, and a server's log out of view. -->
+          {#if wantsPanel}<PanelRightClose />{/if}
+          <span class={{ 'visually-hidden': wantsPanel }}>{label}</span>
         </button>
       {/if}
     </RoomDiagram>

@@ -76,6 +76,8 @@
     position: absolute;
     inset: calc(50% - var(--thickness) / 2) 0 auto;
     height: var(--thickness);
+    /* Forced colours would remove the background, which is the line itself. */
+    forced-color-adjust: none;
     background: repeating-linear-gradient(
       90deg,
       var(--color) 0 var(--dash),

@@ -166,7 +166,7 @@
         {:else}
           {#if status.fault === null}
             <p class={['truncate', { vote: status.ballot !== undefined }]}>
-              {status.line}
+              {box.shape === 'tile' ? (status.tileLine ?? status.line) : status.line}
               {#if status.zxid !== undefined}<Zxid value={status.zxid} />{/if}
             </p>
           {/if}

@@ -76,6 +76,11 @@
     opacity: 0.25;
   }
 
+  /* Forced colours would remove the backgrounds, which are the line itself. */
+  i {
+    forced-color-adjust: none;
+  }
+
   i::before,
   i::after {
     position: absolute;

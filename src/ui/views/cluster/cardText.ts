@@ -27,6 +27,8 @@ export interface CardText {
   readonly isRunning: boolean;
   readonly isFrozen?: boolean;
   readonly line: string;
+  /** Replaces a `line` that is too long for a small card. */
+  readonly tileLine?: string;
   /** What a chip shows instead of the role: its vote or its membership. */
   readonly chipLine?: string;
   /** Shown after `line`. */
@@ -73,8 +75,7 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
       condition === 'unknown'
         ? ['Unknown', `This tab does not know what server ${sid} is doing at this moment.`]
         : ['Reconnecting', `This tab is setting up a new peer link to server ${sid}.`];
-    const line = formerRole(server, context);
-    return { role: null, label, isRunning: false, fault, line, summary };
+    return { role: null, label, isRunning: false, fault, summary, ...formerRole(server, context) };
   }
   if (scene === 'room' && condition === 'starting' && !server.serving) {
     // ZooKeeper's state is LOOKING from the start.
@@ -91,8 +92,8 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
   // Like a frozen server, it cannot report this itself.
   if (wasEnded(faults, sid, 'poweredOff')) {
     const summary = `Server ${sid} has no power. Other servers notice only when their timeouts expire.`;
-    const line = formerRole(server, context);
-    return { role: null, label: 'No power', isRunning: false, fault, line, summary };
+    const lines = formerRole(server, context);
+    return { role: null, label: 'No power', isRunning: false, fault, summary, ...lines };
   }
   if (state !== null && !isFrozen) {
     const texts = roleTexts(server, state, context);
@@ -118,11 +119,11 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
     isFrozen,
     isRunning: false,
     fault,
-    line: isOutside
-      ? 'not a member'
+    ...(isOutside
+      ? { line: 'not a member' }
       : absence === 'elsewhere'
-        ? 'for another browser'
-        : formerRole(server, context),
+        ? { line: 'for another browser' }
+        : formerRole(server, context)),
     summary: isFrozen
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
       : isOutside
@@ -164,13 +165,14 @@ function absenceSummary(sid: number, absence: Absence, scene: Scene): string {
 function formerRole(
   { sid, state, lastState, epoch }: SnapshotServer,
   context: StatusContext,
-): string {
+): Pick<CardText, 'line' | 'tileLine'> {
   const current = state ?? lastState;
   const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
-  if (last === undefined) return '';
+  if (last === undefined) return { line: '' };
+  const line = FORMER_ROLES[last.state];
   return last.state === 'LEADING' && last.epoch !== null && !context.picture.isOnlyElected(sid)
-    ? `was the leader of epoch ${last.epoch}`
-    : FORMER_ROLES[last.state];
+    ? { line: `${line} of epoch ${last.epoch}`, tileLine: line }
+    : { line };
 }
 
 function roleTexts(server: SnapshotServer, state: ServerState, context: StatusContext): Texts {
