@@ -6,39 +6,47 @@ import { autoplayElections, autoplayMenuItem } from '../../src/ui/views/replay/a
 import type { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { show } from './harness/shown.svelte.ts';
 
+/** The views load this long after the page has opened. */
+const LOADED_MS = 1_000;
+
 test.each([
-  ['', 1, false],
-  ['create /hel', 0, false],
-  ['', 0, true],
-])(
-  'with "%s" in the focused field, %i replay opens (slow motion: %s)',
-  (typed, count, isSlowed) => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    const toggle = (autoplayMenuItem as { onselect(): void }).onselect;
+  ['replays', { count: 1 }],
+  ['replays if it began before the views had loaded', { count: 1, fromMs: LOADED_MS - 1 }],
+  ['does not replay if it began before the page opened', { count: 0, fromMs: -1 }],
+  ['does not replay while somebody types', { count: 0, typed: 'create /hel' }],
+  ['does not replay in slow motion', { count: 0, isSlowed: true }],
+])('an election %s', (_what, given) => {
+  const { count, fromMs, typed, isSlowed } = {
+    fromMs: LOADED_MS + 1,
+    typed: '',
+    isSlowed: false,
+    ...given,
+  };
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const toggle = (autoplayMenuItem as { onselect(): void }).onselect;
+  toggle();
+  onTestFinished(() => {
     toggle();
-    onTestFinished(() => {
-      toggle();
-      vi.useRealTimers();
-    });
-    const open = vi.fn();
-    const replays = { election: { fromMs: 2 }, open };
-    const cluster = {
-      replays,
-      snapshot: { room: { isSlowed } },
-      playhead: { isLive: true },
-      liveMs: 1,
-    } as unknown as ClusterState;
-    const autoplay = (): void =>
-      autoplayElections(
-        cluster,
-        () => true,
-        () => false,
-      );
-    const { host } = show(autoplay as unknown as Component, {});
-    const field = host.appendChild(document.createElement('input'));
-    field.value = typed;
-    field.focus();
-    vi.runOnlyPendingTimers();
-    expect(open).toHaveBeenCalledTimes(count);
-  },
-);
+    vi.useRealTimers();
+  });
+  const open = vi.fn();
+  const replays = { election: { fromMs: performance.timeOrigin + fromMs }, open };
+  const cluster = {
+    replays,
+    snapshot: { room: { isSlowed } },
+    playhead: { isLive: true },
+    liveMs: performance.timeOrigin + LOADED_MS,
+  } as unknown as ClusterState;
+  const autoplay = (): void =>
+    autoplayElections(
+      cluster,
+      () => true,
+      () => false,
+    );
+  const { host } = show(autoplay as unknown as Component, {});
+  const field = host.appendChild(document.createElement('input'));
+  field.value = typed;
+  field.focus();
+  vi.runOnlyPendingTimers();
+  expect(open).toHaveBeenCalledTimes(count);
+});

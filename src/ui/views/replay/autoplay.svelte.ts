@@ -37,8 +37,8 @@ export function autoplayElections(
   isSuspended: () => boolean,
 ): void {
   const { replays, playhead } = cluster;
-  /** Elections that started earlier are old news. */
-  let sinceMs = cluster.liveMs;
+  /** Elections that started earlier are old news. The tab's server may start one before the views have loaded. */
+  let sinceMs = performance.timeOrigin;
   $effect(() => {
     const { election } = replays;
     if (election === null || election.fromMs <= sinceMs) return;
