@@ -25,7 +25,15 @@ test('three tabs elect a leader and serve', async ({ openEnsemble }) => {
   // Tabs that open together wait for each other's requests, so a room loads in few files.
   const [first] = tabs;
   await first?.getByRole('tree').waitFor();
-  const files = await first?.evaluate(() => performance.getEntriesByType('resource').length);
+  const files = await first?.evaluate(() => {
+    const entries = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
+    // Three seconds after it serves, a tab fetches the rest of its code in the background.
+    const list = entries.find(({ name }) => name.endsWith('room-code.json'));
+    return entries.filter(
+      ({ initiatorType, startTime }) =>
+        initiatorType !== 'fetch' || startTime < (list?.startTime ?? Infinity),
+    ).length;
+  });
   expect(files).toBeLessThan(40);
 });
 
