@@ -1,6 +1,6 @@
 /** Collects each tab's state when a test fails, attaches it to the report and prints a summary. */
 
-import type { TestInfo } from '@playwright/test';
+import type { Page, TestInfo } from '@playwright/test';
 import { withinTime } from './withinTime.ts';
 
 /** A crashed or frozen page does not answer at all. */
@@ -16,7 +16,7 @@ interface TabReport {
 }
 
 /** A Playwright page, or a tab in a browser that the test drives directly. */
-interface Tab {
+interface Tab extends Partial<Pick<Page, 'pageErrors' | 'requests'>> {
   evaluate<Result>(inPage: () => Result): Promise<Awaited<Result>>;
 }
 
@@ -36,8 +36,22 @@ export async function diagnose(tabs: readonly Tab[], testInfo: TestInfo): Promis
 
 async function reportOf(tab: Tab): Promise<TabReport> {
   const silent = (why: string): TabReport => ({ title: why, body: '', events: [] });
-  const asked = tab.evaluate(collectTabReport).catch((error: unknown) => silent(String(error)));
+  const asked = Promise.all([tab.evaluate(collectTabReport), listLoadProblems(tab)])
+    .then(([report, problems]) => ({ ...report, body: [report.body, ...problems].join('\n') }))
+    .catch((error: unknown) => silent(String(error)));
   return withinTime(ANSWER_WAIT_MS, asked, silent('does not answer'));
+}
+
+/** A page whose views never appear looks the same after an exception as while their code is still loading. */
+async function listLoadProblems(tab: Tab): Promise<string[]> {
+  const [errors = [], requests = []] = await Promise.all([tab.pageErrors?.(), tab.requests?.()]);
+  const loaded = await tab.evaluate(() => performance.getEntries().map(({ name }) => name));
+  return [
+    ...errors.map(({ stack, message }) => `uncaught ${stack ?? message}`),
+    ...requests
+      .filter((request) => !request.isNavigationRequest() && !loaded.includes(request.url()))
+      .map((request) => `unfinished ${request.url()}`),
+  ];
 }
 
 /** Runs in the page. */
