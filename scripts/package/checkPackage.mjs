@@ -47,6 +47,7 @@ const LATER_RELEASES = [
   'baacdfc',
   '507b058',
   '98e86ce',
+  '9eb33f8',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

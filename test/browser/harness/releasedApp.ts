@@ -11,6 +11,7 @@ const KEPT = {
   baacdfc: new URL('../../package/released/baacdfc/data/app.json.br', import.meta.url),
   '507b058': new URL('../../package/released/507b058/data/app.json.br', import.meta.url),
   '98e86ce': new URL('../../package/released/98e86ce/data/app.json.br', import.meta.url),
+  '9eb33f8': new URL('../../package/released/9eb33f8/data/app.json.br', import.meta.url),
 };
 
 /** Runs `use` with a folder that contains the released pages. */

@@ -78,6 +78,8 @@ for (const [release, starter] of [
   ['507b058', 'this version'],
   ['98e86ce', 'that release'],
   ['98e86ce', 'this version'],
+  ['9eb33f8', 'that release'],
+  ['9eb33f8', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
