@@ -65,6 +65,8 @@ interface Linked {
 const MAX_FORWARDED_TAB_COUNT = 128;
 /** A little more than one keep-alive interval. Links that fail together were last heard at most this far apart. */
 const OVERDUE_MS = 600;
+/** Giving up a link breaks its sockets, and can depose a leader. TCP survives a gap of a few seconds, so a link must too. */
+const MIN_TIMEOUT_MS = 5_000;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
@@ -264,7 +266,7 @@ export class LinkManager {
         this.#world.linkChanged(tab, sid, state, via, reason);
       },
     };
-    return new LinkPair(self > sid, world, new AdaptiveTimeout(), this.#lateness);
+    return new LinkPair(self > sid, world, new AdaptiveTimeout(MIN_TIMEOUT_MS), this.#lateness);
   }
 
   #control(tab: TabId, text: string): void {

@@ -147,7 +147,7 @@ export class LinkPair {
       this.#lose(`nothing was heard for ${(silentMs / 1000).toFixed(1)} s`);
     } else if (silentMs >= deadAfterMs / 2 && !active.silent) {
       active.silent = true;
-      this.#changed('silent', active.link.kind, 'no keep-alive for a second');
+      this.#changed('silent', active.link.kind, 'its keep-alives are overdue');
     }
   }
 

@@ -386,7 +386,7 @@ test.each([
   const texts = new Set<string>();
   room.page(sid).listeners.add(({ headline }) => texts.add(headline));
   room.room.network.setConnection(room.page(sid).tab.browser, 'offline');
-  await room.room.run(2_600);
+  await room.room.run(5_600);
   expect(room.page(sid).screen.caption.topic).toBe('offline');
   await room.room.run(10_000);
   expect([...texts].join()).not.toContain('No quorum');
