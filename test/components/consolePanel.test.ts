@@ -1,8 +1,9 @@
 /** The console input: Tab completion, history and command output. */
 
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { ignoreComposingKeys } from '../../src/ui/base/util/composing.ts';
 import ConsolePanel from '../../src/ui/panels/console/ConsolePanel.svelte';
 import type { ConsoleServer } from '../../src/ui/panels/console/roomConsole.ts';
 import { epoch, sid, zxid } from '../../src/core/wire/ids.ts';
@@ -237,6 +238,7 @@ test.each([
   ['ArrowDown', { keyCode: 229 }],
   ['Tab', { isComposing: true }],
 ])('leaves %s to an input method that is composing', async (key, composing) => {
+  onTestFinished(ignoreComposingKeys());
   await showConsole();
   await line.fill('create /にほん');
   const event = new KeyboardEvent('keydown', {

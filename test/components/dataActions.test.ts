@@ -137,3 +137,31 @@ test('a user limits a znode to one login, and then signs in with it', async () =
   await userEvent.keyboard('{Escape}');
   await expect.element(field).toHaveValue('data');
 });
+
+test('the Delete key asks to delete the selected znode, but not the root, and not while typing', async () => {
+  await showTree();
+  await page.getByTestId('znode').first().click();
+  await userEvent.keyboard('{Delete}');
+  await select('app');
+  await field.click();
+  await userEvent.keyboard('{Delete}');
+  expect(dialog.query()).toBeNull();
+  await select('zookeeper');
+  await userEvent.keyboard('{ArrowUp}{Delete}');
+  await expect.element(dialog).toHaveTextContent('Delete this znode? /app');
+});
+
+test.each([18, 24, 31, 44])(
+  'in a panel of %i rem, the value and Save are in view below a long tree, and the stat is not',
+  async (rem) => {
+    const { host, writer } = await showTree();
+    Object.assign(host.style, { height: `${rem}rem`, width: '23rem' });
+    await writer.setData('/app', 'line\n'.repeat(30));
+    await Promise.all(Array.from({ length: 30 }, (_, at) => writer.create(`/n-${at}`)));
+    await select('app');
+    await field.fill('edited\n'.repeat(30));
+    for (const part of [znode('app'), field, page.getByTestId('save')])
+      await expect.element(part).toBeInViewport({ ratio: 0.95 });
+    await expect.element(page.getByTestId('stat-cversion')).not.toBeInViewport();
+  },
+);

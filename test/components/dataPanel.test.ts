@@ -3,6 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { Creation } from '../../src/ui/panels/data/creation.svelte.ts';
 import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
@@ -45,31 +46,22 @@ test('a lost connection is reported for a write, but not for a read that will be
   expect(tree.problem).toBeNull();
 
   vi.spyOn(client, 'create').mockRejectedValue(loss);
-  await tree.create('/app', new Uint8Array(), {});
-  expect(tree.problem).toContain('may or may not have been applied');
+  await tree.create(new Creation('/app', new Uint8Array(), {}));
+  expect(tree.creations[0]?.outcome.text).toContain('may or may not have been applied');
 });
 
-test.each([
-  ['create', false],
-  ['create', true],
-  ['setData', false],
-  ['setData', true],
-] as const)(
-  'after reconnecting, a %s is called dropped unless it was committed (%s)',
-  async (op, isCommitted) => {
+test.each([false, true])(
+  'after reconnecting, a save is called dropped unless it was committed (%s)',
+  async (isCommitted) => {
     const server = await liveServer();
     const [client, other] = [server.client(), server.client()];
     await client.create('/app');
     const tree = new TreeState(client);
     await tree.select('/app');
-    vi.spyOn(client, op).mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
-    const path = op === 'create' ? '/new' : '/app';
-    await (op === 'create'
-      ? tree.create(path, new Uint8Array(), {})
-      : tree.save(new Uint8Array(1)));
-    if (isCommitted) await other[op](path, 'value');
-    // An ephemeral znode would be gone again like this.
-    if (isCommitted && op === 'create') await other.delete(path);
+    vi.spyOn(client, 'setData').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
+    const path = '/app';
+    await tree.save(new Uint8Array(1));
+    if (isCommitted) await other.setData(path, 'value');
 
     // The session has expired meanwhile.
     const renewed = new TreeState(server.client(), tree.snapshot);
@@ -320,7 +312,7 @@ test('a znode known to have no children cannot be expanded', async () => {
   await znode('app').dblClick();
   await expect.element(znode('part')).not.toHaveAttribute('aria-expanded');
   await writer.create('/app/part/new', '');
-  await expect.element(znode('part 1')).toHaveAttribute('aria-expanded', 'false');
+  await expect.element(znode('part 1')).toHaveAttribute('aria-expanded', 'true');
 });
 
 test('a collapsed znode can be expanded until its last child is deleted', async () => {
@@ -332,7 +324,7 @@ test('a collapsed znode can be expanded until its last child is deleted', async 
   await expect.element(znode('app')).not.toHaveAttribute('aria-expanded');
 });
 
-test('collapsed znodes show what changed while the connection was lost', async () => {
+test('the tree shows what changed while the connection was lost', async () => {
   const { server, writer } = await showTree();
   await writer.create('/empty', '');
   await expect.element(znode('empty')).not.toHaveAttribute('aria-expanded');
@@ -341,7 +333,7 @@ test('collapsed znodes show what changed while the connection was lost', async (
     await other.create('/empty/new', '');
     await other.delete('/app/part');
   });
-  await expect.element(znode('empty')).toHaveAttribute('aria-expanded', 'false');
+  await expect.element(znode('new')).toBeVisible();
   await expect.element(znode('app')).not.toHaveAttribute('aria-expanded');
 });
 
@@ -481,20 +473,6 @@ test('the page withdraws an undo that can no longer work, even in a later sessio
     expect(await second.runUndo(unwatched)).toBe(false);
     expect(second.problem).toContain('Cannot undo');
     expect(second.undo).toBeNull();
-  }
-});
-
-test('the page says why it cannot create a znode without naming error codes', async () => {
-  await showTree();
-  await page.getByTestId('create').click();
-  const problems = [
-    ['/none/new', '/none does not exist. Create it first.'],
-    ['none', 'A path must start with /.'],
-  ] as const;
-  for (const [wanted, problem] of problems) {
-    await page.getByTestId('create-path').fill(wanted);
-    await page.getByTestId('create-confirm').click();
-    await expect.element(page.getByRole('dialog').getByRole('alert')).toHaveTextContent(problem);
   }
 });
 

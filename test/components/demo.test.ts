@@ -35,7 +35,6 @@ const enter = (zk: ZooKeeper, name: string, parent: string, status?: WorkerStatu
 function showTab(demo: Partial<DemoLoader>, isServing = true): void {
   const props = {
     isServing,
-    place: 'panel' as const,
     polls: null,
     showsPolls: false,
     oninvite() {},

@@ -19,7 +19,6 @@ import type { DemoLoader } from '../../src/ui/panels/demo/demoLoader.svelte.ts';
 import { type DemoRoom, DemoState } from '../../src/ui/panels/demo/demoState.svelte.ts';
 import DemoTab from '../../src/ui/panels/demo/DemoTab.svelte';
 import * as views from '../../src/ui/panels/demo/demoViews.ts';
-import type { SuggestionPlace } from '../../src/ui/panels/demo/suggestions.ts';
 import {
   describeStep,
   FINAL_HINT,
@@ -45,69 +44,64 @@ async function readDialog(loaded: Locator = page.getByRole('dialog')): Promise<s
   return textOf(page.getByRole('dialog').element());
 }
 
-test.each<[StepName | null, MomentName, string | null]>([
-  ['company', 'company', null],
-  ['replicated', 'replicated', null],
-  ['demo', 'replicated', null],
-  ['succession', 'succession', null],
-  ['succession', 'succession', 'Bob'],
-  ['return', 'return', null],
-  ['cutOff', 'done', null],
-  ['cutOff', 'partitioned', null],
-  ['heal', 'heal', null],
-  [null, 'healed', null],
-])(
-  'the guide’s step %s at "%s", with the holder %s beside the leader',
-  (step, name, holderWithLeader) => {
-    const { members, faults, snapshot } = readMoment(name);
-    const hasDemo = snapshot !== null;
-    const view = {
-      snapshot: snapshotOf(members, { faults: listActiveFaults(faults) }),
-      hasDemo,
-      holderWithLeader,
-      right: 'control' as const,
-      mayEdit: true,
-      isInFrame: () => false,
-    };
-    const props = {
-      hint: { step, ...(step === null ? FINAL_HINT : describeStep(step, view)) },
-      hints: { steps: listSteps(3, 'control') },
-      replays: { election: null, comeback: null },
-      room: {
-        snapshot: view.snapshot,
-        server: { shareUrl: 'http://here/#room' },
-        frames: { stateOf: () => null },
-      },
-      isBeside: true,
-    };
-    const { host } = show(HintCard, { ...(props as unknown as ComponentProps<typeof HintCard>) });
-    expect(textOf(host)).toMatchSnapshot();
-  },
-);
+test.each<[StepName | null, MomentName]>([
+  ['company', 'company'],
+  ['replicated', 'replicated'],
+  ['demo', 'replicated'],
+  ['succession', 'succession'],
+  ['return', 'return'],
+  ['cutOff', 'done'],
+  ['cutOff', 'partitioned'],
+  ['heal', 'heal'],
+  [null, 'healed'],
+])('the guide’s step %s at "%s"', (step, name) => {
+  const { members, faults, snapshot } = readMoment(name);
+  const hasDemo = snapshot !== null;
+  const view = {
+    snapshot: snapshotOf(members, { faults: listActiveFaults(faults) }),
+    hasDemo,
+    right: 'control' as const,
+    mayEdit: true,
+    isInFrame: () => false,
+  };
+  const props = {
+    hint: { step, ...(step === null ? FINAL_HINT : describeStep(step, view)) },
+    hints: { steps: listSteps(3, 'control') },
+    replays: { election: null, comeback: null },
+    room: {
+      snapshot: view.snapshot,
+      server: { shareUrl: 'http://here/#room' },
+      frames: { stateOf: () => null },
+    },
+    isBeside: true,
+  };
+  const { host } = show(HintCard, { ...(props as unknown as ComponentProps<typeof HintCard>) });
+  expect(textOf(host)).toMatchSnapshot();
+});
 
-function showDemoTab(demo: Partial<DemoLoader>, place: SuggestionPlace, isServing = true): string {
-  const props = { isServing, place, polls: null, showsPolls: false, oninvite() {}, onpath() {} };
+function showDemoTab(demo: Partial<DemoLoader>, isServing = true): string {
+  const props = { isServing, polls: null, showsPolls: false, oninvite() {}, onpath() {} };
   const room = { server: { right: 'control' } };
   return textOf(
     show(DemoTab, { ...props, demo: { error: null, views, room, ...demo } as DemoLoader }).host,
   );
 }
 
-test('the Demo tab before the demo', () => expect(showDemoTab({}, 'panel')).toMatchSnapshot());
+test('the Demo tab before the demo', () => expect(showDemoTab({})).toMatchSnapshot());
 
 test('the Demo tab of a page that opens without a quorum', () =>
-  expect(showDemoTab({ isExpected: true }, 'panel', false)).toMatchSnapshot());
+  expect(showDemoTab({ isExpected: true }, false)).toMatchSnapshot());
 
-test.each<[MomentName, SuggestionPlace]>([
-  ['succession', 'quiet'],
-  ['return', 'quiet'],
-  ['done', 'panel'],
-  ['crashed', 'panel'],
-  ['cut', 'panel'],
-  ['colour', 'panel'],
-  ['noQuorum', 'panel'],
-  ['healed', 'panel'],
-])('the demo at "%s", with its suggestion as "%s"', async (name, place) => {
+test.each<MomentName>([
+  'succession',
+  'return',
+  'done',
+  'crashed',
+  'cut',
+  'colour',
+  'noQuorum',
+  'healed',
+])('the demo at "%s"', async (name) => {
   const { members, faults, snapshot } = readMoment(name);
   const clients = { clientWorld: worldOf(await liveServer()) };
   const server = { sid: 1, right: 'control', running: true, clients, members: () => members };
@@ -119,7 +113,7 @@ test.each<[MomentName, SuggestionPlace]>([
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
   state.director.close();
   state.snapshot = snapshot;
-  expect(showDemoTab({ state }, place)).toMatchSnapshot();
+  expect(showDemoTab({ state })).toMatchSnapshot();
 });
 
 test.each([1, 2])('the dialog of server %i', async (sid) => {

@@ -151,12 +151,14 @@ test('the logs stay empty until the first write, unless sessions are asked for',
   await apply(1, OpCode.createSession, null);
   await expect.element(page.getByText('No writes yet')).toBeVisible();
   await expect.element(cell).not.toBeInTheDocument();
-  await page.getByRole('button', { name: 'Unfold sessions' }).click();
-  await expect.element(page.getByText('new session').first()).toBeVisible();
-  await page.getByRole('button', { name: 'Fold sessions' }).click();
-  await expect.element(cell).not.toBeInTheDocument();
+  const unfold = page.getByRole('button', { name: 'Unfold sessions' });
+  await expect.element(unfold).not.toBeInTheDocument();
   await apply(2, OpCode.create, '/a');
   await expect.element(cell).toBeVisible();
+  await unfold.click();
+  await expect.element(page.getByText('new session').first()).toBeVisible();
+  await page.getByRole('button', { name: 'Fold sessions' }).click();
+  await expect.element(page.getByText('new session').first()).not.toBeInTheDocument();
 });
 
 test('a program’s writes get its names, its minor ones are folded, and each cell’s name has its write', async () => {

@@ -56,7 +56,8 @@ const MAX_SEARCH_COUNT = 300;
 
 /**
  * Chooses the columns, oldest first. The newest transaction is always shown. Next come the pinned ones, the end of each
- * log and of what it lost, the last few writes, the last sessions that mattered, and then as many of the newest as fit. Everything between them is collapsed.
+ * log and of what it has just lost, the last few writes, older losses, the last sessions that mattered, and then as many
+ * of the newest as fit. Everything between them is collapsed.
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
@@ -108,9 +109,12 @@ export function chooseColumns(
   }
 
   for (const zxid of pinned) if (findRun(all, zxid) !== undefined) tryToShow(zxid);
-  for (const zxid of ends) tryToShow(zxid);
   const hasColumn = (zxid: Zxid): boolean => kindOf(zxid) === null;
-  for (const zxid of findLast(all, newest, (one) => hasColumn(one) && !isSession(one)))
+  const writes = findLast(all, newest, (one) => hasColumn(one) && !isSession(one));
+  // One later write can be part of the rollback, as the cause of its SNAP.
+  const isOldLoss = (end: Zxid): boolean =>
+    end < (writes[1] ?? NO_ZXID) && !logs.some(({ runs }) => lastZxid(runs) === end);
+  for (const zxid of [...ends.filter((end) => !isOldLoss(end)), ...writes, ...ends])
     tryToShow(zxid);
   for (const zxid of findLast(all, newest, hasColumn)) tryToShow(zxid);
   let next = findPrevious(all, newest);

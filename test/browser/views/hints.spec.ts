@@ -90,7 +90,9 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   const queue = page.getByTestId('demo-queue');
   await expect(queue.getByRole('listitem')).toHaveCount(3);
   await expect(page.getByTestId('suggestion')).toBeVisible();
-  await expect(page.locator('.primary:visible')).toHaveCount(0);
+  await expect(page.locator('.primary:visible')).toHaveText(['Crash the leader’s server']);
+  for (const tab of [page, returned]) await expect(hint(tab)).toHaveCount(0);
+  await page.getByTestId('stop-demo').click();
   for (const tab of [page, returned]) await expect(hint(tab)).toContainText('Cut a server off');
   await returned.evaluate(() => globalThis.tabkeeper?.fault('partition 1 | 2 3'));
   await page.bringToFront();
@@ -100,8 +102,7 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
     await expect(hint(tab)).toContainText('Server 1 is back');
   await hint(page).getByRole('button', { name: 'Skip this step' }).click();
   await expect(hint(other)).toContainText('You have finished the guide');
-  await expect(page.getByTestId('suggestion')).toHaveText('Crash the leader’s server');
-  await expect(page.locator('.primary:visible')).toHaveCount(1);
+  await expect(hint(page).locator('.primary')).toHaveText('Start learning');
 });
 
 test('hints cover no server, can be skipped, hidden in every tab, and shown again', async ({

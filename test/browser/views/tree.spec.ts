@@ -204,3 +204,46 @@ test('the first znode takes only Enter', async ({ page, appUrl }) => {
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('node-path')).toHaveText('/hello');
 });
+
+test('the tree shows what a closed server lacks, and why its ephemeral znode goes', async ({
+  context,
+  appUrl,
+}) => {
+  const { page, other } = await openAtFollower(context, appUrl);
+  await page.setViewportSize({ width: 1366, height: 650 });
+  const { sid } = await status(other);
+  await createNode(page, '/app/config/db', 'old');
+  await other.evaluate(
+    (mode) => globalThis.tabkeeper?.client.create('/app/lock', '', { mode }),
+    CreateMode.EPHEMERAL,
+  );
+  const lock = page.getByRole('treeitem', { name: 'lock' });
+  await expect(lock).toContainText(`tab ${sid}`);
+  await expect(page.getByTestId('replicas')).toHaveText('This version is on servers 1, 2 and 3.');
+  await other.close({ runBeforeUnload: true });
+  await expect(lock.getByTestId('expiry')).toHaveText(/\d+ s/);
+  await expect(lock).toHaveCount(0);
+
+  await expect(page.getByTestId('save')).toBeInViewport({ ratio: 1 });
+  await page.getByTestId('data').fill('new');
+  await page.getByTestId('save').click();
+  await expect(page.getByTestId('lag')).toHaveText([`outdated on server ${sid}`]);
+  await expect(page.getByTestId('replicas')).toContainText(`${sid} lacked it when last heard`);
+  await serving(await openTab(context, page.url()));
+  await expect(page.getByTestId('lag')).toHaveCount(0);
+});
+
+test('a phone scrolls to the form and to the editor', async ({ page, appUrl }) => {
+  await page.setViewportSize({ width: 375, height: 630 });
+  await page.goto(appUrl + newLink(1));
+  await page.getByRole('button', { name: 'Skip this step' }).click();
+  await page.getByRole('button', { name: 'Create one' }).click();
+  await expect(page.getByTestId('create-confirm')).toBeInViewport({ ratio: 1 });
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('dialog')).toBeHidden();
+  const row = page.getByRole('treeitem', { name: 'hello' });
+  await row.evaluate((element) => element.scrollIntoView({ block: 'end' }));
+  await expect(page.getByTestId('save')).not.toBeInViewport();
+  await row.click();
+  await expect(page.getByTestId('save')).toBeInViewport({ ratio: 1 });
+});

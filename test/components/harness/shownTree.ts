@@ -57,6 +57,7 @@ export async function showTree(isServing = true) {
     notify();
   };
   return {
+    host,
     server,
     writer,
     client,

@@ -76,6 +76,20 @@ it('keeps the end of a log that is far behind in view', () => {
   expect(choose(logs, 5).map(describeColumn)).toEqual(['…', 10, '…', 4_999, 5_000]);
 });
 
+it('shows a rollback until later writes need its place', () => {
+  const later = (counter: number): Zxid => makeZxid(epoch(2), BigInt(counter));
+  const showAfter = (count: number): readonly Zxid[] => {
+    const log = logUpTo(10);
+    const runs = [...log.runs, { first: later(1), last: later(count), writtenMs: 0 }];
+    const removed = [{ first: nth(11), last: nth(11), writtenMs: 0 }];
+    return choose([{ ...log, runs, removed }], 4).flatMap((column) =>
+      column.kind === 'txn' ? column.zxid : [],
+    );
+  };
+  expect(showAfter(1)).toContain(nth(11));
+  expect(showAfter(9)).toEqual([7, 8, 9].map(later));
+});
+
 it('keeps a highlighted transaction in view', () => {
   expect(choose([logUpTo(50)], 4, [nth(1)]).map(describeColumn)).toEqual([1, '…', 49, 50]);
 });

@@ -12,7 +12,7 @@
     direction?: 'horizontal' | 'vertical';
     /** The divider's name for screen readers. */
     label?: string;
-    /** Gives the first pane the height of its content, and scrolls to the second. There is no divider then. */
+    /** Gives the first pane the height of its content, and scrolls to the second, which is `--second-height` high. There is no divider then. */
     isScrolling?: boolean;
   }
 
@@ -82,7 +82,7 @@
         }
 
         > :last-child {
-          flex: 1 0 min(100%, 19rem) !important;
+          flex: 1 0 min(100%, var(--second-height)) !important;
         }
       }
 

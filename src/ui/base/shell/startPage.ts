@@ -1,5 +1,6 @@
 /** What every page does before it loads its own code. */
 
+import { ignoreComposingKeys } from '../util/composing.ts';
 import { watchForNewVersion } from './newVersion.ts';
 import { applyStoredTheme } from './theme.ts';
 import { keepTranslatedTextLive } from './translation.ts';
@@ -10,6 +11,7 @@ export function startPage(show: (target: Element) => Promise<void>): void {
   if (target === null) throw new Error('The page has no #app element.');
   // See scripts/vite/oldBrowsers.ts.
   if (target.hasAttribute('data-too-old')) return;
+  ignoreComposingKeys();
   applyStoredTheme();
   watchForNewVersion();
   keepTranslatedTextLive(document.body);

@@ -1,7 +1,16 @@
-/** Whether a key belongs to an input method (IME) that is composing text. Every key handler must ignore such keys. */
+/** Keeps the keys of an input method (IME) that is composing text from every key handler, including those of libraries. */
 
 const IME_KEY_CODE = 229;
 
-/** `isComposing` is false for the keys that start and end a composition, which only `keyCode` identifies. */
-export const isComposing = (event: KeyboardEvent): boolean =>
-  event.isComposing || event.keyCode === IME_KEY_CODE;
+/** Call it before any other key listener is added to the window. Returns a function that undoes it. */
+export function ignoreComposingKeys(): () => void {
+  addEventListener('keydown', stopIfComposing, { capture: true });
+  return () => removeEventListener('keydown', stopIfComposing, { capture: true });
+}
+
+function stopIfComposing(event: KeyboardEvent): void {
+  // The code editor follows compositions itself, and needs their keys for that.
+  if (event.target instanceof HTMLElement && event.target.isContentEditable) return;
+  // `isComposing` is false for the keys that start and end a composition, which only `keyCode` identifies.
+  if (event.isComposing || event.keyCode === IME_KEY_CODE) event.stopImmediatePropagation();
+}

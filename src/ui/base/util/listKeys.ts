@@ -1,7 +1,6 @@
 /** The navigation keys of every view that is a single tab stop: lists, trees, tables, pictures. */
 
 import { createKeybindingsHandler } from 'tinykeys';
-import { isComposing } from './composing.ts';
 
 export interface Walk {
   /** The index of the current item; negative if there is none yet. */
@@ -44,7 +43,6 @@ export function listKeys(
 const bound =
   (action: () => unknown) =>
   (event: KeyboardEvent): void => {
-    if (isComposing(event)) return;
     event.preventDefault();
     action();
   };

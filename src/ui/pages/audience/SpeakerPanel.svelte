@@ -7,7 +7,6 @@
   import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
-  import { warnOfHolder } from '../../panels/guide/hintSteps.ts';
   import AnswerBars from './AnswerBars.svelte';
   import AskForm from './AskForm.svelte';
   import { nextLeaders } from './nextLeaders.ts';
@@ -95,7 +94,8 @@
       {answerCount === 1 ? '1 answer.' : `${answerCount} answers.`}
       {#if question.leaderAfter !== null && outcome === null}
         Now crash or close the leader, and watch the election.
-        {#if holderWithLeader !== null}{warnOfHolder(holderWithLeader)}{/if}
+        {#if holderWithLeader !== null}Closing it also ends {holderWithLeader}, who holds the lock,
+          so the lock will move.{/if}
       {:else if question.leaderAfter !== null && outcome?.right !== null}
         The server with the newest log is elected. In a tie, the highest id wins.
       {/if}

@@ -24,13 +24,11 @@
     room: RoomState;
     oncreate: () => void;
     ondemo: () => void;
-    /** The guide has finished, and leaves the filled button to the demo. */
-    isQuiet: boolean;
     /** False below the diagram, where every line of height counts. */
     isBeside: boolean;
   }
 
-  const { hint: next, hints, replays, room, oncreate, ondemo, isQuiet, isBeside }: Props = $props();
+  const { hint: next, hints, replays, room, oncreate, ondemo, isBeside }: Props = $props();
 
   let isReplaySkipped = $state(false);
 
@@ -102,9 +100,7 @@
 
 <section
   class={{
-    acting: control !== undefined,
     waiting: next === null,
-    quiet: isQuiet,
     below: !isBeside,
   }}
   aria-label="Hint"
@@ -122,12 +118,7 @@
     {hint.text}
   </div>
   {#if control !== undefined && 'href' in control}
-    <a
-      class={['button action', { primary: !isQuiet }]}
-      href={control.href}
-      target="_blank"
-      rel="noopener"
-    >
+    <a class="button action primary" href={control.href} target="_blank" rel="noopener">
       {control.label}
     </a>
   {:else if control !== undefined}
@@ -149,14 +140,16 @@
 
 <style>
   section {
+    position: relative;
     display: grid;
     flex: none;
-    grid-template: 'progress buttons' auto 'text action' minmax(3lh, auto) / minmax(0, 1fr) auto;
+    grid-template: 'text action buttons' minmax(3lh, auto) / minmax(0, 1fr) auto auto;
     align-items: center;
-    padding: var(--space-1) 0.375rem 0.625rem var(--space-3);
+    padding: var(--space-1) var(--space-1) 0.4375rem var(--space-3);
     border-radius: var(--radius-lg);
     background: var(--accent-soft);
     font-size: var(--text-sm);
+    line-height: 1.25;
   }
 
   .waiting {
@@ -164,24 +157,24 @@
     color: var(--text-muted);
   }
 
-  section:not(.waiting, .quiet) + :global(.side .primary:not(.danger)) {
+  section:not(.waiting) + :global(.side .primary:not(.danger)) {
     border-color: var(--border);
     background: var(--surface);
     color: var(--accent);
   }
 
   .progress {
+    position: absolute;
+    inset: auto var(--space-3) 0;
     display: flex;
-    grid-area: progress;
     gap: 0.1875rem;
     align-items: center;
     white-space: nowrap;
   }
 
   i {
-    flex: none;
-    width: 0.875rem;
-    height: 0.25rem;
+    flex: 1;
+    height: 0.1875rem;
     border-radius: 0.125rem;
     background: var(--wire);
   }
@@ -195,17 +188,14 @@
     padding-right: var(--space-2);
   }
 
-  section:not(.acting) .text {
-    grid-column: 1 / -1;
-  }
-
   strong {
     display: block;
   }
 
   .action {
     grid-area: action;
-    margin-right: 0.375rem;
+    margin-right: var(--space-1);
+    padding-inline: var(--space-2);
     white-space: nowrap;
   }
 
@@ -219,11 +209,6 @@
     grid-template: 'text action buttons' auto / minmax(0, 1fr) auto auto;
     padding-block: 0.1875rem;
     border-radius: 0.625rem;
-    line-height: 1.25;
-  }
-
-  section.below .text {
-    grid-column: 1;
   }
 
   .below .progress {
@@ -237,7 +222,6 @@
 
   .below .action {
     min-height: 1.625rem;
-    padding-inline: var(--space-2);
   }
 
   @container (width < 34rem) {

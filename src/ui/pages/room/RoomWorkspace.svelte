@@ -9,7 +9,6 @@
   import ConsolePanel from '../../panels/console/ConsolePanel.svelte';
   import { DemoLoader } from '../../panels/demo/demoLoader.svelte.ts';
   import DemoTab from '../../panels/demo/DemoTab.svelte';
-  import type { SuggestionPlace } from '../../panels/demo/suggestions.ts';
   import LoadError from '../../base/design/LoadError.svelte';
   import Notice from '../../base/design/Notice.svelte';
   import type { Tab } from '../../base/design/tab.ts';
@@ -27,6 +26,7 @@
   import StorageTab from '../../panels/storage/StorageTab.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';
   import DataPanel from '../../panels/data/DataPanel.svelte';
+  import { readRoomMarks } from '../../panels/data/roomMarks.ts';
   import { isUserBusy } from '../../base/util/isUserBusy.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';
@@ -92,12 +92,6 @@
   const { isOnProjector } = $derived(pageSize);
   const isInFrame = (sid: number): boolean => room.frames.stateOf(sid) === 'running';
   const holderWithLeader = $derived(demo.state?.findHolderWithLeader(isInFrame) ?? null);
-  const place: SuggestionPlace = $derived.by(() => {
-    if (hint === null || isOnProjector || server.right !== 'control') return 'panel';
-    return hint.step === null && (hints.recap === null || cluster.replays.comeback === null)
-      ? 'panel'
-      : 'quiet';
-  });
   const subject = $derived.by(() => {
     const { progress } = room.snapshot.room;
     if (progress?.action.kind === 'catchUp' && progress.step !== 'past') return 'logs';
@@ -140,13 +134,10 @@
     dataPanel?.goTo(path);
   }
 
-  async function openCreateDialog(): Promise<void> {
+  async function openCreateForm(): Promise<void> {
     showTab('data');
     await tick();
-    const button = document.querySelector<HTMLElement>('[data-testid=create]');
-    // The dialog returns the focus there when it closes.
-    button?.focus({ preventScroll: true });
-    button?.click();
+    dataPanel?.openForm();
   }
 
   onMount(() => room.listen());
@@ -180,7 +171,6 @@
       snapshot: room.snapshot,
       mayEdit,
       hasDemo: demo.exists,
-      holderWithLeader,
       isInFrame,
     };
     untrack(() => hints.update(view));
@@ -231,6 +221,7 @@
     isServerReadOnly={status.readOnly === true}
     {mayEdit}
     hasStoredData={status.isLoading === true ? null : status.zxid > 0n}
+    marks={readRoomMarks(room.snapshot, cluster, sessions)}
     highlightedPaths={cluster.highlight.paths}
     onhistory={(path) => (history = { path })}
   />
@@ -257,7 +248,6 @@
   <DemoTab
     {demo}
     isServing={isCurrent}
-    {place}
     polls={speaker && polls}
     bind:showsPolls
     isRoomServerAway={room.roomServerProblem !== null}
@@ -282,6 +272,7 @@
   {tabs}
   {hasLogs}
   {subject}
+  sideHeightRem={26}
   statusAttributes={{ 'data-testid': 'standing', 'data-standing': room.health.kind }}
   isMaximized={isOnProjector && !wantsPanel}
   bind:activeTab
@@ -304,16 +295,16 @@
     {#if cluster.hasLoadFailed}<LoadError />{/if}
   {/snippet}
   {#snippet guide(isBeside: boolean)}
-    {#if isBeside ? hint !== null || (hints.isOn && !room.isPastShown) : hint !== null && !isSlowedStep}
+    <!-- The demo has suggestions of its own. -->
+    {#if !demo.exists && (isBeside ? hint !== null || (hints.isOn && !room.isPastShown) : hint !== null && !isSlowedStep)}
       <HintCard
         {hint}
         {hints}
         {isBeside}
         {room}
         replays={cluster.replays}
-        oncreate={openCreateDialog}
+        oncreate={openCreateForm}
         ondemo={startDemo}
-        isQuiet={place === 'panel' && Boolean(demo.state?.suggestion) && hint?.step === null}
       />
     {/if}
   {/snippet}

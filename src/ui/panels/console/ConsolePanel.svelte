@@ -4,7 +4,6 @@
   import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
   import { onDestroy } from 'svelte';
   import IconButton from '../../base/design/IconButton.svelte';
-  import { isComposing } from '../../base/util/composing.ts';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import { WorkState } from '../../base/scheduling/work.svelte.ts';
   import { pastedLines } from './commandLine.ts';
@@ -25,8 +24,8 @@
   const MAX_SHOWN_COMPLETIONS = 200;
   const EXAMPLES = [
     ['ls /', 'List a znode’s children'],
-    ['create /hello world', 'Create a znode'],
-    ['get -w /hello', 'Read it and set a watch'],
+    ['create /greeting hello', 'Create a znode'],
+    ['get -w /greeting', 'Read it and set a watch'],
     ['4lw srvr all', 'Ask every server for its status'],
     ['connect tab-2:2181', 'Switch to another server'],
     ['help', 'List all commands'],
@@ -133,7 +132,6 @@
   }
 
   function onKey(event: KeyboardEvent): void {
-    if (isComposing(event)) return;
     interrupt(event);
     const completes = typed !== '' && typed !== lineWithoutCompletion;
     if (event.key === 'Tab' && !event.shiftKey && completes) {

@@ -43,6 +43,8 @@
     onsave: (data: Uint8Array) => Promise<boolean>;
     /** Called when a value is shown that needs more than a few lines. */
     onlongvalue?: () => void;
+    /** Shown below the value. */
+    note?: string | null;
     heading?: Snippet;
     /** Buttons beside Save. */
     actions?: Snippet;
@@ -55,6 +57,7 @@
     drafts,
     onsave,
     onlongvalue,
+    note = null,
     heading,
     actions,
   }: Props = $props();
@@ -64,6 +67,9 @@
   const MAX_SHOWN_LENGTH = 100_000;
   /** More than three lines, or enough characters to wrap that often. */
   const LONG_VALUE = /^(?:.*\n){3}|^[^]{150}/;
+  /** The field takes these from the tree. In a tall panel it grows further. */
+  const MAX_ROW_COUNT = 3;
+  const ROW_LENGTH = 36;
   const VIEW_NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
 
   let chosen = $state.raw<{ readonly path: string; readonly view: ContentView } | null>(null);
@@ -97,6 +103,12 @@
   const isDirty = $derived(content.ok && !isTruncated && draft !== content.text);
   const hasConflict = $derived(
     isDirty && znode.path === base.path && znode.stat.mzxid !== base.stat.mzxid,
+  );
+  const rowCount = $derived(
+    Math.min(
+      MAX_ROW_COUNT,
+      Math.max(draft.split('\n', MAX_ROW_COUNT).length, Math.ceil(draft.length / ROW_LENGTH)),
+    ),
   );
   const viewItems = $derived(
     CONTENT_VIEWS.map((each) => ({
@@ -227,7 +239,7 @@
 <HexColumns hex={view === 'hex' ? draft : null}>
   <textarea
     class="mono"
-    rows={draft === '' ? 1 : 2}
+    rows={rowCount}
     translate="no"
     spellcheck="false"
     autocapitalize="off"
@@ -248,7 +260,9 @@
     <p class="muted" data-testid="data-part">
       Only the beginning is shown. <button class="link" onclick={showAll}>Show all</button>
     </p>
-  {:else if isDirty && !isSaving}
+  {:else if isSaving}
+    <p class="muted" role="status">Waiting for a majority to save it…</p>
+  {:else if isDirty}
     <p class="muted" role="status">
       {#if znode.isDeleted}
         <span data-testid="unsavable">The znode no longer exists, but you can copy your text.</span>
@@ -260,6 +274,9 @@
       <button class="link" onclick={discard}>Discard changes</button>
     </p>
   {/if}
+  {#if note !== null && !isDirty && !isSaving}<p class="muted" data-testid="replicas">
+      {note}
+    </p>{/if}
 </div>
 <div class="row">
   <button
@@ -287,6 +304,7 @@
 
   textarea {
     flex: 1 0 auto;
+    padding-block: 0.375rem;
     resize: none;
   }
 
@@ -296,8 +314,12 @@
   }
 
   .notes {
-    margin-block: -0.25rem;
+    margin-block: -0.125rem;
     overflow-wrap: anywhere;
+  }
+
+  .notes > .muted {
+    min-height: 1lh;
   }
 
   .row {

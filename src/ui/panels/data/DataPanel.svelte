@@ -8,7 +8,7 @@
   import Search from '@lucide/svelte/icons/search';
   import Undo2 from '@lucide/svelte/icons/undo-2';
   import Upload from '@lucide/svelte/icons/upload';
-  import { untrack } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import type { SessionId } from '../../../core/wire/ids.ts';
   import type { TabClients } from '../../../platform/browser/tabClients.ts';
   import type { TabServer } from '../../../platform/browser/tabServer.ts';
@@ -24,10 +24,12 @@
   import TreeList from '../../views/znodes/TreeList.svelte';
   import AclDialog from './AclDialog.svelte';
   import CompareDialog from './CompareDialog.svelte';
-  import CreateDialog from './CreateDialog.svelte';
+  import CreateForm from './CreateForm.svelte';
+  import type { Creation } from './creation.svelte.ts';
   import DeletedEphemeralsDialog from './DeletedEphemeralsDialog.svelte';
   import DeleteDialog from './DeleteDialog.svelte';
   import ImportDialog from './ImportDialog.svelte';
+  import { NO_MARKS, type RoomMarks } from './roomMarks.ts';
   import SearchResults from './SearchResults.svelte';
   import StaleNotice from './StaleNotice.svelte';
   import TreeNotices from './TreeNotices.svelte';
@@ -50,13 +52,14 @@
     mayEdit?: boolean;
     /** Null while the server reads its disk. */
     hasStoredData?: boolean | null;
+    marks?: RoomMarks;
     highlightedPaths?: readonly string[] | undefined;
     onhistory: (path: string) => void;
     /** A write from this panel has turned out to be dropped. */
     ondropped?: (path: string) => void;
   }
 
-  type DialogName = 'create' | 'delete' | 'acl' | 'import' | 'compare' | 'ephemerals';
+  type DialogName = 'delete' | 'acl' | 'import' | 'compare' | 'ephemerals';
 
   const {
     server,
@@ -68,6 +71,7 @@
     isServerReadOnly = false,
     mayEdit = true,
     hasStoredData = false,
+    marks = NO_MARKS,
     highlightedPaths,
     onhistory,
     ondropped,
@@ -80,7 +84,9 @@
   let previous: TreeState | undefined;
   const tree = $derived.by(() => {
     const current = client;
-    return untrack(() => (previous = new TreeState(current, previous?.snapshot, sessions)));
+    return untrack(
+      () => (previous = new TreeState(current, previous?.snapshot, sessions, () => marks)),
+    );
   });
   $effect(() => {
     const current = tree;
@@ -102,7 +108,7 @@
     untrack(() => search.retry());
   });
 
-  /** The editor's height in rem. The root is selected at first, and rarely has data. */
+  /** The editor's height in rem, in a tall panel. The root is selected at first, and rarely has data. */
   const EDITOR_REM = { emptyRoot: 8.25, short: 12.5, long: 28 } as const;
   const MIN_TREE_PERCENT = 40;
   let heightPixels = $state(0);
@@ -118,19 +124,64 @@
   });
 
   function open(name: DialogName): void {
-    // These two show the tree's `problem` as their own.
-    if (name === 'create' || name === 'delete') tree.clearProblem();
+    // It shows the tree's `problem` as its own.
+    if (name === 'delete') tree.clearProblem();
     dialog = name;
   }
 
   const close = (): void => void (dialog = null);
+
+  let createButton: HTMLElement | undefined = $state();
+  let createForm: CreateForm | undefined = $state();
+  let znodePanel: ZnodePanel | undefined = $state();
+  /** The open form. A new object gives an empty one. */
+  let form: { creation: Creation | null } | null = $state(null);
+  const inForm = $derived(tree.creations.find((each) => each === form?.creation) ?? null);
+
+  export function openForm(): void {
+    tree.clearProblem();
+    if (form !== null && (inForm === null || inForm.isProblem)) createForm?.focus();
+    else form = { creation: null };
+  }
+
+  function closeForm(): void {
+    if (inForm?.isSettled === true) tree.dismiss(inForm);
+    if (createForm?.hasFocus() === true) {
+      (canWrite ? createButton : treeList)?.focus({ preventScroll: true });
+    }
+    form = null;
+  }
+
+  /** While the write waits, the user may close the form, open another, or select a znode. */
+  async function create(creation: Creation): Promise<void> {
+    if (form !== null) form.creation = creation;
+    const { selectedPath } = tree;
+    const path = await tree.create(creation);
+    if (path === null) return;
+    if (inForm === creation && tree.selectedPath === selectedPath) await tree.showCreated(path);
+    if (form?.creation === creation) closeForm();
+  }
+
+  /** The key can arrive before the selected znode has been read, and must not delete the previous one. */
+  async function askToDelete(): Promise<void> {
+    if (tree.shownPath !== tree.selectedPath) await tree.select(tree.selectedPath);
+    if (canWrite && tree.isDeletable && tree.shownPath === tree.selectedPath) open('delete');
+  }
+
+  /** In a small window, the panel is below the diagram, and only its top may be in view. */
+  async function showEditor(selection: Promise<void>): Promise<void> {
+    await selection;
+    await tick();
+    if (createForm) createForm.focus();
+    else znodePanel?.scrollToEditor();
+  }
 
   const onundo = (): void => void work.run('Undoing', null, (task) => tree.runUndo(task));
 
   /** The clicked button disappears, so the focus moves to the tree. */
   export function goTo(path: string): void {
     treeList?.focus();
-    void tree.reveal(path);
+    void showEditor(tree.reveal(path));
   }
 
   export function showDropped(path: string): void {
@@ -206,7 +257,7 @@
 </div>
 
 {#snippet browser()}
-  <div class="browser" style:--row-count={tree.rows.length}>
+  <div class="browser">
     <div class="toolbar">
       <form
         class="grow"
@@ -227,7 +278,7 @@
           data-testid="search"
         />
       </form>
-      <button disabled={!canWrite} onclick={() => open('create')} data-testid="create">
+      <button bind:this={createButton} disabled={!canWrite} onclick={openForm} data-testid="create">
         <Plus />Create a node
       </button>
       <Menu label="More actions" {items} testid="data-menu" />
@@ -243,14 +294,22 @@
     {:else if !mayEdit}
       <p class="notice-row muted small">Viewers cannot edit in this room.</p>
     {/if}
-    <SearchResults {search} onchoose={(path) => void tree.reveal(path)} />
-    <TreeList bind:this={treeList} {tree} label="Data tree" {highlightedPaths} />
+    <SearchResults {search} onchoose={(path) => void showEditor(tree.reveal(path))} />
+    <TreeList
+      bind:this={treeList}
+      {tree}
+      label="Data tree"
+      {highlightedPaths}
+      ondelete={askToDelete}
+      onpick={(path) => void showEditor(tree.select(path))}
+    />
     <TreeNotices
       {tree}
       {sessions}
       {work}
       {isServing}
       hasDialog={dialog !== null}
+      {inForm}
       {onundo}
       ongoto={goTo}
     />
@@ -259,24 +318,39 @@
 {/snippet}
 
 {#snippet selected()}
-  <ZnodePanel
-    {tree}
-    {members}
-    {sessions}
-    {canWrite}
-    {mayEdit}
-    {canRead}
-    {onhistory}
-    ondelete={() => open('delete')}
-    onacl={() => open('acl')}
-    onlongvalue={() => (hasShownLongValue = true)}
-    bind:isExpanded
-  />
+  <div class="lower">
+    {#if form !== null}
+      {#key form}
+        <CreateForm
+          bind:this={createForm}
+          {tree}
+          {canWrite}
+          creation={inForm}
+          oncreate={create}
+          onclose={closeForm}
+        />
+      {/key}
+    {/if}
+    <ZnodePanel
+      bind:this={znodePanel}
+      hidden={form !== null}
+      replicas={marks.replicas}
+      {tree}
+      {members}
+      {sessions}
+      {canWrite}
+      {mayEdit}
+      {canRead}
+      {onhistory}
+      ondelete={() => open('delete')}
+      onacl={() => open('acl')}
+      onlongvalue={() => (hasShownLongValue = true)}
+      bind:isExpanded
+    />
+  </div>
 {/snippet}
 
-{#if dialog === 'create'}
-  <CreateDialog {tree} onclose={close} />
-{:else if dialog === 'delete'}
+{#if dialog === 'delete'}
   <DeleteDialog {tree} onclose={close} />
 {:else if dialog === 'acl'}
   <AclDialog {tree} onclose={close} />
@@ -292,7 +366,10 @@
   .notice-row {
     padding: 0 var(--space-3) var(--space-2);
   }
+
   .data {
+    --min-browser-height: 7.25rem;
+
     position: relative;
     display: flex;
     flex: 1;
@@ -303,15 +380,29 @@
   }
 
   .browser {
+    --min-tree-height: 3.75rem;
+
     display: flex;
-    flex: 1 0 auto;
+    flex: 1 0 var(--min-browser-height);
     flex-direction: column;
     overflow: hidden auto;
     border-bottom: 1px solid var(--border);
   }
 
-  /* Too short for two panes: the whole tab scrolls. The tree grows with its rows until only the editor's heading shows. */
-  @container data (height < 27rem) {
+  .lower {
+    display: grid;
+    flex: none;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    max-height: max(100cqh - var(--min-browser-height), 8rem);
+  }
+
+  /* Wherever the divider is, the editor or the form fits. A flex item that clips would shrink below its content. */
+  .data > :global(.split > [data-pane]:last-child) {
+    overflow: visible !important;
+  }
+
+  /* Too short for a divider: the editor takes what it needs, and the tree gets the rest. */
+  @container data (height < 30rem) {
     .data > :global(.split),
     .data > :global(.split > [data-pane]) {
       display: contents !important;
@@ -319,10 +410,6 @@
 
     .data > :global(.split > [data-pane-resizer]) {
       display: none;
-    }
-
-    .browser > :global([role='tree']) {
-      min-height: min(var(--row-count) * 1.875rem + var(--space-1), max(100cqh - 6rem, 5.625rem));
     }
   }
 

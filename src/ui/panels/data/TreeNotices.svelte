@@ -1,4 +1,4 @@
-<!-- The notices below the data tree: an error, a long task's progress, a deleted znode, or an offer to undo. -->
+<!-- The notices below the data tree: an error, a long task's progress, a new or deleted znode, or an offer to undo. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { parentPath } from '../../../core/tree/paths.ts';
@@ -7,6 +7,8 @@
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { endingText } from '../../state/sessionEndings.ts';
+  import type { Creation } from './creation.svelte.ts';
+  import CreationNotice from './CreationNotice.svelte';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {
@@ -16,11 +18,13 @@
     isServing: boolean;
     /** An open dialog shows errors itself. */
     hasDialog: boolean;
+    /** The creation that the open form reports itself. */
+    inForm: Creation | null;
     onundo: () => void;
     ongoto: (path: string) => void;
   }
 
-  const { tree, sessions, work, isServing, hasDialog, onundo, ongoto }: Props = $props();
+  const { tree, sessions, work, isServing, hasDialog, inForm, onundo, ongoto }: Props = $props();
 
   /** The offer also ends when the user moves on to another znode. */
   const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
@@ -40,6 +44,9 @@
       {tree.problem}
     </Notice>
   {/if}
+  {#each tree.creations.filter((each) => each !== inForm) as creation (creation)}
+    <CreationNotice {creation} ondismiss={() => tree.dismiss(creation)} />
+  {/each}
   {#if deleted !== null}
     <Notice data-testid="deleted">
       {#if ending === undefined}
@@ -70,7 +77,7 @@
   }
 
   .stack:has(:global(*)) {
-    padding: var(--space-2) var(--space-3);
+    padding: var(--space-1) var(--space-3);
   }
 
   .stack > :global([data-testid='undo']) {

@@ -14,13 +14,16 @@
   import ZnodeHeading from '../../views/znodes/ZnodeHeading.svelte';
   import DataEditor, { type Draft } from './DataEditor.svelte';
   import OwnerText from './OwnerText.svelte';
-  import { isReservedPath } from './subtreeFile.ts';
+  import { describeReplicas, type Replica } from './replicas.ts';
   import type { TreeState } from './treeState.svelte.ts';
 
   interface Props {
     tree: TreeState;
     members: readonly Member[];
     sessions: SessionSource;
+    replicas: readonly Replica[];
+    /** It stays mounted, and keeps its drafts. */
+    hidden: boolean;
     canWrite: boolean;
     mayEdit: boolean;
     /** Also true while the server is read-only. */
@@ -37,6 +40,8 @@
     tree,
     members,
     sessions,
+    replicas,
+    hidden,
     canWrite,
     mayEdit,
     canRead,
@@ -49,6 +54,7 @@
 
   const drafts = new Map<string, Draft>();
   let pane: HTMLElement;
+  let editor: HTMLElement;
   let details: HTMLElement;
   let acl = $state('');
 
@@ -80,6 +86,13 @@
     if (path !== '') pane.scrollTop = 0;
   });
 
+  export function scrollToEditor(): void {
+    // After a slow read the user may be in another tab of the side panel, and scrolling would switch back.
+    const { left } = editor.getBoundingClientRect();
+    const strip = editor.closest('[role=tabpanel]')?.parentElement?.getBoundingClientRect();
+    if (left >= Math.floor(strip?.left ?? 0)) editor.scrollIntoView({ block: 'nearest' });
+  }
+
   async function toggleDetails(): Promise<void> {
     isExpanded = !isExpanded;
     await tick();
@@ -103,7 +116,7 @@
     icon={Trash2}
     label="Delete"
     class=""
-    disabled={isReadOnly || path === '/' || isReservedPath(path)}
+    disabled={!canWrite || !tree.isDeletable}
     onclick={ondelete}
     data-testid="delete"
   />
@@ -112,8 +125,8 @@
   </button>
 {/snippet}
 
-<section bind:this={pane} class={{ isExpanded }} aria-label="Selected znode">
-  <div class="editor">
+<section bind:this={pane} class={{ isExpanded }} {hidden} aria-label="Selected znode">
+  <div bind:this={editor} class="editor">
     {#if znode === null}
       {@render heading()}
       <p class="muted grow">{tree.problem === null ? '' : 'The data could not be read.'}</p>
@@ -123,6 +136,7 @@
         {znode}
         disabled={!canWrite}
         {mayEdit}
+        note={znode.isDeleted ? null : describeReplicas(replicas, znode.stat)}
         {drafts}
         onsave={(data) => tree.save(data)}
         {onlongvalue}
@@ -131,30 +145,32 @@
       />
     {/if}
   </div>
-  <div bind:this={details} class="details stack small">
-    {#if owner !== 0n}
-      {#key owner}<OwnerText
-          {owner}
-          {members}
-          ownSession={tree.client.sessionId}
-          {sessions}
-        />{/key}
-    {/if}
-    {#if znode !== null}<FactList facts={statFacts(znode.stat)} testId="stat" />{/if}
-    <div class="row">
-      <span class="muted">ACL</span>
-      <code class="grow" translate="no" data-testid="acl">{acl}</code>
-      <button class="small" disabled={isReadOnly} onclick={onacl} data-testid="access">
-        Edit ACL
-      </button>
-      <button
-        class="small"
-        disabled={!isReadable || watchesChildren}
-        onclick={() => void tree.watch('children')}
-        data-testid="watch-children"
-      >
-        {watchesChildren ? 'Watching children' : 'Watch children'}
-      </button>
+  <div class="fold">
+    <div bind:this={details} class="details stack small">
+      {#if owner !== 0n}
+        {#key owner}<OwnerText
+            {owner}
+            {members}
+            ownSession={tree.client.sessionId}
+            {sessions}
+          />{/key}
+      {/if}
+      {#if znode !== null}<FactList facts={statFacts(znode.stat)} testId="stat" />{/if}
+      <div class="row">
+        <span class="muted">ACL</span>
+        <code class="grow" translate="no" data-testid="acl">{acl}</code>
+        <button class="small" disabled={isReadOnly} onclick={onacl} data-testid="access">
+          Edit ACL
+        </button>
+        <button
+          class="small"
+          disabled={!isReadable || watchesChildren}
+          onclick={() => void tree.watch('children')}
+          data-testid="watch-children"
+        >
+          {watchesChildren ? 'Watching children' : 'Watch children'}
+        </button>
+      </div>
     </div>
   </div>
 </section>
@@ -163,7 +179,6 @@
   section {
     position: relative;
     display: flex;
-    flex: none;
     flex-direction: column;
     overflow-y: auto;
     container-type: inline-size;
@@ -173,20 +188,20 @@
     --min-value-height: 3.5rem;
 
     display: flex;
-    flex: 1 0 100%;
+    flex: 1 0 auto;
     flex-direction: column;
-    gap: var(--space-2);
-    padding: 0 0.875rem var(--space-3);
+    gap: 0.375rem;
+    padding: 0 0.875rem 0.625rem;
   }
 
-  :where(.isExpanded) .editor {
-    flex-basis: 0;
+  /* The stat and ACL take no height from the editor or the tree, and are reached by scrolling. */
+  section:not(.isExpanded) .fold {
+    height: 0;
   }
 
-  @container data (height < 27rem) {
+  @container data (height < 30rem) {
     .editor {
-      flex-basis: 9.25rem;
-      padding-top: var(--space-2);
+      padding-top: 0.375rem;
     }
   }
 

@@ -9,8 +9,9 @@ import { frameBudget } from '../../base/scheduling/frameBudget.ts';
 import { isNoAuth, isNoNode, readProblemOf } from '../../views/znodes/problemText.ts';
 import { ChangeBatch, withChanges } from '../../views/znodes/treeChanges.ts';
 import { TreeRows } from '../../views/znodes/treeRows.ts';
-import { nameOf } from '../../views/znodes/znodeNames.ts';
+import { ancestorsOf, nameOf } from '../../views/znodes/znodeNames.ts';
 import { ChildListWatches, PendingSorts } from './childLists.ts';
+import { isBookkeeping, isSmallTree, SMALL_TREE_COUNT } from './newZnodes.ts';
 import { type Preview, Previews } from './previews.ts';
 
 /** Beats of the frame budget between two updates. Rendering more often would slow the server in this tab. */
@@ -26,6 +27,10 @@ export interface LiveTreeListener {
 /** What the tree last showed. A new session displays it until it has read the tree itself. */
 export interface KnownTree {
   readonly expanded: readonly string[];
+  /** Collapsed by the user. */
+  readonly collapsed: readonly string[];
+  /** When this tab first read the tree. Later znodes are new to the user. */
+  readonly firstZxid: bigint | null;
   readonly children: ReadonlyMap<string, readonly string[]>;
   readonly previews: ReadonlyMap<string, Preview>;
 }
@@ -34,14 +39,20 @@ export class LiveTree {
   /** The rows that flash. */
   readonly changed = new SvelteSet<string>();
   readonly rows: TreeRows = $derived.by(() => new TreeRows(this.#children, this.#expanded));
+  /** The znode that was revealed last. */
+  newestPath: string | null = $state(null);
   readonly previews: Previews;
   readonly #client: ZooKeeper;
   readonly #listener: LiveTreeListener;
   readonly #children: SvelteMap<string, readonly string[]>;
   readonly #expanded: SvelteSet<string>;
+  readonly #collapsed: Set<string>;
+  /** The parents of the znodes to reveal with the next update, each with the row to scroll to. */
+  readonly #grown = new Map<string, string>();
   readonly #sorts = new PendingSorts();
   readonly #changes = new ChangeBatch();
   readonly #listWatches: ChildListWatches;
+  #firstZxid: bigint | null;
   #isWatching = false;
   #isUpdateScheduled = false;
   #lastUpdateMs = -Infinity;
@@ -51,18 +62,27 @@ export class LiveTree {
     this.#listener = listener;
     this.#children = new SvelteMap(known.children);
     this.#expanded = new SvelteSet(known.expanded);
+    this.#collapsed = new Set(known.collapsed);
+    this.#firstZxid = known.firstZxid;
     this.#listWatches = new ChildListWatches(client, () => this.#scheduleUpdate());
     this.previews = new Previews(client, known.previews, {
       onstat: (path, stat) => {
         if (!this.#children.has(path)) this.applyStat(path, stat);
       },
+      onread: (path, stat) => this.#noteUnseenChildren(path, stat),
       onproblem: (problem) => listener.onproblem(problem),
     });
   }
 
   get known(): KnownTree {
     const [children, previews] = [this.#children, this.previews.byPath];
-    return { expanded: [...this.#expanded], children, previews };
+    return {
+      expanded: [...this.#expanded],
+      collapsed: [...this.#collapsed],
+      firstZxid: this.#firstZxid,
+      children,
+      previews,
+    };
   }
 
   /** Reads the expanded znodes. Call after each connect. */
@@ -73,23 +93,20 @@ export class LiveTree {
         this.#collect(event),
       );
       this.#isWatching = true;
+      this.#firstZxid ??= this.#client.lastZxid;
     }
     // No events arrive while disconnected, so anything may have changed.
     this.#listWatches.reset();
     for (const path of [...this.#children.keys()]) {
       if (!this.#expanded.has(path)) this.#children.delete(path);
     }
-    for (const path of [...this.#expanded]) {
-      await this.#readChildren(path).catch((error: unknown) => {
-        // It is collapsed now, and its row says "no access".
-        if (!isNoAuth(error)) throw error;
-      });
-    }
+    for (const path of [...this.#expanded]) await this.#readChildrenIfAllowed(path);
     this.refreshPreviews();
   }
 
   async toggle(path: string): Promise<void> {
-    if (this.#expanded.delete(path)) return;
+    if (this.#expanded.delete(path)) return void this.#collapsed.add(path);
+    this.#collapsed.delete(path);
     this.#expanded.add(path);
     await this.#readChildren(path);
   }
@@ -97,6 +114,7 @@ export class LiveTree {
   async expandAncestors(path: string): Promise<void> {
     const ancestors = ancestorsOf(path);
     for (const [index, parent] of ancestors.entries()) {
+      this.#collapsed.delete(parent);
       this.#expanded.add(parent);
       const next = nameOf(ancestors[index + 1] ?? path);
       // The watch event for a new znode may still be in flight.
@@ -127,6 +145,7 @@ export class LiveTree {
     this.#sorts.cancel(path);
     this.#children.delete(path);
     this.#expanded.delete(path);
+    this.#collapsed.delete(path);
   }
 
   flash(paths: readonly string[]): void {
@@ -148,6 +167,7 @@ export class LiveTree {
     // A change inside a collapsed znode flashes that znode.
     else this.#changes.path(ancestorsOf(path).find((each) => !this.#expanded.has(each)) ?? path);
     this.previews.invalidate(path);
+    if (type === EventType.NodeCreated) this.#noteGrowth(parent, path);
     if (type !== EventType.NodeDataChanged) {
       this.#listWatches.childReported(parent);
       if (this.#children.has(parent) || this.#sorts.has(parent)) {
@@ -161,6 +181,48 @@ export class LiveTree {
       this.#changes.selected();
     }
     this.#scheduleUpdate();
+  }
+
+  #noteGrowth(parent: string, path: string): void {
+    if (this.#grown.size < SMALL_TREE_COUNT) this.#grown.set(parent, path);
+  }
+
+  /** No event reports a znode that was created while this tab was cut off, but its parent's stat does. */
+  #noteUnseenChildren(path: string, { pzxid, cversion, numChildren }: Stat): void {
+    // A delete also advances `pzxid`, and leaves `cversion` above the number of children.
+    const hasGrown =
+      numChildren > 0 && cversion === numChildren && pzxid > (this.#firstZxid ?? pzxid);
+    if (!hasGrown || this.#expanded.has(path) || !this.#mayUnfold(path)) return;
+    this.#noteGrowth(path, path);
+    this.#scheduleUpdate();
+  }
+
+  #mayUnfold(path: string): boolean {
+    return (
+      this.rows.length <= SMALL_TREE_COUNT &&
+      [...ancestorsOf(path), path].every(
+        (each) =>
+          !this.#collapsed.has(each) && !isBookkeeping(each, this.previews.byPath.get(each)),
+      )
+    );
+  }
+
+  async #revealNewZnodes(): Promise<void> {
+    const grown = [...this.#grown].filter(([parent]) => this.#mayUnfold(parent));
+    this.#grown.clear();
+    const folded = grown
+      .flatMap(([parent]) => [...ancestorsOf(parent), parent])
+      .filter((path) => !this.#expanded.has(path));
+    if (folded.length > 0 && !(await isSmallTree(this.#client))) return;
+    for (const path of new Set(folded)) {
+      // The user may have collapsed it in the meantime.
+      if (!this.#mayUnfold(path)) continue;
+      this.#expanded.add(path);
+      await this.#readChildrenIfAllowed(path);
+    }
+    const paths = grown.map(([, path]) => path);
+    this.flash(paths);
+    this.newestPath = paths.at(-1) ?? this.newestPath;
   }
 
   #scheduleUpdate(): void {
@@ -186,9 +248,17 @@ export class LiveTree {
     void this.previews.refresh();
     const problem = await readProblemOf(async () => {
       for (const parent of this.#listWatches.takeOutdated()) await this.#readChildren(parent);
+      await this.#revealNewZnodes();
     });
     if (problem === null) await this.#listener.onupdate(selected);
     else this.#listener.onproblem(problem);
+  }
+
+  async #readChildrenIfAllowed(path: string): Promise<void> {
+    await this.#readChildren(path).catch((error: unknown) => {
+      // It is collapsed now, and its row says "no access".
+      if (!isNoAuth(error)) throw error;
+    });
   }
 
   async #readChildren(path: string): Promise<void> {
@@ -201,11 +271,4 @@ export class LiveTree {
       if (!isNoNode(error)) throw error;
     }
   }
-}
-
-/** From the root down. */
-function ancestorsOf(path: string): readonly string[] {
-  const ancestors: string[] = [];
-  for (let at = path; at !== '/'; at = parentPath(at)) ancestors.unshift(parentPath(at));
-  return ancestors;
 }

@@ -23,6 +23,8 @@ export interface Preview {
 
 export interface PreviewListener {
   onstat(path: string, stat: Stat): void;
+  /** The preview is in `byPath` now. */
+  onread(path: string, stat: Stat): void;
   onproblem(problem: string): void;
 }
 
@@ -67,7 +69,9 @@ export class Previews {
       const previews = await Promise.all(paths.map((path) => this.#read(path)));
       for (const [index, path] of paths.entries()) {
         const preview = previews[index] ?? null;
-        if (preview !== null && this.#visible.has(path)) this.byPath.set(path, preview);
+        if (preview === null || !this.#visible.has(path)) continue;
+        this.byPath.set(path, preview);
+        if (preview.stat !== null) this.#listener.onread(path, preview.stat);
       }
     });
     if (problem !== null) this.#listener.onproblem(problem);

@@ -1,8 +1,9 @@
 /** The state of the Data tab: the selected znode and the user's actions. It uses only the ZooKeeper client API. */
 
-import type { CreateOptions, ZooKeeper } from '../../../client/zooKeeper.ts';
+import type { ZooKeeper } from '../../../client/zooKeeper.ts';
 import { parentPath } from '../../../core/tree/paths.ts';
 import type { Stat } from '../../../core/wire/dataRecords.ts';
+import { sessionId } from '../../../core/wire/ids.ts';
 import { frameBudget } from '../../base/scheduling/frameBudget.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
 import type { SessionSource } from '../../state/roomSessions.ts';
@@ -18,12 +19,15 @@ import {
 import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../../views/znodes/treeRows.ts';
 import { nameOf } from '../../views/znodes/znodeNames.ts';
 import { describeDroppedWrite } from '../../views/headline/actionCaption.ts';
+import type { Creation } from './creation.svelte.ts';
 import { type UnansweredWrite, wasDropped } from './droppedWrite.ts';
 import { type KnownTree, LiveTree } from './liveTree.svelte.ts';
 import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatches.svelte.ts';
 import { findMaskedUser } from './permissions.ts';
+import { describeLag } from './replicas.ts';
+import { NO_MARKS, type RoomMarks } from './roomMarks.ts';
 import { deleteSubtree, readSubtree } from './subtree.ts';
-import { absolutePath, formatSubtree, type Subtree } from './subtreeFile.ts';
+import { absolutePath, formatSubtree, isReservedPath, type Subtree } from './subtreeFile.ts';
 import { OutdatedUndoError, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
 
 export interface SelectedZnode {
@@ -37,6 +41,8 @@ export interface SelectedZnode {
 /** The state that carries over when a new session replaces an expired one. */
 export interface TreeSnapshot {
   readonly selectedPath: string;
+  readonly chosenPath: string;
+  readonly creations: readonly Creation[];
   readonly tree: KnownTree;
   readonly znode: SelectedZnode | null;
   readonly undo: Undo | null;
@@ -47,7 +53,15 @@ export interface TreeSnapshot {
 
 const INITIAL: TreeSnapshot = {
   selectedPath: '/',
-  tree: { expanded: ['/'], children: new Map(), previews: new Map() },
+  chosenPath: '/',
+  creations: [],
+  tree: {
+    expanded: ['/'],
+    collapsed: [],
+    firstZxid: null,
+    children: new Map(),
+    previews: new Map(),
+  },
   znode: null,
   undo: null,
   dismissedUndo: null,
@@ -63,9 +77,14 @@ export class TreeState implements ShownTree {
   undo: Undo | null = $state.raw(null);
   /** An undo whose notice has gone. It remains in the menu. */
   dismissedUndo: Undo | null = $state.raw(null);
+  /** The creations that wait, or whose outcome is still shown. */
+  creations: readonly Creation[] = $state.raw([]);
   readonly watches: OneShotWatches;
   readonly client: ZooKeeper;
 
+  /** The znode that the user selected last. A new znode is selected without being chosen. */
+  #chosenPath = $state('/');
+  readonly #marks: () => RoomMarks;
   #actionProblem: string | null = $state(null);
   #readProblem: string | null = $state(null);
   readonly #live: LiveTree;
@@ -76,10 +95,18 @@ export class TreeState implements ShownTree {
   #droppedText: string | null = null;
   #unanswered: UnansweredWrite | null;
 
-  constructor(client: ZooKeeper, snapshot = INITIAL, sessions?: SessionSource) {
+  constructor(
+    client: ZooKeeper,
+    snapshot = INITIAL,
+    sessions?: SessionSource,
+    marks = () => NO_MARKS,
+  ) {
     this.client = client;
     this.#sessions = sessions;
     this.selectedPath = snapshot.selectedPath;
+    this.#marks = marks;
+    this.#chosenPath = snapshot.chosenPath;
+    this.creations = snapshot.creations;
     this.znode = snapshot.znode;
     this.undo = snapshot.undo;
     this.dismissedUndo = snapshot.dismissedUndo;
@@ -103,6 +130,24 @@ export class TreeState implements ShownTree {
     return this.#live.changed;
   }
 
+  get newestPath(): string | null {
+    return this.#live.newestPath;
+  }
+
+  /** The znode that the user chose, if it can have children, or else the root. */
+  get suggestedParent(): string {
+    const path = this.#chosenPath;
+    const { stat } =
+      (this.znode?.path === path ? this.znode : this.#live.previews.byPath.get(path)) ?? {};
+    const isEphemeral = (stat?.ephemeralOwner ?? 0n) !== 0n;
+    return isEphemeral || isReservedPath(path) || this.rows.indexOf(path) < 0 ? '/' : path;
+  }
+
+  get isDeletable(): boolean {
+    const path = this.shownPath;
+    return path !== '/' && !isReservedPath(path) && this.znode?.isDeleted !== true;
+  }
+
   /** The znode that actions apply to. After a new selection it stays the previous one until the new one is read. */
   get shownPath(): string {
     return this.znode?.path ?? this.selectedPath;
@@ -112,6 +157,8 @@ export class TreeState implements ShownTree {
     const { selectedPath, znode, undo, dismissedUndo, watches } = this;
     return {
       selectedPath,
+      chosenPath: this.#chosenPath,
+      creations: this.creations,
       tree: this.#live.known,
       znode,
       undo,
@@ -132,9 +179,10 @@ export class TreeState implements ShownTree {
       });
     const { client } = this;
     const loadIfConnected = (): void => {
-      if (client.state === 'connected' || client.readOnly) load();
-      // It would seem to be about this outage.
-      else if (this.#actionProblem === this.#droppedText) this.#actionProblem = null;
+      if (client.state === 'connected' || client.readOnly) return load();
+      // They would seem to be about this outage.
+      if (this.#actionProblem === this.#droppedText) this.#actionProblem = null;
+      this.creations = this.creations.filter(({ outcome }) => outcome.kind !== 'dropped');
     };
     loadIfConnected();
     const stops = [client.on('state', loadIfConnected), client.on('readOnly', loadIfConnected)];
@@ -148,13 +196,16 @@ export class TreeState implements ShownTree {
     if (known === undefined) return null;
     const { text: preview, stat } = known;
     if (stat === null) return { preview, tag: 'no access' };
-    if (stat.ephemeralOwner === 0n) return { preview };
+    const marks = this.#marks();
+    const lag = describeLag(marks.replicas, stat);
+    if (stat.ephemeralOwner === 0n) return { preview, lag };
     const owner = this.#sessions?.owners.of(stat.ephemeralOwner);
     const name =
       owner?.kind === 'page'
         ? `tab ${owner.sid}`
         : `session ${shortSessionText(stat.ephemeralOwner)}`;
-    return { preview, tag: `ephemeral · ${name}` };
+    const expiry = marks.expiryOf(sessionId(stat.ephemeralOwner));
+    return { preview, lag, tag: `ephemeral · ${name}`, expiry };
   }
 
   setVisibleRows(rows: readonly TreeRow[]): void {
@@ -166,6 +217,11 @@ export class TreeState implements ShownTree {
   }
 
   async select(path: string): Promise<void> {
+    this.#chosenPath = path;
+    await this.#show(path);
+  }
+
+  async #show(path: string): Promise<void> {
     this.selectedPath = path;
     this.#actionProblem = await readProblemOf(() => this.#readSelected());
   }
@@ -179,7 +235,7 @@ export class TreeState implements ShownTree {
   /** Call after a change of ACLs or credentials, which fires no watch. */
   async refresh(): Promise<void> {
     this.#live.refreshPreviews();
-    await this.select(this.selectedPath);
+    await this.#show(this.selectedPath);
   }
 
   /** Runs an action of the user and resolves with whether it succeeded. Its error is the {@link problem}. */
@@ -192,6 +248,7 @@ export class TreeState implements ShownTree {
   startWrite(): void {
     this.#actionProblem = null;
     this.dismissedUndo = this.undo;
+    this.creations = this.creations.filter(({ isSettled }) => !isSettled);
   }
 
   clearProblem(): void {
@@ -203,22 +260,26 @@ export class TreeState implements ShownTree {
     this.#actionProblem = this.#droppedText = describeDroppedWrite(path);
   }
 
-  async create(path: string, data: Uint8Array, options: CreateOptions): Promise<boolean> {
+  /** Resolves with the new znode's path, or null after an error. */
+  create(creation: Creation): Promise<string | null> {
     this.startWrite();
-    let created = path;
-    const isCreated = await this.attempt(async () => {
-      created = await this.#write('create', path, () =>
-        this.client.create(path, data, options),
-      ).catch((error: unknown) => {
-        // ZooKeeper's error names the new znode, although the parent is what is missing.
-        if (!isNoNode(error)) throw error;
-        throw new Error(`${parentPath(path)} does not exist. Create it first.`, { cause: error });
-      });
+    this.creations = [...this.creations, creation];
+    return creation.run(this.client);
+  }
+
+  /** Selects the user's own new znode. The chosen parent stays, so that the next znode becomes its sibling. */
+  async showCreated(path: string): Promise<void> {
+    if (!path.startsWith(`${this.#chosenPath}/`)) this.#chosenPath = '/';
+    this.selectedPath = path;
+    this.#actionProblem = await readProblemOf(async () => {
+      await this.#live.expandAncestors(path);
+      await this.#readSelected();
     });
-    if (!isCreated) return false;
-    await this.reveal(created);
-    this.#live.flash([created]);
-    return true;
+    this.#live.flash([path]);
+  }
+
+  dismiss(creation: Creation): void {
+    this.creations = this.creations.filter((each) => each !== creation);
   }
 
   /** Saves the selected znode's data, unless its version has changed since it was read. */
@@ -322,8 +383,10 @@ export class TreeState implements ShownTree {
   }
 
   async #checkUnanswered(ondropped?: (path: string) => void): Promise<void> {
+    if (this.client.readOnly) return;
+    for (const creation of this.creations) await creation.check(this.client, ondropped);
     const write = this.#unanswered;
-    if (write === null || this.client.readOnly) return;
+    if (write === null) return;
     const isDropped = await wasDropped(this.client, write);
     if (this.#unanswered !== write) return;
     this.#unanswered = null;

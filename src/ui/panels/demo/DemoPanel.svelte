@@ -12,18 +12,16 @@
   import { demoLauncher } from './demoLauncher.svelte.ts';
   import type { DemoState } from './demoState.svelte.ts';
   import NextSuggestion from './NextSuggestion.svelte';
-  import type { SuggestionPlace } from './suggestions.ts';
   import WorkerCode from './WorkerCode.svelte';
 
   interface Props {
     demo: DemoState;
     snapshot: DemoSnapshot;
-    place: SuggestionPlace;
     onpath: (path: string) => void;
     footer: Snippet<[more: Snippet]>;
   }
 
-  const { demo, snapshot, place, onpath, footer }: Props = $props();
+  const { demo, snapshot, onpath, footer }: Props = $props();
 
   const MAX_ROW_COUNT = 3;
   const MAX_AVATAR_COUNT = 7;
@@ -105,9 +103,9 @@
   {#if colour === null}
     <p class="padded muted" role="status">Stopping the workers…</p>
   {:else}
-    {#if right === 'control' && (place === 'panel' || note !== null)}
+    {#if right === 'control'}
       <section class="suggestion">
-        {#if place === 'panel' && (suggestion !== null || note === null)}
+        {#if suggestion !== null || note === null}
           <NextSuggestion {demo} hasText={note === null} />
         {/if}
         {#if note !== null}<p role="status"><b>{note}</b></p>{/if}
@@ -202,10 +200,6 @@
           </span>{/each}
       </div>
     </section>
-    <!-- Last, so that nothing moves when the guide takes the suggestions over. -->
-    {#if right === 'control' && place === 'quiet'}
-      <section><NextSuggestion {demo} isQuiet /></section>
-    {/if}
   {/if}
 </div>
 {@render footer(more)}

@@ -5,12 +5,10 @@
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
   import type { DemoLoader } from './demoLoader.svelte.ts';
-  import type { SuggestionPlace } from './suggestions.ts';
 
   interface Props {
     demo: DemoLoader;
     isServing: boolean;
-    place: SuggestionPlace;
     /** Null if this tab's link does not allow polls. */
     polls: Snippet | null;
     showsPolls: boolean;
@@ -22,7 +20,6 @@
   let {
     demo,
     isServing,
-    place,
     polls,
     showsPolls = $bindable(),
     isRoomServerAway = false,
@@ -54,13 +51,7 @@
   {@render polls()}
   {@render footer()}
 {:else if demo.views !== null && demo.state?.snapshot}
-  <demo.views.DemoPanel
-    demo={demo.state}
-    snapshot={demo.state.snapshot}
-    {place}
-    {onpath}
-    {footer}
-  />
+  <demo.views.DemoPanel demo={demo.state} snapshot={demo.state.snapshot} {onpath} {footer} />
 {:else if demo.isExpected}
   <div class="scroll padded" data-testid="demo-waiting">
     <EmptyState title={isServing ? 'Loading the demo…' : 'The demo is waiting for a quorum'}>

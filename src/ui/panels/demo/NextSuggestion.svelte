@@ -5,12 +5,10 @@
 
   interface Props {
     demo: DemoState;
-    /** One muted line, because the guide is asking for something else. */
-    isQuiet?: boolean;
     hasText?: boolean;
   }
 
-  const { demo, isQuiet = false, hasText = true }: Props = $props();
+  const { demo, hasText = true }: Props = $props();
 
   const { suggestion, step } = $derived(demo);
 
@@ -23,35 +21,23 @@
 </script>
 
 {#if suggestion === null}
-  <p class={{ 'muted small': isQuiet }}>
-    {isQuiet
-      ? 'You have tried every suggestion.'
-      : 'That is what ZooKeeper is for: programs agree, even when some of them or some servers fail.'}
+  <p>
+    That is what ZooKeeper is for: programs agree, even when some of them or some servers fail.
     <button class="link" onclick={once(() => demo.startOver())}>Try it again</button>
   </p>
 {:else}
-  <div class={['row', { 'muted small': isQuiet }]}>
-    {#if isQuiet}Or try:{/if}
+  <div class="row">
     <button
-      class={isQuiet ? 'link' : 'primary'}
+      class="primary"
       disabled={!demo.canFollow(suggestion)}
       onclick={once(() => demo.follow(suggestion))}
       data-testid="suggestion"
     >
       {suggestion.button}
     </button>
-    {#if !isQuiet && suggestion !== HEAL}
+    {#if suggestion !== HEAL}
       <span class="muted small">Try this · {step + 1} of {SUGGESTION_COUNT}</span>
     {/if}
   </div>
-  {#if hasText && !isQuiet}<p>{suggestion.text}</p>{/if}
+  {#if hasText}<p>{suggestion.text}</p>{/if}
 {/if}
-
-<style>
-  .muted button {
-    color: inherit;
-    font-size: inherit;
-    font-weight: inherit;
-    text-decoration: underline;
-  }
-</style>

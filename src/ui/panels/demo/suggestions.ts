@@ -24,9 +24,6 @@ export interface Suggestion {
   readonly action: SuggestedAction | null;
 }
 
-/** While the guide asks for something, the panel has only one quiet line. */
-export type SuggestionPlace = 'panel' | 'quiet';
-
 export interface Voters {
   readonly count: number;
   /** This tab's own server last, so that it stays up. */

@@ -36,15 +36,13 @@ export interface RoomView {
   readonly right: RoomRight;
   readonly mayEdit: boolean;
   readonly hasDemo: boolean;
-  /** The demo's lock holder, if closing the leader's tab would end it too. */
-  readonly holderWithLeader: string | null;
   /** Whether the server runs in a frame of this tab. */
   readonly isInFrame: (sid: number) => boolean;
 }
 
 export const FINAL_HINT: HintText = {
   title: 'You have finished the guide',
-  text: 'ZooKeeper lets programs agree, even when machines fail. The lessons show why it works.',
+  text: 'The lessons show why ZooKeeper works.',
   action: { kind: 'learn' },
 };
 
@@ -62,13 +60,10 @@ export const describeRecap = (step: RecapStep, sid: number): HintText => ({
   title: `Server ${sid} is back`,
   text:
     step === 'return'
-      ? 'See what it loaded from its disk, how it found the leader, and how it caught up.'
+      ? 'See how it found the leader and caught up.'
       : 'See how it caught up, and what became of any write that only it had.',
   action: { kind: 'replay' },
 });
-
-export const warnOfHolder = (name: string): string =>
-  `Closing it also ends ${name}, who holds the lock, so the lock will move.`;
 
 export function listSteps(voterCount: number, right: RoomRight): readonly StepName[] {
   return [
@@ -205,13 +200,13 @@ function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintT
     case 'replicated':
       return {
         title: 'Create a znode',
-        text: 'A znode is like a small file: a path with data. Every server gets a copy.',
+        text: 'It is like a small file on every server.',
         action: { kind: 'create' },
       };
     case 'demo':
       return {
         title: 'See what ZooKeeper is for',
-        text: 'Workers use znodes as a lock, so that exactly one of them does each job.',
+        text: 'Workers share a lock made of znodes.',
         action: { kind: 'demo' },
       };
     case 'succession':
@@ -275,8 +270,6 @@ const describeComing = ({ sid }: Server): HintText => ({
   text: 'That takes only a moment. The button above the diagram replays it.',
 });
 
-const LEADER_AND_LOCK = 'The leader is a server, and the lock belongs to a client.';
-
 function describeSpare(room: RoomView): HintText {
   const { snapshot } = room;
   const text = 'Then the room can lose one and keep its quorum.';
@@ -327,19 +320,17 @@ const PARTITION_HINT: HintText = {
 };
 
 function describeClosingLeader(room: RoomView): HintText {
-  const { snapshot, right, isInFrame, hasDemo, holderWithLeader } = room;
+  const { snapshot, right, isInFrame } = room;
   const { leader, servers } = snapshot;
   const sid = Number(leader?.sid);
-  const hint = (title: string, text: string, endsWorker: boolean): HintText => {
+  const hint = (title: string, text: string): HintText => {
     const action =
       right === 'control' && !snapshot.room.slowMotion.isOn
         ? ({ kind: 'slowMotion' } as const)
         : undefined;
-    if (endsWorker && holderWithLeader !== null)
-      return { title, text: `${text} ${warnOfHolder(holderWithLeader)}`, action };
-    return { title, text: hasDemo ? `${text} ${LEADER_AND_LOCK}` : text, action };
+    return { title, text, action };
   };
-  const close = (text: string): HintText => hint('Close the leader', text, true);
+  const close = (text: string): HintText => hint('Close the leader', text);
   if (isInFrame(sid))
     return close(`Choose Close in server ${sid}’s ⋯ menu, and watch the election.`);
   // Closing this tab would also close its frames, and another browser's tab is out of reach.
@@ -348,12 +339,12 @@ function describeClosingLeader(room: RoomView): HintText {
     : leader?.disk === 'here';
   if (!canCloseTab && right === 'control') {
     const text = `Choose Crash in server ${sid}’s ⋯ menu, and watch the election.`;
-    return hint('Crash the leader', text, false);
+    return hint('Crash the leader', text);
   }
   if (!canCloseTab && leader?.isSelf) {
     const text =
       'Closing it would also close the other servers in this window. Ask the host to crash it, or skip this step.';
-    return hint('This server is the leader', text, false);
+    return hint('This server is the leader', text);
   }
   if (!canCloseTab)
     return close(
@@ -370,7 +361,7 @@ function describeReturn(missing: Server | undefined, room: RoomView): HintText {
   if (missing === undefined) {
     return { title: 'Bring a server back', text: 'Close one, reopen it and watch it catch up.' };
   }
-  const { snapshot, hasDemo, right, mayEdit } = room;
+  const { snapshot, right, mayEdit } = room;
   const { presence, condition } = missing;
   const canStart = presence === 'here' && condition === 'down' && right === 'control';
   if (!canStart && !isSeatFree(missing))
@@ -378,10 +369,9 @@ function describeReturn(missing: Server | undefined, room: RoomView): HintText {
   const verb = presence === 'here' ? 'start' : 'reopen';
   return {
     title: `Bring server ${missing.sid} back`,
-    text: hasDemo
-      ? `The workers keep writing without it. Now ${verb} it, and replay how it catches up.`
-      : snapshot.room.isCurrent && mayEdit
-        ? `First create a znode that it will miss. Then ${verb} it, and replay how it catches up.`
+    text:
+      snapshot.room.isCurrent && mayEdit
+        ? `First create a znode that it will miss. Then ${verb} it.`
         : `Now ${verb} it, and replay how it catches up.`,
     action: isSeatFree(missing) ? { kind: 'reopen', sid: missing.sid } : undefined,
   };

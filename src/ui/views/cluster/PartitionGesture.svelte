@@ -1,6 +1,5 @@
 <!-- Dragging a line across the parent element partitions the network. A press without a drag stays a click. -->
 <script lang="ts">
-  import { isComposing } from '../../base/util/composing.ts';
   import { serversText } from './faults.ts';
   import {
     angleOf,
@@ -78,7 +77,7 @@
       hasDragged = false;
     };
     const cancelOnEscape = (event: KeyboardEvent): void => {
-      if (event.key === 'Escape' && !isComposing(event)) cancel();
+      if (event.key === 'Escape') cancel();
     };
     const listening = new AbortController();
     const { signal } = listening;

@@ -244,7 +244,7 @@
       {:else}
         <LogLegend {marks} />
       {/if}
-      {#if excerpt === undefined}
+      {#if excerpt === undefined && columns.length > 0}
         <button class="link" onclick={() => (showsSessions = !showsSessions)}>
           {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
         </button>

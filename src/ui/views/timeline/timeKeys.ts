@@ -1,6 +1,5 @@
 /** The keyboard shortcuts of the timeline. They work anywhere on the page, except in elements that use the same keys. */
 
-import { isComposing } from '../../base/util/composing.ts';
 import type { TimeControls } from './timeControls.ts';
 
 const USES_KEYS = [
@@ -13,7 +12,6 @@ const USES_SPACE = 'button, a, summary, [role=button]';
 /** Whether the key is meant for the page, and not for the element that has the focus. */
 export function isPageKey(event: KeyboardEvent): boolean {
   const { target } = event;
-  if (isComposing(event)) return false;
   if (event.ctrlKey || event.altKey || event.metaKey || event.defaultPrevented) return false;
   if (!(target instanceof Element) || target.closest(USES_KEYS) !== null) return false;
   return event.key !== ' ' || target.closest(USES_SPACE) === null;

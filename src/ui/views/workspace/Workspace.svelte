@@ -43,6 +43,8 @@
     asidePercent?: number;
     /** False if the events say nothing about transactions. */
     hasLogs?: boolean;
+    /** The side panel's height where it is below the cluster. */
+    sideHeightRem?: number;
     /** Hides the side panel, so that the cluster and the logs fill the screen. */
     isMaximized?: boolean;
   }
@@ -62,6 +64,7 @@
     asideLabel = 'Task',
     asidePercent = 34,
     hasLogs = true,
+    sideHeightRem = 19,
     isMaximized = false,
   }: Props = $props();
 
@@ -263,6 +266,7 @@
       maximized: isMaximized || isProjected,
     },
   ]}
+  style:--second-height="{sideHeightRem}rem"
   style:--diagram-min="{heights.min}rem"
   style:--diagram-flex={isDiagramFixed ? `0 0 ${heights.diagram}rem` : null}
   style:--headline-height="{headlinePixels}px"

@@ -4,6 +4,7 @@
   import { untrack } from 'svelte';
   import { parentPath } from '../../../core/tree/paths.ts';
   import { pathText } from '../../../events/text/pathText.ts';
+  import TimeoutRing from '../../base/design/TimeoutRing.svelte';
   import { listKeys } from '../../base/util/listKeys.ts';
   import { uniformRows, VirtualList } from '../../base/util/virtualList.svelte.ts';
   import { splitName } from './nameParts.ts';
@@ -16,9 +17,20 @@
     label?: string;
     highlightedPaths?: readonly string[] | undefined;
     testid?: string;
+    /** Called for a click on a row, and must select it. */
+    onpick?: (path: string) => void;
+    /** Called for the Delete key. */
+    ondelete?: () => void;
   }
 
-  const { tree, label = 'Znodes', highlightedPaths = [], testid = 'tree' }: Props = $props();
+  const {
+    tree,
+    label = 'Znodes',
+    highlightedPaths = [],
+    testid = 'tree',
+    onpick = (path) => void tree.select(path),
+    ondelete,
+  }: Props = $props();
   const uid = $props.id();
 
   const ROW_HEIGHT_REM = 1.875;
@@ -39,6 +51,8 @@
     overscan: OVERSCAN_ROWS * ROW_HEIGHT_REM,
   });
   let scrolledToPath = '/';
+  /** Not `:hover`, which stays after a touch. */
+  let isPointedAt = false;
 
   const { from: firstIndex, height } = $derived(list);
   const rows = $derived(tree.rows.slice(list.from, list.to));
@@ -51,6 +65,17 @@
     if (tree.selectedPath === scrolledToPath || selectedIndex < 0) return;
     scrolledToPath = tree.selectedPath;
     untrack(() => list.reveal(selectedIndex));
+  });
+
+  // Only a short list follows new znodes, and never while the user points at a row or moves through them.
+  $effect(() => {
+    const path = tree.newestPath ?? null;
+    untrack(() => {
+      const index = path === null ? -1 : tree.rows.indexOf(path);
+      const isShort = list.maxTop <= OVERSCAN_ROWS * ROW_HEIGHT_REM;
+      if (index >= 0 && isShort && !isPointedAt && !list.element?.matches(':focus-visible'))
+        list.reveal(index);
+    });
   });
 
   // When something below the tree takes its space, a selected row that was in view stays in view.
@@ -119,7 +144,15 @@
       go,
       pageLength: () => Math.max(1, Math.floor(height / ROW_HEIGHT_REM) - 1),
     },
-    { ArrowRight: expand, ArrowLeft: collapse, Enter: toggle, Space: toggle },
+    {
+      ArrowRight: expand,
+      ArrowLeft: collapse,
+      Enter: toggle,
+      Space: toggle,
+      Delete: () => ondelete?.(),
+      // The key that a Mac labels "delete".
+      Backspace: () => ondelete?.(),
+    },
   );
 </script>
 
@@ -138,6 +171,8 @@
   {onkeydown}
   {onscroll}
   onfocusin={focus}
+  onpointerenter={() => (isPointedAt = true)}
+  onpointerleave={() => (isPointedAt = false)}
 >
   <div class="rows" style:height="{list.totalHeight}rem">
     {#each rows as { path, name, level, expanded, childCount, ...row }, index (path)}
@@ -171,7 +206,7 @@
         style:top="{(firstIndex + index) * ROW_HEIGHT_REM}rem"
         style:height="{ROW_HEIGHT_REM}rem"
         style:--depth={level - 1}
-        onclick={() => void tree.select(path)}
+        onclick={() => onpick(path)}
         ondblclick={() => void tree.toggle(path)}
       >
         <button
@@ -191,11 +226,25 @@
         <!-- The tag and the preview describe the row, but are not part of its name. -->
         <span
           id="{uid}-{firstIndex + index}-tag"
-          class="tag truncate"
-          hidden={summary?.tag === undefined}
+          class="tags"
+          hidden={(summary?.tag ?? summary?.lag) === undefined}
           aria-hidden="true"
         >
-          {summary?.tag}
+          {#if summary?.tag !== undefined}<span class="tag truncate">{summary.tag}</span>{/if}
+          {#if summary?.expiry !== undefined}
+            <span class="tag danger expiry" data-testid="expiry">
+              {#if summary.expiry === 'unknown'}
+                owner gone
+              {:else}
+                <TimeoutRing {...summary.expiry} label="Time until its owner’s session expires" />
+              {/if}
+            </span>
+          {/if}
+          {#if summary?.lag !== undefined}
+            <span class="tag lag truncate" title={summary.lag} data-testid="lag">
+              {summary.lag}
+            </span>
+          {/if}
         </span>
         {#if mark !== null}
           <span class={['tag', MARK_CLASSES[mark]]} data-testid="mark">{mark}</span>
@@ -215,7 +264,7 @@
 
 <style>
   [role='tree'] {
-    min-height: 5.625rem;
+    min-height: var(--min-tree-height, 5.625rem);
     padding-inline: var(--space-2);
     overflow-x: hidden;
     outline-offset: -2px;
@@ -258,6 +307,25 @@
   .removed :global(.name) {
     color: var(--danger);
     text-decoration: line-through;
+  }
+
+  .tags {
+    display: flex;
+    gap: var(--space-1);
+    align-items: center;
+    min-width: 0;
+  }
+
+  .expiry {
+    display: flex;
+    flex: none;
+  }
+
+  /* Dashed, like the card of a server that is away. */
+  .tag.lag {
+    flex-shrink: 0.01;
+    border: 1px dashed currentcolor;
+    background: none;
   }
 
   .count {

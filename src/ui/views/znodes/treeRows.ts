@@ -5,6 +5,7 @@
 
 import { nameOf, lowerBound } from './znodeNames.ts';
 import { childPath, parentPath } from '../../../core/tree/paths.ts';
+import type { Timeout } from '../../../events/state/timeouts.ts';
 
 export interface TreeRow {
   readonly path: string;
@@ -27,6 +28,10 @@ export interface RowSummary {
   readonly preview: string;
   /** Such as "ephemeral". */
   readonly tag?: string | undefined;
+  /** Names the servers that lack this version. */
+  readonly lag?: string | undefined;
+  /** When the session of an ephemeral znode expires, if its owner is away. */
+  readonly expiry?: (Timeout & { readonly now: () => number }) | 'unknown' | undefined;
 }
 
 /** What `TreeList` shows: the live tree of a room, or a tree at a past zxid. */
@@ -35,6 +40,8 @@ export interface ShownTree {
   readonly selectedPath: string;
   /** Znodes that have just changed. Their rows flash. */
   readonly changed: ReadonlySet<string>;
+  /** A new znode to scroll to. */
+  readonly newestPath?: string | null;
   markOf?(path: string): RowMark | null;
   summaryOf?(path: string): RowSummary | null;
   /** Called once scrolling has settled, so that the tree reads only what is rendered. */

@@ -1,5 +1,17 @@
 /** Finds and sorts znode names. */
 
+import { countLeading } from '../../../core/base/binarySearch.ts';
+import { parentPath } from '../../../core/tree/paths.ts';
+import { inSlices } from '../../base/scheduling/inSlices.ts';
+import { type LongWork, withoutProgress } from '../../base/scheduling/longWork.ts';
+
+/** From the root down. */
+export function ancestorsOf(path: string): readonly string[] {
+  const ancestors: string[] = [];
+  for (let at = path; at !== '/'; at = parentPath(at)) ancestors.unshift(parentPath(at));
+  return ancestors;
+}
+
 export const nameOf = (path: string): string =>
   path === '/' ? '/' : path.slice(path.lastIndexOf('/') + 1);
 
@@ -7,10 +19,6 @@ export const nameOf = (path: string): string =>
 export function lowerBound(names: readonly string[], name: string): number {
   return countLeading(names, (each) => each < name);
 }
-
-import { countLeading } from '../../../core/base/binarySearch.ts';
-import { inSlices } from '../../base/scheduling/inSlices.ts';
-import { type LongWork, withoutProgress } from '../../base/scheduling/longWork.ts';
 
 /** Names sorted per time slice, which takes a millisecond or two. */
 const BUCKET_SIZE = 1_000;

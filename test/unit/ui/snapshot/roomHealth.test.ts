@@ -183,7 +183,6 @@ it.each([
     right: 'control' as const,
     mayEdit: true,
     hasDemo: false,
-    holderWithLeader: null,
     isInFrame: () => false,
   };
   expect(describeStep('company', room)?.title).toBe(title);

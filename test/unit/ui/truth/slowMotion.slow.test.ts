@@ -255,7 +255,7 @@ test('a leader that freezes while a server joins it shows who has taken over', a
 
 test('the guide does not ask to close the leader during the election that follows', async () => {
   const room = await openRoom();
-  const view = { right: 'control', mayEdit: true, hasDemo: false, holderWithLeader: null } as const;
+  const view = { right: 'control', mayEdit: true, hasDemo: false } as const;
   room.close(2);
   await room.room.run(2_000);
   const { snapshot } = room.page(1).read();

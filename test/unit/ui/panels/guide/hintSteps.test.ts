@@ -55,7 +55,6 @@ const view = (
   right: 'control',
   mayEdit: true,
   hasDemo: false,
-  holderWithLeader: null,
   isInFrame: () => false,
   ...rest,
 });
@@ -123,15 +122,6 @@ describe('the hint to close the leader', () => {
     expect(hint(view(room(follower, follower, remote)))).toContain('Choose Crash');
   });
 
-  it('warns of the lock’s holder if it asks to close, but not if it asks to crash', () => {
-    const demo = { hasDemo: true, holderWithLeader: 'Carol' };
-    const members = room(follower, follower, leader);
-    expect(hint(view(members, demo))).toContain('also ends Carol');
-    expect(hint(view(members, { ...demo, isInFrame: () => true }))).toContain('also ends Carol');
-    const remote = { ...leader, disk: 'elsewhere' } as const;
-    expect(hint(view(room(follower, follower, remote), demo))).not.toContain('Carol');
-  });
-
   it('asks for another server first if the room would lose its quorum', () => {
     const { title } = stepText('succession', view(room(follower, leader, closed)));
     expect(title).toBe('Start one more server');
@@ -141,14 +131,6 @@ describe('the hint to close the leader', () => {
 it('the hint to bring a server back asks for a write that it will miss', () => {
   const { text } = stepText('return', view(room(follower, leader, closed)));
   expect(text).toMatch(/create a znode.*Then reopen/);
-});
-
-it('while the demo runs, the hints tell the leader from the lock’s holder, and ask for no write', () => {
-  const all = view(room(follower, leader, follower), { hasDemo: true });
-  expect(stepText('succession', all).text).toMatch(/leader is a server.*lock belongs to a client/);
-  const hint = stepText('return', view(room(follower, leader, closed), { hasDemo: true }));
-  expect(hint.text).not.toContain('create');
-  expect(hint.action).toEqual({ kind: 'reopen', sid: 3 });
 });
 
 it('does not ask to start a server that is already looking for its leader', () => {

@@ -1,0 +1,178 @@
+/** Creating znodes in the Data panel, and how new ones appear in the tree. */
+
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { CreateMode } from '../../src/core/wire/createModes.ts';
+import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
+import { DEMO_MARK } from '../../src/room/demo/layout.ts';
+import { ignoreComposingKeys } from '../../src/ui/base/util/composing.ts';
+import { SMALL_TREE_COUNT } from '../../src/ui/panels/data/newZnodes.ts';
+import { field, path, showTree, znode } from './harness/shownTree.ts';
+
+const dialog = page.getByRole('dialog');
+const newPath = page.getByTestId('create-path');
+const note = page.getByTestId('create-note');
+const openForm = () => page.getByTestId('create').click();
+
+async function create(keys: string): Promise<string> {
+  await openForm();
+  await userEvent.keyboard(`${keys}{Enter}`);
+  await expect.element(dialog).not.toBeInTheDocument();
+  return path.element().textContent;
+}
+
+/** Returns a function that lets the client's creates through. */
+function holdCreates(client: ZooKeeper): () => void {
+  const send = client.create.bind(client);
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  vi.spyOn(client, 'create').mockImplementation((...args) => released.then(() => send(...args)));
+  return release;
+}
+
+test('a name goes under the znode that the user chose, and an absolute path replaces the suggestion', async () => {
+  await showTree();
+  expect(await create('/first')).toBe('/first');
+  expect(await create('second')).toBe('/second');
+  await znode('app').click();
+  expect(await create('a')).toBe('/app/a');
+  expect(await create('b/')).toBe('/app/b');
+  expect(await create('/third')).toBe('/third');
+  expect(await create('{Backspace}fourth')).toBe('/fourth');
+  await expect.element(page.getByTestId('create')).toHaveFocus();
+});
+
+test('a pasted path replaces the example, wherever the caret is', async () => {
+  await showTree();
+  await page.getByTestId('search').fill('/pasted/path');
+  await page.getByTestId('search').tripleClick();
+  await userEvent.cut();
+  await openForm();
+  await userEvent.keyboard('{End}');
+  await userEvent.paste();
+  await expect.element(newPath).toHaveValue('/pasted/path');
+});
+
+test('the suggestion follows the chosen row, unless that cannot have children', async () => {
+  const { writer } = await showTree();
+  await writer.create('/lock', '', { mode: CreateMode.EPHEMERAL });
+  await openForm();
+  for (const name of ['lock', 'zookeeper']) {
+    await znode('app').click();
+    await expect.element(newPath).toHaveValue('/app/');
+    await znode(name).click();
+    await expect.element(newPath).toHaveValue('/');
+  }
+});
+
+test('missing parents are announced, and created as persistent znodes even if another client is faster', async () => {
+  const { client, writer } = await showTree();
+  await openForm();
+  await newPath.fill('/app/a/b/c');
+  await expect.element(note).toHaveTextContent('Also creates /app/a and /app/a/b.');
+  await page.getByTestId('create-mode').selectOptions('Ephemeral');
+  const release = holdCreates(client);
+  await page.getByTestId('create-confirm').click();
+  await expect.poll(() => client.create).toHaveBeenCalled();
+  await writer.create('/app/a');
+  release();
+  await expect.element(path).toHaveTextContent('/app/a/b/c');
+  expect((await client.exists('/app/a/b'))?.ephemeralOwner).toBe(0n);
+  expect((await client.exists('/app/a/b/c'))?.ephemeralOwner).toBe(client.sessionId);
+});
+
+test('an invalid path is explained, and creates no parents', async () => {
+  const { client } = await showTree();
+  await openForm();
+  await userEvent.keyboard('/new//x{Enter}');
+  await expect.element(dialog.getByRole('alert')).toHaveTextContent(/^A path /);
+  expect(await client.exists('/new')).toBeNull();
+});
+
+test.each([
+  ['/late', 'creation', 'Created /late.'],
+  ['/app', 'problem', 'Cannot create /app: it already exists.'],
+])(
+  'a waiting write to %s reports its outcome after its form has closed, and leaves the next form alone',
+  async (wanted, testId, text) => {
+    const { client } = await showTree();
+    const release = holdCreates(client);
+    await openForm();
+    await userEvent.keyboard(`${wanted}{Enter}`);
+    await expect.element(note).toHaveTextContent('Waiting for a majority');
+    await userEvent.keyboard('{Escape}');
+    await expect.element(page.getByTestId('creation')).toHaveTextContent(`to save ${wanted}`);
+    await openForm();
+    await userEvent.keyboard('next');
+    release();
+    await expect.element(page.getByTestId(testId)).toHaveTextContent(text);
+    await expect.element(newPath).toHaveValue('/next');
+    await expect.element(path).toHaveTextContent(/^\/$/);
+  },
+);
+
+test.each([
+  [[], 'Your write to /new was never committed, and was dropped.'],
+  [[Op.create('/new')], 'The reply was lost, but /new exists now.'],
+  [[Op.create('/new'), Op.delete('/new')], 'The reply was lost, and /new does not exist.'],
+])('the next session finds out what became of a create without a reply (%#)', async (ops, text) => {
+  const { client, writer, renewSession } = await showTree();
+  vi.spyOn(client, 'create').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
+  await openForm();
+  await userEvent.keyboard('new{Enter}');
+  await expect.element(dialog).toHaveTextContent('may or may not have been applied');
+  await userEvent.keyboard('{Escape}');
+  if (ops.length > 0) await writer.multi(ops);
+  renewSession();
+  await expect.element(page.getByText(text)).toBeVisible();
+});
+
+test.each(['create', 'access'])(
+  'the Escape of an input method does not close the dialog of %s',
+  async (testId) => {
+    onTestFinished(ignoreComposingKeys());
+    await showTree();
+    await page.getByTestId(testId).click();
+    const input = dialog.getByRole('textbox').first();
+    await input.click();
+    const init = { key: 'Escape', isComposing: true, bubbles: true, cancelable: true };
+    input.element().dispatchEvent(new KeyboardEvent('keydown', init));
+    await input.fill('still here');
+    await userEvent.keyboard('{Escape}');
+    await expect.element(dialog).not.toBeInTheDocument();
+  },
+);
+
+test('another client’s new znode is revealed, but not in a collapsed znode or the demo', async () => {
+  const { writer } = await showTree();
+  await writer.create('/app/part/deep');
+  await expect.element(znode('deep')).toBeVisible();
+  await expect.element(path).toHaveTextContent(/^\/$/);
+
+  await znode('app 1').dblClick();
+  await writer.create('/demo', DEMO_MARK);
+  await expect.element(znode('demo')).toHaveTextContent(DEMO_MARK);
+  await writer.multi(
+    ['/app/hidden', '/demo/jobs', '/x', '/x/shown'].map((each) => Op.create(each)),
+  );
+  await expect.element(znode('shown')).toBeVisible();
+  for (const name of ['hidden', 'jobs']) expect(znode(name).query()).toBeNull();
+});
+
+test('a user’s own /demo unfolds', async () => {
+  const { writer } = await showTree();
+  await writer.multi([Op.create('/demo'), Op.create('/demo/mine')]);
+  await expect.element(znode('mine')).toBeVisible();
+});
+
+test('a large tree does not unfold', async () => {
+  const { writer } = await showTree();
+  await writer.multi([
+    ...Array.from({ length: SMALL_TREE_COUNT }, (_, at) => Op.create(`/app/n-${at}`)),
+    Op.setData('/', 'done'),
+  ]);
+  // An update reads the selected znode last.
+  await expect.element(field).toHaveValue('done');
+  expect(znode('n-0').query()).toBeNull();
+});
