@@ -45,5 +45,31 @@ export function peekFirstWrite(payload: Uint8Array): FirstWrite | null {
   }
 }
 
+export interface Deletion {
+  /** The deleted znode that all the others are below. Null if there is none, or the payload is incomplete. */
+  readonly top: string | null;
+}
+
+/** Null unless the multi's writes are all deletes, as far as the payload shows them. */
+export function peekDeletion(payload: Uint8Array): Deletion | null {
+  const paths: string[] = [];
+  try {
+    const reader = new JuteReader(payload, TXN_HEADER_BYTES);
+    for (let leftCount = reader.int(); leftCount > 0; leftCount--) {
+      const txnType = reader.int();
+      if (txnType !== OpCode.delete && txnType !== OpCode.check) return null;
+      const body = new JuteReader(readAvailable(reader, reader.int()));
+      if (txnType === OpCode.delete) paths.push(body.string() ?? '');
+    }
+  } catch (error) {
+    if (!(error instanceof JuteError)) throw error;
+    return paths.length > 1 ? { top: null } : null;
+  }
+  // A parent can only be deleted after its children.
+  const last = paths.pop();
+  if (last === undefined) return null;
+  return { top: paths.every((path) => path.startsWith(`${last}/`)) ? last : null };
+}
+
 const readAvailable = (reader: JuteReader, length: number): Uint8Array =>
   reader.raw(Math.max(0, Math.min(length, reader.remaining)));

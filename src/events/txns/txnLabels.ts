@@ -7,7 +7,7 @@ import { OpCode, opName } from '../../core/wire/opCodes.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { decodeTxn, peekTxnType } from '../../core/wire/txns.ts';
 import { pathText } from '../text/pathText.ts';
-import { peekFirstWrite } from './multiWrites.ts';
+import { peekDeletion, peekFirstWrite } from './multiWrites.ts';
 import { forgetOldTxns } from './txnFacts.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
 
@@ -24,6 +24,14 @@ export interface TxnLabel {
   readonly laterCount?: number;
   /** `open` or `close` for a session transaction. */
   readonly session: 'open' | 'close' | null;
+}
+
+/** What a whole transaction does to the tree. */
+export interface TxnEffect {
+  /** The type of its operations, or `OpCode.multi` if they may differ. */
+  readonly txnType: number;
+  /** Its znode, or the top of the subtree that it deletes. Null for several znodes. */
+  readonly path: string | null;
 }
 
 /** What is known about one use of a zxid. The payload is decoded only when its label is shown. */
@@ -87,6 +95,19 @@ export class TxnLabels {
     };
   }
 
+  /** Null if it writes no znode, or no event has revealed one. */
+  findEffect(zxid: Zxid): TxnEffect | null {
+    const version = this.#versions.get(zxid)?.at(-1);
+    const { path = null, laterCount } = this.find(zxid) ?? {};
+    if (version === undefined || path === null) return null;
+    const { txnType, payload } = version;
+    if (txnType !== OpCode.multi) return { txnType, path };
+    if (payload === null) return { txnType, path: null };
+    if (laterCount === 0) return { txnType: peekFirstWrite(payload)?.txnType ?? txnType, path };
+    const deletion = peekDeletion(payload);
+    return { txnType: deletion === null ? txnType : OpCode.delete, path: deletion?.top ?? null };
+  }
+
   /** Whether it is known to open or close a session. Cheaper than `find`. */
   isSession(zxid: Zxid): boolean {
     return SESSION_TYPES.has(this.#versions.get(zxid)?.at(-1)?.txnType ?? OpCode.error);
@@ -143,7 +164,10 @@ export class TxnLabels {
     const last = versions.at(-1);
     if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
     const path = last.path ?? known.path;
-    const payload = last.payload ?? known.payload;
+    // Other tabs send only the start of a payload, which does not show all that a multi does.
+    const isFuller =
+      last.txnType === OpCode.multi && (known.payload?.length ?? 0) > (last.payload?.length ?? 0);
+    const payload = isFuller ? known.payload : (last.payload ?? known.payload);
     const writeType = last.writeType ?? known.writeType;
     if (path === last.path && payload === last.payload && writeType === last.writeType) return;
     this.#store(record, zxid, versions.with(-1, { ...last, path, payload, writeType }));

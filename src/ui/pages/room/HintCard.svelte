@@ -143,7 +143,7 @@
     position: relative;
     display: grid;
     flex: none;
-    grid-template: 'text action buttons' minmax(3lh, auto) / minmax(0, 1fr) auto auto;
+    grid-template: 'text action buttons' minmax(3.25rem, auto) / minmax(0, 1fr) auto auto;
     align-items: center;
     padding: var(--space-1) var(--space-1) 0.4375rem var(--space-3);
     border-radius: var(--radius-lg);
@@ -157,7 +157,9 @@
     color: var(--text-muted);
   }
 
-  section:not(.waiting) + :global(.side .primary:not(.danger)) {
+  /* An open form takes the filled button over. */
+  section:not(.waiting) + :global(.side .primary:not(.danger, [role='dialog'] *)),
+  section:global(:has(+ .side [role='dialog'])) .primary {
     border-color: var(--border);
     background: var(--surface);
     color: var(--accent);
@@ -202,6 +204,7 @@
   .buttons {
     display: flex;
     grid-area: buttons;
+    flex-direction: column-reverse;
     justify-self: end;
   }
 
@@ -209,6 +212,10 @@
     grid-template: 'text action buttons' auto / minmax(0, 1fr) auto auto;
     padding-block: 0.1875rem;
     border-radius: 0.625rem;
+  }
+
+  .below .buttons {
+    flex-direction: row;
   }
 
   .below .progress {

@@ -272,7 +272,7 @@
   {tabs}
   {hasLogs}
   {subject}
-  sideHeightRem={26}
+  sideHeightRem={29}
   statusAttributes={{ 'data-testid': 'standing', 'data-standing': room.health.kind }}
   isMaximized={isOnProjector && !wantsPanel}
   bind:activeTab

@@ -318,10 +318,6 @@
     overflow-wrap: anywhere;
   }
 
-  .notes > .muted {
-    min-height: 1lh;
-  }
-
   .row {
     gap: 0.375rem;
   }

@@ -104,6 +104,8 @@ test('the countdown of a closed tab’s znode stops without a leader, restarts w
   // The reopened tab has another session.
   await room.open(3);
   expect(readLeftMs()).toBeGreaterThan(16_000);
+  // The leader rounds the expiry up to a tick, which its next ping check reports.
+  await room.room.run(3_000);
   await room.room.run(Number(readLeftMs()) - 500);
   expect(room.peer(1)?.db.tree.getNode('/lock')).toBeTruthy();
   await room.room.run(1_000);
