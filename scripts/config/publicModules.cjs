@@ -129,7 +129,7 @@ const PUBLIC_MODULES = {
     'news',
     'recordedFaults',
     'roleFacts',
-    'serverHistory',
+    'serverFacts',
     'serverPicture',
     'serverViews',
     'sessionEnd',

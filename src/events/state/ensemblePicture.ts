@@ -41,6 +41,8 @@ import {
 } from './serverPicture.ts';
 import { Timeouts } from './timeouts.ts';
 import { writeAfter, writeAfterPacket, type WritePicture } from './writePicture.ts';
+import type { Explanation } from '../text/reasons.ts';
+import { EnsembleFacts } from './ensembleFacts.ts';
 
 export interface LinkPicture {
   readonly state: 'connecting' | 'up' | 'silent' | 'down';
@@ -86,6 +88,7 @@ export class EnsemblePicture {
   /** The last proposal that neither opens nor closes a session. */
   lastWrite: Zxid | null = null;
   news: News | null = null;
+  facts = new EnsembleFacts();
   members: MembershipTracker;
   /** The injected faults. */
   faults: readonly ActiveFault[] = [];
@@ -133,7 +136,7 @@ export class EnsemblePicture {
   isOnlyElected(sid: number): boolean {
     const [server, seat] = [this.servers.get(sid), this.seats.get(sid)];
     if (server?.state)
-      return server.state === 'LEADING' && server.role !== null && !server.role.isEstablished;
+      return server.state === 'LEADING' && server.role !== null && !this.facts.of(sid).isSynced;
     return seat?.state === 'LEADING' && !seat.serving;
   }
 
@@ -151,6 +154,7 @@ export class EnsemblePicture {
     copy.#connections = this.#connections;
     copy.#seenFromStart = this.#seenFromStart;
     copy.news = this.news;
+    copy.facts = this.facts.copy();
     copy.lastWrite = this.lastWrite;
     copy.write = this.write;
     copy.muted = new Set(this.muted);
@@ -161,13 +165,15 @@ export class EnsemblePicture {
     return copy;
   }
 
-  read(record: ProbeRecord): void {
+  /** `why` is the record's explanation. Without one, `facts` stay as they are. */
+  read(record: ProbeRecord, why: Explanation | null = null): void {
     const { event } = record;
     const sid = Number(record.sid);
     const known = this.servers.get(sid);
     if (known !== undefined) known.isOutOfReach = false;
     this.news = newsAfter(this, record, this.#self);
     this.members.read(record);
+    if (why !== null) this.facts.read(why, this.membership);
     this.timeouts.read(record);
     switch (event.topic) {
       case 'peer':
@@ -243,8 +249,8 @@ export class EnsemblePicture {
     if (sid !== this.#self && state !== null && roleChangedMs > (seat.roleChangedMs ?? Infinity))
       return { ...seat, state, serving, readOnly, isLoading: false, leader: undefined };
     const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
-    const chosen = server.role?.leader;
-    const hasOtherLeader = chosen !== undefined && (seat.leader ?? chosen) !== chosen;
+    const chosen = server.role === null || state === 'LOOKING' ? null : this.facts.of(sid).leader;
+    const hasOtherLeader = chosen !== null && (seat.leader ?? chosen) !== chosen;
     const isOtherRole = hasOtherLeader || (hasMissedEpoch && seat.serving && serving);
     if (state !== seat.state || isOtherRole || seat.isLoading === true) this.missed(sid);
     if (isOtherRole) this.timeouts.forgetLearner(sid);

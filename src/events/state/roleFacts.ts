@@ -9,12 +9,8 @@ export interface RoleFacts {
   /** How long the server took to settle on the leader; null if there was no election. */
   readonly electionMs: number | null;
   readonly wasSlowed?: boolean | undefined;
-  /** The winner of that election. */
-  readonly leader?: number;
   /** The learners that are connected to it. One that has just reconnected may appear twice. */
   readonly learners: readonly { readonly sid: number; readonly isObserver: boolean }[];
-  /** Whether a leader has begun its own epoch. Until then it has its predecessor's. */
-  readonly isEstablished?: boolean;
   /** How a learner caught up, and from whom: the leader, or for an observer perhaps a follower. */
   readonly sync: { readonly from: number; readonly kind: 'DIFF' | 'TRUNC' | 'SNAP' } | null;
 }
@@ -30,13 +26,11 @@ export function roleFactsAfter(facts: RoleFacts | null, event: ProbeEvent): Role
     const isElected = event.cause.kind === 'elected' || event.cause.kind === 'joined';
     return {
       ...NO_FACTS,
-      ...('vote' in event.cause && { leader: Number(event.cause.vote.leader) }),
       ...(isElected &&
         facts !== null && { electionMs: facts.electionMs, wasSlowed: facts.wasSlowed }),
     };
   }
   if (facts === null || event.topic !== 'zab') return facts;
-  if (event.type === 'established') return { ...facts, isEstablished: true };
   if (event.type === 'synchronizing') {
     return { ...facts, sync: { from: Number(event.leader), kind: event.sync } };
   }

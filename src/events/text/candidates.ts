@@ -1,6 +1,6 @@
 /** Compares the candidates of an election as FastLeaderElection does: by epoch, then last zxid, then id. Pure. */
 
-import type { VoteView } from '../../core/ports/probe.ts';
+import type { StateCause, VoteView } from '../../core/ports/probe.ts';
 import type { Explanation } from './reasons.ts';
 
 export type VoteField = 'peerEpoch' | 'zxid' | 'leader';
@@ -18,6 +18,8 @@ export interface Comparison {
 export interface Election extends Comparison {
   /** The servers that voted for the winner, including the winner. */
   readonly voters: readonly number[];
+  /** The epoch that the winner has established. Null until then. */
+  readonly epoch: bigint | null;
   /** The leader before this election, if it is known. */
   readonly previousLeader: number | null;
   /** The events that decided it, in chronological order. */
@@ -46,78 +48,48 @@ function compare(winner: VoteView, others: readonly VoteView[]): Comparison {
   };
 }
 
-interface Ballot {
+export interface Candidacy {
   /** The server's vote for itself, with which it entered the election. */
   readonly own: VoteView;
   /** Its latest change of vote, if any. */
   readonly change: Explanation | null;
 }
 
-/** Each server's part in its most recent election. */
-function readBallots(explanations: readonly Explanation[]): ReadonlyMap<number, Ballot> {
-  const ballots = new Map<number, Ballot>();
-  for (const explanation of explanations) {
-    const { sid, record } = explanation;
-    const { event } = record;
-    if (event.type === 'roundStarted' && event.vote.leader === record.sid) {
-      ballots.set(sid, { own: event.vote, change: null });
-    } else if (event.type === 'voteChanged') {
-      const own = event.oldVote.leader === record.sid ? event.oldVote : ballots.get(sid)?.own;
-      if (own !== undefined) ballots.set(sid, { own, change: explanation });
-    } else if (event.type === 'state' && event.state === 'LOOKING') {
-      ballots.delete(sid);
-    } else if (event.type === 'upToDate' || event.type === 'established') {
-      // Its log grows from here on. If its next vote is reported late, this one must not stand in for it.
-      ballots.delete(sid);
-    }
-  }
-  return ballots;
+interface Candidate {
+  readonly candidacy: Candidacy | null;
 }
 
 /** Compares the servers that are voting now. The `winner` is the best candidate so far. */
 export function compareCandidates(
-  explanations: readonly Explanation[],
-  sids: readonly number[],
+  servers: readonly { readonly facts: Candidate }[],
 ): Comparison | null {
-  const ballots = readBallots(explanations);
-  const [best, ...others] = sids.flatMap((sid) => ballots.get(sid)?.own ?? []).sort(bestFirst);
+  const [best, ...others] = servers
+    .flatMap(({ facts }) => facts.candidacy?.own ?? [])
+    .sort(bestFirst);
   return best === undefined ? null : compare(best, others);
 }
 
-/** The election that made `leader` the leader, or null if its events are missing. `epoch` is the leader's epoch. */
-export function findElection(
-  explanations: readonly Explanation[],
-  leader: number,
-  epoch: bigint | null,
-): Election | null {
-  const index = explanations.findLastIndex(
-    ({ sid, record }) => sid === leader && record.event.type === 'state',
+/** Describes an election at the moment when its winner starts to lead, which is the event `won`. */
+export function concludeElection(
+  won: Explanation,
+  { vote: winner, supporters }: Extract<StateCause, { vote: VoteView }>,
+  servers: ReadonlyMap<number, Candidate>,
+  previousLeader: number | null,
+): Election {
+  const candidacyOf = (sid: number): Candidacy | null => servers.get(sid)?.candidacy ?? null;
+  const converts = [...servers.keys()].filter((sid) =>
+    isVoteFor(candidacyOf(sid)?.change ?? null, winner),
   );
-  const won = explanations[index];
-  const event = won?.record.event;
-  if (won === undefined || event?.type !== 'state' || event.state !== 'LEADING') return null;
-  if (!('vote' in event.cause)) return null;
-  const established = explanations
-    .slice(index)
-    .find(({ sid, record }) => sid === leader && record.event.type === 'established');
-  const start = established?.record.event;
-  // The leader was elected again while its events were lost.
-  if (start?.type === 'established' && epoch !== null && epoch > start.epoch) return null;
-
-  const before = explanations.slice(0, index);
-  const ballots = readBallots(before);
-  const winner = event.cause.vote;
-  const supporters = event.cause.supporters.map(Number);
-  const converts = [...ballots].filter(([, { change }]) => isVoteFor(change, winner));
-  const voters = [...new Set([leader, ...supporters, ...converts.map(([sid]) => sid)])];
-  const others = voters.flatMap((sid) => (sid === leader ? [] : (ballots.get(sid)?.own ?? [])));
+  const voters = [...new Set([won.sid, ...supporters.map(Number), ...converts])];
+  const others = voters.flatMap((sid) => (sid === won.sid ? [] : (candidacyOf(sid)?.own ?? [])));
   const comparison = compare(winner, others);
-  const concession = ballots.get(Number(comparison.runnerUp?.leader))?.change;
+  const concession = candidacyOf(Number(comparison.runnerUp?.leader))?.change;
   return {
     ...comparison,
     voters,
-    previousLeader: before.map(leaderIn).findLast((sid) => sid !== null) ?? null,
-    reasons: [concession ?? [], won, established ?? []].flat(),
+    epoch: null,
+    previousLeader,
+    reasons: [concession ?? [], won].flat(),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Explains a server's state by answering a fixed set of questions, each with the latest relevant event. Pure. */
 
 import type { Explanation } from './reasons.ts';
-import { subjectOf } from '../state/serverHistory.ts';
+import { subjectOf } from '../state/serverFacts.ts';
 
 export interface StateAnswer {
   readonly question: string;
@@ -26,7 +26,7 @@ export function explainServerState(
   /** Hides the answers while the server is silent. They apply again if it resumes. */
   let silence: Explanation | null = null;
   for (const why of explanations) {
-    if (subjectOf(why) !== sid) continue;
+    if (subjectOf(why.record) !== sid) continue;
     const { event } = why.record;
     if (event.type === 'presence') {
       silence = event.state === 'silent' || event.state === 'cutOff' ? why : null;

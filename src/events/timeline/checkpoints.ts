@@ -1,19 +1,21 @@
 /** Periodic snapshots of a state that is computed from events, so that a lookup replays only the events since the nearest one. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { Explanation } from '../text/reasons.ts';
 
 /** Number of events between two checkpoints. */
 const INTERVAL_COUNT = 256;
 
 interface StoredEvent {
   readonly record: ProbeRecord;
+  readonly why: Explanation | null;
   /** Non-null if events from the same server are missing before this one. */
   readonly missed: unknown;
 }
 
 interface Replayable<State> {
   copy(): State;
-  read(record: ProbeRecord): void;
+  read(record: ProbeRecord, why: Explanation | null): void;
   /** Called before an event if earlier ones from the same server were lost. */
   missed?(sid: number): void;
 }
@@ -41,7 +43,7 @@ export class Checkpoints<State extends Replayable<State>> {
       const event = events[at];
       if (event === undefined) break;
       if (event.missed !== null) state.missed?.(Number(event.record.sid));
-      state.read(event.record);
+      state.read(event.record, event.why);
       const readCount = at + 1;
       if (readCount % INTERVAL_COUNT === 0 && readCount > (this.#stored.at(-1)?.count ?? 0)) {
         this.#stored.push({ count: readCount, state: state.copy() });

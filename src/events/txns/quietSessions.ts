@@ -1,8 +1,7 @@
 /** Tells the session transactions that mattered from those that views hide until they are asked for. Pure. */
 
 import { epochOf, type Zxid } from '../../core/wire/ids.ts';
-import { findElection } from '../text/candidates.ts';
-import type { Explanation } from '../text/reasons.ts';
+import type { EnsembleFacts } from '../state/ensembleFacts.ts';
 import { findRun, firstOfEpoch } from './logRuns.ts';
 import type { TxnLabels } from './txnLabels.ts';
 import type { ServerLog } from './txnLogs.ts';
@@ -12,13 +11,10 @@ export class QuietSessions {
   readonly #logs: readonly ServerLog[];
   readonly #decisive: ReadonlySet<Zxid>;
 
-  constructor(labels: TxnLabels, logs: readonly ServerLog[], explanations: readonly Explanation[]) {
+  constructor(labels: TxnLabels, logs: readonly ServerLog[], facts: EnsembleFacts) {
     this.#labels = labels;
     this.#logs = logs;
-    this.#decisive = new Set([
-      ...findElectionWinners(explanations),
-      ...findSnapCauses(explanations, logs),
-    ]);
+    this.#decisive = new Set([...facts.winningZxids, ...findSnapCauses(facts, logs)]);
   }
 
   /** Whether it opens or closes a session, and did not delete ephemeral znodes, decide an election, force a SNAP or get rolled back. */
@@ -39,29 +35,18 @@ export class QuietSessions {
   }
 }
 
-/** The last transactions of the leaders that won because their log was the newest. */
-const findElectionWinners = (explanations: readonly Explanation[]): readonly Zxid[] =>
-  explanations.flatMap(({ sid, record: { event } }, index) => {
-    if (event.type !== 'state' || event.state !== 'LEADING') return [];
-    const election = findElection(explanations.slice(0, index + 1), sid, null);
-    return election?.decidedBy === 'zxid' ? election.winner.zxid : [];
-  });
-
 /**
  * A learner whose last zxid lies within the leader's cached log gets a SNAP only because TRUNC cannot cross an epoch. The
  * first transaction of the later epoch is then the cause.
  */
 const findSnapCauses = (
-  explanations: readonly Explanation[],
+  { forcedSnaps }: EnsembleFacts,
   logs: readonly ServerLog[],
 ): readonly Zxid[] =>
-  explanations.flatMap(({ record: { event } }) => {
-    if (event.type !== 'syncChosen' || event.sync !== 'SNAP') return [];
-    const { learnerZxid, minCommittedLog, maxCommittedLog } = event;
-    if (learnerZxid < minCommittedLog) return [];
-    return logs
+  forcedSnaps.flatMap(({ learnerZxid, maxCommittedLog }) =>
+    logs
       .flatMap(({ runs }) => runs.map(({ first }) => firstOfEpoch(first)))
       .filter((first) => epochOf(first) > epochOf(learnerZxid) && first <= maxCommittedLog)
       .sort((one, other) => Number(one - other))
-      .slice(0, 1);
-  });
+      .slice(0, 1),
+  );

@@ -14,7 +14,6 @@ import type { Membership } from '../../events/membership.ts';
 import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
 import { serverViews } from '../../events/state/serverViews.ts';
 import type { Timeout } from '../../events/state/timeouts.ts';
-import type { Explanation } from '../../events/text/reasons.ts';
 import type { Timeline } from '../../events/timeline/timeline.ts';
 import type { TxnLabels } from '../../events/txns/txnLabels.ts';
 import type { TxnLogs } from '../../events/txns/txnLogs.ts';
@@ -25,7 +24,6 @@ import type {
   SlowMotion,
   TabServerStatus,
 } from '../../room/membership/admin.ts';
-import { addMissedDepartures } from './missedDepartures.ts';
 import { type ActionProgress, followAction } from './ownAction.ts';
 import { findPhase, type Phase } from './phase.ts';
 import { canElect, type Reaches } from './reach.ts';
@@ -53,8 +51,6 @@ export interface ClusterSnapshot {
   readonly picture: EnsemblePicture;
   readonly txnLogs: TxnLogs;
   readonly labels: TxnLabels;
-  /** The latest explanations, in chronological order. */
-  readonly explanations: readonly Explanation[];
   /** Null except at the live moment of a room. */
   readonly room: RoomFacts | null;
 }
@@ -95,8 +91,6 @@ export interface Moment {
   readonly isBeforeJoining?: boolean;
 }
 
-/** The last election may be long ago. */
-const EXPLANATION_COUNT = 400;
 /** A server that has found no leader for this long needs more than an election. */
 const ADVICE_DELAY_MS = 4_000;
 /** Each step of starting an epoch takes one round trip. */
@@ -119,19 +113,22 @@ export const ignoresMajority = ({ disabledRule }: Pick<ClusterSnapshot, 'disable
 export function buildSnapshot(
   timeline: Timeline,
   { scene, atMs, self, isBeforeJoining = false }: Moment,
-  live: { readonly reports: Reports; readonly nowMs: number } | null = null,
+  live: {
+    readonly reports: Reports;
+    readonly picture: EnsemblePicture;
+    readonly nowMs: number;
+  } | null = null,
 ): ClusterSnapshot {
-  const [picture, txnLogs] = [timeline.pictureAt(atMs), timeline.logsAt(atMs)];
+  const [picture, txnLogs] = [live?.picture ?? timeline.pictureAt(atMs), timeline.logsAt(atMs)];
   const reports = live?.reports ?? null;
   if (live !== null) {
     picture.confirm(live.reports);
     txnLogs.confirm({ ...live.reports, seats: picture.seats }, live.nowMs);
   }
   const { membership } = picture;
-  const explanations = timeline.reasonsUntil(atMs, EXPLANATION_COUNT);
   const reaches: Reaches = (one, other) =>
     picture.cable(one, other) !== 'held' && picture.cable(other, one) !== 'held';
-  const sources = { scene, picture, explanations, membership, reaches, reports, isBeforeJoining };
+  const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
   const servers = describeServers(serverViews(picture, { self }), sources);
   const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));
   const situation = classify(voters, sources);
@@ -149,7 +146,6 @@ export function buildSnapshot(
     phase: findPhase(facts, reports),
     txnLogs,
     labels: timeline.labels,
-    explanations,
     room: null,
   };
 }
@@ -163,12 +159,13 @@ export function buildRoomSnapshot(
   const { faults, slowMotion, circumstances, nowMs } = input;
   const isSlowed = isInEffect(slowMotion);
   const slack = isSlowed ? SLOW_MOTION_FACTOR : 1;
+  const picture = timeline.pictureAt(Infinity);
   const reports = readReports(
-    { ...input, members: addMissedDepartures(input.members, timeline) },
+    { ...input, members: input.members.map((member) => withDeparture(member, picture)) },
     previous?.room.reports ?? null,
   );
   const moment = { scene: 'room', atMs: Infinity, self: Number(input.status.sid) } as const;
-  const snapshot = buildSnapshot(timeline, moment, { reports, nowMs });
+  const snapshot = buildSnapshot(timeline, moment, { reports, picture, nowMs });
   const { servers, membership, leader, phase, reaches } = snapshot;
   const self = servers.find(({ isSelf }) => isSelf);
   const status: TabServerStatus = {
@@ -214,6 +211,14 @@ export function buildRoomSnapshot(
       unsettledMs,
     },
   };
+}
+
+/** A tab that was offline when another one left has only lost contact with it. The other tabs' events say how it left. */
+function withDeparture(member: Member, { facts }: EnsemblePicture): Member {
+  const { departure, hasReturned } = facts.of(Number(member.sid));
+  return member.presence === 'cutOff' && departure !== null && !hasReturned
+    ? { ...member, presence: departure }
+    : member;
 }
 
 function findLeaderWait(

@@ -14,18 +14,18 @@ export type Phase =
   | { readonly kind: 'electing' }
   | { readonly kind: 'starting' | 'joining' | 'reconnecting'; readonly sids: readonly number[] };
 
-type Facts = Pick<
+type Cluster = Pick<
   ClusterSnapshot,
   'servers' | 'membership' | 'situation' | 'hasQuorum' | 'reaches' | 'picture'
 >;
 
 /** A server that gets a new role or leader from a reconfiguration reconnects, although it had not lost contact. */
-export const isChangingRole = ({ state, kind, history }: SnapshotServer): boolean =>
+export const isChangingRole = ({ state, kind, facts }: SnapshotServer): boolean =>
   (state === 'OBSERVING' && kind === 'participant') ||
-  (state === 'FOLLOWING' && history.cause?.kind === 'reconfigured');
+  (state === 'FOLLOWING' && facts.cause?.kind === 'reconfigured');
 
-export function findPhase(facts: Facts, reports: Reports | null): Phase {
-  const { servers, membership, situation, hasQuorum, reaches, picture } = facts;
+export function findPhase(cluster: Cluster, reports: Reports | null): Phase {
+  const { servers, membership, situation, hasQuorum, reaches, picture } = cluster;
   const self = servers.find(({ isSelf }) => isSelf);
   // Other observers come and go without changing anything for this tab.
   const relevant = servers.filter((one) => one === self || membership.allVoters.includes(one.sid));
@@ -41,12 +41,12 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
   if (!hasQuorum) {
     // While this server serves, a silent one may only be slow.
     const possible = relevant.filter((one) => isUp(one) || one.condition === 'unreachable');
-    return { kind: self?.serving === true && canElect(possible, facts) ? 'electing' : 'settled' };
+    return { kind: self?.serving === true && canElect(possible, cluster) ? 'electing' : 'settled' };
   }
   if (reconnecting.length > 0) return { kind: 'reconnecting', sids: reconnecting };
   if (situation.kind !== 'leading') {
     const running = relevant.filter(({ condition }) => condition === 'running');
-    return starting.length > 0 && !canElect(running, facts)
+    return starting.length > 0 && !canElect(running, cluster)
       ? { kind: 'starting', sids: starting }
       : { kind: 'electing' };
   }
@@ -59,7 +59,7 @@ export function findPhase(facts: Facts, reports: Reports | null): Phase {
   // A new leader's report can overtake its events, and the news that its first followers serve.
   const synced = sidsOf([leader, ...followers].filter(({ isSynced }) => isSynced));
   const isNewLeader =
-    picture.news?.kind === 'election' || (!leader.history.isSynced && !membership.isQuorum(synced));
+    picture.news?.kind === 'election' || (!leader.facts.isSynced && !membership.isQuorum(synced));
   const joining = relevant.filter(
     (one) =>
       one.condition === 'running' &&

@@ -1,13 +1,8 @@
 /** The condition of each server at one moment. Pure. */
 
 import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
-import {
-  emptyHistory,
-  readHistories,
-  type ServerHistory,
-} from '../../events/state/serverHistory.ts';
+import { NEW_STATE, NO_PROGRESS, type ServerFacts } from '../../events/state/serverFacts.ts';
 import { isServing, type ServerView } from '../../events/state/serverViews.ts';
-import type { Explanation } from '../../events/text/reasons.ts';
 import type { Reports } from './roomReports.ts';
 
 /** The source of the events: a room's tabs, a simulation, or ZooKeeper's text logs. Only in a simulation is every server visible. */
@@ -33,13 +28,12 @@ export interface SnapshotServer extends ServerView {
   readonly serving: boolean;
   /** As a leader it has established its epoch; as a follower it has caught up. */
   readonly isSynced: boolean;
-  readonly history: ServerHistory;
+  readonly facts: ServerFacts;
 }
 
 interface Sources {
   readonly scene: Scene;
   readonly picture: EnsemblePicture;
-  readonly explanations: readonly Explanation[];
   readonly reports: Reports | null;
   readonly isBeforeJoining: boolean;
 }
@@ -48,10 +42,9 @@ export function describeServers(
   views: readonly ServerView[],
   sources: Sources,
 ): readonly SnapshotServer[] {
-  const histories = readHistories(sources.explanations);
   return views.map((view) => {
-    const history = confirmHistory(histories.get(view.sid) ?? emptyHistory(), view, sources);
-    const condition = findCondition(view, history, sources);
+    const facts = confirmFacts(view, sources);
+    const condition = findCondition(view, facts, sources);
     const isHeard = condition === 'running' || condition === 'starting';
     const serving = isHeard && isServing(view, sources.picture);
     const hasOutdatedRole = !isHeard && view.state !== null;
@@ -61,24 +54,30 @@ export function describeServers(
       condition,
       serving,
       // A live room's leaders always serve, and its events may be older than its reports.
-      isSynced: serving || (isHeard && sources.reports === null && history.isSynced),
-      history,
+      isSynced: serving || (isHeard && sources.reports === null && facts.isSynced),
+      facts,
     };
   });
 }
 
-/** If a server's latest events are missing, its role comes from its report, and so must its leader. */
-function confirmHistory(
-  history: ServerHistory,
-  server: ServerView,
-  { picture }: Sources,
-): ServerHistory {
-  const seat = picture.seats.get(server.sid);
-  if (server.state === null || server.picture?.state || seat?.leader === undefined) return history;
-  return seat.leader === history.leader ? history : { ...emptyHistory(), leader: seat.leader };
+/** Leaves out what the server's report has overtaken, because its latest events are late or lost. */
+function confirmFacts(server: ServerView, { picture }: Sources): ServerFacts {
+  const facts = picture.facts.of(server.sid);
+  const reported =
+    server.state === null || server.picture?.state
+      ? undefined
+      : picture.seats.get(server.sid)?.leader;
+  const isOfEarlierRole = ![null, 'LOOKING', server.state].includes(facts.state);
+  const wasElectedAgain = (server.epoch ?? 0n) > (facts.election?.epoch ?? Infinity);
+  return {
+    ...facts,
+    ...(isOfEarlierRole && NO_PROGRESS),
+    ...(wasElectedAgain && { election: null }),
+    ...(reported !== undefined && reported !== facts.leader && { ...NEW_STATE, leader: reported }),
+  };
 }
 
-function findCondition(server: ServerView, history: ServerHistory, sources: Sources): Condition {
+function findCondition(server: ServerView, facts: ServerFacts, sources: Sources): Condition {
   const { scene, reports, picture, isBeforeJoining } = sources;
   const { sid, halt, presence, disk, isSelf } = server;
   if (reports?.isOffline === true && !isSelf && disk !== 'here') return 'unknown';
@@ -93,16 +92,16 @@ function findCondition(server: ServerView, history: ServerHistory, sources: Sour
       // A standalone server never has a role.
       if (isServing(server, picture)) return 'starting';
       // In a room, a tab stays present after its server has been killed.
-      if (history.hasStopped || scene === 'room') return 'down';
+      if (facts.hasStopped || scene === 'room') return 'down';
       return scene === 'logs' ? 'unknown' : 'starting';
     case 'closed':
     case 'crashed':
       return 'down';
     case 'absent':
-      return isBeforeJoining || (scene === 'logs' && !history.hasStopped) ? 'unknown' : 'down';
+      return isBeforeJoining || (scene === 'logs' && !facts.hasStopped) ? 'unknown' : 'down';
     case 'silent':
     case 'cutOff':
-      if (history.command === 'freeze') return 'frozen';
+      if (facts.command === 'freeze') return 'frozen';
       return scene === 'logs' ? 'unknown' : 'unreachable';
   }
 }
@@ -115,10 +114,10 @@ export const sidsOf = (servers: readonly { readonly sid: number }[]): readonly n
   servers.map(({ sid }) => sid);
 
 /** How a server that is down came to an end. */
-export function endOf({ halt, presence, disk, history }: SnapshotServer): End {
-  if (halt === 'poweredOff' || history.command === 'powerOff') return 'poweredOff';
+export function endOf({ halt, presence, disk, facts }: SnapshotServer): End {
+  if (halt === 'poweredOff' || facts.command === 'powerOff') return 'poweredOff';
   if (halt === 'crashed') return halt;
   if (presence === 'closed' || presence === 'crashed') return presence;
   // A tab that opened later has not seen it leave.
-  return history.departure ?? (presence === 'absent' && disk !== 'none' ? 'closed' : 'stopped');
+  return facts.departure ?? (presence === 'absent' && disk !== 'none' ? 'closed' : 'stopped');
 }

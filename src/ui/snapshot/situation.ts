@@ -31,7 +31,7 @@ export type Situation =
   | { readonly kind: 'electing'; readonly voting: readonly Voter[] }
   | { readonly kind: 'noQuorum'; readonly up: readonly Voter[] };
 
-interface Facts {
+interface Cluster {
   readonly scene: Scene;
   readonly membership: Membership;
   readonly picture: EnsemblePicture;
@@ -42,18 +42,18 @@ interface Facts {
 /** The quorum that these servers need. A change in flight binds only the servers that have heard of it. */
 export const membershipOf = (
   group: readonly Voter[],
-  { membership }: Pick<Facts, 'membership'>,
+  { membership }: Pick<Cluster, 'membership'>,
 ): Membership =>
   group.some(({ knownMembership }) => knownMembership.next !== null)
     ? membership
     : membership.withNext(null);
 
-const isQuorum = (group: readonly Voter[], facts: Facts): boolean =>
-  membershipOf(group, facts).isQuorum(sidsOf(group));
+const isQuorum = (group: readonly Voter[], cluster: Cluster): boolean =>
+  membershipOf(group, cluster).isQuorum(sidsOf(group));
 
 /** Whether `other` may be able to exchange messages with `server`. */
-function mayReach(server: Voter, other: Voter, facts: Facts): boolean {
-  const { scene, picture, reaches, reports } = facts;
+function mayReach(server: Voter, other: Voter, cluster: Cluster): boolean {
+  const { scene, picture, reaches, reports } = cluster;
   if (other === server || (scene === 'logs' && other.condition === 'unknown')) return true;
   if (!reaches(server.sid, other.sid)) return false;
   const link = picture.link(server.sid, other.sid)?.state;
@@ -63,20 +63,20 @@ function mayReach(server: Voter, other: Voter, facts: Facts): boolean {
   // Reports of links lag behind those of roles, so a server that follows or is arriving needs none.
   const isExpected =
     reports !== null &&
-    ((other.history.leader === server.sid && other.state === 'FOLLOWING') ||
+    ((other.facts.leader === server.sid && other.state === 'FOLLOWING') ||
       [server, other].some(({ sid }) => reports.arrivals.has(sid)));
   return isUp(other) && (isExpected || link !== 'down');
 }
 
 /** `voters` are the active and the proposed ones. */
-export function classify(voters: readonly Voter[], facts: Facts): Situation {
+export function classify(voters: readonly Voter[], cluster: Cluster): Situation {
   const reachOf = (server: Voter): readonly Voter[] =>
-    voters.filter((other) => mayReach(server, other, facts));
+    voters.filter((other) => mayReach(server, other, cluster));
 
   const leaderships = voters
     .filter(({ state }) => state === 'LEADING')
     .sort((a, b) => Number((b.epoch ?? 0n) - (a.epoch ?? 0n)))
-    .map((leader) => classifyLeader(leader, reachOf(leader), voters, facts));
+    .map((leader) => classifyLeader(leader, reachOf(leader), voters, cluster));
   const leadership =
     leaderships.find(({ kind }) => kind === 'leading') ??
     leaderships.find(({ kind }) => kind === 'elected') ??
@@ -85,45 +85,45 @@ export function classify(voters: readonly Voter[], facts: Facts): Situation {
 
   const up = voters.filter(isUp);
   const running = up.filter(({ condition }) => condition === 'running');
-  const hasLeft = ({ condition, halt, presence, history }: Voter): boolean =>
+  const hasLeft = ({ condition, halt, presence, facts }: Voter): boolean =>
     halt !== null ||
     condition === 'frozen' ||
     presence === 'closed' ||
     presence === 'crashed' ||
-    (condition === 'down' && history.reason !== null);
+    (condition === 'down' && facts.reason !== null);
   if (running.length === 0 && (up.length > 0 || !voters.some(hasLeft))) {
     return { kind: 'starting', starting: up };
   }
 
-  const side = up.map(reachOf).find((group) => isQuorum(group, facts));
+  const side = up.map(reachOf).find((group) => isQuorum(group, cluster));
   const followers = running.filter(({ state }) => state === 'FOLLOWING');
   const away = voters.find(
     (voter) =>
       !isUp(voter) &&
-      followers.some(({ history }) =>
-        history.leader === null ? voter.lastState === 'LEADING' : history.leader === voter.sid,
+      followers.some(({ facts }) =>
+        facts.leader === null ? voter.lastState === 'LEADING' : facts.leader === voter.sid,
       ),
   );
   if (away !== undefined && (side !== undefined || away.condition !== 'down')) {
-    const loyal = followers.filter(({ history }) => (history.leader ?? away.sid) === away.sid);
+    const loyal = followers.filter(({ facts }) => (facts.leader ?? away.sid) === away.sid);
     return { kind: 'leaderAway', leader: away, followers: loyal };
   }
   if (side !== undefined) {
     return { kind: 'electing', voting: side.filter(({ condition }) => condition === 'running') };
   }
   const unknown = voters.filter(({ condition }) => condition === 'unknown');
-  return isQuorum(unknown, facts) ? { kind: 'starting', starting: [] } : { kind: 'noQuorum', up };
+  return isQuorum(unknown, cluster) ? { kind: 'starting', starting: [] } : { kind: 'noQuorum', up };
 }
 
 /** Nothing is known about a server that this page does not hear. */
 function toRunning(voter: Voter): RunningServer {
-  const { sid, state, isSynced, epoch, history } = voter;
+  const { sid, state, isSynced, epoch, facts } = voter;
   if (!isUp(voter)) return { sid };
   return {
     sid,
     state,
     serving: isSynced,
-    leader: state === 'FOLLOWING' ? (history.leader ?? undefined) : null,
+    leader: state === 'FOLLOWING' ? (facts.leader ?? undefined) : null,
     epoch: isSynced ? (epoch ?? undefined) : undefined,
   };
 }
@@ -132,21 +132,21 @@ function classifyLeader(
   leader: Voter,
   reach: readonly Voter[],
   voters: readonly Voter[],
-  facts: Facts,
+  cluster: Cluster,
 ): Situation {
   const missing = voters.filter((voter) => !reach.includes(voter));
   const visible = reach.filter((voter) => voter !== leader && isUp(voter));
   const followers = visible.filter(
-    ({ state, history }) => state === 'FOLLOWING' && (history.leader ?? leader.sid) === leader.sid,
+    ({ state, facts }) => state === 'FOLLOWING' && (facts.leader ?? leader.sid) === leader.sid,
   );
   const joining = visible.filter((voter) => !followers.includes(voter));
   const isolated = { kind: 'isolated', leader, others: missing.filter(isUp) } as const;
-  if (!isQuorum(reach, facts)) return isolated;
+  if (!isQuorum(reach, cluster)) return isolated;
   if (!leader.isSynced) return { kind: 'elected', leader };
   const hasQuorum = (sids: readonly number[]): boolean =>
     isQuorum(
       reach.filter(({ sid }) => sids.includes(sid)),
-      facts,
+      cluster,
     );
   if (
     canCommit(toRunning(leader), reach.map(toRunning), { reaches: () => true, isQuorum: hasQuorum })
@@ -154,9 +154,11 @@ function classifyLeader(
     return { kind: 'leading', leader, followers, joining, missing };
   // A new leader's report arrives before its own events, and those before the events of the servers that joined it.
   const late = joining.filter(
-    ({ epoch, history }) =>
+    ({ epoch, facts }) =>
       (epoch ?? 0n) < (leader.epoch ?? 0n) &&
-      (!leader.history.isSynced || history.supported === leader.sid),
+      (!leader.facts.isSynced || facts.supported === leader.sid),
   );
-  return isQuorum([leader, ...followers, ...late], facts) ? { kind: 'elected', leader } : isolated;
+  return isQuorum([leader, ...followers, ...late], cluster)
+    ? { kind: 'elected', leader }
+    : isolated;
 }

@@ -68,7 +68,7 @@ export interface FreshMessages {
   readonly unreportedCount: number;
 }
 
-/** Number of explanations to provide. The last election may be long ago. */
+/** Number of explanations that Events lists. */
 const EXPLANATION_COUNT = 400;
 const DETAILS_COUNT = 200;
 /** Older messages are not animated. */

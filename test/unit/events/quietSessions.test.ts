@@ -61,7 +61,7 @@ it.each([
   const zxid = makeZxid(epoch(ofEpoch), BigInt(counter));
   const logs = [...timeline.logsAt(Infinity).logs.values()];
   expect(timeline.labels.isSession(zxid)).toBe(what !== 'is a write');
-  expect(new QuietSessions(timeline.labels, logs, timeline.reasonsUntil(Infinity)).has(zxid)).toBe(
-    isQuiet,
-  );
+  expect(
+    new QuietSessions(timeline.labels, logs, timeline.pictureAt(Infinity).facts).has(zxid),
+  ).toBe(isQuiet);
 });

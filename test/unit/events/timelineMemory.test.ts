@@ -97,6 +97,7 @@ it('checkpoints go with the events that they cover', () => {
   const events = Array.from({ length: 1_024 }, (_, index) => ({
     record: recordAt(index, applied(index + 1)),
     missed: null,
+    why: null,
   }));
   for (let round = 0; round < 10; round++) {
     checkpoints.stateAfter(events, events.length);

@@ -5,7 +5,7 @@ import type { World } from '../../../core/ports/world.ts';
 import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
 import type { RoomFault } from '../../../room/membership/admin.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
-import { findSync, type SyncMethod } from '../../snapshot/attempts.ts';
+import type { SyncMethod } from '../../../events/state/serverFacts.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { CATCH_UP_PATH, type OwnAction } from '../../snapshot/ownAction.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
@@ -90,11 +90,9 @@ class Staging {
     if (method !== 'DIFF') await this.#clearNotices();
     const sync = await this.#waitFor(`server ${learner} has not caught up`, (snapshot) => {
       const server = this.#findLearner(snapshot);
-      return (
-        server?.serving === true && server.history.isSynced && { last: findSync(server, snapshot) }
-      );
+      return server?.serving === true && server.facts.isSynced && { last: server.facts.sync };
     });
-    return method !== 'DIFF' && sync.last !== undefined && isRollback(sync.last) ? LOST_PATH : null;
+    return method !== 'DIFF' && sync.last !== null && isRollback(sync.last) ? LOST_PATH : null;
   }
 
   async closeClients(): Promise<void> {

@@ -67,7 +67,9 @@
 
   /** A process can die without an event, so only its departure is certain to hold for a server that is not running. */
   function currentAnswers(): readonly StateAnswer[] {
-    return explainServerState(cluster.explanations, sid).filter(
+    // Not only the latest events, because a server may have had its role for hours.
+    const all = cluster.version < 0 ? [] : cluster.timeline.reasonsUntil(cluster.playhead.viewMs);
+    return explainServerState(all, sid).filter(
       ({ why }) => isRunning || ['presence', 'stopped'].includes(why.record.event.type),
     );
   }

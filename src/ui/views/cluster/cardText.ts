@@ -298,10 +298,10 @@ function leaderTexts(server: SnapshotServer, context: StatusContext): Texts {
 }
 
 function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
-  const { sid, state, epoch, history } = server;
+  const { sid, state, epoch, facts } = server;
   const { scene, servers, directionOf } = context;
-  const candidate = servers.find((each) => each.sid === history.leader);
-  const hasVoted = state === 'FOLLOWING' && !server.serving && !history.isSynced;
+  const candidate = servers.find((each) => each.sid === facts.leader);
+  const hasVoted = state === 'FOLLOWING' && !server.serving && !facts.isSynced;
   if (scene === 'room' && hasVoted && candidate?.state === 'LOOKING') {
     return {
       line: `voted for server ${candidate.sid}`,
@@ -312,12 +312,10 @@ function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   }
   // The leader has sent it nothing to synchronize with yet.
   const isWaiting =
-    context.room?.isSlowed === true &&
-    server.picture?.role?.sync === null &&
-    history.leader !== null;
+    context.room?.isSlowed === true && server.picture?.role?.sync === null && facts.leader !== null;
   if (scene !== 'logs' && !server.serving) {
     return {
-      line: isWaiting ? `joining server ${history.leader}` : 'syncing with the leader',
+      line: isWaiting ? `joining server ${facts.leader}` : 'syncing with the leader',
       summary: `Server ${sid} is synchronizing with the leader. It does not serve clients yet.`,
     };
   }

@@ -3,7 +3,7 @@
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import { untrack } from 'svelte';
   import type { Explanation } from '../../../events/text/reasons.ts';
-  import { subjectOf } from '../../../events/state/serverHistory.ts';
+  import { subjectOf } from '../../../events/state/serverFacts.ts';
   import { serverList } from '../../../events/text/sentence.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
@@ -36,7 +36,7 @@
     (event.type === 'presence' && ['closed', 'crashed'].includes(event.state));
   const isWanted = (each: Explanation): boolean =>
     (cluster.details || isMain(each) || (showsSteps && each.weight === 'step')) &&
-    (filter === ALL || [each.sid, subjectOf(each)].includes(Number(filter)));
+    (filter === ALL || [each.sid, subjectOf(each.record)].includes(Number(filter)));
   const matching = $derived(cluster.explanations.filter(isWanted));
   let opened: readonly Explanation[] = $state.raw([]);
   let focused: Explanation | null = $state.raw(null);

@@ -45,5 +45,5 @@ export interface Caption extends HeadlineMessage {
 
 export const reasonsOf = (servers: readonly SnapshotServer[]): readonly Explanation[] =>
   servers
-    .flatMap(({ history }) => history.reason ?? [])
+    .flatMap(({ facts }) => facts.reason ?? [])
     .sort((a, b) => a.record.timeMs - b.record.timeMs);

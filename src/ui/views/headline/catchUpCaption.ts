@@ -4,7 +4,7 @@ import { epochOf } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { pathText } from '../../../events/text/pathText.ts';
 import { findPrevious } from '../../../events/txns/logRuns.ts';
-import { findLastCatchUp, methodOf, type SyncChosen } from '../../snapshot/attempts.ts';
+import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 
@@ -31,9 +31,9 @@ export function describeCatchUp(
   { leader, followers }: Leading,
   snapshot: ClusterSnapshot,
 ): CatchUpText | null {
-  const sync = findLastCatchUp(leader, snapshot);
+  const sync = leader.facts.catchUp;
   const sid = Number(sync?.learner);
-  if (sync === undefined || !followers.some((one) => one.sid === sid)) return null;
+  if (sync === null || !followers.some((one) => one.sid === sid)) return null;
   const { lastWrite } = snapshot.picture;
   if (lastWrite !== null && epochOf(lastWrite) === leader.epoch && lastWrite > sync.leaderZxid)
     return null;
@@ -85,7 +85,7 @@ function describeRollback(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot
 /** Names a transaction that the leader had committed in a later epoch than the learner's last. */
 function nameDivergence(
   { recentTxns = [], learnerZxid }: SyncChosen,
-  { explanations }: ClusterSnapshot,
+  { picture }: ClusterSnapshot,
 ): string {
   const first = recentTxns.find(({ zxid }) => epochOf(zxid) > epochOf(learnerZxid));
   if (first?.path) return `The new leader had already committed ${nameWrite(first.path)}.`;
@@ -93,10 +93,7 @@ function nameDivergence(
     return 'The new leader had already committed a new session.';
   if (first?.txnType !== OpCode.closeSession)
     return 'The new leader had already committed a transaction.';
-  const latest = explanations.findLast(
-    ({ record: { event } }) => event.type === 'expired' || event.type === 'established',
-  );
-  return latest?.record.event.type === 'expired'
+  return picture.facts.hasExpiry
     ? 'The new leader had already committed the expiry of a session.'
     : 'The new leader had already committed the end of a session.';
 }

@@ -2,7 +2,7 @@
 
 import { formatQuorum, formatTally } from '../../../events/membership.ts';
 import { isReadOnly } from '../../../events/state/serverViews.ts';
-import { compareCandidates, findElection } from '../../../events/text/candidates.ts';
+import { compareCandidates } from '../../../events/text/candidates.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
 import { endOf, sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts';
@@ -79,7 +79,9 @@ function startingCaption(
     return { topic: 'leading', title: `Server ${serving.sid} is serving clients.` };
   if (starting.length > 0) return { topic: 'starting', title: 'The cluster is starting.' };
   const title =
-    snapshot.explanations.length === 0 ? 'Nothing has happened yet.' : 'No server has a role yet.';
+    snapshot.picture.facts.eventCount === 0
+      ? 'Nothing has happened yet.'
+      : 'No server has a role yet.';
   return { topic: 'unknown', title };
 }
 
@@ -93,12 +95,11 @@ const electing = (title: string, detail: string): Caption => ({ topic: 'electing
 const noQuorum = (title: string, detail: string): Caption => ({ topic: 'noQuorum', title, detail });
 
 function electedCaption(leader: Voter, snapshot: ClusterSnapshot): Caption {
-  const { explanations } = snapshot;
-  const isSuccessor = leader.history.cause?.kind === 'reconfigured';
+  const isSuccessor = leader.facts.cause?.kind === 'reconfigured';
   const title = isSuccessor
     ? `Server ${leader.sid} took over without an election.`
     : `Server ${leader.sid} won the election.`;
-  const election = findElection(explanations, leader.sid, null);
+  const { election } = leader.facts;
   return {
     title,
     detail: ignoresMajority(snapshot) ? '' : 'It serves clients once a quorum has synced with it.',
@@ -228,7 +229,6 @@ function electingCaption(
   snapshot: ClusterSnapshot,
   isPaused: boolean,
 ): Caption {
-  const sids = sidsOf(voting);
   // Logs may leave out the very server that leads.
   const isCertain = voters.every(({ condition }) => condition !== 'unknown');
   const title = isCertain ? 'No leader.' : 'No leader is known.';
@@ -243,7 +243,7 @@ function electingCaption(
         : `A quorum votes for server ${candidate}, and waits in case a better vote arrives.`,
     topic: 'electing',
     why: explainVoting(voting, snapshot),
-    comparison: compareCandidates(snapshot.explanations, sids),
+    comparison: compareCandidates(voting),
     reasons: reasonsOf(voting),
   };
 }

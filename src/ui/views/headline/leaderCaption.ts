@@ -2,7 +2,7 @@
 
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
 import { formatQuorum } from '../../../events/membership.ts';
-import { type Election, findElection } from '../../../events/text/candidates.ts';
+import type { Election } from '../../../events/text/candidates.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { zxidText } from '../../../events/text/zxidText.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
@@ -30,7 +30,7 @@ export function leaderCaption(
   isPaused: boolean,
 ): Caption {
   const { leader, followers } = situation;
-  const election = findElection(snapshot.explanations, leader.sid, leader.epoch);
+  const { election } = leader.facts;
   // A room reports an election or a change of voters as news, so that it never returns to an older one.
   const hasNews = snapshot.scene !== 'room';
   const isFresh = hasNews && election !== null && isUnchangedSince(election, situation, snapshot);
@@ -58,7 +58,7 @@ export const explainLeader = (
   snapshot: ClusterSnapshot,
 ): Remark => ({
   why:
-    leader.history.cause?.kind === 'reconfigured'
+    leader.facts.cause?.kind === 'reconfigured'
       ? WHY_HANDOVER
       : explainElection(leader.sid, election, snapshot),
   comparison: election,
@@ -84,19 +84,14 @@ export function describeVictory(
 function isUnchangedSince(
   { voters }: Election,
   { leader, followers, joining, missing }: Leading,
-  { membership: { version }, explanations }: ClusterSnapshot,
+  { membership: { version } }: ClusterSnapshot,
 ): boolean {
   const hasVoted = ({ sid }: Voter): boolean => voters.includes(sid);
-  const lastRoleIndex = (server: Voter): number =>
-    explanations.findLastIndex(
-      ({ sid, record: { event } }) =>
-        sid === server.sid && event.type === 'state' && event.state !== 'LOOKING',
-    );
   const isReconfigured = epochOf(version) === leader.epoch && counterOf(version) !== 0n;
   return (
     !isReconfigured &&
-    !missing.some((voter) => hasVoted(voter) || lastRoleIndex(voter) > lastRoleIndex(leader)) &&
-    followers.every((voter) => hasVoted(voter) && voter.history.cause?.kind !== 'joined') &&
+    !missing.some((voter) => hasVoted(voter) || voter.facts.roleIndex > leader.facts.roleIndex) &&
+    followers.every((voter) => hasVoted(voter) && voter.facts.cause?.kind !== 'joined') &&
     joining.every((voter) => hasVoted(voter) && (voter.picture?.finalizeWait ?? null) !== null)
   );
 }
@@ -139,7 +134,7 @@ function followersText(followers: readonly Voter[], { membership }: ClusterSnaps
 }
 
 function divergence({ followers }: Leading): Remark | null {
-  const server = followers.find(({ history }) => history.hasDiverged);
+  const server = followers.find(({ picture }) => picture?.hasDiverged === true);
   if (server === undefined) return null;
   return {
     detail: `Server ${server.sid}’s data differs from the leader’s.`,

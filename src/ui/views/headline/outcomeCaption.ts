@@ -2,10 +2,8 @@
 
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
 import type { News } from '../../../events/state/news.ts';
-import { findElection } from '../../../events/text/candidates.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import { lastZxid } from '../../../events/txns/logRuns.ts';
-import { findLastCatchUp } from '../../snapshot/attempts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';
@@ -65,7 +63,7 @@ function describeNewLeader(
   snapshot: ClusterSnapshot,
 ): Outcome | null {
   const { leader, missing } = situation;
-  const election = findElection(snapshot.explanations, leader.sid, leader.epoch);
+  const { election } = leader.facts;
   if (election === null) return null;
   const former = missing.find(({ sid }) => sid === election.previousLeader);
   if (missing.some((voter) => voter !== former && voter.condition !== 'down')) return null;
@@ -88,15 +86,13 @@ function describeReportedTakeover(
   { leader, missing }: Leading,
   snapshot: ClusterSnapshot,
 ): Outcome | null {
-  const { explanations, picture } = snapshot;
+  const { picture } = snapshot;
   const { epoch } = leader;
   if (epoch === null || (picture.lastWrite !== null && epochOf(picture.lastWrite) === epoch))
     return null;
-  const last = explanations.findLast(({ record }) => record.event.type === 'established');
-  const start = last?.record.event;
-  const former = missing.find(({ sid }) => sid === last?.sid);
-  if (former === undefined || start?.type !== 'established' || start.epoch + 1n !== epoch)
-    return null;
+  const last = picture.facts.epochs.at(-1);
+  const former = missing.find(({ sid }) => sid === last?.leader);
+  if (former === undefined || last?.epoch !== epoch - 1n) return null;
   if (missing.some((voter) => voter !== former && voter.condition !== 'down')) return null;
   return {
     ...explainLeader(leader, null, snapshot),
@@ -123,8 +119,8 @@ function describeLoss(former: SnapshotServer): string {
   if (former.condition === 'down') return END_VERBS[endOf(former)];
   if (former.condition === 'frozen') return 'froze';
   // This tab was offline then, and another one saw it leave.
-  if (former.condition === 'unreachable' && former.history.departure !== null)
-    return END_VERBS[former.history.departure];
+  if (former.condition === 'unreachable' && former.facts.departure !== null)
+    return END_VERBS[former.facts.departure];
   return former.condition === 'running' ? 'was cut off' : 'stopped responding';
 }
 
@@ -140,8 +136,8 @@ function describeReturn(
   const hasJoined = followers.some(
     (one) =>
       one.sid === sid &&
-      (one.history.cause?.kind === 'joined' ||
-        (isNew !== true && Number(findLastCatchUp(leader, snapshot)?.learner) === sid)),
+      (one.facts.cause?.kind === 'joined' ||
+        (isNew !== true && Number(leader.facts.catchUp?.learner) === sid)),
   );
   if (!hasJoined) return null;
   const about = { sids: [sid], why: WHY_JOINING };

@@ -1,9 +1,9 @@
 /** What the headline of a live room says while the room changes: one sentence in the present tense. Pure. */
 
-import { compareCandidates, findElection } from '../../../events/text/candidates.ts';
+import { compareCandidates } from '../../../events/text/candidates.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { endOf, sidsOf } from '../../snapshot/servers.ts';
+import { endOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
@@ -71,7 +71,7 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
 
 /** Null while the servers wait for a timeout, which the description of the cluster explains. */
 function describeElection(snapshot: ClusterSnapshot): Caption | null {
-  const { situation, servers, explanations } = snapshot;
+  const { situation, servers } = snapshot;
   if (situation.kind === 'isolated') return null;
   if (situation.kind === 'leaderAway') {
     const { leader } = situation;
@@ -81,13 +81,13 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
   const leaders = servers.filter(({ state }) => state === 'LEADING');
   if (situation.kind === 'elected' && leaders.length === 1) {
     const { leader } = situation;
-    if (leader.history.cause?.kind === 'reconfigured') return null;
+    if (leader.facts.cause?.kind === 'reconfigured') return null;
     return {
       topic: 'electing',
       leader: leader.sid,
       title: `Server ${leader.sid} has won the election, and is waiting for its followers.`,
       why: explainWinning(leader, snapshot),
-      comparison: findElection(explanations, leader.sid, null),
+      comparison: leader.facts.election,
     };
   }
   const voting = servers.filter(({ state, kind }) => state === 'LOOKING' && kind === 'participant');
@@ -95,7 +95,7 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
     topic: 'electing',
     title: 'The servers are electing a leader.',
     why: explainVoting(voting, snapshot),
-    comparison: compareCandidates(explanations, sidsOf(voting)),
+    comparison: compareCandidates(voting),
     reasons: reasonsOf(voting),
   };
 }

@@ -1,11 +1,6 @@
 /** The four phases of a slowed election or rejoin. Each keeps its result until the next news. Pure. */
 
-import {
-  findLastCatchUp,
-  listAttempt,
-  methodOf,
-  type SyncChosen,
-} from '../../snapshot/attempts.ts';
+import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
 import { findSlowMotionStep, type Stage, STAGES, type Step } from './slowMotionStep.ts';
@@ -26,7 +21,7 @@ const REJOIN: Labels = { ...ELECTION, vote: 'Ask', epoch: 'Epoch' };
 /** Null outside slow motion, and if the latest news is something else. */
 export function listPhases(snapshot: ClusterSnapshot): readonly PhaseResult[] | null {
   const step = findSlowMotionStep(snapshot);
-  const labels = step === null ? labelNews(snapshot) : labelStep(step, snapshot);
+  const labels = step === null ? labelNews(snapshot) : labelStep(step);
   const current = step === null ? STAGES.length : STAGES.indexOf(step.stage);
   return (
     labels &&
@@ -39,14 +34,14 @@ export function listPhases(snapshot: ClusterSnapshot): readonly PhaseResult[] | 
   );
 }
 
-function labelStep(step: Step, snapshot: ClusterSnapshot): Labels {
+function labelStep(step: Step): Labels {
   switch (step.kind) {
     case 'ownVotes':
     case 'changedVote':
       return ELECTION;
     case 'won':
     case 'synchronizing':
-      return labelElection(step.leader, snapshot);
+      return labelElection(step.leader);
     case 'asking':
       return REJOIN;
     case 'found':
@@ -61,32 +56,26 @@ function labelNews(snapshot: ClusterSnapshot): Labels | null {
   const { news } = picture;
   if (room?.isSlowed !== true || leader === null || phase.kind !== 'settled') return null;
   if (news?.kind === 'election')
-    return leader.picture?.role?.wasSlowed === true ? labelElection(leader, snapshot) : null;
-  const sync = findLastCatchUp(leader, snapshot);
+    return leader.picture?.role?.wasSlowed === true ? labelElection(leader) : null;
+  const sync = leader.facts.catchUp;
   const learner = servers.find(({ sid, serving }) => serving && sid === Number(sync?.learner));
   const isNews = news?.kind === 'healed' || (news?.kind === 'server' && news.sid === learner?.sid);
   return isNews && learner?.picture?.role?.wasSlowed === true ? labelRejoin(leader, sync) : null;
 }
 
-function labelElection(leader: SnapshotServer, snapshot: ClusterSnapshot): Labels {
-  const events = listAttempt(leader, snapshot);
-  const epoch = events.findLast((event) => event.type === 'epochProposed')?.epoch;
-  const methods = events.flatMap((event) =>
-    event.type === 'syncChosen' && snapshot.membership.isVoter(event.learner)
-      ? methodOf(event)
-      : [],
-  );
+function labelElection(leader: SnapshotServer): Labels {
+  const { proposedEpoch: epoch, syncMethods: methods } = leader.facts;
   return {
     ...ELECTION,
     vote: `Vote: server ${leader.sid}`,
-    ...(epoch !== undefined && { epoch: `Epoch ${epoch}` }),
-    ...(methods.length > 0 && { sync: [...new Set(methods)].join(', ') }),
+    ...(epoch !== null && { epoch: `Epoch ${epoch}` }),
+    ...(methods.length > 0 && { sync: methods.join(', ') }),
   };
 }
 
-const labelRejoin = ({ sid, epoch }: SnapshotServer, sync?: SyncChosen): Labels => ({
+const labelRejoin = ({ sid, epoch }: SnapshotServer, sync: SyncChosen | null = null): Labels => ({
   ...REJOIN,
   vote: `Found server ${sid}`,
   ...(epoch !== null && { epoch: `Epoch ${epoch}` }),
-  ...(sync !== undefined && { sync: methodOf(sync) }),
+  ...(sync !== null && { sync: methodOf(sync) }),
 });

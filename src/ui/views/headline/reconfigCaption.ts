@@ -2,7 +2,7 @@
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import type { Caption } from './caption.ts';
-import { formatQuorum, formatTally, Membership } from '../../../events/membership.ts';
+import { formatQuorum, formatTally, type Membership } from '../../../events/membership.ts';
 import type { Explanation } from '../../../events/text/reasons.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
@@ -20,8 +20,8 @@ const WHY_BOTH =
 export const WHY_HANDOVER =
   'A leader that loses its vote or its address names a successor when it commits the change (COMMITANDACTIVATE), so no election is needed. The successor starts a new epoch, and serves clients once a quorum of the new voters has synced with it.';
 
-const lastReportOf = (sid: number, { explanations }: ClusterSnapshot): Explanation | undefined =>
-  explanations.findLast((each) => each.sid === sid && each.record.event.type === 'membership');
+const lastReportOf = (sid: number, { picture }: ClusterSnapshot): Explanation | undefined =>
+  picture.facts.reconfig.reports.get(sid);
 
 /** Describes the change that the leader has proposed and not yet committed. */
 export function pendingChange(leader: Voter, snapshot: ClusterSnapshot): ChangeRemark | null {
@@ -61,47 +61,28 @@ function changeText(old: Membership, next: Membership, leader: number): string {
 
 /** Describes the last change of voters, until a server starts or a leader is elected. */
 export function recentChange(leader: Voter, snapshot: ClusterSnapshot): ChangeRemark | null {
-  const { membership, explanations } = snapshot;
+  const { membership, picture } = snapshot;
   if (membership.next !== null || ignoresMajority(snapshot)) return null;
-  const joint = explanations
-    .flatMap(({ record: { event } }) =>
-      event.type === 'membership' ? (Membership.reportedIn(event) ?? []) : [],
-    )
-    .find((reported) => reported.nextVoters?.version === membership.version);
-  const activations = explanations.filter(
-    ({ record: { event } }) =>
-      event.type === 'membership' && event.active.version === membership.version,
-  );
-  const report = activations.find(({ sid }) => sid === leader.sid) ?? activations[0];
-  if (joint === undefined || report === undefined) return null;
-  const isOld = explanations
-    .slice(explanations.indexOf(report))
-    .some(
-      ({ sid, record: { event } }) =>
-        event.type === 'state' &&
-        (sid === leader.sid ? event.cause.kind !== 'reconfigured' : event.cause.kind === 'started'),
-    );
-  if (isOld) return null;
-  const commit = explanations.findLast(
-    ({ record: { event } }) => event.type === 'committed' && event.zxid === membership.version,
-  );
+  const { change, startIndex } = picture.facts.reconfig;
+  if (change?.joint.next?.version !== membership.version) return null;
+  const { joint, commit, activations } = change;
+  const activation = activations.find(({ report }) => report.sid === leader.sid) ?? activations[0];
+  if (activation === undefined || startIndex > activation.index) return null;
+  const isSuccessor = leader.facts.roleIndex > activation.index;
+  if (isSuccessor && leader.facts.cause?.kind !== 'reconfigured') return null;
   const event = commit?.record.event;
   const count =
     event?.type === 'committed'
       ? formatTally(joint, event.supporters)
       : `at least ${formatQuorum(joint)}`;
   const why = `The change committed after ${count} had acknowledged it, which is a majority of each. From now on, a quorum is ${formatQuorum(membership)}.`;
-  const { cause, reason } = leader.history;
-  const isSuccessor =
-    cause?.kind === 'reconfigured' &&
-    explanations.indexOf(reason ?? report) > explanations.indexOf(report);
   return {
     detail:
       membership.voterCount === 1
         ? 'It is now the only voter.'
         : `The voters are now ${serverList(membership.voters)}.`,
     why: isSuccessor ? `${why} ${WHY_HANDOVER}` : why,
-    reasons: [commit ?? [], report].flat(),
+    reasons: [commit ?? [], activation.report].flat(),
   };
 }
 
@@ -139,7 +120,7 @@ export function twoLeadersCaption(leader: Voter, snapshot: ClusterSnapshot): Cap
     detail,
     topic: 'leading',
     why: `${votersOf(leader)} ${votersOf(rival)} These majorities need not share a server, so both leaders can commit writes.`,
-    reasons: [leader, rival].flatMap(({ history }) => history.reason ?? []),
+    reasons: [leader, rival].flatMap(({ facts }) => facts.reason ?? []),
   };
 }
 
@@ -151,7 +132,7 @@ export function handoverCaption(
   const { membership } = snapshot;
   if (membership.version === 0n || voting.some(({ state }) => state === 'LOOKING')) return null;
   const former = voting
-    .map(({ history }) => history.leader)
+    .map(({ facts }) => facts.leader)
     .find((sid) => sid !== null && !membership.isVoter(sid));
   if (former === undefined || former === null) return null;
   const title = `Server ${former} is no longer a voter.`;

@@ -5,7 +5,7 @@
 
 import { isCounted } from '../../../events/state/ballotBox.ts';
 import { bestFirst } from '../../../events/text/candidates.ts';
-import { findSync, findVote, listAttempt, type SyncChosen } from '../../snapshot/attempts.ts';
+import type { SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { endOf, type SnapshotServer } from '../../snapshot/servers.ts';
 
@@ -32,23 +32,23 @@ export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
   if (servers.filter(({ state }) => state === 'LEADING').length > 1) return null;
   if (situation.kind === 'leading') return findLearnerStep(situation.leader, snapshot);
   if (phase.kind !== 'electing') return null;
-  if (situation.kind === 'electing') return findVoteStep(situation.voting, snapshot);
-  if (situation.kind === 'elected') return findLeaderStep(situation.leader, snapshot);
+  if (situation.kind === 'electing') return findVoteStep(situation.voting);
+  if (situation.kind === 'elected') return findLeaderStep(situation.leader);
   if (situation.kind !== 'leaderAway') return null;
   // Its connections have closed, so its followers vote already, and the news of that is on its way.
   const { leader, followers } = situation;
   const hasClosed = leader.condition === 'down' && endOf(leader) !== 'poweredOff';
-  return hasClosed && followers.every(({ serving, history }) => serving || history.isSynced)
+  return hasClosed && followers.every(({ serving, facts }) => serving || facts.isSynced)
     ? { kind: 'ownVotes', stage: 'vote', focus: leader.sid, voters: followers }
     : null;
 }
 
-function findVoteStep(voters: readonly SnapshotServer[], snapshot: ClusterSnapshot): Step | null {
+function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
   // A leader that was removed names its successor, and nobody votes.
-  if (voters.every(({ history }) => history.cause?.kind === 'reconfigured')) return null;
+  if (voters.every(({ facts }) => facts.cause?.kind === 'reconfigured')) return null;
   const casts = voters.flatMap((voter) => {
-    const vote = findVote(voter, snapshot);
-    return vote !== undefined && isCounted(vote) ? { sid: voter.sid, vote } : [];
+    const { vote } = voter.facts;
+    return vote !== null && isCounted(vote) ? { sid: voter.sid, vote } : [];
   });
   // Votes arrive within milliseconds of each other, and on the way to the best candidate a server may back another.
   const [best] = casts.map(({ vote }) => vote).sort(bestFirst);
@@ -57,9 +57,9 @@ function findVoteStep(voters: readonly SnapshotServer[], snapshot: ClusterSnapsh
   return { kind: hasChanged ? 'changedVote' : 'ownVotes', stage: 'vote', focus, voters };
 }
 
-function findLeaderStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Step | null {
-  if (leader.history.cause?.kind === 'reconfigured') return null;
-  return listAttempt(leader, snapshot).some(({ type }) => type === 'syncChosen')
+function findLeaderStep(leader: SnapshotServer): Step | null {
+  if (leader.facts.cause?.kind === 'reconfigured') return null;
+  return leader.facts.syncMethods.length > 0
     ? { kind: 'synchronizing', stage: 'sync', focus: leader.sid, leader }
     : { kind: 'won', stage: 'epoch', focus: leader.sid, leader };
 }
@@ -67,9 +67,8 @@ function findLeaderStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Step
 /** The leader serves, but a learner does not until UPTODATE has arrived. */
 function findLearnerStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Step | null {
   const { phase, servers, reaches } = snapshot;
-  const follows = ({ state, history }: SnapshotServer): boolean =>
-    (state === 'FOLLOWING' || state === 'OBSERVING') &&
-    (history.leader ?? leader.sid) === leader.sid;
+  const follows = ({ state, facts }: SnapshotServer): boolean =>
+    (state === 'FOLLOWING' || state === 'OBSERVING') && (facts.leader ?? leader.sid) === leader.sid;
   const isFinishing = (one: SnapshotServer): boolean =>
     (one.isSelf || one.kind === 'participant') &&
     !one.serving &&
@@ -84,8 +83,8 @@ function findLearnerStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Ste
   const about = { focus: joiner.sid, leader };
   if (joiner.state === 'LOOKING') return { ...about, kind: 'asking', stage: 'vote' };
   if (!follows(joiner)) return null;
-  const sync = findSync(joiner, snapshot);
-  return sync === undefined
+  const { sync } = joiner.facts;
+  return sync === null
     ? { ...about, kind: 'found', stage: 'epoch' }
     : { ...about, kind: 'catchingUp', stage: 'sync', sync };
 }
@@ -94,15 +93,15 @@ function findLearnerStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Ste
 function isPartOfElection(
   learner: SnapshotServer,
   leader: SnapshotServer,
-  { explanations, picture }: ClusterSnapshot,
+  { picture }: ClusterSnapshot,
 ): boolean {
   if (picture.news?.kind === 'election' && learner.picture?.hasJustStarted === false) return true;
-  const findLast = (server: SnapshotServer, type: 'state' | 'established'): number =>
-    explanations.findLastIndex(
-      ({ sid, record }) => sid === server.sid && record.event.type === type,
-    );
-  const [won, established] = [findLast(leader, 'state'), findLast(leader, 'established')];
-  const hasDecided = learner.history.cause !== null && 'vote' in learner.history.cause;
-  if (won < 0 || !hasDecided || learner.history.isSynced) return false;
-  return established < won || findLast(learner, 'state') < established;
+  const { roleIndex, establishedIndex, state } = leader.facts;
+  const hasDecided = learner.facts.cause !== null && 'vote' in learner.facts.cause;
+  if (state === null || !hasDecided || learner.facts.isSynced) return false;
+  return (
+    state === 'LOOKING' ||
+    establishedIndex < roleIndex ||
+    learner.facts.roleIndex < establishedIndex
+  );
 }

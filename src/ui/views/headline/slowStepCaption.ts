@@ -2,8 +2,8 @@
 
 import { describeSync, explainLooking } from '../../../events/replay/stepWords.ts';
 import { isCounted } from '../../../events/state/ballotBox.ts';
-import { compareCandidates, findElection } from '../../../events/text/candidates.ts';
-import { findVote, methodOf } from '../../snapshot/attempts.ts';
+import { compareCandidates } from '../../../events/text/candidates.ts';
+import { methodOf } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
@@ -16,14 +16,14 @@ import { findSlowMotionStep, type Step } from './slowMotionStep.ts';
 export function describeSlowStep(snapshot: ClusterSnapshot): Caption | null {
   const step = findSlowMotionStep(snapshot);
   if (step === null || describeRemedy(snapshot) !== null) return null;
-  const { explanations, servers } = snapshot;
+  const { servers } = snapshot;
   if ('voters' in step) {
     return {
       topic: 'electing',
       ...(step.kind === 'ownVotes'
         ? describeOwnVotes(step.voters, snapshot)
         : describeChangedVote(step.voters, step.focus)),
-      comparison: compareCandidates(explanations, sidsOf(step.voters)),
+      comparison: compareCandidates(step.voters),
       reasons: reasonsOf(step.voters),
     };
   }
@@ -40,11 +40,11 @@ type Words = Pick<Caption, 'title' | 'why' | 'comparison'>;
 
 function describeOwnVotes(voters: readonly SnapshotServer[], snapshot: ClusterSnapshot): Words {
   const hasLostDisk = voters.some((voter) => {
-    const vote = findVote(voter, snapshot);
-    return vote !== undefined && !isCounted(vote);
+    const { vote } = voter.facts;
+    return vote !== null && !isCounted(vote);
   });
   const causes = new Set(
-    voters.map(({ history }) => explainLooking(history.cause ?? undefined, sidsOf(voters))),
+    voters.map(({ facts }) => explainLooking(facts.cause ?? undefined, sidsOf(voters))),
   );
   const [cause] = causes.size === 1 ? causes : [explainLooking(undefined, [])];
   return {
@@ -76,7 +76,7 @@ function describeWithLeader(
       return {
         title: `Server ${focus} wins: a new epoch begins.`,
         why: `${explainWinning(leader, snapshot)} A server that accepts the epoch (LEADERINFO) refuses any earlier leader.`,
-        comparison: findElection(snapshot.explanations, focus, null),
+        comparison: leader.facts.election,
       };
     case 'synchronizing':
       return {

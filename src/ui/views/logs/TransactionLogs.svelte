@@ -84,15 +84,11 @@
   );
 
   const quietSessions = $derived(
-    new QuietSessions(cluster.timeline.labels, logs, cluster.explanations),
+    new QuietSessions(cluster.timeline.labels, logs, cluster.picture.facts),
   );
 
-  function leaderOf(epoch: bigint): bigint | null {
-    const start = cluster.explanations.findLast(
-      ({ record: { event } }) => event.type === 'established' && event.epoch === epoch,
-    );
-    return start?.record.sid ?? null;
-  }
+  const leaderOf = (epoch: bigint): number | null =>
+    cluster.picture.facts.epochs.findLast((each) => each.epoch === epoch)?.leader ?? null;
 
   /** The labels of the newest transactions may still arrive, so these keep their columns. */
   function kindOf(zxid: Zxid): GroupKind | null {

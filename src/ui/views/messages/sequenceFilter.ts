@@ -50,8 +50,6 @@ export function filterRows(timeline: Timeline, filter: SequenceFilter): readonly
   });
 }
 
-/** Earlier explanations are not searched for the elections and SNAPs that a session decided. */
-const EXPLANATION_COUNT = 1_000;
 const ABOUT_ONE_TXN: ReadonlySet<MessageKind> = new Set(['proposal', 'ack', 'commit']);
 
 function withoutQuietSessions(timeline: Timeline): readonly TimelineRow[] {
@@ -59,7 +57,7 @@ function withoutQuietSessions(timeline: Timeline): readonly TimelineRow[] {
   const quiet = new QuietSessions(
     labels,
     [...timeline.logsAt(Infinity).logs.values()],
-    timeline.reasonsUntil(Infinity, EXPLANATION_COUNT),
+    timeline.pictureAt(Infinity).facts,
   );
   const sessionTxns = [...new Set(rows.map(findTxn))].filter(
     (zxid): zxid is Zxid => zxid !== null && labels.isSession(zxid),

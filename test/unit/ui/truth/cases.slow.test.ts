@@ -406,14 +406,7 @@ test('a new leader that has lost its supporter counts down initLimit, and then s
   // Server 1 closes after it has stored the new epoch, and before it has said so. Its later ACKEPOCH does not count.
   await room.fault(1, 'disk 1 slow');
   room.close(2);
-  while (
-    !leader
-      .read()
-      .snapshot.explanations.some(
-        ({ record: { event } }) => event.type === 'epochProposed' && event.epoch === 2n,
-      )
-  )
-    await room.room.run(1);
+  while (leader.read().picture.facts.of(3).proposedEpoch !== 2n) await room.room.run(1);
   await room.room.run(15);
   room.close(1);
   await room.open(1);

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { chooseLearner, METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
-import type { SyncMethod } from '../../../../src/ui/snapshot/attempts.ts';
+import type { SyncMethod } from '../../../../src/events/state/serverFacts.ts';
 import { sampleSize } from '../../seed.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';
 import type { WatchedRoom } from './watchedRoom.ts';

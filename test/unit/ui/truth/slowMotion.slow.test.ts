@@ -213,7 +213,7 @@ test('a server that returns on left-over votes is said to be back', async () => 
   await room.open(2);
   await room.settle();
   const { snapshot, headline } = room.page(1).read();
-  expect(snapshot.servers[1]?.history.cause?.kind).toBe('elected');
+  expect(snapshot.servers[1]?.facts.cause?.kind).toBe('elected');
   expect(headline).toContain('Server 2 caught up by DIFF. It received the write to /missed.');
 });
 
@@ -236,7 +236,10 @@ test.each(MOMENTS_MS)(
     const headlines = follow(room.page(1), ({ headline, caption }) => `${headline} ${caption.why}`);
     room.close(5);
     await room.settle();
-    const sentences = room.page(1).screen.snapshot.explanations.map(({ sentence }) => sentence);
+    const sentences = room
+      .page(1)
+      .timeline.reasonsUntil(Infinity)
+      .map(({ sentence }) => sentence);
     expect([...headlines, ...sentences].join('\n')).not.toMatch(/leader, server 5/);
     expect(headlines.join('\n')).toContain('could not join server 5');
   },
