@@ -22,6 +22,7 @@ import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
 import { parseSeatLink } from './pages/room/seatLink.ts';
 import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.ts';
 import { viewsLoader } from './pages/room/viewsLoader.svelte.ts';
+import { markRoomOpen } from './base/util/openRooms.ts';
 import { rememberRoom } from './base/util/recentRooms.ts';
 import { mayKeepData } from './base/util/siteData.ts';
 
@@ -90,6 +91,7 @@ async function runInTab(
   if (isNewRoom) history.replaceState(null, '');
   acceptGuests(page.server);
   rememberRoom(page.server.shareUrl, Date.now());
+  markRoomOpen(page.server.shareUrl);
 }
 
 /** A frame renders nothing. Its parent page shows the server like any other. */

@@ -14,6 +14,8 @@
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
   import { listSkipTargets } from './skipTargets.svelte.ts';
+  import { isRoomOpen } from '../util/openRooms.ts';
+  import Notice from '../design/Notice.svelte';
 
   interface Props {
     page: PageName | 'room' | null;
@@ -62,13 +64,27 @@
   const target = $derived(keepsOpen ? ('_blank' as const) : undefined);
   const isInRoom = (name: string): boolean => keepsOpen && name === page;
   const navItems: readonly MenuItem[] = $derived([
-    ...PAGES.filter(({ name }) => !isInRoom(name)).map(({ label, href }) => ({
-      label,
-      href,
-      target,
-    })),
+    ...PAGES.filter(({ name }) => !isInRoom(name)).map(({ name, label, href }) =>
+      name === 'room' ? { label, onselect: () => void goToRoom() } : { label, href, target },
+    ),
     'separator',
   ]);
+
+  let isRoomElsewhere = $state(false);
+
+  /** A room's link would start one more server, or revive the one that a presenter has just closed. */
+  async function goToRoom(): Promise<void> {
+    const url = listRecentRooms()[0]?.url;
+    isRoomElsewhere = url !== undefined && (await isRoomOpen(url));
+    if (!isRoomElsewhere) open(url ?? roomUrl, target ?? '_self');
+  }
+
+  function onRoomClick(event: MouseEvent): void {
+    // These keys ask for a new tab or window.
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    void goToRoom();
+  }
 </script>
 
 <div class={['shell', { fillsWindow }]}>
@@ -93,6 +109,7 @@
               href={isInRoom(name) ? undefined : href}
               {target}
               aria-current={name === page ? 'page' : undefined}
+              onclick={name === 'room' && !isInRoom(name) ? onRoomClick : undefined}
               data-testid="to-{name}"
             >
               {label}
@@ -106,6 +123,21 @@
         <SettingsMenu items={isNavInMenu ? [...navItems, ...menuItems] : menuItems} />
       </div>
     </header>
+    {#if isRoomElsewhere}
+      <div class="elsewhere">
+        <Notice
+          role="alert"
+          ondismiss={() => (isRoomElsewhere = false)}
+          data-testid="room-elsewhere"
+        >
+          Your room is running in another tab of this browser. Switch to that tab, or <a
+            href={listRecentRooms()[0]?.url}
+          >
+            start another server here
+          </a>.
+        </Notice>
+      </div>
+    {/if}
   {/if}
   <main>
     {#if heading !== undefined}<h1 class="visually-hidden">{heading}</h1>{/if}
@@ -114,6 +146,16 @@
 </div>
 
 <style>
+  .elsewhere {
+    position: fixed;
+    z-index: 20;
+    inset: 3.75rem var(--space-3) auto;
+    max-width: 28rem;
+    border-radius: 0.625rem;
+    background: var(--surface);
+    box-shadow: var(--shadow);
+  }
+
   .shell,
   main {
     display: flex;

@@ -44,7 +44,7 @@ export function forgetRoom(url: string): void {
   writeVisits(readVisits().filter((visit) => !isSameRoom(visit.url, url)));
 }
 
-const parseRoomId = (url: string): string => ROOM_URL.exec(url)?.[1] ?? '';
+export const parseRoomId = (url: string): string => ROOM_URL.exec(url)?.[1] ?? '';
 const isSameRoom = (one: string, other: string): boolean => parseRoomId(one) === parseRoomId(other);
 const rankRights = (url: string): number => RIGHTS.findLastIndex((part) => url.includes(part));
 
