@@ -49,7 +49,7 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     sessions: report?.sessions && readSessions(report.sessions),
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
-    epoch: report?.epoch === undefined ? null : epoch(BigInt(`0x${report.epoch}`)),
+    epoch: report?.epoch === undefined ? null : epoch(readLong(report.epoch)),
   }) satisfies Record<Exclude<keyof ReportedStatus, 'outline'>, unknown>;
 
 /**
@@ -81,9 +81,11 @@ const readSessions = ({ count, connected, dropped, pages }: SessionsReport): Ser
   pages: pages?.map(({ id, tab }) => ({ id: sessionIdOf(id), tab })),
 });
 
-const sessionIdOf = (hex: string): SessionId => sessionId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
+const readLong = (hex: string): bigint => BigInt.asIntN(64, BigInt(`0x${hex}`));
+
+const sessionIdOf = (hex: string): SessionId => sessionId(readLong(hex));
 
 const hexOf = (value: Zxid | Epoch | SessionId): string => BigInt.asUintN(64, value).toString(16);
 
 const zxidOf = (hex: string | undefined): Zxid | null =>
-  hex === undefined ? null : zxid(BigInt.asIntN(64, BigInt(`0x${hex}`)));
+  hex === undefined ? null : zxid(readLong(hex));

@@ -1,7 +1,6 @@
 <!-- Opens a data directory as a new room, or restores it in place after showing what it would replace and what that does to the ensemble. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { zxidToString } from '../../../core/wire/ids.ts';
   import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
   import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import Dialog from '../../base/design/Dialog.svelte';
@@ -16,6 +15,7 @@
   import { RestoreState } from './restoreState.svelte.ts';
   import type { StorageState } from './storageState.svelte.ts';
   import { sumBytes } from './storedFiles.ts';
+  import { zxidText } from '../../../events/text/zxidText.ts';
 
   interface Props {
     storage: StorageState;
@@ -39,7 +39,7 @@
     if (plan === null || restored === null) return [];
     const { files = [], currentEpoch, acceptedEpoch } = storage.listing ?? {};
     return [
-      ['Last zxid', zxidToString(status.zxid), zxidToString(restored.zxid)],
+      ['Last zxid', zxidText(status.zxid), zxidText(restored.zxid)],
       ['currentEpoch', currentEpoch ?? 'none', String(restored.currentEpoch)],
       ['acceptedEpoch', acceptedEpoch ?? 'none', String(restored.acceptedEpoch)],
       ['Files', String(files.length), String(plan.fileCount)],

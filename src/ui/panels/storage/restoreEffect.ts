@@ -1,8 +1,9 @@
 /** Predicts what restoring one server's data does to its ensemble. Pure. */
 
-import { epochOf, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
+import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import type { RestoredServerState } from '../../../inspect/data/restorePlan.ts';
 import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
+import { zxidText } from '../../../events/text/zxidText.ts';
 
 export interface RestoreEffect {
   /**
@@ -72,7 +73,7 @@ function effectOnEnsemble(
     };
   }
   const { sid, zxid } = newest;
-  const positions = `The restored log ends at ${zxidToString(restored.zxid)} (epoch ${restored.currentEpoch}), and server ${sid} is at ${zxidToString(zxid)}.`;
+  const positions = `The restored log ends at ${zxidText(restored.zxid)} (epoch ${restored.currentEpoch}), and server ${sid} is at ${zxidText(zxid)}.`;
   // The other server's currentEpoch is not reported, but it is at least the epoch of its last transaction.
   const otherEpoch = newest.serving && status.serving ? status.epoch : epochOf(zxid);
   // The same comparison as between votes.
@@ -111,7 +112,7 @@ function effectOnEnsemble(
 
 function describeLoss(restored: Zxid, current: Zxid): string {
   if (restored === current) return 'The last zxid stays the same.';
-  const [from, to] = [zxidToString(current), zxidToString(restored)];
+  const [from, to] = [zxidText(current), zxidText(restored)];
   return restored < current
     ? `It goes back from ${from} to ${to}: every write since is lost.`
     : `It goes from ${from} to ${to}. Current data that is not in these files is lost.`;

@@ -88,7 +88,7 @@
   {#snippet roundOrEpoch()}
     {#if role === 'LOOKING' && round !== null}<span class="round muted" data-testid="round">
         round {round}
-      </span>{:else if role !== null && epoch !== null}<span class="round muted">
+      </span>{:else if role !== null && epoch !== null && epoch >= 0n}<span class="round muted">
         epoch {epoch}
       </span>{/if}
   {/snippet}
