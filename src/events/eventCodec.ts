@@ -85,6 +85,8 @@ const sessions = shape<ServerSessions>({
   pages: maybe(listOf(shape({ id: sessionField, tab: whole }))),
 });
 const seat = shape<SeatView>({
+  isWatcher: maybe(flag),
+  isSlowed: maybe(flag),
   kind: oneOf('participant', 'observer'),
   disk: oneOf('none', 'here', 'elsewhere', 'unknown'),
   presence: oneOf('absent', 'here', 'closed', 'crashed', 'silent', 'cutOff'),

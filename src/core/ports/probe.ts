@@ -558,6 +558,10 @@ export interface SeatView extends KnownStatus {
   /** The leader that it reports. */
   readonly leader?: number | undefined;
   readonly kind: 'participant' | 'observer';
+  /** An observer whose invite link may only watch. */
+  readonly isWatcher?: boolean | undefined;
+  /** Only on the recording tab's own seat: the room's slow motion is in effect. */
+  readonly isSlowed?: boolean | undefined;
   /** Where the seat's data is: nowhere yet, in this browser, or in another one (or deleted). */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';

@@ -23,7 +23,14 @@ import type { Replay, ReplayStep, ReplaySubject } from './replay.ts';
 import { ReplayState } from './replayState.ts';
 import { findLeaderFoundKeys, findNoQuorumKeys, findWinKeys } from './resultSteps.ts';
 import { findConnectionKeys, findLoadKeys, selectStarts } from './startSteps.ts';
-import { buildSteps, type Excerpt, type KeyEvent, select, sidOf } from './stepBuilder.ts';
+import {
+  buildSteps,
+  type EntryOf,
+  type Excerpt,
+  type KeyEvent,
+  select,
+  sidOf,
+} from './stepBuilder.ts';
 import { durationText, note } from './stepText.ts';
 import { epochKey, joinedKey, reportKey, servingKey, syncKey } from './syncSteps.ts';
 import { findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
@@ -40,7 +47,9 @@ type Recording = Pick<Excerpt, 'timeline' | 'entries' | 'outages'>;
 
 /** Events after `seenMs` are left out, because the lab simulates ahead of what it has shown. */
 export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs = Infinity): Replay {
-  const entries = timeline.entries.slice(0, timeline.countAt(seenMs));
+  const seen = timeline.entries.slice(0, timeline.countAt(seenMs));
+  const actor = findActor(seen, subject);
+  const entries = seen.filter((entry) => !timeline.seats.concernsWatcher(entry, actor));
   const recording = { timeline, entries, outages: findOutages(entries) };
   const replay =
     subject.kind === 'write'
@@ -67,6 +76,23 @@ export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs =
     caveats,
   };
 }
+
+/** The server that joins, or that received the write from its client. It is drawn even if it is a watcher. 0 if there is none. */
+function findActor(entries: readonly Entry[], subject: ReplaySubject): number {
+  if (subject.kind !== 'write') return subject.kind === 'join' ? subject.sid : 0;
+  const proposed = findProposal(entries, subject.zxid, subject.atMs);
+  const [start] = proposed === undefined ? [] : findWriteEvents(entries, proposed);
+  return start === undefined ? 0 : sidOf(start);
+}
+
+const findProposal = (
+  entries: readonly Entry[],
+  zxid: Zxid,
+  byMs: number,
+): EntryOf<'proposed'> | undefined =>
+  select(entries, 'proposed').findLast(
+    ({ atMs, record }) => record.event.zxid === zxid && atMs <= byMs,
+  );
 
 const nearest = <Span extends { readonly fromMs: number }>(
   spans: readonly Span[],
@@ -328,9 +354,7 @@ function keepSyncedInView(steps: readonly ReplayStep[]): readonly ReplayStep[] {
 
 function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | null {
   const { timeline, entries, outages } = recording;
-  const proposed = select(entries, 'proposed').findLast(
-    ({ atMs, record }) => record.event.zxid === zxid && atMs <= byMs,
-  );
+  const proposed = findProposal(entries, zxid, byMs);
   if (proposed === undefined) return null;
   const leader = sidOf(proposed);
   const own = findWriteEvents(entries, proposed);

@@ -87,6 +87,8 @@ export class EnsemblePicture {
   write: WritePicture | null = null;
   /** The last proposal that neither opens nor closes a session. */
   lastWrite: Zxid | null = null;
+  /** The number of such proposals that are known in the epoch of `lastWrite`. */
+  writeCount = 0;
   news: News | null = null;
   facts = new EnsembleFacts();
   members: MembershipTracker;
@@ -157,6 +159,7 @@ export class EnsemblePicture {
     copy.facts = this.facts.copy();
     copy.lastWrite = this.lastWrite;
     copy.write = this.write;
+    copy.writeCount = this.writeCount;
     copy.muted = new Set(this.muted);
     copy.faults = this.faults;
     copy.timeouts = this.timeouts.copy();
@@ -173,7 +176,7 @@ export class EnsemblePicture {
     if (known !== undefined) known.isOutOfReach = false;
     this.news = newsAfter(this, record, this.#self);
     this.members.read(record);
-    if (why !== null) this.facts.read(why, this.membership);
+    if (why !== null && !this.#isWatchersTrouble(record)) this.facts.read(why, this.membership);
     this.timeouts.read(record);
     switch (event.topic) {
       case 'peer':
@@ -196,6 +199,9 @@ export class EnsemblePicture {
           event.txnType !== OpCode.createSession &&
           event.txnType !== OpCode.closeSession
         ) {
+          const isSameEpoch =
+            this.lastWrite !== null && epochOf(this.lastWrite) === epochOf(event.zxid);
+          this.writeCount = isSameEpoch ? this.writeCount + 1 : 1;
           this.lastWrite = event.zxid;
         }
         this.write = writeAfter(this.write, sid, event);
@@ -348,6 +354,13 @@ export class EnsemblePicture {
   get firstHeldMs(): number | null {
     const held = [...this.#cables.values()].filter(({ state }) => state === 'held');
     return held.length === 0 ? null : Math.min(...held.map(({ sinceMs }) => sinceMs));
+  }
+
+  /** A watcher's start and its bad network explain nothing about the other servers. */
+  #isWatchersTrouble({ sid, event }: ProbeRecord): boolean {
+    if (Number(sid) === this.#self || this.seats.get(Number(sid))?.isWatcher !== true) return false;
+    if (event.type === 'state') return event.cause.kind === 'started';
+    return event.type === 'presence' && (event.state === 'silent' || event.state === 'cutOff');
   }
 
   #readChange(sid: number, event: TxnEvent | PacketEvent): void {

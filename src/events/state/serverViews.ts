@@ -19,6 +19,8 @@ export interface ServerView {
   /** `participant` for an active voter. */
   readonly kind: SeatView['kind'];
   readonly standing: Standing;
+  /** A guest's observer that may only watch. The diagram has no card for it. */
+  readonly isWatcher: boolean;
   /** What the change in flight does to its vote. */
   readonly change: 'gainsVote' | 'losesVote' | null;
   /** The membership as this server knows it, which may be outdated. */
@@ -106,6 +108,7 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     isSelf,
     kind: isVoter ? 'participant' : 'observer',
     standing,
+    isWatcher: seat?.isWatcher === true && !isVoter && !willVote,
     change: willVote === isVoter ? null : willVote ? 'gainsVote' : 'losesVote',
     knownMembership: picture.members.knownTo(sid),
     presence,
@@ -115,7 +118,7 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,
     lastState: halt !== null || (isLost && !isSelf) ? state : null,
-    epoch: newest(server?.epoch, seat?.epoch),
+    epoch: newest(realEpoch(server?.epoch), realEpoch(seat?.epoch)),
     saved: newest(
       txnZxid(server?.loggedZxid),
       txnZxid(seat?.loggedZxid),
@@ -141,6 +144,10 @@ function presenceOf(
 /** Returns null unless the zxid belongs to a transaction. A new leader's zxid has counter 0 until the first write. */
 const txnZxid = (zxid: Zxid | null | undefined): Zxid | null =>
   zxid === null || zxid === undefined || zxid < 0n || counterOf(zxid) === 0n ? null : zxid;
+
+/** A server with an empty disk has epoch -1. */
+const realEpoch = (epoch: Epoch | null = null): Epoch | null =>
+  epoch !== null && epoch < 0n ? null : epoch;
 
 function newest<Id extends bigint>(...ids: readonly (Id | null | undefined)[]): Id | null {
   let best: Id | null = null;

@@ -23,6 +23,7 @@ import type { TxnLogs } from '../txns/txnLogs.ts';
 import type { ReportedTimeout, Timeout } from '../state/timeouts.ts';
 
 export type { Commit, Gap } from './timelineTracks.ts';
+import { SeatHistory } from './seatHistory.ts';
 
 /** A batch of events from one server. */
 export interface Batch {
@@ -66,11 +67,13 @@ export class Timeline {
   readonly isLab: boolean;
   readonly labels: TxnLabels;
   readonly initialMembership: Membership;
+  readonly seats: SeatHistory;
   readonly #reader: EntryReader;
   readonly #messages: TimelineMessages;
   readonly #tracks: TimelineTracks;
   #pending: Entry[] = [];
   #version = 0;
+  #notable: { readonly version: number; readonly entries: readonly Entry[] } | null = null;
   /** When a tab last reported that a server had left. */
   #departureMs = -Infinity;
 
@@ -81,6 +84,7 @@ export class Timeline {
     isLab = false,
   }: TimelineOptions) {
     this.self = self;
+    this.seats = new SeatHistory(self);
     this.isLab = isLab;
     this.initialMembership = membership;
     const messages = new TimelineMessages(self, isLab);
@@ -162,6 +166,16 @@ export class Timeline {
     return this.#tracks.explained;
   }
 
+  /** The explained entries that can be the room's news: all but those that concern the watchers of other tabs. */
+  get notable(): readonly Entry[] {
+    if (!this.seats.hasHadWatchers) return this.explained;
+    if (this.#notable?.version !== this.#version) {
+      const entries = this.explained.filter((entry) => !this.seats.concernsWatcher(entry));
+      this.#notable = { version: this.#version, entries };
+    }
+    return this.#notable.entries;
+  }
+
   /** The time range from the oldest stored event to the newest, or null if there are no events. */
   get span(): { readonly fromMs: number; readonly toMs: number } | null {
     this.#orderPending();
@@ -195,6 +209,7 @@ export class Timeline {
     if (batch.missedCount > 0) this.#reader.noteMissed(Number(batch.sid), batch.missedCount);
     for (const record of batch.records) {
       this.#tracks.epochStarts.read(record);
+      this.seats.read(record);
       const entry = this.#reader.read(record, this.#tracks.entries.length + this.#pending.length);
       if (entry !== null) this.#pending.push(entry);
     }
@@ -319,7 +334,8 @@ export class Timeline {
   /** The time of the next event or decision in that direction; null if there is none. */
   step(atMs: number, way: 'next' | 'back', by: keyof typeof STEP_STOPS): number | null {
     this.#orderPending();
-    const shows = STEP_STOPS[by];
+    const shows = (entry: Entry): boolean =>
+      STEP_STOPS[by](entry) && !this.seats.concernsWatcher(entry);
     const among = by === 'decision' ? this.#tracks.explained : this.#tracks.entries;
     const found =
       way === 'next'

@@ -11,6 +11,7 @@ import { findNextVoters } from '../membership/seats/rosterView.ts';
 import { readStatus } from '../membership/signalling/serverReport.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { RoomSession } from '../session/roomSession.ts';
+import type { RoomRight } from '../membership/invites/roomLink.ts';
 
 /** The others notice a departure a little sooner or later than this tab, so their links count only after this long. */
 const LINK_REPORT_LAG_MS = 4_000;
@@ -18,11 +19,13 @@ const LINK_REPORT_LAG_MS = 4_000;
 export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
+  readonly #right: RoomRight;
   /** Since when others have reported a link to each voter that this tab takes for gone. */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
 
-  constructor(sid: number, session: RoomSession) {
+  constructor(sid: number, session: RoomSession, right: RoomRight) {
+    this.#right = right;
     this.#sid = sid;
     this.#session = session;
   }
@@ -95,6 +98,7 @@ export class MemberList {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
       isSelf: true,
+      ...this.#markWatcher(this.#sid, this.#right !== 'watch'),
       presence: 'here',
       disk: 'here',
       ...own,
@@ -115,6 +119,7 @@ export class MemberList {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
       isSelf: false,
+      ...(member !== null && this.#markWatcher(sid, member.state.proof !== undefined)),
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
@@ -127,6 +132,11 @@ export class MemberList {
       clientCount: report?.clientCount ?? 0,
       link: member === null ? null : this.#session.links.linkTo(member.tab),
     };
+  }
+
+  #markWatcher(sid: number, hasProof: boolean): Pick<Member, 'isWatcher'> {
+    const isWatcher = !hasProof && this.#right !== 'unguarded' && this.#kindOf(sid) === 'observer';
+    return isWatcher ? { isWatcher } : {};
   }
 
   #kindOf(sid: number): Member['kind'] {

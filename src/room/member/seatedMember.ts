@@ -10,7 +10,7 @@ import type { RoomControl } from '../control/roomControl.ts';
 import type { SeatFaults } from '../control/seatFaults.ts';
 import { isInEffect } from '../control/roomSettings.ts';
 import type { Member, TabServerStatus } from '../membership/admin.ts';
-import type { RoomLink } from '../membership/invites/roomLink.ts';
+import { getRoomRight, type RoomLink } from '../membership/invites/roomLink.ts';
 import type { ClaimedSeat } from '../membership/seats/claimSeat.ts';
 import { formatRoomMembers } from '../membership/seats/roomMembership.ts';
 import type { ServerReport } from '../membership/signalling/messages.ts';
@@ -82,7 +82,7 @@ export class SeatedMember {
     this.superCredentials = `super:${platform.superPassword ?? newId(random)}`;
     const network = new PipeNetwork(0, (header, handler) => this.dial(header, handler), clock);
     this.clientWorld = { clock, network, random };
-    this.#members = new MemberList(sid, session);
+    this.#members = new MemberList(sid, session, getRoomRight(parts.link));
     this.eventSharing = this.#shareEvents();
     this.restoreGuard = new RestoreGuard(session.roster, clock);
     const zxid = (this.#newerZxid = this.restoreGuard.keptZxid);

@@ -34,6 +34,8 @@ export interface Member extends KnownStatus {
   readonly isSelf: boolean;
   /** Whether its invite link would allow it to vote. Only known for other tabs that are present. */
   readonly mayVote?: boolean | undefined;
+  /** An observer that announces no voting proof, in a room with rights. Only for display, because the proof is not verified. */
+  readonly isWatcher?: boolean | undefined;
   /**
    * Where this seat's disk is: not created yet, in this browser, or in another browser (or deleted). It is `unknown` if
    * nobody here knows of a disk, but those who could give out the seat are away.

@@ -31,6 +31,9 @@ import { assessHealth, type Circumstances, type RoomHealth } from './roomHealth.
 import { readReports, type Reports, type RoomInput } from './roomReports.ts';
 import { describeServers, isUp, type Scene, type SnapshotServer } from './servers.ts';
 import { classify, type Situation } from './situation.ts';
+import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/slowMotion.ts';
+
+type LeaderWait = Timeout & { readonly sid: number };
 
 export interface ClusterSnapshot {
   readonly scene: Scene;
@@ -47,6 +50,10 @@ export interface ClusterSnapshot {
   readonly hasQuorum: boolean;
   readonly situation: Situation;
   readonly phase: Phase;
+  /** A room's slow motion is in effect. */
+  readonly isSlowed: boolean;
+  /** In a room: a new leader that has waited a while for its supporters, and steps down at this timeout. */
+  readonly stalledLeader: LeaderWait | null;
   /** The details: votes, connections, timeouts, faults and the latest news. */
   readonly picture: EnsemblePicture;
   readonly txnLogs: TxnLogs;
@@ -62,22 +69,20 @@ export interface RoomFacts {
   readonly members: readonly Member[];
   readonly faults: readonly RoomFault[];
   readonly slowMotion: SlowMotion;
-  /** Slow motion is in effect. */
-  readonly isSlowed: boolean;
   readonly circumstances: Circumstances;
   readonly health: RoomHealth;
   /** `health`, if the user should hear of it now. Null while the room may still recover by itself. */
   readonly advice: RoomHealth | null;
   /** This tab's server serves, and gets every committed write. */
   readonly isCurrent: boolean;
-  /** A new leader that has waited a while for its supporters, and steps down at this timeout. */
-  readonly stalledLeader: (Timeout & { readonly sid: number }) | null;
   readonly progress: ActionProgress | null;
   /** When a wait ends, so that the snapshot must be built again even if nothing else changes. */
   readonly expiresMs: number;
   /** For the next snapshot. */
   readonly reports: Reports;
   readonly unsettledMs: number | null;
+  /** Since when a quorum has run without a leader, while a link between voters has a fault. */
+  readonly obstructedMs: number | null;
 }
 
 export type RoomSnapshot = ClusterSnapshot & { readonly room: RoomFacts };
@@ -91,11 +96,21 @@ export interface Moment {
   readonly isBeforeJoining?: boolean;
 }
 
+interface Live {
+  readonly reports: Reports;
+  readonly picture: EnsemblePicture;
+  readonly isSlowed: boolean;
+  readonly nowMs: number;
+}
+
 /** A server that has found no leader for this long needs more than an election. */
 const ADVICE_DELAY_MS = 4_000;
 /** Each step of starting an epoch takes one round trip. */
 const STALL_MS = 2_500;
 const SLOW_MOTION_FACTOR = 2;
+/** A room's `initLimit`: ten ticks of two seconds. */
+const INIT_LIMIT_MS = 20_000;
+const SLOW_FAILOVER_MS = 2 * SLOW_VOTE_MS + 6 * SLOW_MESSAGE_MS;
 
 /** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
 const MAJORITY_RULES: readonly RuleId[] = [
@@ -113,11 +128,7 @@ export const ignoresMajority = ({ disabledRule }: Pick<ClusterSnapshot, 'disable
 export function buildSnapshot(
   timeline: Timeline,
   { scene, atMs, self, isBeforeJoining = false }: Moment,
-  live: {
-    readonly reports: Reports;
-    readonly picture: EnsemblePicture;
-    readonly nowMs: number;
-  } | null = null,
+  live: Live | null = null,
 ): ClusterSnapshot {
   const [picture, txnLogs] = [live?.picture ?? timeline.pictureAt(atMs), timeline.logsAt(atMs)];
   const reports = live?.reports ?? null;
@@ -129,7 +140,14 @@ export function buildSnapshot(
   const reaches: Reaches = (one, other) =>
     picture.cable(one, other) !== 'held' && picture.cable(other, one) !== 'held';
   const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
-  const servers = describeServers(serverViews(picture, { self }), sources);
+  // A watcher without a seat has left, or this tab has not met it yet.
+  const views = serverViews(picture, { self }).filter(
+    ({ sid }) =>
+      picture.seats.has(sid) ||
+      membership.allVoters.includes(sid) ||
+      !timeline.seats.isWatcher(sid, atMs),
+  );
+  const servers = describeServers(views, sources);
   const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));
   const situation = classify(voters, sources);
   const leader = situation.kind === 'leading' ? situation.leader : null;
@@ -139,8 +157,12 @@ export function buildSnapshot(
   );
   const hasQuorum = leader !== null || canElect(voting, sources);
   const facts = { servers, membership, reaches, leader, hasQuorum, situation, picture };
+  const isSlowed = live?.isSlowed ?? timeline.seats.isSlowed(atMs);
+  const wait = live !== null || isSlowed ? findLeaderWait(facts, timeline) : null;
   return {
     ...facts,
+    isSlowed,
+    stalledLeader: (live?.nowMs ?? atMs) >= findStalledMs(wait, isSlowed) ? wait : null,
     scene,
     disabledRule: timeline.disabledRule,
     phase: findPhase(facts, reports),
@@ -165,7 +187,12 @@ export function buildRoomSnapshot(
     previous?.room.reports ?? null,
   );
   const moment = { scene: 'room', atMs: Infinity, self: Number(input.status.sid) } as const;
-  const snapshot = buildSnapshot(timeline, moment, { reports, picture, nowMs });
+  const built = buildSnapshot(timeline, moment, { reports, picture, isSlowed, nowMs });
+  const obstructedMs = mayBeObstructed(built) ? (previous?.room.obstructedMs ?? nowMs) : null;
+  const healMs = (obstructedMs ?? Infinity) + INIT_LIMIT_MS + (isSlowed ? SLOW_FAILOVER_MS : 0);
+  const isObstructed = nowMs >= healMs;
+  // Its elections will keep failing, so the room counts as settled, and gets advice.
+  const snapshot: ClusterSnapshot = isObstructed ? { ...built, phase: { kind: 'settled' } } : built;
   const { servers, membership, leader, phase, reaches } = snapshot;
   const self = servers.find(({ isSelf }) => isSelf);
   const status: TabServerStatus = {
@@ -175,7 +202,7 @@ export function buildRoomSnapshot(
     ...(self?.halt && { serving: false, readOnly: false, leader: null }),
   };
   const members = reports.members.map((member) => mergeMember(member, snapshot));
-  const health = assessHealth(status, { ...snapshot, members }, circumstances);
+  const health = assessHealth(status, { ...snapshot, members, isObstructed }, circumstances);
 
   const unsettledMs = phase.kind === 'settled' ? null : (previous?.room.unsettledMs ?? nowMs);
   const adviceMs = (unsettledMs ?? -Infinity) + slack * ADVICE_DELAY_MS;
@@ -185,11 +212,10 @@ export function buildRoomSnapshot(
     (health.kind !== 'serving' && phase.kind === 'offline') ||
     phase.kind === 'settled' ||
     (health.kind === 'electing' && !isComing && nowMs >= adviceMs);
-  const wait = findLeaderWait(snapshot, timeline);
-  const stalledMs = wait === null ? Infinity : wait.endsAtMs - wait.timeoutMs + slack * STALL_MS;
   const waits = [
     adviceMs,
-    stalledMs,
+    healMs,
+    findStalledMs(findLeaderWait(snapshot, timeline), isSlowed),
     ...[...reports.arrivals.values()].map(({ untilMs }) => untilMs),
   ];
   return {
@@ -199,16 +225,15 @@ export function buildRoomSnapshot(
       members,
       faults,
       slowMotion,
-      isSlowed,
       circumstances,
       health,
       advice: isDue ? health : null,
       isCurrent: leader !== null && self !== undefined && isInSync(self, { leader, reaches }),
-      stalledLeader: nowMs >= stalledMs ? wait : null,
       progress: followAction(input.action ?? null, snapshot, previous?.room.progress ?? null),
       expiresMs: Math.min(...waits.filter((untilMs) => untilMs > nowMs)),
       reports,
       unsettledMs,
+      obstructedMs,
     },
   };
 }
@@ -221,10 +246,24 @@ function withDeparture(member: Member, { facts }: EnsemblePicture): Member {
     : member;
 }
 
+function mayBeObstructed({ phase, hasQuorum, membership, picture }: ClusterSnapshot): boolean {
+  const voters = membership.allVoters;
+  return (
+    phase.kind === 'electing' &&
+    hasQuorum &&
+    voters.some((from) => voters.some((to) => picture.cable(from, to) !== 'open'))
+  );
+}
+
+const findStalledMs = (wait: LeaderWait | null, isSlowed: boolean): number =>
+  wait === null
+    ? Infinity
+    : wait.endsAtMs - wait.timeoutMs + (isSlowed ? SLOW_MOTION_FACTOR : 1) * STALL_MS;
+
 function findLeaderWait(
-  { situation, picture }: ClusterSnapshot,
+  { situation, picture }: Pick<ClusterSnapshot, 'situation' | 'picture'>,
   timeline: Timeline,
-): RoomFacts['stalledLeader'] {
+): LeaderWait | null {
   if (situation.kind !== 'elected' && situation.kind !== 'isolated') return null;
   const { sid, serving } = situation.leader;
   const timeout = serving ? null : picture.timeouts.ofNewLeader(sid);

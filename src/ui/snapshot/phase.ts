@@ -6,7 +6,7 @@ import type { Reports } from './roomReports.ts';
 import { type Condition, isUp, sidsOf, type SnapshotServer } from './servers.ts';
 
 export type Phase =
-  /** Nothing will change by itself: a leader serves everybody in reach, or a majority is missing. */
+  /** Nothing will change by itself: a leader serves everybody in reach, a majority is missing, or a fault defeats every election. */
   | { readonly kind: 'settled' }
   /** This tab has lost contact with the room. */
   | { readonly kind: 'offline' }

@@ -81,6 +81,8 @@ export type RoomHealth =
       readonly kind: 'electing';
       /** They cannot reach each other until the network is healed. */
       readonly isSplit?: boolean;
+      /** No leader has served for `initLimit`, and a link between voters has a fault. */
+      readonly isObstructed?: boolean;
       readonly waitsFor?: {
         readonly kind: 'grant' | 'link' | 'signalling';
         readonly sids: readonly Sid[];
@@ -113,14 +115,15 @@ export type RoomHealth =
 interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
   readonly members: readonly Member[];
   readonly faults: readonly ActiveFault[];
+  readonly isObstructed?: boolean | undefined;
 }
 
 export function assessHealth(
   status: TabServerStatus,
-  snapshot: ClusterSnapshot & Pick<Room, 'members'>,
+  snapshot: ClusterSnapshot & Pick<Room, 'members' | 'isObstructed'>,
   circumstances: Circumstances,
 ): RoomHealth {
-  const { servers, membership, hasQuorum, picture } = snapshot;
+  const { servers, membership, hasQuorum, picture, isObstructed } = snapshot;
   // A server that is on its way back needs no remedy.
   const members = snapshot.members.map((member): Member => {
     const { condition } = servers.find(({ sid }) => sid === Number(member.sid)) ?? {};
@@ -130,7 +133,7 @@ export function assessHealth(
   });
   return assessRoom(
     status,
-    { members, membership, hasQuorum, faults: picture.faults },
+    { members, membership, hasQuorum, faults: picture.faults, isObstructed },
     circumstances,
   );
 }
@@ -150,11 +153,14 @@ export function assessReports({
   return assessRoom(status, { members, membership, hasQuorum, faults }, {});
 }
 
+const OBSTRUCTED: RoomHealth = { kind: 'electing', isObstructed: true };
+
 function assessRoom(status: TabServerStatus, room: Room, circumstances: Circumstances): RoomHealth {
   const { members, hasQuorum } = room;
   const voters = members.filter(({ kind }) => kind === 'participant');
   const halt = findHalt(room.faults, Number(status.sid));
-  const shortage = hasQuorum ? null : { quorum: assessQuorum(room, circumstances) };
+  const obstruction = room.isObstructed === true ? { quorum: OBSTRUCTED } : null;
+  const shortage = hasQuorum ? obstruction : { quorum: assessQuorum(room, circumstances) };
   if (status.stopped === null && halt === null)
     return status.serving
       ? { kind: 'serving', ...shortage }

@@ -68,6 +68,7 @@ const isLinked = ({ presence, link }: Member): boolean =>
 
 export const toSeatView = (member: Member): SeatView => ({
   kind: member.kind,
+  ...(member.isWatcher === true && { isWatcher: true }),
   disk: member.disk,
   presence: presenceOf(member),
   leader: member.leader,

@@ -100,7 +100,7 @@ export class ClusterState {
   timeline: Timeline;
   readonly playhead: Playhead;
   readonly replays: Replays = new Replays({
-    explained: () => (this.version >= 0 ? this.timeline.explained : []),
+    explained: () => (this.version >= 0 ? this.timeline.notable : []),
     shownMs: () => this.#at((atMs) => atMs),
     stateOf: (id) => this.servers.find(({ sid }) => sid === id)?.state ?? null,
     leader: () => this.snapshot.leader?.sid ?? null,
@@ -194,7 +194,7 @@ export class ClusterState {
     const capacity = endMs === undefined ? { capacityCount: LIVE_CAPACITY_COUNT } : {};
     this.#timelineOptions = { self, membership, isLab, ...capacity };
     this.timeline = new Timeline(this.#timelineOptions);
-    this.playhead = new Playhead(() => this.timeline, endMs === undefined ? {} : { endMs });
+    this.playhead = new Playhead(() => this.timeline, endMs === undefined ? { nowMs } : { endMs });
     this.#nowMs = nowMs;
   }
 
@@ -226,7 +226,7 @@ export class ClusterState {
   }
 
   get #isSlowed(): boolean {
-    return untrack(() => this.#room?.snapshot.room?.isSlowed === true);
+    return untrack(() => this.#room?.snapshot.isSlowed === true);
   }
 
   get liveMs(): number {
@@ -287,7 +287,7 @@ export class ClusterState {
   /** The timeout of a server that waits for a silent leader, or of a new leader that waits for its supporters. */
   leaderTimeout(server: ServerView): Timeout | undefined {
     if (this.focus?.hasTimeouts === false) return undefined;
-    const stalled = this.snapshot.room?.stalledLeader;
+    const stalled = this.snapshot.stalledLeader;
     if (stalled?.sid === server.sid) return stalled;
     const timeout = findLeaderTimeout(server, this.servers, this.picture, this.timeline);
     return timeout === null ? undefined : this.timeline.localize(timeout);

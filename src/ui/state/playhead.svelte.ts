@@ -18,6 +18,8 @@ const MAX_PING_IDLE_MS = 250;
 const READING_MS = 1_500;
 /** Longest time counted for one frame. A hidden tab has no frames, and playing continues where it stopped. */
 const MAX_FRAME_MS = 100;
+/** The same in real time, which must keep up on a busy machine. */
+const MAX_REAL_FRAME_MS = 500;
 /** At this speed and above, a message arrives within a frame, and a busy cluster changes in every frame. */
 const FAST_SLOWDOWN = 10;
 /** The interval at which the views follow fast playback, in real time. */
@@ -29,6 +31,8 @@ export const LAB_SPEEDS = [10_000, 1_000, 500, 100, 10, 1, 0.1, 0.01, 0.001] as 
 export interface PlayheadOptions {
   /** The end of a growing recording, such as the lab's. A timeline with this has no live moment. */
   readonly endMs?: () => number;
+  /** The present of a room. */
+  readonly nowMs?: () => number;
 }
 
 export class Playhead {
@@ -37,15 +41,22 @@ export class Playhead {
   isPlaying = $state(false);
   /** The slowdown factor: 10 plays at a tenth of real time. */
   slowdown: number = $state(ROOM_SPEED);
+  /** Replaces `slowdown` during an election that the room's slow motion has slowed already. */
+  slowMotionSlowdown = $state(1);
   readonly #timelineOf: () => Timeline;
   readonly #endMs: (() => number) | null;
+  readonly #nowMs: () => number;
   #readingMs = 0;
   #sampledMs = $state(0);
   #sinceSampleMs = 0;
 
-  constructor(timelineOf: () => Timeline, { endMs }: PlayheadOptions = {}) {
+  constructor(
+    timelineOf: () => Timeline,
+    { endMs, nowMs = () => -Infinity }: PlayheadOptions = {},
+  ) {
     this.#timelineOf = timelineOf;
     this.#endMs = endMs ?? null;
+    this.#nowMs = nowMs;
     if (endMs === undefined) return;
     this.momentMs = 0;
     this.slowdown = LAB_SPEED;
@@ -114,10 +125,12 @@ export class Playhead {
     this.isPlaying = false;
   }
 
-  /** Advances playback by `elapsedMs` of real time. */
-  frame(elapsedMs: number): void {
+  /** Advances playback by `elapsedMs` of real time. In a slowed election it neither skips nor pauses. */
+  frame(elapsedMs: number, isSlowed = false): void {
     if (!this.isPlaying) return;
-    this.#advance(Math.min(elapsedMs, MAX_FRAME_MS));
+    if (isSlowed)
+      this.#moveTo(this.atMs + Math.min(elapsedMs, MAX_REAL_FRAME_MS) / this.slowMotionSlowdown);
+    else this.#advance(Math.min(elapsedMs, MAX_FRAME_MS));
     this.#sinceSampleMs += elapsedMs;
     if (!this.isPlayingFast || this.#sinceSampleMs >= VIEW_INTERVAL_MS) this.#sample();
   }
@@ -169,6 +182,8 @@ export class Playhead {
       return;
     }
     const { fromMs, toMs } = this.#timeline.span ?? { fromMs: atMs, toMs: atMs };
-    this.momentMs = Math.max(fromMs, Math.min(atMs, toMs));
+    // A slowed message keeps travelling after the last event.
+    const lastMs = this.#timeline.seats.isSlowed(atMs) ? Math.max(toMs, this.#nowMs()) : toMs;
+    this.momentMs = Math.max(fromMs, Math.min(atMs, lastMs));
   }
 }

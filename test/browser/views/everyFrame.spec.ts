@@ -100,13 +100,19 @@ test(
 
     await closeTab(two);
     for (const page of [one, three]) {
-      const outcome = 'Server 2 closed, and server 3 took over. The data is still there.';
+      const takeover = 'Server 2 closed, and server 3 took over. The data is still there.';
+      const outcome = `${takeover} The higher id broke a tie.`;
+      // The winner's report can overtake its events, which have the reason.
+      const steps = new Map([
+        [takeover, 2],
+        [outcome, 3],
+      ]);
       await expect(headline(page)).toHaveText(outcome);
       await expect(page.getByTestId('watch-election')).toBeVisible();
       const frames = await takeFrames(page);
       const isBefore = ({ headline: text }: Frame) => text.includes('/hello');
       const order = frames.map((frame) =>
-        isBefore(frame) ? 0 : frame.topic === 'electing' ? 1 : frame.headline === outcome ? 2 : NaN,
+        isBefore(frame) ? 0 : frame.topic === 'electing' ? 1 : (steps.get(frame.headline) ?? NaN),
       );
       expect(
         order.filter((step) => step >= 0).toSorted(),

@@ -47,9 +47,9 @@
         step: recap,
         ...(subject?.kind === 'join'
           ? describeRecap(recap, subject.sid)
-          : describeReplay(room.snapshot.room.isSlowed)),
+          : describeReplay(room.snapshot.isSlowed)),
       };
-    if (asksToWatch) return { step: 'succession', ...describeReplay(room.snapshot.room.isSlowed) };
+    if (asksToWatch) return { step: 'succession', ...describeReplay(room.snapshot.isSlowed) };
     return (
       next ?? {
         step: hints.step,

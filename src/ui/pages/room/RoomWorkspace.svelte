@@ -14,7 +14,7 @@
   import type { Tab } from '../../base/design/tab.ts';
   import EventList from '../../views/explain/EventList.svelte';
   import Headline from '../../views/headline/Headline.svelte';
-  import { findSlowMotionStep } from '../../views/headline/slowMotionStep.ts';
+  import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
   import type { Hints } from '../../panels/guide/hints.svelte.ts';
   import HistoryDialog from '../../panels/history/HistoryDialog.svelte';
   import type { HistoryStart } from '../../panels/history/historyState.svelte.ts';
@@ -109,7 +109,7 @@
   ]);
 
   const isRejoiningSlowly = (sid: number): boolean =>
-    room.snapshot.room.isSlowed &&
+    room.snapshot.isSlowed &&
     room.snapshot.servers.some((one) => one.sid === sid && isUp(one) && !one.serving);
 
   function showTab(id: string): void {

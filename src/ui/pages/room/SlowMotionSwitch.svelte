@@ -10,7 +10,7 @@
 
   const { isOn, olderVoters } = $derived(room.snapshot.room.slowMotion);
   const mayChange = $derived(room.server.right === 'control');
-  const phases = $derived(room.isPastShown ? null : listPhases(room.snapshot));
+  const phases = $derived(listPhases(room.cluster.snapshot));
   const stage = $derived(phases?.find(({ isCurrent }) => isCurrent)?.stage);
 </script>
 

@@ -94,12 +94,12 @@ export class RoomState {
       // The hold must begin before the change that it is for can be drawn.
       holdDuringElection(server, clientWorld.clock, frameBudget, {
         isQuick: () => {
-          const { hasQuorum, room } = buildRoomSnapshot(
+          const { hasQuorum, isSlowed } = buildRoomSnapshot(
             cluster.timeline,
             this.#read(),
             this.snapshot,
           );
-          return hasQuorum && !room.isSlowed;
+          return hasQuorum && !isSlowed;
         },
         resumed: () => server.clients.pageClient.connected(),
       }),

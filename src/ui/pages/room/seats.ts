@@ -6,15 +6,17 @@
 import type { Batch } from '../../../events/timeline/timeline.ts';
 import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
 import { compareStatus } from '../../../core/ports/serverStatus.ts';
-import type { Member } from '../../../room/membership/admin.ts';
+import type { Member, SlowMotion } from '../../../room/membership/admin.ts';
 import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
 import { toSeatView } from '../../snapshot/roomReports.ts';
+import { isInEffect } from '../../../room/control/roomSettings.ts';
 
 /** Minimum interval between a seat's events if only its zxids change, as they do with every write. */
 const ZXID_INTERVAL_MS = 500;
 
 interface MemberSource {
   readonly sid: number;
+  readonly roomControl: { readonly slowMotion: SlowMotion };
   members(): readonly Member[];
   onChange(listener: () => void): () => void;
 }
@@ -32,7 +34,11 @@ export function recordSeats(
   let timer: ReturnType<typeof setTimeout> | undefined;
   const record = (): void => {
     clearTimeout(timer);
-    const { batch, soonMs } = seats.changes(server.members(), nowMs());
+    const { batch, soonMs } = seats.changes(
+      server.members(),
+      nowMs(),
+      isInEffect(server.roomControl.slowMotion),
+    );
     if (batch !== null) add(batch);
     if (soonMs !== null) timer = setTimeout(record, soonMs);
   };
@@ -56,11 +62,12 @@ export class Seats {
   changes(
     members: readonly Member[],
     nowMs: number,
+    isSlowed = false,
   ): { readonly batch: Batch | null; readonly soonMs: number | null } {
     const records: ProbeRecord[] = [];
     let soonMs: number | null = null;
     for (const member of members) {
-      const seat = toSeatView(member);
+      const seat = { ...toSeatView(member), ...(member.isSelf && isSlowed && { isSlowed }) };
       const before = this.#sent.get(member.sid);
       const change = before === undefined ? 'urgent' : compareStatus(before.seat, seat);
       if (change === 'same') continue;

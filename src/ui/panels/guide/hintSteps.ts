@@ -99,7 +99,8 @@ function hasSpare(snapshot: ClusterSnapshot): boolean {
 export const hasPartition = ({ picture }: ClusterSnapshot): boolean =>
   picture.faults.some(cutsLink);
 
-const isRejoining = (server: Server): boolean => isUp(server) && !server.serving;
+const isRejoining = (server: Server): boolean =>
+  !server.isWatcher && isUp(server) && !server.serving;
 
 /** Whether a partition has had its effect: one side has a leader with a quorum, and the other has stopped serving. */
 function hasPartitionSettled(leader: Server, snapshot: ClusterSnapshot): boolean {
@@ -164,7 +165,7 @@ export function describeStep(step: StepName, room: RoomView): HintText | null {
     return snapshot.hasQuorum ? PARTITION_HINT : describeHeal(snapshot);
   if (step === 'heal') return describeHeal(snapshot);
   // Otherwise the card would keep a request that has just been carried out.
-  if (snapshot.room.isSlowed && snapshot.phase.kind === 'electing') return ELECTION_HINT;
+  if (snapshot.isSlowed && snapshot.phase.kind === 'electing') return ELECTION_HINT;
   if (snapshot.leader === null || snapshot.phase.kind === 'reconnecting') return null;
   if ((step === 'replicated' || step === 'demo') && !snapshot.room.isCurrent)
     return describeObstacle(

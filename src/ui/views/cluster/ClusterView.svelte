@@ -12,7 +12,7 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import ClientPills from './ClientPills.svelte';
   import { Diagram } from './diagram.svelte.ts';
-  import { showFaults } from './faults.ts';
+  import { addWatchers, showFaults } from './faults.ts';
   import FinalizeWait from './FinalizeWait.svelte';
   import JointQuorum from './JointQuorum.svelte';
   import { MAX_CARD_COUNT } from './layout.ts';
@@ -26,12 +26,14 @@
   import { describeCarriers } from './peerLinks.ts';
   import SeatButton from './SeatButton.svelte';
   import ServerCard from './ServerCard.svelte';
-  import { findSlowMotionStep } from '../headline/slowMotionStep.ts';
+  import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
   import ServerDetails from './ServerDetails.svelte';
   import ServerMenu from './ServerMenu.svelte';
   import SlowMessages from './SlowMessages.svelte';
   import Strands from './Strands.svelte';
   import type * as View from './types.ts';
+  import WatcherList from './WatcherList.svelte';
+  import WatchersButton from './WatchersButton.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -60,6 +62,7 @@
   const { cluster, controls = null, clients = [], ...page }: Props = $props();
 
   type Selection =
+    | { readonly type: 'watchers' }
     | { readonly type: 'server' | 'partition'; readonly sid: number }
     | { readonly type: 'link'; readonly low: number; readonly high: number };
 
@@ -80,7 +83,7 @@
 
   const { layout, space } = $derived(diagram);
   const isLive = $derived(cluster.playhead.isLive);
-  const isSlowed = $derived(cluster.snapshot.room?.isSlowed === true);
+  const isSlowed = $derived(cluster.snapshot.isSlowed);
   const hasSlowedPills = $derived(findSlowMotionStep(cluster.snapshot) !== null);
   const note = $derived.by(() => {
     if (!isLive) return '';
@@ -111,6 +114,19 @@
         : undefined;
     // A removed button loses the focus while the page is being drawn, when no state may change.
     queueMicrotask(() => (focusedSid = sid === undefined ? null : Number(sid)));
+  }
+
+  /** A partition gives every server a fault, also those that still reach the leader. */
+  function isFaulty(sid: number): boolean {
+    const { leader } = cluster.snapshot;
+    const peers = leader === null ? cluster.membership.voters : [leader.sid];
+    return (
+      faults.some(({ server, part }) => server === sid && !part.startsWith('from ')) ||
+      peers.every(
+        (peer) =>
+          diagram.directionOf(peer, sid) !== 'open' || diagram.directionOf(sid, peer) !== 'open',
+      )
+    );
   }
 
   const close = (): void => void (selection = null);
@@ -208,7 +224,9 @@
             {box}
             {lines}
             isAmongMany={cluster.membership.voterCount > MAX_CARD_COUNT}
-            ballotVoters={layout.hasBallots ? cluster.membership.allVoters : null}
+            ballotVoters={layout.hasBallots && box.isAside !== true
+              ? cluster.membership.allVoters
+              : null}
             action={actionOf(server, status.isRunning)}
             tag={page.tagOf?.(server) ?? null}
             timeout={cluster.leaderTimeout(server)}
@@ -221,8 +239,16 @@
           </ServerCard>
         {/if}
       {/each}
+      {#if layout.watchers !== undefined}
+        <WatchersButton
+          watchers={diagram.watchers}
+          box={layout.watchers}
+          hasFault={isFaulty}
+          onclick={() => (selection = { type: 'watchers' })}
+        />
+      {/if}
     </ul>
-    <Strands {...diagram.strands} hidesLabels={isLive && (hasLabelledPills || hasSlowedPills)} />
+    <Strands {...diagram.strands} hidesLabels={(isLive && hasLabelledPills) || hasSlowedPills} />
     <PeerLinks links={diagram.links} tags={diagram.linkTags} onselect={selectLink} />
     {#if isLive}
       <!-- A moving message is easily hit by accident, so a click on it counts as one on its link. -->
@@ -236,16 +262,6 @@
         onnote={(text) => (countText = text)}
         onlabelled={(isAny) => (hasLabelledPills = isAny)}
       />
-      {#if isSlowed}
-        <SlowMessages
-          {cluster}
-          servers={layout.servers}
-          links={diagram.links}
-          space={diagram.slowSpace}
-          directionOf={diagram.directionOf}
-          onselect={({ from, to }) => selectLink(from, to)}
-        />
-      {/if}
     {:else}
       <PausedMessages
         {cluster}
@@ -256,11 +272,28 @@
         onselect={selectMessage}
       />
     {/if}
+    {#if isSlowed}
+      <SlowMessages
+        {cluster}
+        servers={layout.servers}
+        links={diagram.links}
+        space={diagram.slowSpace}
+        directionOf={diagram.directionOf}
+        onselect={(row) => (isLive ? selectLink(row.from, row.to) : selectMessage(row))}
+      />
+    {/if}
     {#if controls !== null && targets.length > 1}
       <PartitionGesture
         area={layout.area}
         servers={layout.servers.filter(({ sid }) => targets.includes(sid))}
-        onpartition={(groups) => controls.inject({ verb: 'partition', groups })}
+        onpartition={(groups) =>
+          controls.inject({
+            verb: 'partition',
+            groups: addWatchers(
+              groups,
+              cluster.servers.filter(({ sid }) => targets.includes(sid)),
+            ),
+          })}
       />
     {/if}
   </div>
@@ -292,10 +325,23 @@
       .map(({ label }) => label)}
     onlink={(peer) => selectLink(sid, peer)}
     onclose={close}
-    footer={layout.servers.some((box) => box.sid === sid && box.shape === 'dot')
+    footer={selected.server.isWatcher ||
+    layout.servers.some((box) => box.sid === sid && box.shape === 'dot')
       ? dotActions
       : undefined}
   />
+{:else if selection?.type === 'watchers'}
+  <WatcherList
+    watchers={diagram.watchers}
+    onselect={(sid) => (selection = { type: 'server', sid })}
+    onclose={close}
+  >
+    {#snippet actions({ server, status })}
+      {const action = $derived(actionOf(server, status.isRunning))}
+      {#if action !== null}<SeatButton {action} class="small" />{/if}
+      {@render serverMenu(server, false)}
+    {/snippet}
+  </WatcherList>
 {:else if selection?.type === 'link'}
   {const { low, high } = $derived(selection)}
   <LinkDetails

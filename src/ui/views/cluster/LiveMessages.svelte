@@ -22,7 +22,7 @@
   import type { DirectionOf } from './faults.ts';
   import { pointAt } from './geometry.ts';
   import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
-  import type { ServerBox } from './layout.ts';
+  import { isBetween, type ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { isOutdated } from './outdatedMessages.ts';
   import { isSlowKind } from './slowFlights.ts';
@@ -69,9 +69,12 @@
     const [fresh, missedCount] =
       onScreen.seen && !document.hidden ? [rows, unreportedCount] : [[], 0];
     // Slow motion has pills of its own.
-    const isSlowed = cluster.snapshot.room?.isSlowed === true;
+    const isSlowed = cluster.snapshot.isSlowed;
     const current = fresh.filter(
-      (row) => !isOutdated(row, cluster.servers) && !(isSlowed && isSlowKind(row)),
+      (row) =>
+        isBetween(row, servers) &&
+        !isOutdated(row, cluster.servers) &&
+        !(isSlowed && isSlowKind(row)),
     );
     const active = flights.advance(current, missedCount, nowMs, frameBudget.allowance);
     if (active.length > 0 || pills.size > 0) pills = plan(active);

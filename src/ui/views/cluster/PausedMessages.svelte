@@ -6,11 +6,12 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
   import { type Pill, pillLabels, placePill, type Space } from './labelLayout.ts';
-  import type { Layout } from './layout.ts';
+  import { isBetween, type Layout } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { pausedFlights } from './pausedFlights.ts';
   import type { ClientMark } from './types.ts';
   import { findMessageAside, type StrandedLink } from './strands.ts';
+  import { isSlowKind } from './slowFlights.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -46,13 +47,15 @@
       if (pill !== null) obstacles.push(pill);
       return pill;
     }
+    // Slow motion has pills of its own.
+    const isSlowed = (row: MessageRow): boolean => cluster.snapshot.isSlowed && isSlowKind(row);
     const flights = pausedFlights(
       timeline,
       picture,
       playhead.atMs,
       selectedRow,
       focus?.messageKinds,
-    );
+    ).filter(({ row }) => isBetween(row, layout.servers) && !isSlowed(row));
     const peer = flights.slice(0, MAX_MESSAGE_COUNT).map(({ row, fraction, queuedCount }) => {
       const hasLabel = row.id === selectedRow?.id || flights.length <= MAX_LABEL_COUNT;
       const isQueue = queuedCount > (focus === null ? 0 : 1);

@@ -6,7 +6,7 @@
   import type { MessageRow } from '../../../events/timeline/rows.ts';
   import { isUp } from '../../snapshot/servers.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
-  import { findSlowMotionStep } from '../headline/slowMotionStep.ts';
+  import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
   import type { DirectionOf } from './faults.ts';
   import { pointAt } from './geometry.ts';
   import { type MovingPill, planFlightBeside, type Space } from './labelLayout.ts';
@@ -32,7 +32,7 @@
   /** The timeline runs ahead of the cards, so it is read only when they change. */
   const moment = $derived({
     snapshot: cluster.snapshot,
-    found: findSlowFlights(cluster.timeline.rows, cluster.liveMs),
+    found: findSlowFlights(cluster.timeline.rows, cluster.nowMs, cluster.playhead.atMs),
   });
 
   const flights = $derived.by(() => {
@@ -46,7 +46,9 @@
       const { row } = flight;
       const [from, to] = [findBox(row.from), findBox(row.to)];
       if (from === undefined || to === undefined) return [];
-      const isLabelled = servers.length < CROWDED_COUNT || row.from === focus || row.to === focus;
+      const voters = snapshot.membership.allVoters;
+      const among = voters.includes(row.from) && voters.includes(row.to) ? voters : servers;
+      const isLabelled = among.length < CROWDED_COUNT || row.from === focus || row.to === focus;
       const isCut = directionOf(row.from, row.to) === 'held';
       const route = { from, to, isCut, aside: findMessageAside(row, links) };
       const onLink = planSlowFlight(flight, route, isLabelled, space);
@@ -73,7 +75,9 @@
         ],
         { duration },
       );
-      animation.currentTime = Math.max(0, cluster.liveMs - startMs);
+      animation.currentTime = Math.max(0, cluster.nowMs - startMs);
+      // In the past, the playhead moves it.
+      if (!cluster.playhead.isLive) animation.pause();
       return () => animation.cancel();
     };
 </script>
@@ -84,6 +88,7 @@
       {pill}
       kind={row.kind}
       isAnimated
+      isSelected={!cluster.playhead.isLive && row.id === cluster.selectedRow?.id}
       title={explainMessage(row)}
       data-testid="message"
       onclick={() => onselect(row)}

@@ -202,14 +202,17 @@ function roleTexts(server: SnapshotServer, state: ServerState, context: StatusCo
 }
 
 /** At full speed, the boxes would only flash. */
-const showBallot = (box: BallotBox | undefined, { room }: StatusContext): Pick<Texts, 'ballot'> =>
-  room?.isSlowed === true && box !== undefined && box.votes.length > 0 ? { ballot: box } : {};
+const showBallot = (
+  box: BallotBox | undefined,
+  { isSlowed }: StatusContext,
+): Pick<Texts, 'ballot'> =>
+  isSlowed && box !== undefined && box.votes.length > 0 ? { ballot: box } : {};
 
 function withEpoch({ epoch }: SnapshotServer, detail = ''): string {
   return [epoch === null ? '' : `epoch ${epoch}`, detail].filter(Boolean).join(' · ');
 }
 
-function lookingTexts(server: SnapshotServer, { scene }: StatusContext): Texts {
+function lookingTexts(server: SnapshotServer, context: StatusContext): Texts {
   const { sid, picture, saved, knownMembership: known } = server;
   const { voters } = known;
   const vote = picture?.vote ?? null;
@@ -217,9 +220,19 @@ function lookingTexts(server: SnapshotServer, { scene }: StatusContext): Texts {
   const isCounted = vote !== null && !votesForNobody(vote) && vote.zxid !== SUSPECT_ZXID;
   if (picture === null || !known.allVoters.includes(sid) || !isCounted) {
     const summary = `Server ${sid} is looking for a leader. It does not serve clients until it has one.`;
+    if (
+      context.scene === 'room' &&
+      known.isVoter(sid) &&
+      context.picture.seats.get(sid)?.zxid === SUSPECT_ZXID
+    ) {
+      return {
+        line: 'no data yet',
+        summary: `Server ${sid} has no data yet. It cannot vote until a leader has sent it a snapshot.`,
+      };
+    }
     if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
     // After a snapshot from the start of an epoch, a server has data but reports no transaction.
-    const isEmpty = scene !== 'logs' && (server.epoch ?? 0n) <= 1n;
+    const isEmpty = context.scene !== 'logs' && (server.epoch ?? 0n) <= 1n;
     return { line: isEmpty ? 'empty log' : '', summary };
   }
   const candidate = Number(vote.leader) === sid ? 'itself' : `server ${vote.leader}`;
@@ -312,7 +325,7 @@ function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   }
   // The leader has sent it nothing to synchronize with yet.
   const isWaiting =
-    context.room?.isSlowed === true && server.picture?.role?.sync === null && facts.leader !== null;
+    context.isSlowed && server.picture?.role?.sync === null && facts.leader !== null;
   if (scene !== 'logs' && !server.serving) {
     return {
       line: isWaiting ? `joining server ${facts.leader}` : 'syncing with the leader',

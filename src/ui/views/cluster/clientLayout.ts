@@ -39,6 +39,7 @@ export interface ClientLayout {
 interface Surroundings {
   readonly area: Size;
   readonly corner: Box;
+  readonly watchers?: Box | undefined;
   readonly servers: readonly (Box & { readonly sid: number; readonly isOnPolygon: boolean })[];
 }
 
@@ -73,7 +74,7 @@ export function placeClients(slots: readonly ClientSlot[], around: Surroundings)
 function placeAll(
   slots: readonly ClientSlot[],
   shape: ClientShape,
-  { area, corner, servers }: Surroundings,
+  { area, corner, servers, watchers }: Surroundings,
 ): ClientLayout {
   const polygon = servers.filter(({ isOnPolygon }) => isOnPolygon);
   const links = pairsOf(polygon);
@@ -85,6 +86,7 @@ function placeAll(
   const isOutside = (box: Box): boolean =>
     polygon.length < 3 || links.some((link) => intersect(link, [middle, box]));
   const taken: Box[] = corner.width === 0 ? [...servers] : [corner, ...servers];
+  if (watchers !== undefined) taken.push(watchers);
   const lines: Segment[] = [];
   const boxes = new Map<string, Box>();
   let isCrowded = false;

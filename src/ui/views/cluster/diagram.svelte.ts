@@ -8,8 +8,8 @@ import { directionIn, type DirectionOf } from './faults.ts';
 import type { Box, Size } from './geometry.ts';
 import type { Space } from './labelLayout.ts';
 import { BALLOTS_HEIGHT, layOut, type Layout, type LayoutInput } from './layout.ts';
-import { drawnLinks, placeLinkTags } from './peerLinks.ts';
-import { describeCard } from './cardText.ts';
+import { drawnLinks, drawnRoomLinks, placeLinkTags } from './peerLinks.ts';
+import { type CardText, describeCard } from './cardText.ts';
 import {
   hasRoomForStrands,
   layOutStrands,
@@ -17,6 +17,8 @@ import {
   requestPortLabels,
 } from './strands.ts';
 import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
+import { layOutRoom, listCardServers } from './roomLayout.ts';
+import type { SnapshotServer } from '../../snapshot/servers.ts';
 
 interface DiagramInput {
   readonly cluster: ClusterState;
@@ -24,6 +26,12 @@ interface DiagramInput {
   readonly links: readonly PeerLink[] | undefined;
   readonly absenceLabels: AbsenceLabels | undefined;
   readonly linesOf: ((sid: number) => readonly string[]) | undefined;
+}
+
+export interface DiagramServer {
+  readonly server: SnapshotServer;
+  readonly status: CardText;
+  readonly lines: readonly string[];
 }
 
 const MAX_LINE_COUNT = 3;
@@ -62,7 +70,7 @@ export class Diagram {
     return { ...cluster.snapshot, faults, links, absenceLabels, directionOf: this.directionOf };
   });
 
-  readonly servers = $derived(
+  readonly servers: readonly DiagramServer[] = $derived(
     this.#context.servers.map((server) => ({
       server,
       status: describeCard(server, this.#context),
@@ -70,22 +78,24 @@ export class Diagram {
     })),
   );
 
+  readonly watchers = $derived(this.servers.filter(({ server }) => server.isWatcher));
+  readonly #hasWatchers = $derived(this.watchers.length > 0);
+  /** False for a film of a room. */
+  readonly #isRoom = $derived(this.#input.cluster.playhead.hasPresent);
+
   readonly #layoutInput: LayoutInput = $derived.by(() => {
     const inRem = (width: number, height: number): Size => ({
       width: width / pageSize.rem,
       height: height / pageSize.rem,
     });
-    const { picture, servers } = this.#context;
-    const voters = picture.membership.allVoters;
     const lineCounts = this.servers.map(
       ({ lines, status }) => lines.length + (status.fault === null ? 0 : 1),
     );
     return {
       area: inRem(this.width, this.height),
       corner: this.cornerHeight === 0 ? inRem(0, 0) : inRem(this.cornerWidth, this.cornerHeight),
-      voters,
-      observers: servers.map(({ sid }) => sid).filter((sid) => !voters.includes(sid)),
-      wantsBallots: this.#context.room?.isSlowed === true,
+      ...listCardServers(this.#context),
+      wantsBallots: this.#context.isSlowed,
       lineCount: Math.max(1, ...lineCounts),
       clients: this.#getClients().map(({ id, label, server, status, timeout, colour }) => ({
         id,
@@ -104,7 +114,8 @@ export class Diagram {
   readonly #layoutKey = $derived(JSON.stringify(this.#layoutInput));
   readonly #plan: Layout = $derived.by(() => {
     void this.#layoutKey;
-    return layOut(untrack(() => this.#layoutInput));
+    const input = untrack(() => this.#layoutInput);
+    return this.#isRoom ? layOutRoom(input, this.#hasWatchers) : layOut(input);
   });
 
   /** Text, so that the layout changes only when a ballot box comes or goes. */
@@ -118,19 +129,23 @@ export class Diagram {
     if (!this.#plan.hasBallots) return this.#plan;
     const voting = this.#votingKey.split(',').map(Number);
     const servers = this.#plan.servers.map((box) =>
-      voting.includes(box.sid) ? box : { ...box, height: box.height - BALLOTS_HEIGHT },
+      voting.includes(box.sid) || box.isAside === true
+        ? box
+        : { ...box, height: box.height - BALLOTS_HEIGHT },
     );
     return { ...this.#plan, servers };
   });
 
-  readonly links = $derived(
-    drawnLinks(
-      this.layout.servers,
-      { ...this.#context, selectedSids: this.selectedSids },
-      !this.#input.cluster.hasPlainLinks &&
-        hasRoomForStrands(this.layout.servers, this.layout.area),
-    ),
-  );
+  readonly links = $derived.by(() => {
+    const { servers, area } = this.layout;
+    const context = { ...this.#context, selectedSids: this.selectedSids };
+    if (this.#isRoom) return drawnRoomLinks(this.layout, context);
+    return drawnLinks(
+      servers,
+      context,
+      !this.#input.cluster.hasPlainLinks && hasRoomForStrands(servers, area),
+    );
+  });
 
   readonly #boxes: readonly Box[] = $derived([
     this.layout.corner,

@@ -3,6 +3,7 @@
 import type { ActiveFault } from '../../../faults/faultState.ts';
 import { describeFault } from '../../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
+import type { ServerView } from '../../../events/state/serverViews.ts';
 
 export type Direction = 'open' | 'slow' | 'held';
 
@@ -163,4 +164,16 @@ function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): reado
       ? `Server ${sids.join()} is cut off from ${serversText(rest)}`
       : `Servers ${LIST.format(sids.map(String))} are cut off from ${serversText(rest)}`;
   });
+}
+
+/** A line that is drawn between the cards leaves the watchers with the side that has the most voters. */
+export function addWatchers(
+  groups: readonly (readonly number[])[],
+  servers: readonly ServerView[],
+): readonly (readonly number[])[] {
+  const countVoters = (group: readonly number[]): number =>
+    servers.filter(({ sid, kind }) => kind === 'participant' && group.includes(sid)).length;
+  const [largest] = groups.toSorted((one, other) => countVoters(other) - countVoters(one));
+  const watchers = servers.flatMap(({ sid, isWatcher }) => (isWatcher ? sid : []));
+  return groups.map((group) => (group === largest ? [...group, ...watchers] : group));
 }

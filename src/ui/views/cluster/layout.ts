@@ -24,6 +24,8 @@ export interface ServerBox extends Box {
   readonly shape: Shape;
   /** False for the observers in the rows below the polygon. */
   readonly isOnPolygon: boolean;
+  /** A room's observer in the free space around the voters. Unless it is a dot, it has links like a server on the polygon. */
+  readonly isAside?: boolean;
 }
 
 export interface LayoutInput {
@@ -51,6 +53,8 @@ interface ServerLayout {
 
 export interface Layout extends ServerLayout {
   readonly clients: ClientLayout;
+  /** The button of a room's watchers, if there are any. */
+  readonly watchers?: Box | undefined;
 }
 
 interface Plan {
@@ -81,7 +85,13 @@ const EMERGENCY_SCALES = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
 export const isCardShaped = ({ shape }: ServerBox): boolean => shape === 'card' || shape === 'tile';
 
-function sizeOf(shape: Shape, lineCount: number): Size {
+/** Whether both ends of a message are drawn. Watchers are not, and their messages must not crowd out the others. */
+export const isBetween = (
+  { from, to }: { readonly from: number; readonly to: number },
+  servers: readonly ServerBox[],
+): boolean => [from, to].every((end) => servers.some(({ sid }) => sid === end));
+
+export function sizeOf(shape: Shape, lineCount: number): Size {
   if (shape === 'card') return { width: 11.5, height: 5.125 + 1.125 * lineCount };
   if (shape === 'tile') return { width: 9.75, height: 3.25 + lineCount };
   return shape === 'chip' ? { width: 8.25, height: 2.875 } : { width: 2.625, height: 1.5 };

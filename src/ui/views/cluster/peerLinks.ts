@@ -6,8 +6,8 @@ import type { Scene } from '../../snapshot/servers.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
-import { isCardShaped, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
-import { chooseConnections, type StrandedLink } from './strands.ts';
+import { isCardShaped, type Layout, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
+import { chooseConnections, hasRoomForStrands, type StrandedLink } from './strands.ts';
 import type { PeerLink, ShownFault } from './types.ts';
 
 export interface LinkContext {
@@ -87,6 +87,22 @@ export function drawnLinks(
   return all.filter(({ hasLeader, fault }) => hasLeader || (showsFaults && fault !== null));
 }
 
+/** In a room, the links between the voters are drawn as if there were no other server. */
+export function drawnRoomLinks(
+  { servers, area }: Layout,
+  context: LinkContext,
+): readonly DrawnLink[] {
+  const isVoter = ({ sid }: ServerBox): boolean =>
+    context.picture.membership.allVoters.includes(sid);
+  const among = (boxes: readonly ServerBox[]): readonly DrawnLink[] =>
+    drawnLinks(boxes, context, hasRoomForStrands(boxes, area));
+  const others = servers.every(isVoter) ? [] : among(servers);
+  return [
+    ...among(servers.filter(isVoter)),
+    ...others.filter(({ from, to }) => !isVoter(from) || !isVoter(to)),
+  ];
+}
+
 /** Places a tag on each faulty or relayed link that has room for one: in the middle, unless another link passes there. */
 export function placeLinkTags<Link extends TaggedLink>(
   links: readonly Link[],
@@ -125,7 +141,8 @@ export function describeCarriers({
   picture,
   servers,
 }: Pick<LinkContext, 'picture' | 'servers'>): string {
-  const used = pairsOf(servers.filter(isPresent)).map(([one, other]) => {
+  const shown = servers.filter((one) => isPresent(one) && (one.isSelf || !one.isWatcher));
+  const used = pairsOf(shown).map(([one, other]) => {
     const link = picture.link(one.sid, other.sid);
     if (link?.state !== 'up' && link?.state !== 'silent') return null;
     return link.relayed === true ? 'relay' : link.via;

@@ -12,6 +12,7 @@ import {
 } from '../../../events/timeline/rows.ts';
 import { angleOf, type Box } from './geometry.ts';
 import { type MovingPill, planFlight, sizeOfPill, type Space } from './labelLayout.ts';
+import { MIN_EVENT_GAP_MS } from '../../../events/timeline/causalOrder.ts';
 
 /** A pill waits this long at its receiver for the news that it has arrived, and then fades. */
 export const LINGER_MS = 500;
@@ -58,16 +59,19 @@ const answersUpToDate = (row: MessageRow, earlier: readonly TimelineRow[]): bool
       isPacket(row, PacketType.ACK),
   );
 
+/** Events after `untilMs` are left out, for a moment in the past. */
 export function findSlowFlights(
   rows: readonly TimelineRow[],
   nowMs: number,
+  untilMs = Infinity,
 ): readonly SlowFlight[] {
   const groups: MessageRow[][] = [];
   const oldestMs = nowMs - SLOW_VOTE_MS - LINGER_MS;
-  const earlier = rows.slice(findIndexAtTime(rows, oldestMs - SLOW_MESSAGE_MS - LINGER_MS));
-  for (const row of rows.slice(findIndexAtTime(rows, oldestMs))) {
-    if (row.type !== 'message' || row.sent === null || row.received !== null || !isSlowKind(row))
-      continue;
+  const until = findIndexAtTime(rows, untilMs + MIN_EVENT_GAP_MS / 2);
+  const earlier = rows.slice(findIndexAtTime(rows, oldestMs - SLOW_MESSAGE_MS - LINGER_MS), until);
+  for (const row of rows.slice(findIndexAtTime(rows, oldestMs), until)) {
+    if (row.type !== 'message' || row.sent === null || !isSlowKind(row)) continue;
+    if (row.receivedMs !== null && row.receivedMs <= untilMs) continue;
     if (nowMs - row.atMs > getDelayMs(row) + LINGER_MS || answersUpToDate(row, earlier)) continue;
     const group = groups.find(
       ([first]) =>

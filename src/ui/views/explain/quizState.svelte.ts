@@ -49,14 +49,14 @@ export class QuizState {
   /** Changes rarely during playback, so the questions are not rebuilt on every frame. */
   readonly #windowIndex = $derived.by(() => {
     const { timeline, playhead } = this.#cluster;
-    return Math.floor(findIndexAtTime(timeline.explained, playhead.atMs) / WINDOW_COUNT);
+    return Math.floor(findIndexAtTime(timeline.notable, playhead.atMs) / WINDOW_COUNT);
   });
 
   readonly #nearby: readonly QuizQuestion[] = $derived.by(() => {
     const { explanations, timeline, playhead } = this.#cluster;
     if (explanations.length === 0) return [];
     const from = Math.max(0, this.#windowIndex - 1) * WINDOW_COUNT;
-    const entries = timeline.explained.slice(from, (this.#windowIndex + 2) * WINDOW_COUNT);
+    const entries = timeline.notable.slice(from, (this.#windowIndex + 2) * WINDOW_COUNT);
     const input = {
       explained: entries.filter(isRareEvent),
       hereBefore: from === 0 ? [] : this.#presentServersAt(entries[0]?.atMs ?? 0),

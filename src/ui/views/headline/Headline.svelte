@@ -45,7 +45,10 @@
   );
   /** The last election is old news while servers wait for the timeout that starts the next. */
   const isCountingDown = $derived(
-    cluster.servers.some((server) => cluster.leaderTimeout(server) !== undefined),
+    cluster.servers.some(
+      (server) =>
+        (server.isSelf || !server.isWatcher) && cluster.leaderTimeout(server) !== undefined,
+    ),
   );
   const isPaused = $derived(!cluster.playhead.isLive && !cluster.playhead.isPlaying);
   const caption = $derived(chooseHeadline(cluster.snapshot, { message, story, isPaused }));

@@ -35,7 +35,8 @@ export function describeAdvice({ room, situation }: ClusterSnapshot): Advice | n
   const isMute =
     health.kind === 'stopped' && (health.halt === 'frozen' || health.halt === 'poweredOff');
   if (health.kind === 'stopped' && !isMute) return { ...message, topic: 'stopped' };
-  if (health.kind === 'electing' && health.isSplit !== true)
+  const problem = ('quorum' in health && health.quorum) || health;
+  if (problem.kind === 'electing' && problem.isSplit !== true)
     return { ...message, topic: 'blocked' };
   // A server that has never had a leader keeps its greeting.
   if (status.readOnly === true && status.epoch !== 0n) {
@@ -77,6 +78,7 @@ function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): He
     case 'serving':
       return health.quorum === undefined ? null : describeProblem(health.quorum, status, viewer);
     case 'electing':
+      if (health.isObstructed === true) return describeObstruction(viewer.mayControl);
       return health.isSplit === true
         ? describeSplit(status, viewer.mayControl)
         : describeWait(health);
@@ -105,6 +107,12 @@ const describeSplit = ({ servers: { length } }: Status, mayControl: boolean): He
   title: 'No quorum.',
   detail: `The network is split, and no side has a majority of the ${length} servers. ${adviseHeal(mayControl)}`,
   why: explainQuorum(length),
+});
+
+const describeObstruction = (mayControl: boolean): HealthMessage => ({
+  title: 'No leader is serving.',
+  detail: `A link between the voters has a fault. ${adviseHeal(mayControl)}`,
+  why: 'The winner of an election must synchronize a quorum within a time limit (initLimit). If a faulty link prevents that, it steps down. It may still be the best candidate, so it can win and fail again and again.',
 });
 
 function describeStoppedServer(

@@ -1,6 +1,6 @@
 /** In a room that has settled, the headline reports the latest news: a new leader, a write, a Heal, or a server's return. Pure. */
 
-import { counterOf, epochOf } from '../../../core/wire/ids.ts';
+import { epochOf } from '../../../core/wire/ids.ts';
 import type { News } from '../../../events/state/news.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import { lastZxid } from '../../../events/txns/logRuns.ts';
@@ -11,15 +11,22 @@ import type { Caption } from './caption.ts';
 import { type CatchUpText, describeCatchUp, nameWrite } from './catchUpCaption.ts';
 import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
+import type { VoteField } from '../../../events/text/candidates.ts';
 
-/** An epoch with more transactions than this has a program writing, whose writes are too many to read about. */
-const MAX_NARRATED_COUNT = 50n;
+/** An epoch with more writes than this has a program writing, whose writes are too many to read about. */
+const MAX_NARRATED_COUNT = 50;
 
 export const END_VERBS: Readonly<Record<End, string>> = {
   poweredOff: 'lost power',
   crashed: 'crashed',
   closed: 'closed',
   stopped: 'stopped',
+};
+
+const WINNING_REASONS: Readonly<Record<VoteField, string>> = {
+  peerEpoch: 'The newest epoch won.',
+  zxid: 'The newest log won.',
+  leader: 'The higher id broke a tie.',
 };
 
 type Outcome = Partial<Omit<Caption, 'topic'>>;
@@ -77,7 +84,7 @@ function describeNewLeader(
   return {
     ...explanation,
     detail: victory?.detail,
-    ...describeTakeover(former, leader.sid, election.winner.zxid, snapshot),
+    ...describeTakeover(former, leader, election.winner.zxid, snapshot),
   };
 }
 
@@ -95,23 +102,25 @@ function describeReportedTakeover(
   if (former === undefined || last?.epoch !== epoch - 1n) return null;
   if (missing.some((voter) => voter !== former && voter.condition !== 'down')) return null;
   return {
-    ...explainLeader(leader, null, snapshot),
-    ...describeTakeover(former, leader.sid, leader.saved ?? 0n, snapshot),
+    ...explainLeader(leader, leader.facts.election, snapshot),
+    ...describeTakeover(former, leader, leader.saved ?? 0n, snapshot),
   };
 }
 
 /** `zxid` is the last one in the new leader's log. */
 function describeTakeover(
   former: SnapshotServer,
-  leader: number,
+  leader: SnapshotServer,
   zxid: bigint,
   { txnLogs }: ClusterSnapshot,
 ): Outcome {
   const committed = txnLogs.logs.get(former.sid)?.committed;
+  const field = leader.facts.election?.decidedBy;
+  const detail = `The data is still there. ${field ? WINNING_REASONS[field] : ''}`.trim();
   return {
     sids: [former.sid],
-    title: `Server ${former.sid} ${describeLoss(former)}, and server ${leader} took over.`,
-    ...(committed !== undefined && zxid >= committed && { detail: 'The data is still there.' }),
+    title: `Server ${former.sid} ${describeLoss(former)}, and server ${leader.sid} took over.`,
+    ...(committed !== undefined && zxid >= committed && { detail }),
   };
 }
 
@@ -170,7 +179,7 @@ function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot):
   const { lastWrite: zxid } = snapshot.picture;
   if (zxid === null || epochOf(zxid) !== leader.epoch || zxid > (leader.applied ?? 0n)) return null;
   const path = snapshot.labels.find(zxid)?.path ?? null;
-  if (path === null || counterOf(zxid) > MAX_NARRATED_COUNT) return null;
+  if (path === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
   // A server that left after the write is the later news.
   const hasMissed = ({ sid, condition }: SnapshotServer): boolean =>
     condition === 'down' && lastZxid(snapshot.txnLogs.logs.get(sid)?.runs ?? []) < zxid;

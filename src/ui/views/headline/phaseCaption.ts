@@ -1,4 +1,4 @@
-/** What the headline of a live room says while the room changes: one sentence in the present tense. Pure. */
+/** What the headline of a live or slowed room says while the room changes: one sentence in the present tense. Pure. */
 
 import { compareCandidates } from '../../../events/text/candidates.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
@@ -31,8 +31,9 @@ export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot
 }
 
 export function describePhase(snapshot: ClusterSnapshot): Caption | null {
-  const { phase, room, leader, servers } = snapshot;
-  if (room === null || phase.kind === 'settled' || phase.kind === 'offline') return null;
+  const { phase, room, leader, servers, isSlowed } = snapshot;
+  if ((room === null && !isSlowed) || phase.kind === 'settled' || phase.kind === 'offline')
+    return null;
   if (phase.kind === 'electing') return describeElection(snapshot);
   const { kind: topic, sids } = phase;
   const subject = `${serverListTitle(sids)} ${sids.length === 1 ? 'is' : 'are'}`;
@@ -48,7 +49,7 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
       return {
         topic,
         sids,
-        title: sids.includes(Number(room.status.sid))
+        title: servers.some(({ sid, isSelf }) => isSelf && sids.includes(sid))
           ? 'This tab is reconnecting to the room.'
           : `${subject} reconnecting.`,
         why: 'Tabs close their peer link when they have not heard each other for a while. They need a new one before their servers can connect.',

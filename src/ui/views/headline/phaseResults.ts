@@ -3,7 +3,12 @@
 import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
-import { findSlowMotionStep, type Stage, STAGES, type Step } from './slowMotionStep.ts';
+import {
+  findSlowMotionStep,
+  type Stage,
+  STAGES,
+  type Step,
+} from '../../snapshot/slowMotionStep.ts';
 
 export interface PhaseResult {
   readonly stage: Stage;
@@ -52,9 +57,9 @@ function labelStep(step: Step): Labels {
 }
 
 function labelNews(snapshot: ClusterSnapshot): Labels | null {
-  const { room, leader, phase, picture, servers } = snapshot;
+  const { isSlowed, leader, phase, picture, servers } = snapshot;
   const { news } = picture;
-  if (room?.isSlowed !== true || leader === null || phase.kind !== 'settled') return null;
+  if (!isSlowed || leader === null || phase.kind !== 'settled') return null;
   if (news?.kind === 'election')
     return leader.picture?.role?.wasSlowed === true ? labelElection(leader) : null;
   const sync = leader.facts.catchUp;

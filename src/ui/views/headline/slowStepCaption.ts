@@ -10,7 +10,7 @@ import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { describeRemedy } from './healthMessage.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
-import { findSlowMotionStep, type Step } from './slowMotionStep.ts';
+import { findSlowMotionStep, type Step } from '../../snapshot/slowMotionStep.ts';
 
 /** Null if the step cannot end without the user's help. */
 export function describeSlowStep(snapshot: ClusterSnapshot): Caption | null {

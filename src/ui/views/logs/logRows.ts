@@ -32,9 +32,10 @@ export function findRowCell(
 }
 
 export function chooseRows(
-  servers: readonly ServerView[],
+  all: readonly ServerView[],
   logs: ReadonlyMap<number, ServerLog>,
 ): readonly LogRow[] {
+  const servers = all.filter(({ isSelf, isWatcher }) => isSelf || !isWatcher);
   const toRow = ({ sid, presence, disk, isLastKnown }: ServerView): LogRow => {
     const isStale = presence !== 'here' || isLastKnown;
     const away =

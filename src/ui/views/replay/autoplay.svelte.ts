@@ -42,7 +42,7 @@ export function autoplayElections(
   $effect(() => {
     const { election } = replays;
     if (election === null || election.fromMs <= sinceMs) return;
-    if (!untrack(() => isOn() && cluster.snapshot.room?.isSlowed !== true) || isSuspended())
+    if (!untrack(() => isOn() && !cluster.snapshot.isSlowed) || isSuspended())
       return void (sinceMs = cluster.liveMs);
     if (!isVisible() || !playhead.isLive) return;
     const timer = setTimeout(() => {

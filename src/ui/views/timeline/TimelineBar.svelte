@@ -160,11 +160,19 @@
         {:else}
           <span class="time muted">
             <span class="mono" translate="no" data-testid="time">{momentText}</span>
-            <span title="Playback jumps over periods in which nothing happens.">
-              skips idle time
+            <span
+              title={controls.isSlowed === true
+                ? 'The room was in slow motion at this moment.'
+                : 'Playback jumps over periods in which nothing happens.'}
+            >
+              {controls.isSlowed === true ? 'in slow motion' : 'skips idle time'}
             </span>
           </span>
-          <select bind:value={playhead.slowdown} aria-label="Speed" data-testid="speed">
+          <select
+            bind:value={playhead[controls.isSlowed === true ? 'slowMotionSlowdown' : 'slowdown']}
+            aria-label="Speed"
+            data-testid="speed"
+          >
             {#each speedOptions as slowdown (slowdown)}
               <option value={slowdown}>{speedText(slowdown)}</option>
             {/each}

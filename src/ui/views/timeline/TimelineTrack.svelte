@@ -49,8 +49,8 @@
 
   /** Changes whenever a mark is added. */
   function marksKey(): string {
-    const { explained, commits, gaps } = cluster.timeline;
-    return [explained, commits, gaps, faults].map((all) => [all.length, all.at(-1)?.atMs]).join();
+    const { notable, commits, gaps } = cluster.timeline;
+    return [notable, commits, gaps, faults].map((all) => [all.length, all.at(-1)?.atMs]).join();
   }
 
   let builtKey = '';

@@ -2,12 +2,15 @@
 
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type { Playhead } from '../../state/playhead.svelte.ts';
+import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
 
 export interface TimeControls {
   /** The time at the right end of the timeline. */
   readonly seenMs: number;
   /** The time of a run's next command, which may not have been simulated yet. */
   readonly nextCommandMs?: number | undefined;
+  /** The shown moment is in a slowed election, which has its own speed. */
+  readonly isSlowed?: boolean;
   /** Pauses at that time. */
   show(atMs: number): void;
   /** Advances playback by `elapsedMs` of real time. */
@@ -27,7 +30,10 @@ export interface TimeRange {
 /** A room, whose right end is the present. */
 export class LiveControls implements TimeControls {
   readonly #cluster: ClusterState;
-  /** Where the live view was paused. Playing from there returns to live, since slow motion would never catch up. */
+  /**
+   * Where the live view was paused. Playing from there returns to live, since slow playback would never catch up. A slowed
+   * election is first played to its end, and this moment moves along with it.
+   */
   #pausedMs: number | null = null;
 
   constructor(cluster: ClusterState) {
@@ -39,12 +45,26 @@ export class LiveControls implements TimeControls {
     return version >= 0 ? Math.max(timeline.span?.toMs ?? 0, liveMs) : 0;
   }
 
+  /** A slowed election or rejoin already has a pace that one can follow. */
+  get isSlowed(): boolean {
+    const { snapshot } = this.#cluster;
+    return (
+      snapshot.isSlowed &&
+      (snapshot.phase.kind !== 'settled' || findSlowMotionStep(snapshot) !== null)
+    );
+  }
+
   show(atMs: number): void {
     this.#cluster.playhead.show(atMs);
   }
 
   frame(elapsedMs: number): void {
-    this.#cluster.playhead.frame(elapsedMs);
+    const { playhead } = this.#cluster;
+    if (!playhead.isPlaying) return;
+    const isResuming = playhead.momentMs === this.#pausedMs;
+    if (isResuming && !this.isSlowed) return playhead.live();
+    playhead.frame(elapsedMs, this.isSlowed);
+    if (isResuming) this.#pausedMs = playhead.momentMs;
   }
 
   toStart(): void {
@@ -61,7 +81,7 @@ export class LiveControls implements TimeControls {
       playhead.show(this.seenMs);
       this.#pausedMs = playhead.momentMs;
     } else if (playhead.isPlaying) playhead.pause();
-    else if (playhead.momentMs === this.#pausedMs) playhead.live();
+    else if (playhead.momentMs === this.#pausedMs && !this.isSlowed) playhead.live();
     else playhead.play();
   }
 }

@@ -38,7 +38,7 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
   const { span, self, thinnedUntilMs } = timeline;
   if (span === null) return null;
   const isShown = ({ atMs }: { readonly atMs: number }): boolean => atMs >= startMs && atMs <= toMs;
-  const explained = timeline.explained.filter(isShown);
+  const explained = timeline.notable.filter(isShown);
   const writes = timeline.commits.filter(isShown);
   const times = [...explained, ...findBurstBoundaries(writes)].map(({ atMs }) => atMs);
   const elections = findElectionSpans(explained);
@@ -73,7 +73,8 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
 
   const gaps: { at: number; until: number }[] = [];
   const thinned = { fromMs: span.fromMs, atMs: thinnedUntilMs };
-  for (const { fromMs, atMs } of [thinned, ...timeline.gaps]) {
+  const missed = timeline.gaps.filter(({ sid, atMs }) => !timeline.seats.isWatcher(sid, atMs));
+  for (const { fromMs, atMs } of [thinned, ...missed]) {
     const [at, until, last] = [scale.positionOf(fromMs), scale.positionOf(atMs), gaps.at(-1)];
     if (until <= at) continue;
     if (last !== undefined && at - last.until < MIN_TICK_DISTANCE) last.until = until;
@@ -110,13 +111,13 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
 
 /** The first start of an election, command or fault after `afterMs`, or null if there is none. */
 export function findNextMark(
-  { explained, self }: Timeline,
+  { notable, self }: Timeline,
   afterMs: number,
   faults: readonly { readonly atMs: number }[],
 ): number | null {
   const nextMs = [
-    ...findElectionSpans(explained).map(({ fromMs }) => fromMs),
-    ...[...findLandmarks(explained, self), ...faults].map(({ atMs }) => atMs),
+    ...findElectionSpans(notable).map(({ fromMs }) => fromMs),
+    ...[...findLandmarks(notable, self), ...faults].map(({ atMs }) => atMs),
   ].reduce((first, atMs) => (atMs > afterMs && atMs < first ? atMs : first), Infinity);
   return nextMs === Infinity ? null : nextMs;
 }

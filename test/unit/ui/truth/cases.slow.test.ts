@@ -284,7 +284,9 @@ test('a failover goes from one sentence about the election to its outcome', asyn
   const headlines = await collectHeadlines(room, 1, () => room.close(2));
   expect(headlines.filter((text) => !text.startsWith('Server 3 has won'))).toEqual([
     'The servers are electing a leader.',
+    // The winner's report overtakes its events, which have the reason.
     'Server 2 closed, and server 3 took over. The data is still there.',
+    'Server 2 closed, and server 3 took over. The data is still there. The higher id broke a tie.',
   ]);
 });
 
@@ -411,16 +413,16 @@ test('a new leader that has lost its supporter counts down initLimit, and then s
   room.close(1);
   await room.open(1);
   await room.room.run(1_000);
-  expect(leader.screen.snapshot.room.stalledLeader).toMatchObject({ sid: 3, timeoutMs: 20_000 });
+  expect(leader.screen.snapshot.stalledLeader).toMatchObject({ sid: 3, timeoutMs: 20_000 });
   expect(leader.screen.headline).toBe(
     'Server 3 has won the election, and is waiting for its followers.',
   );
-  const { endsAtMs = NaN } = leader.screen.snapshot.room.stalledLeader ?? {};
+  const { endsAtMs = NaN } = leader.screen.snapshot.stalledLeader ?? {};
   await room.room.run(endsAtMs - leader.tab.input.nowMs - 100);
   expect(room.leader).toBeUndefined();
   await room.room.run(2_000);
   expect(room.leader).toBeDefined();
-  expect(leader.screen.snapshot.room.stalledLeader).toBeNull();
+  expect(leader.screen.snapshot.stalledLeader).toBeNull();
 });
 
 test('an observer that catches up a while after a failover is a part of that election', async () => {
@@ -547,8 +549,11 @@ test.each([
       else page.tab.clock.after(600, () => [add(batch), page.read()]);
     });
     const headlines = await collectHeadlines(room, viewer, () => room.close(2));
+    // The reason is added when the votes have arrived.
+    const outcome = 'Server 2 closed, and server 3 took over. The data is still there.';
     expect(headlines.filter((text) => !/electing|is waiting|hello/.test(text))).toEqual([
-      'Server 2 closed, and server 3 took over. The data is still there.',
+      outcome,
+      `${outcome} The higher id broke a tie.`,
     ]);
   },
 );
@@ -587,3 +592,38 @@ test.each(['stop', 'freeze'])(
     expect(room.page(3).read().cards[1]?.label).toBe('Closed');
   },
 );
+
+test('a room whose every election fails on a held link advises Heal after initLimit', async () => {
+  const room = await openRoom();
+  await room.fault(1, 'hold 2 3');
+  void room.page(1).tab.seated.control.fault('demote 2', Infinity);
+  await room.room.run(15_000);
+  expect(room.page(1).screen.headline).not.toContain('Heal');
+  await room.room.run(25_000);
+  for (const viewer of [1, 2, 3]) {
+    expect(await collectHeadlines(room, viewer, () => room.room.run(22_000))).toEqual([
+      'No leader is serving. A link between the voters has a fault. Press Heal.',
+    ]);
+    expect(findUntruths(room, viewer)).toEqual([]);
+  }
+  expect(await headlineAfter(room, 'heal')).toContain('is the leader');
+});
+
+test('a wiped voter that starts without a leader has no data yet, and no epoch', async () => {
+  const room = await openRoom();
+  await headlineAfter(room, 'wipe 3', 'crash 2', 'start 3');
+  for (const page of room.pages.values()) {
+    const { cards, snapshot } = page.read();
+    expect([cards[2]?.line, snapshot.servers[2]?.epoch]).toEqual(['no data yet', null]);
+  }
+});
+
+test('a failover says that the newest log won', async () => {
+  const room = await openRoom();
+  await room.fault(1, 'hold 2 > 3');
+  await room.write(1, 'newer');
+  await room.fault(1, 'crash 2');
+  expect(await headlineAfter(room)).toBe(
+    'Server 2 crashed, and server 1 took over. The data is still there. The newest log won.',
+  );
+});

@@ -31,7 +31,7 @@ async function checkCatchUp(room: WatchedRoom, viewer: number, method: SyncMetho
   }
   expect(untruthsOf(room)).toEqual([]);
   const story = read();
-  if (!room.page(viewer).screen.snapshot.room.isSlowed) return;
+  if (!room.page(viewer).screen.snapshot.isSlowed) return;
   expect(story.returned, story.texts.join('\n')).toEqual([]);
   expect(story.wordsPerSecond, story.texts.join('\n')).toBeLessThanOrEqual(4.5);
 }

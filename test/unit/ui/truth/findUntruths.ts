@@ -17,21 +17,6 @@ export function findUntruths(room: WatchedRoom, viewer: number): string[] {
 const isFrozen = (room: WatchedRoom, sid: number) =>
   room.page(sid).tab.server.host.condition.isFrozen;
 
-/** A winner that is cut off from a voter of an unfinished change waits for it in vain, and then wins again. */
-const findBlockedWinner = (room: WatchedRoom) =>
-  [...room.pages].find(([sid, { tab }]) => {
-    const { state, serving, nextVoters = [] } = room.peer(sid)?.status() ?? {};
-    const isCutOff = (voter: bigint) =>
-      tab.seated.control.faults.some(
-        (fault) =>
-          fault.state === 'held' &&
-          [`${voter} from ${sid}`, `${sid} from ${voter}`].includes(
-            `${fault.server} ${fault.part}`,
-          ),
-      );
-    return state === 'LEADING' && !serving && nextVoters.some(isCutOff);
-  })?.[0];
-
 function* checkHeadline(
   { caption, headline, snapshot }: Screen,
   room: WatchedRoom,
@@ -41,12 +26,8 @@ function* checkHeadline(
   const isTrue =
     caption.topic === 'stopped' ? room.peer(viewer) === null : caption.leader === leader;
   if (!isTrue) yield `"${headline}", but the leader is ${leader}`;
-  const { phase, situation } = snapshot;
-  const isBlocked =
-    phase.kind === 'electing' &&
-    situation.kind === 'isolated' &&
-    situation.leader.sid === findBlockedWinner(room);
-  if (phase.kind !== 'settled' && !isBlocked) yield `its phase is ${phase.kind}: "${headline}"`;
+  const { phase } = snapshot;
+  if (phase.kind !== 'settled') yield `its phase is ${phase.kind}: "${headline}"`;
   const isServed = caption.sids?.some((sid) => room.peer(sid)?.status().serving);
   if (caption.topic === 'missing' && isServed) yield `"${headline}", but it serves`;
   const { isServing } = room.page(viewer).tab;

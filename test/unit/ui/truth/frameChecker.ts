@@ -73,7 +73,12 @@ function readTruth(
       reaches(sid, other) && servers.get(other)?.status?.leader === BigInt(sid);
     return state === 'LEADING' && serving && isQuorum(awake.filter(follows), sid);
   });
-  const voting = awake.filter((sid) => servers.get(sid)?.status?.zxid !== -1n);
+  // Each further server doubles the number of groups, and one without the room's secret can never vote.
+  const voting = awake.filter(
+    (sid) =>
+      servers.get(sid)?.status?.zxid !== -1n &&
+      servers.get(sid)?.tab.seated.parts.link.secret !== null,
+  );
   const groups = voting.reduce<number[][]>(
     (all, sid) => [
       ...all,

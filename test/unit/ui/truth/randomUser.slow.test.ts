@@ -95,7 +95,7 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
   const health = own.kind === 'stopped' ? own.quorum : own;
   const order = async (line: string) => expect(await room.fault(viewer, line), headline).toBeNull();
   room.steps.push(`tab ${viewer} says "${headline}"`);
-  if (health?.kind === 'electing' && health.isSplit) {
+  if (health?.kind === 'electing' && (health.isSplit || health.isObstructed)) {
     await order('heal');
     return true;
   }

@@ -16,6 +16,7 @@ import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { chooseRows } from '../../../../src/ui/views/logs/logRows.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
+import { isInEffect } from '../../../../src/room/control/roomSettings.ts';
 
 export class SimPage {
   readonly tab: SimTab;
@@ -36,7 +37,11 @@ export class SimPage {
     });
     const seats = new Seats(sid(member.sid));
     const recordSeats = () => {
-      const { batch } = seats.changes(member.members(), events.nowMs);
+      const { batch } = seats.changes(
+        member.members(),
+        events.nowMs,
+        isInEffect(member.control.slowMotion),
+      );
       if (batch !== null) this.timeline.add(batch);
     };
     recordSeats();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
 import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
-import { findSlowMotionStep } from '../../../../src/ui/views/headline/slowMotionStep.ts';
+import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
 import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
 
@@ -44,7 +44,7 @@ describe.each([3, 5, 7] as const)('with %i servers', (servers) => {
           `Server ${servers} wins: a new epoch begins.`,
           `Server ${servers} synchronizes the logs.`,
         ],
-        outcome: `Server ${former} closed, and server ${servers} took over. The data is still there.`,
+        outcome: `Server ${former} closed, and server ${servers} took over. The data is still there. The higher id broke a tie.`,
         returned: [],
       });
       expect(story.wordsPerSecond).toBeLessThanOrEqual(4.5);

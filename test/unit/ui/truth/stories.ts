@@ -11,10 +11,11 @@ const FRAME_MS = 16;
 export async function openRoom({
   isSlow = true,
   servers = 3,
-}: { isSlow?: boolean; servers?: 3 | 5 | 7 } = {}) {
+  frameMs = 0,
+}: { isSlow?: boolean; servers?: 3 | 5 | 7; frameMs?: number } = {}) {
   const room = new WatchedRoom(1, servers);
   // The number of changes grows with the cube of the room's size.
-  if (servers > 3) room.frameMs = FRAME_MS;
+  room.frameMs = servers > 3 ? FRAME_MS : frameMs;
   for (let sid = 1; sid <= servers; sid++) await room.open(sid, { isGuest: sid === 3 });
   await room.write(1, 'hello');
   void room.page(1).tab.seated.control.setSlowMotion(isSlow);

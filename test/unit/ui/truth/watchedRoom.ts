@@ -125,6 +125,12 @@ export class WatchedRoom {
     return page;
   }
 
+  /** A guest with a watch-only link, in a browser of its own. It has no page, because drawing one is slow. */
+  openWatcher(): SimTab {
+    const browser = Object.assign(this.room.addBrowser(), { storeMs: 2 });
+    return this.room.open(browser, { secret: null, observer: true });
+  }
+
   close(sid: number): void {
     this.steps.push(`close ${sid}`);
     this.page(sid).tab.close();
@@ -157,6 +163,10 @@ export class WatchedRoom {
   /** Runs until no server has changed for a while, and then until the reports have arrived. */
   async settle(): Promise<void> {
     await this.room.run(SETTLE_MS);
+    // A winner may still find its followers, so the pages advise nothing before `initLimit` is over.
+    const isWaiting = (sid: number) => this.peer(sid)?.status().state === 'LEADING';
+    if (this.leader === undefined && [...this.pages.keys()].some(isWaiting))
+      await this.room.run(SETTLE_MS);
     const read = () =>
       [...this.pages.keys()]
         .map((sid) => {

@@ -26,7 +26,7 @@ it('gives a write a sentence, but not a session, a failed write or a stream of w
 
 it('says who was lost, who took over, and that the data is there', () => {
   expect(textAfter(WRITE, CRASH)).toBe(
-    'Server 3 crashed, and server 2 took over. The data is still there.',
+    'Server 3 crashed, and server 2 took over. The data is still there. The higher id broke a tie.',
   );
 });
 

@@ -5,6 +5,7 @@ import { overlaps, pairsOf, pointAt } from '../../../../../src/ui/views/cluster/
 import { planFlight, planFlightBeside } from '../../../../../src/ui/views/cluster/labelLayout.ts';
 import { isCardShaped, layOut, type Layout } from '../../../../../src/ui/views/cluster/layout.ts';
 import { divideHeight } from '../../../../../src/ui/views/workspace/heights.ts';
+import { layOutRoom } from '../../../../../src/ui/views/cluster/roomLayout.ts';
 
 const NARROW = { isNarrow: true, isShort: false, hasWindow: true };
 const WIDE = { isNarrow: false, isShort: true, hasWindow: true };
@@ -61,6 +62,73 @@ describe.each([
       }
     },
   );
+
+  function roomLayoutOf(
+    voterCount: number,
+    observerCount: number,
+    hasWatchers: boolean,
+    { wantsBallots = true, workerCount = 0 } = {},
+  ) {
+    const sids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
+    const { diagram } = divideHeight({ ...screen, voterCount, logRowCount: voterCount });
+    const worker = { width: 6, hasStatus: true, isWorker: true };
+    return layOutRoom(
+      {
+        area: { width: screen.width, height: diagram },
+        voters: sids.slice(0, voterCount),
+        observers: sids.slice(voterCount),
+        lineCount: 1,
+        wantsBallots,
+        clients: sids
+          .slice(0, workerCount)
+          .map((server) => ({ ...worker, id: `${server}`, server })),
+        corner: { width: 0, height: 0 },
+      },
+      hasWatchers,
+    );
+  }
+
+  it.each([1, 3, 4, 5, 7])(
+    'the watchers’ button neither moves nor covers any of %i voters or their workers',
+    (count) => {
+      for (const wantsBallots of [false, true]) {
+        const options = { wantsBallots, workerCount: 3 };
+        const alone = roomLayoutOf(count, 0, false, options);
+        const {
+          servers,
+          scale,
+          clients,
+          watchers = expect.fail(),
+        } = roomLayoutOf(count, 0, true, options);
+        expect([servers, scale]).toEqual([alone.servers, alone.scale]);
+        expect(
+          [...servers, ...clients.boxes.values()].filter((box) => overlaps(box, watchers)),
+        ).toEqual([]);
+        if (count === 3) expect(clients.boxes.size).toBe(3);
+      }
+    },
+  );
+
+  it.each([1, 2, 3, 6])('%i observers shrink before three voters do', (count) => {
+    const [alone, layout] = [roomLayoutOf(3, 0, true), roomLayoutOf(3, count, true)];
+    expect([layout.servers[0]?.shape, layout.hasBallots]).toEqual([
+      alone.servers[0]?.shape,
+      alone.hasBallots,
+    ]);
+    expect(layout.servers).toHaveLength(3 + count);
+    expect(layout.servers).toEqual(roomLayoutOf(3, count, false).servers);
+    expect(
+      pairsOf([...layout.servers, layout.watchers ?? expect.fail()]).filter((pair) =>
+        overlaps(...pair),
+      ),
+    ).toEqual([]);
+  });
+
+  it('in slow motion, the cards stay in place when a pause hides the clients', () => {
+    expect(roomLayoutOf(3, 0, false, { workerCount: 3 }).servers).toEqual(
+      roomLayoutOf(3, 0, false).servers,
+    );
+  });
 
   it('three cards have ballot boxes, unless the window is as narrow as a phone', () => {
     expect(layoutOf(3, 0).hasBallots).toBe(screen.width > 32);

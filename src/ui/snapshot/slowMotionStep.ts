@@ -3,11 +3,11 @@
  * it lasts long enough to be read. Pure.
  */
 
-import { isCounted } from '../../../events/state/ballotBox.ts';
-import { bestFirst } from '../../../events/text/candidates.ts';
-import type { SyncChosen } from '../../../events/state/serverFacts.ts';
-import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { endOf, type SnapshotServer } from '../../snapshot/servers.ts';
+import { isCounted } from '../../events/state/ballotBox.ts';
+import { bestFirst } from '../../events/text/candidates.ts';
+import type { SyncChosen } from '../../events/state/serverFacts.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { endOf, type SnapshotServer } from './servers.ts';
 
 export const STAGES = ['vote', 'epoch', 'sync', 'serve'] as const;
 export type Stage = (typeof STAGES)[number];
@@ -25,9 +25,8 @@ export type Step = {
 
 /** Null outside slow motion, and while the servers wait for a timeout. */
 export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
-  const { room, phase, situation, servers } = snapshot;
-  if (room?.isSlowed !== true || room.stalledLeader !== null || phase.kind === 'offline')
-    return null;
+  const { isSlowed, stalledLeader, phase, situation, servers } = snapshot;
+  if (!isSlowed || stalledLeader !== null || phase.kind === 'offline') return null;
   // Beside an old leader's card, a step would look like a contradiction.
   if (servers.filter(({ state }) => state === 'LEADING').length > 1) return null;
   if (situation.kind === 'leading') return findLearnerStep(situation.leader, snapshot);

@@ -1,0 +1,103 @@
+/** A slowed failover in front of guests who watch, and the header's way back to a room. */
+
+import type { Page } from '@playwright/test';
+import { invitationUrl, toObserverLink } from '../../../src/room/membership/invites/invitations.ts';
+import { openAtFollower, openSingleServer, ready } from '../harness/ensemble.ts';
+import { closeTab, openTab, openWithoutViews, seated, status } from '../harness/room.ts';
+import { expect, test } from '../harness/servers.ts';
+import { checkMoment, SMALL_SCREENS } from '../harness/smallScreens.ts';
+
+test.use({ viewport: SMALL_SCREENS.laptop });
+
+const findCardCentres = (page: Page) =>
+  page
+    .locator('li[data-testid=member]')
+    .evaluateAll((cards) =>
+      cards
+        .map((card) => card.getBoundingClientRect())
+        .map(({ x, y, width, height }) => [x + width / 2, y + height / 2, width].map(Math.round)),
+    );
+
+/** Presses Pause in the page, because a step can be over before Playwright has clicked. */
+const pauseAt = (page: Page, headline: string) =>
+  page.waitForFunction((text) => {
+    if (!document.querySelector('[data-testid=why-now]')?.textContent.includes(text)) return false;
+    document.querySelector<HTMLElement>('[data-testid=play]')?.click();
+    return true;
+  }, headline);
+
+test('three watchers move no card, and a paused election keeps its picture @demanding', async ({
+  browser,
+  context,
+  appUrl,
+}) => {
+  const { leader, page: host } = await openAtFollower(context, appUrl);
+  await host.getByTestId('slow-motion').click();
+  await expect.poll(() => leader.evaluate(() => tabkeeper?.slowMotion())).toBe(true);
+  const centres = await findCardCentres(host);
+
+  await using guests = await browser.newContext({ viewport: SMALL_SCREENS.phone });
+  const url = invitationUrl(host.url(), toObserverLink);
+  const phone = await openTab(guests, url);
+  const others = [await openWithoutViews(guests, url), await openWithoutViews(guests, url)];
+  await ready(phone, ...others);
+  for (const page of [host, phone]) {
+    await expect(page.getByTestId('watchers')).toHaveAccessibleName('3 watching');
+    await expect(page.getByTestId('members').getByTestId('member')).toHaveCount(6);
+  }
+  expect(await findCardCentres(host)).toEqual(centres);
+
+  await Promise.all([
+    pauseAt(host, 'now votes for'),
+    pauseAt(phone, 'now votes for'),
+    closeTab(leader),
+  ]);
+  await expect.poll(() => status(phone)).toMatchObject({ epoch: 2, serving: true });
+  for (const page of [host, phone]) {
+    await expect(page.getByTestId('why-now')).toContainText('now votes for');
+    await expect(page.getByTestId('election-stage')).toHaveAttribute('data-stage', 'vote');
+    await expect(page.getByTestId('message').last()).toContainText('Vote for');
+  }
+  await expect(host.getByTestId('ballot')).toHaveCount(6);
+  expect(await findCardCentres(host)).toEqual(centres);
+  await checkMoment(host, { name: 'paused', voterCount: 3, alsoInView: ['watchers'] });
+
+  await expect(host.getByTestId('speed')).toHaveValue('1');
+  await host.getByTestId('play').click();
+  await pauseAt(host, 'synchronizes');
+  await expect(host.getByTestId('past')).toBeVisible();
+  await host.getByTestId('play').click();
+  await expect(host.getByTestId('past')).toBeHidden();
+  await expect(host.getByTestId('why-now')).toContainText('took over');
+  await expect(host.getByTestId('watch-election')).toBeVisible();
+
+  const { sid } = await status(phone);
+  await host.getByTestId('watchers').click();
+  const row = host.locator(`[data-testid=watcher][data-sid="${sid}"]`);
+  await row.getByTestId('server-menu').click();
+  await host.getByTestId('fault-crash').click();
+  await expect(row).toContainText('Crashed');
+  await row.getByTestId('start').click();
+  await expect(row).toContainText('Observer');
+});
+
+for (const hasLocks of [true, false]) {
+  test(`${hasLocks ? 'with' : 'without'} Web Locks, Room starts no server while another tab runs the room`, async ({
+    context,
+    appUrl,
+  }) => {
+    if (!hasLocks)
+      await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'locks'));
+    const room = await openSingleServer(context, appUrl);
+    const page = await context.newPage();
+    await page.goto(`${appUrl}learn`);
+    await page.getByTestId('to-room').click();
+    await expect(page.getByTestId('room-elsewhere')).toContainText('running in another tab');
+    expect(page.url()).not.toContain('room=');
+    await room.close();
+    await page.setViewportSize(SMALL_SCREENS.phone);
+    await page.getByTestId('settings').click();
+    await page.getByRole('menuitem', { name: 'Room' }).click();
+    await seated(page);
+  });
+}
