@@ -5,7 +5,7 @@
  */
 
 import { assert } from '../base/assert.ts';
-import type { Timer } from '../ports/clock.ts';
+import type { Clock, Timer } from '../ports/clock.ts';
 import type { Address, CloseReason, Connection, ConnectionHandler } from '../ports/network.ts';
 import type { World } from '../ports/world.ts';
 import type { Sid } from '../wire/ids.ts';
@@ -67,7 +67,7 @@ export class PendingDials {
       failed: (reason) => failed(describeClose(reason)),
     });
     const connection = network.connect(address, 'election', handler);
-    const deadline = clock.after(this.#timeoutMs, () => {
+    const deadline = startDeadline(clock, connection, this.#timeoutMs, () => {
       connection.destroy();
       failed(`no answer from ${address} within ${this.#timeoutMs} ms`);
     });
@@ -121,6 +121,27 @@ export class PendingDials {
     this.#dials.delete(sid);
     return dial;
   }
+}
+
+/** As in ZooKeeper, the lookup of a host name does not count towards the timeout. */
+function startDeadline(
+  clock: Clock,
+  connection: Connection,
+  timeoutMs: number,
+  expired: () => void,
+): Timer {
+  if (connection.afterLookup === undefined) return clock.after(timeoutMs, expired);
+  let timer: Timer | undefined;
+  let isCancelled = false;
+  connection.afterLookup(() => {
+    if (!isCancelled) timer = clock.after(timeoutMs, expired);
+  });
+  return {
+    cancel: () => {
+      isCancelled = true;
+      timer?.cancel();
+    },
+  };
 }
 
 /** Reports the result of a dial, then forwards the connection's events to its worker. */

@@ -65,6 +65,8 @@ export interface Connection {
   readonly certificateSubject?: string | undefined;
   /** Bytes queued here that the transport has not taken yet. */
   readonly bufferedBytes: number;
+  /** On a network with host names, runs `task` once the dialled name has been looked up, which may be at once. */
+  afterLookup?(task: () => void): void;
   /**
    * Queues bytes for sending; allowed before `opened`. The caller must not modify them afterwards.
    * If it returns false, wait for `drained` before sending bulk data.

@@ -3,7 +3,7 @@
  * alone would always connect to the first address that accepts, even if that server has no quorum.
  */
 
-import dns, { type LookupAddress } from 'node:dns';
+import type { LookupAddress } from 'node:dns';
 import { isIP } from 'node:net';
 import type { HostResolver } from '../../client/zooKeeper.ts';
 import type { Timer } from '../../core/ports/clock.ts';
@@ -40,9 +40,7 @@ export class ResolvingNetwork extends TcpNetwork implements HostResolver {
       cancel();
       done(failure);
     };
-    // The hints that `net.connect` uses.
-    const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
-    dns.lookup(host, { all: true, hints }, (error, records) => {
+    this.lookups.lookUp(host, (error, records) => {
       if (!isWanted) return;
       if (error !== null || records.length === 0) this.#resolved.delete(address);
       else this.#resolved.set(address, this.#toTargets(address, records));

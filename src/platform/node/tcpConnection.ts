@@ -9,6 +9,7 @@ import type {
   Connection,
   ConnectionHandler,
 } from '../../core/ports/network.ts';
+import { afterLookup, isResolving } from './hostLookups.ts';
 import { clearTimeout, setImmediate, setTimeout } from './realTimers.ts';
 
 /** The connect timeout (`QuorumCnxManager`'s `cnxTO`). */
@@ -63,7 +64,7 @@ export class TcpConnection implements Connection {
     this.#socket = socket;
     this.remoteAddress = remoteAddress;
     this.#state = { phase: isOpen ? 'open' : 'connecting' };
-    if (!isOpen) this.#startConnectTimeout();
+    if (!isOpen) this.afterLookup(() => this.#startConnectTimeout());
   }
 
   get isOpen(): boolean {
@@ -92,6 +93,10 @@ export class TcpConnection implements Connection {
     });
     socket.on('close', () => this.#finish(this.#endReason()));
     if (this.#state.phase === 'open') socket.resume();
+  }
+
+  afterLookup(task: () => void): void {
+    afterLookup(this.#socket, task);
   }
 
   write(bytes: Uint8Array): boolean {
@@ -137,8 +142,9 @@ export class TcpConnection implements Connection {
     this.#queue = [];
     this.#queuedBytes = 0;
     // Node can only reset a plain TCP socket. Resetting one that is shutting down leaks its handle,
-    // and the process then never exits.
-    if ('encrypted' in this.#socket || this.#socket.writableEnded) this.#socket.destroy();
+    // and the process then never exits. One that waits for its address would still connect first.
+    if ('encrypted' in this.#socket || this.#socket.writableEnded || isResolving(this.#socket))
+      this.#socket.destroy();
     else this.#socket.resetAndDestroy();
   }
 

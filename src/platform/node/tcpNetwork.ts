@@ -1,7 +1,7 @@
 /** The `Network` port over TCP. It carries bytes and does not interpret them. */
 
 import type { LookupAddress } from 'node:dns';
-import { connect, createServer, type LookupFunction, type Server, type Socket } from 'node:net';
+import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { ANY_IPV4_HOST, parsePort, splitHostAndPorts } from '../../core/config/hostPort.ts';
 import type {
   Address,
@@ -11,6 +11,7 @@ import type {
   Network,
   Port,
 } from '../../core/ports/network.ts';
+import { dial, HostLookups } from './hostLookups.ts';
 import { setImmediate } from './realTimers.ts';
 import { TcpConnection } from './tcpConnection.ts';
 import { type Handshake, HandshakeConnection } from './tls/handshakeConnection.ts';
@@ -18,6 +19,11 @@ import { explainListenError } from './listenError.ts';
 
 /** The error codes that mean IPv6 is unavailable or disabled. */
 const NO_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
+
+const LINK_LOCAL = /^fe[89ab].:/i;
+
+/** A server that was closed during its lookup must not take the port from its successor, which gets the same answer. */
+const closedServers = new WeakSet<Server>();
 
 /** A port that is bound before `listen` is called. */
 interface ReservedPort {
@@ -33,6 +39,8 @@ export interface TransportSecurity {
 }
 
 export class TcpNetwork implements Network {
+  protected readonly lookups = new HostLookups('connect');
+  readonly #ownLookups = new HostLookups('listen');
   readonly #security: TransportSecurity | null;
   readonly #tcpKeepAlive: boolean;
   readonly #reserved = new Map<Address, ReservedPort>();
@@ -53,7 +61,7 @@ export class TcpNetwork implements Network {
   reserve(address: Address): Promise<Address> {
     return new Promise((resolve, reject) => {
       const waiting: Socket[] = [];
-      const server = openPort(address, (socket) => waiting.push(socket), reject);
+      const server = openPort(address, this.#ownLookups, (socket) => waiting.push(socket), reject);
       server.once('listening', () => {
         const bound = server.address();
         const chosen =
@@ -85,7 +93,7 @@ export class TcpNetwork implements Network {
     if (port === 'client' && !this.#reserved.has(address)) this.#closeReserved();
     const server =
       this.#takeReserved(address, connected) ??
-      openPort(address, connected, ({ message }) => failed(message));
+      openPort(address, this.#ownLookups, connected, ({ message }) => failed(message));
     return { close: () => closeServer(server) };
   }
 
@@ -116,8 +124,10 @@ export class TcpNetwork implements Network {
     ips?: readonly LookupAddress[],
   ): Connection {
     const { host, port } = splitAddress(address);
-    const resolved = ips && { autoSelectFamily: true, lookup: answerWith(ips) };
-    const socket = connect({ host, port, ...resolved, noDelay: true, allowHalfOpen: true });
+    const socket = dial(host, port, (done) => {
+      if (ips === undefined) this.lookups.lookUp(host, done);
+      else setImmediate(() => done(null, ips));
+    });
     this.#setKeepAlive(socket, kind);
     const handshake = this.#security?.connecting(host) ?? null;
     const connection =
@@ -139,13 +149,9 @@ export class TcpNetwork implements Network {
   }
 }
 
-const answerWith =
-  (ips: readonly LookupAddress[]): LookupFunction =>
-  (_host, _options, done) =>
-    void setImmediate(() => done(null, [...ips]));
-
 function openPort(
   address: Address,
+  lookups: HostLookups,
   connected: (socket: Socket) => void,
   failed: (error: Error) => void,
 ): Server {
@@ -160,8 +166,18 @@ function openPort(
     // open.
     server.on('error', () => undefined);
   });
-  if (host !== ANY_IPV4_HOST) server.once('error', fail).listen({ host, port });
-  else listenOnAll(server, port, fail);
+  const listenAt = (ip: string): void => void server.once('error', fail).listen({ host: ip, port });
+  if (host === ANY_IPV4_HOST) listenOnAll(server, port, fail);
+  else if (isIP(host) !== 0) listenAt(host);
+  else {
+    lookups.lookUp(host, (error, records) => {
+      if (closedServers.has(server)) return;
+      if (error !== null) return fail(error);
+      // As in Node's own choice, a link-local address is the last resort.
+      const record = records.find((each) => !LINK_LOCAL.test(each.address)) ?? records[0];
+      listenAt(record?.address ?? host);
+    });
+  }
   return server;
 }
 
@@ -175,6 +191,7 @@ export function listenOnAll(server: Server, port: number, failed: (error: Error)
 }
 
 function closeServer(server: Server): void {
+  closedServers.add(server);
   server.removeAllListeners('connection');
   if (server.listening) server.close();
   else server.once('listening', () => server.close());

@@ -12,6 +12,7 @@ import type {
   Connection,
   ConnectionHandler,
 } from '../../../core/ports/network.ts';
+import { afterLookup } from '../hostLookups.ts';
 import { clearTimeout, setTimeout } from '../realTimers.ts';
 import { describeSocketError, remoteAddressOf, TcpConnection } from '../tcpConnection.ts';
 import { explainTlsError, TlsMismatchError } from './tlsErrors.ts';
@@ -66,15 +67,21 @@ export class HandshakeConnection implements Connection {
     if (this.#socket.destroyed) return;
     const { timeoutMs } = this.#handshake;
     this.#handler = handler;
-    this.#deadline = setTimeout(() => {
-      if (this.#socket.connecting) this.#fail(`no answer within ${timeoutMs} ms`);
-      else this.#failHandshake(new Error(`it did not finish within ${timeoutMs} ms`));
-    }, timeoutMs);
+    this.afterLookup(() => {
+      this.#deadline = setTimeout(() => {
+        if (this.#socket.connecting) this.#fail(`no answer within ${timeoutMs} ms`);
+        else this.#failHandshake(new Error(`it did not finish within ${timeoutMs} ms`));
+      }, timeoutMs);
+    });
     // A port check connects and closes without sending anything, which is not worth a warning.
     this.#socket.once('end', () => {
       if (this.#socket.bytesRead === 0 && !this.#isDialled) this.#end({ kind: 'ended' });
     });
     void this.#run();
+  }
+
+  afterLookup(task: () => void): void {
+    afterLookup(this.#socket, task);
   }
 
   write(bytes: Uint8Array): boolean {

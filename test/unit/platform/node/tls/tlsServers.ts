@@ -21,6 +21,7 @@ import { configPath } from '../../../cli/configPath.ts';
 export const HOST = '127.0.0.1';
 
 export interface TlsServer {
+  log(): string;
   readonly peer: RunningPeer;
   /** Resolves when the log contains the text. */
   logs(text: string): Promise<unknown>;
@@ -71,7 +72,12 @@ export function startServer(lines: readonly string[], myid = 1): TlsServer {
     if (task.result?.state === 'fail') console.error(log);
     await stop();
   });
-  return { peer, stop, logs: (part) => until(`the log says "${part}"`, () => log.includes(part)) };
+  return {
+    peer,
+    stop,
+    log: () => log,
+    logs: (part) => until(`the log says "${part}"`, () => log.includes(part)),
+  };
 }
 
 export const allServe = (...servers: readonly TlsServer[]): Promise<unknown> =>

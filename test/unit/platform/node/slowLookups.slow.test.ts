@@ -1,0 +1,53 @@
+/** Clients and servers whose lookups take longer than their timeouts for a dial. */
+
+import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '../../../../src/platform/node/client.ts';
+import { HostLookups } from '../../../../src/platform/node/hostLookups.ts';
+import { Ensemble } from '../../../../src/testing/ensemble.ts';
+import { fakeDns } from './fakeDns.ts';
+import { allServe, freePorts, startServer } from './tls/tlsServers.ts';
+
+const NAME = 'ensemble.test';
+
+test('a client connects and reconnects with lookups that outlast each attempt', async () => {
+  fakeDns(NAME, () => ['::ffff:127.0.0.1', '::ffff:7f00:1', '0::ffff:7f00:1'], 3_600);
+  const ensemble = await Ensemble.start({ servers: 1, tickTimeMs: 2_000 });
+  onTestFinished(() => ensemble.close());
+  const zk = await connect(ensemble.clientAddress(1).replace('127.0.0.1', NAME));
+  onTestFinished(() => zk.close());
+  await ensemble.kill(1);
+  await expect.poll(() => zk.state).toBe('disconnected');
+  await ensemble.restart(1);
+  await zk.connected({ timeout: 30_000 });
+});
+
+test('the deadline of connect() holds during a lookup', async () => {
+  fakeDns(NAME, () => null);
+  await expect(connect(NAME, { connectTimeoutMs: 50 })).rejects.toThrow('within 50 ms');
+});
+
+test('servers form a quorum and replace their leader, and no dial times out', async () => {
+  fakeDns(NAME, () => ['127.0.0.1'], 5_500);
+  const port = await freePorts();
+  const members = [1, 2, 3].map((id) => `server.${id}=${NAME}:${port()}:${port()}`);
+  const lines = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', ...members];
+  const servers = [1, 2, 3].map((id) => startServer(lines, id));
+  await allServe(...servers);
+  const leader = servers.find(({ peer }) => peer.status().state === 'LEADING');
+  const others = servers.filter((server) => server !== leader);
+  await leader?.stop();
+  for (const server of others) await server.logs('Lost the leader');
+  await allServe(...others);
+  for (const server of servers) expect(server.log()).not.toContain('no answer');
+});
+
+test('callers share a slow lookup, and its late answer serves the next attempt', async () => {
+  let count = 0;
+  fakeDns(NAME, () => [`127.0.0.${++count}`], 400);
+  const lookups = new HostLookups('connect');
+  const find = () =>
+    new Promise((resolve) => lookups.lookUp(NAME, (_, [first]) => resolve(first?.address)));
+  expect(await Promise.all([find(), find()])).toEqual(['127.0.0.1', '127.0.0.1']);
+  expect(await find()).toBe('127.0.0.1');
+  await expect.poll(find, { timeout: 10_000 }).toBe('127.0.0.2');
+});
