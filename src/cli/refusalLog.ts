@@ -5,10 +5,15 @@ import type { ConnectionEvent } from '../core/ports/probe.ts';
 
 type ClosedEvent = Extract<ConnectionEvent, { type: 'closed' }>;
 
-/** Each reason is logged once per period, since refused clients retry immediately. */
+/** Each line is logged once per period, since refused clients retry immediately. */
 const PERIOD_MS = 60_000;
-/** Maximum number of lines logged per period. Further refusals are only counted. */
+/**
+ * Maximum number of lines per period and reason. Further refusals are only counted. With one limit for all reasons, the
+ * clients that dial during an election would hide the warning about lost data that follows it.
+ */
 const MAX_LINES_COUNT = 10;
+/** A reason can quote what a peer has sent. Beyond this many in a period, a port's new reasons share one limit. */
+const MAX_REASON_COUNT = 30;
 
 /** The client-port close reasons that users can act on. Others are normal or reported elsewhere, unless they have a detail. */
 const CLIENT_REASONS: ReadonlyMap<string, string> = new Map([
@@ -31,7 +36,8 @@ const CLIENT_REASONS: ReadonlyMap<string, string> = new Map([
 
 export class RefusalLog {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #logged = new Set<string>();
+  /** This period's lines, by reason. */
+  readonly #logged = new Map<string, Set<string>>();
   #suppressedCount = 0;
   #periodStartMs = -Infinity;
 
@@ -41,15 +47,25 @@ export class RefusalLog {
 
   /** Returns the lines to log. A normal close, or a refusal already logged in this period, adds none. */
   linesFor(event: ConnectionEvent): readonly string[] {
-    const line = event.type === 'closed' ? formatRefusal(event) : null;
+    if (event.type !== 'closed') return [];
+    const line = formatRefusal(event);
     if (line === null) return [];
     const lines = this.#startPeriod();
-    if (this.#logged.has(line) || this.#logged.size >= MAX_LINES_COUNT) {
+    const key = this.#findKey(event);
+    const logged = this.#logged.get(key) ?? new Set<string>();
+    if (logged.has(line) || logged.size >= MAX_LINES_COUNT) {
       this.#suppressedCount++;
       return lines;
     }
-    this.#logged.add(line);
+    this.#logged.set(key, logged.add(line));
     return [...lines, line];
+  }
+
+  /** The client port's reasons are codes. Those of the other ports are sentences, whose numbers vary. */
+  #findKey({ port, reason }: ClosedEvent): string {
+    if (port === 'client') return reason;
+    const key = `${port} ${reason.replaceAll(/-?\d\w*/g, '')}`;
+    return this.#logged.has(key) || this.#logged.size < MAX_REASON_COUNT ? key : port;
   }
 
   /** Starts a new period if the current one is over, and returns a summary of the refusals that it suppressed. */

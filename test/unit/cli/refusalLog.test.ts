@@ -65,3 +65,29 @@ test('an idle connection is logged only if it never asked for a session', () => 
     'Refused a client at 10.0.0.5: it did not ask',
   ]);
 });
+
+test.each([
+  ['client', 'us', 'not_serving', 'client_zxid_ahead'],
+  ['election', 'fault', 'invalid length #', 'claims our own sid 1'],
+] as const)(
+  'routine refusals at the %s port do not hide another reason',
+  (port, by, routine, serious) => {
+    const refusals = new RefusalLog({ now: () => 0 });
+    const flood = Array.from({ length: 100 }, (_, i) =>
+      refusals.linesFor(
+        closed(routine.replace('#', `${i}`), { port, by, remote: `10.0.0.${i}:1` }),
+      ),
+    );
+    expect(flood.flat()).toHaveLength(10);
+    expect(refusals.linesFor(closed(serious, { port, by }))).toHaveLength(1);
+  },
+);
+
+test('reasons that quote a peer’s text neither flood the log nor hide a client’s refusal', () => {
+  const refusals = new RefusalLog({ now: () => 0 });
+  const flood = Array.from({ length: 500 }, (_, i) =>
+    refusals.linesFor(closed(`unknown user ${'x'.repeat(i)}`, { port: 'quorum', by: 'fault' })),
+  );
+  expect(flood.flat()).toHaveLength(40);
+  expect(refusals.linesFor(closed('client_zxid_ahead'))).toHaveLength(1);
+});
