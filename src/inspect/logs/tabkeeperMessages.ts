@@ -80,6 +80,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   ],
   [/^Still no leader; asking again in (\d+) ms$/, (waitMs) => `Notification time out: ${waitMs}`],
   [
+    /^(?:Cannot reach server \d+ at \S+|Refused \S+ at the \w+ port): (SASL authentication failed: .*)/,
+    (exception) => ({ message: 'Failed to authenticate using SASL', exception }),
+  ],
+  [
     /^Cannot reach server (\d+) at (\S+): (.*)/,
     (peer, address, reason) => ({
       message: `Cannot open channel to ${peer} at election address ${address}`,

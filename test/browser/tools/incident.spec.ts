@@ -79,7 +79,7 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   await checkFinding(page);
 
   await page.getByTestId('close-files').click();
-  const healthy = await drop(page, 'healthy');
+  const healthy = await drop(page, 'healthy-3.9.6-with-jetty');
   await expect(healthy).toHaveAttribute('data-outcome', 'nothingWrong');
   await expect(healthy.getByTestId('cause')).toHaveCount(0);
 

@@ -20,7 +20,50 @@ async function serveBriefly(staging: Staging): Promise<void> {
   await staging.stopApplications();
 }
 
+/** Signals servers of an idle ensemble that server 3 leads, a second apart. The logs end once the others have noticed. */
+const signalled = (signal: NodeJS.Signals, ...numbers: readonly number[]): Incident => ({
+  async play(staging) {
+    await staging.start(2, 3, 1);
+    await staging.wait(5);
+    for (const number of numbers) {
+      await staging.note(`server ${number} gets ${signal}`, () =>
+        staging.machine(number).signal(signal),
+      );
+      await staging.wait(1);
+    }
+    await staging.wait(signal === 'SIGSTOP' ? 10 : 2);
+    await staging.serving(...[1, 2, 3].filter((number) => !numbers.includes(number)));
+  },
+});
+
+async function startTogether(staging: Staging): Promise<void> {
+  for (const machine of staging.machines) machine.start();
+  for (const number of [1, 2, 3]) await staging.up(number);
+  await staging.wait(15);
+}
+
+/** Each is staged with both products, as `apache-killed-leader` and `tabkeeper-killed-leader`. */
+const BRIEF_INCIDENTS: Readonly<Record<string, Incident>> = {
+  'killed-leader': signalled('SIGKILL', 3),
+  'killed-follower': signalled('SIGKILL', 1),
+  'stopped-leader': signalled('SIGTERM', 3),
+  'stopped-follower': signalled('SIGTERM', 1),
+  'frozen-leader': signalled('SIGSTOP', 3),
+  'frozen-follower': signalled('SIGSTOP', 1),
+  'wrong-address': { misplaced: [1, 2, 3], play: startTogether },
+  'wrong-password': { wrongPasswordAt: 1, play: startTogether },
+  shutdown: signalled('SIGTERM', 1, 2, 3),
+};
+
 const incidents: Readonly<Record<string, Incident>> = {
+  ...Object.fromEntries(
+    (['apache', 'tabkeeper'] as const).flatMap((kind) =>
+      Object.entries(BRIEF_INCIDENTS).map(([name, incident]) => [
+        `${kind}-${name}`,
+        { ...incident, kind, version: '3.9.6' },
+      ]),
+    ),
+  ),
   'healthy-3.8.0-with-jetty': { version: '3.8.0', jetty: 'with', play: serveBriefly },
   'healthy-3.8.0-without-jetty': { version: '3.8.0', jetty: 'without', play: serveBriefly },
   'healthy-3.9.6-with-jetty': { version: '3.9.6', jetty: 'with', play: serveBriefly },

@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import type { ApacheVersion } from '../frame/apache.ts';
 import { until } from '../frame/patience.ts';
 import { type PortBlock, reservePorts } from '../frame/ports.ts';
-import { HOST, ServerProcess } from '../frame/serverProcess.ts';
+import { HOST, type Kind, ServerProcess } from '../frame/serverProcess.ts';
 import { Link } from './link.ts';
 import { Application, type ApplicationOptions } from './workload.ts';
 
@@ -27,6 +27,11 @@ const CONFIG = [
 ];
 /** As in the `log4j.properties` that ZooKeeper 3.8 comes with. */
 const LOG_PATTERN = '%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n';
+const QUORUM_SASL = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map(
+  (key) => `quorum.auth.${key}=true`,
+);
+/** What a machine's own name resolves to on Debian. */
+const OWN_HOST = '127.0.1.1';
 const SERVER_COUNT = 3;
 const PORTS_PER_SERVER = 3;
 
@@ -41,6 +46,12 @@ export interface StagingOptions {
   readonly cuttable?: readonly [number, number];
   /** The third machine believes that it is this server. */
   readonly thirdIs?: number;
+  /** These servers listen on another address than their peers dial. */
+  readonly misplaced?: readonly number[];
+  /** Servers authenticate to each other, and this one has another password. */
+  readonly wrongPasswordAt?: number;
+  /** Default: `apache`. */
+  readonly kind?: Kind;
   /** Default: 3.8.0. */
   readonly version?: ApacheVersion;
   /** Enables the AdminServer, with or without the libraries that it needs. */
@@ -71,6 +82,9 @@ export class Staging {
   static async open({
     cuttable,
     thirdIs = 3,
+    misplaced = [],
+    wrongPasswordAt,
+    kind = 'apache',
     version = '3.8.0',
     jetty,
   }: StagingOptions): Promise<Staging> {
@@ -84,10 +98,13 @@ export class Staging {
       const servers = places.map((place, k) => {
         // A machine with a wrong number listens on its own address all the same.
         const seen = k + 1 === sid ? own : (detours?.seen(i + 1, k + 1) ?? place);
-        return `server.${k + 1}=${HOST}:${seen.quorumPort}:${seen.electionPort}`;
+        const host = k + 1 === sid && misplaced.includes(sid) ? OWN_HOST : HOST;
+        return `server.${k + 1}=${host}:${seen.quorumPort}:${seen.electionPort}`;
       });
       const machineFolder = join(folder, `server.${i + 1}`);
       mkdirSync(machineFolder);
+      const hasSasl = wrongPasswordAt !== undefined;
+      const password = sid === wrongPasswordAt ? 'wrong' : 'right';
       return new ServerProcess(
         {
           sid,
@@ -99,13 +116,15 @@ export class Staging {
             `clientPort=${own.clientPort}`,
             `clientPortAddress=${HOST}`,
             ...servers,
+            ...(hasSasl ? QUORUM_SASL : []),
           ],
+          jvmFlags: hasSasl ? writeJaas(machineFolder, password) : [],
           environment: { LD_PRELOAD: library, FAULTY_DISK: machineFolder },
           version,
           lacksJetty: jetty === 'without',
           logPattern: LOG_PATTERN,
         },
-        'apache',
+        kind,
       );
     });
     return new Staging(machines, folder, block, detours?.links ?? []);
@@ -271,6 +290,18 @@ function placeAt(ports: readonly number[], index: number): Place {
 /** A machine of its own would have them. */
 const withUsualFolders = (text: string, { dataDir, seat }: ServerProcess): string =>
   text.replaceAll(dataDir, '/var/lib/zookeeper').replaceAll(seat.folder, '/etc/zookeeper/conf');
+
+/** Returns the JVM flags that select the file. */
+function writeJaas(folder: string, password: string): readonly string[] {
+  const file = join(folder, 'jaas.conf');
+  const login = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
+  writeFileSync(
+    file,
+    `QuorumServer { ${login} user_zk="${password}"; };
+QuorumLearner { ${login} username="zk" password="${password}"; };`,
+  );
+  return [`-Djava.security.auth.login.config=${file}`, '-Dzookeeper.fips-mode=false'];
+}
 
 function buildFaultyDisk(folder: string): string {
   const library = join(folder, 'faultyDisk.so');

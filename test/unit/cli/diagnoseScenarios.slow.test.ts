@@ -303,7 +303,7 @@ test.each([
 });
 
 test.each([
-  ['crash', 'cannotTell'],
+  ['crash', 'found'],
   ['stop', 'nothingWrong'],
 ] as const)('a %s of two leaders in a row gives %s', async (how, outcome) => {
   const ensemble = await healthy();

@@ -12,7 +12,7 @@ import { diagnoseFullDisks, diagnoseSlowDisks } from './disks.ts';
 import { diagnoseKnownFailures } from './knownFailures.ts';
 import { diagnoseLostData } from './lostData.ts';
 import { describeRemovals, diagnoseLostWrites, listRemovals } from './lostWrites.ts';
-import { Maintenance } from './maintenance.ts';
+import { isShutDown, Maintenance } from './maintenance.ts';
 import { diagnoseDuplicateIds, diagnoseMemberLists } from './members.ts';
 import { capitalized, formatLaneNames, formatMyids } from './clues.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
@@ -25,14 +25,11 @@ import {
 } from './outages.ts';
 import { diagnoseLockConflicts } from './owners.ts';
 import { diagnoseMissingQuorums, diagnoseUnreachablePeers } from './quorum.ts';
-import {
-  diagnoseOverlappingRestarts,
-  diagnoseRestartLoops,
-  diagnoseStoppedServers,
-} from './restarts.ts';
+import { diagnoseOverlappingRestarts, diagnoseRestartLoops } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
 import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
 import { addStatusEvidence } from './statuses.ts';
+import { CANNOT_TELL_STOP, diagnoseStoppedServers } from './stoppedServers.ts';
 import { SpanIndex } from './timeSearch.ts';
 import { findUnexplained, groupWarnings } from './unexplained.ts';
 
@@ -108,7 +105,6 @@ export function findCauses(log: MergedLog): Finding {
       end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
   );
   const availability = { served, outages };
-  const maintenance = new Maintenance(log, outages);
   const found = [
     ...diagnoseFullDisks(log),
     ...diagnoseDuplicateIds(log),
@@ -127,6 +123,7 @@ export function findCauses(log: MergedLog): Finding {
     ...diagnoseRestartLoops(log, ofServers()),
     ...diagnoseStoppedServers(log, ofServers()),
   );
+  const maintenance = new Maintenance(log, outages, found);
   found.push(...diagnoseUnreachablePeers(log, outages, maintenance, ofServers()));
   found.push(...diagnoseMissingQuorums(log, outages, ofServers()));
   const signs = findUnexplained(log, maintenance, ofServers());
@@ -156,7 +153,7 @@ export function findCauses(log: MergedLog): Finding {
   const doubt =
     first === undefined
       ? findDoubt(log, availability, maintenance, signs, unexplained)
-      : summarizePossible(first, log);
+      : summarizePossible(first, causes, log);
   return doubt === null
     ? {
         outcome: 'nothingWrong',
@@ -198,7 +195,15 @@ function isNobodyServing(
   return voters.length > 0 && voterCount - voters.length < majorityOf(voterCount);
 }
 
-function summarizePossible({ kind, servers }: Cause, log: MergedLog): string {
+function summarizePossible(
+  { kind, servers }: Cause,
+  all: readonly Cause[],
+  log: MergedLog,
+): string {
+  if (kind === 'stoppedServer') {
+    const titles = all.flatMap((cause) => (cause.kind === kind ? cause.title : []));
+    return [...titles, CANNOT_TELL_STOP].join(' ');
+  }
   if (kind !== 'noQuorum')
     return 'These files do not establish a cause, but they fit the ones listed.';
   const names = formatLaneNames(log.lanes.filter(({ server }) => servers.includes(server)));
@@ -229,14 +234,11 @@ function findDoubt(
   if (unproven.length > 0) {
     return `Nothing in these files shows that ${formatLaneNames(unproven)} served clients.`;
   }
-  // Killed servers leave the same lines as stopped ones, unless they log their shutdown.
-  const isShutDown = log.lanes.every(
-    (lane) => log.entriesOf(lane).at(-1)?.event.type === 'shutDown',
-  );
   const down = outages.filter(
     (each) =>
       isLongOutage(each) ||
-      (each.end === 'endOfLog' && !(isShutDown && maintenance.isLastToStop(each.lane, each.toMs))),
+      (each.end === 'endOfLog' &&
+        !(isShutDown(log) && maintenance.isLastToStop(each.lane, each.toMs))),
   );
   if (down.length === 0) {
     return hasLongLeaderGap(log)

@@ -4,7 +4,8 @@
  * the same. Pure.
  */
 
-import type { Span } from '../incident.ts';
+import { FAILURES } from '../failures.ts';
+import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType } from '../logEvent.ts';
@@ -39,7 +40,44 @@ const LOSSES: ReadonlySet<LogEventType> = new Set([
 export const isRetired = (myid: number | null, atMs: number, log: MergedLog): boolean =>
   log.isOutsider(myid, atMs) || log.isOutsider(myid, atMs + MAX_RESTART_MS);
 
+/** The line with which a log ends if its server was stopped on request. */
+export function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence | null {
+  const last = log.entriesOf(lane).at(-1);
+  return last?.event.type === 'shutDown' ? last : null;
+}
+
+/** Killed servers leave the same lines as stopped ones, unless they log their shutdown. */
+export const isShutDown = (log: MergedLog): boolean =>
+  log.lanes.every((lane) => findLastShutdown(lane, log) !== null);
+
+/** The last time at which a log shows this server in contact with another one. */
+export function findLastContactMs(myid: number, log: MergedLog): number {
+  const isContact = ({ lane, event, atMs }: Occurrence): boolean => {
+    const isOwn = lane.myid === myid;
+    switch (event.type) {
+      case 'vote':
+        return !isOwn && Number(event.peer) === myid;
+      case 'learnerCame':
+        return isOwn || Number(event.learner) === myid;
+      case 'upToDate':
+        return isOwn || log.leaderOf(lane, atMs) === myid;
+      case 'established':
+        return isOwn;
+      // A handshake that fails has reached the server, and is a cause of its own.
+      case 'failure':
+        return (
+          isOwn && (event.id === 'quorumAuthentication' || FAILURES[event.id].kind === 'failedTls')
+        );
+      default:
+        return false;
+    }
+  };
+  return log.all.findLast(isContact)?.atMs ?? -Infinity;
+}
+
 export class Maintenance {
+  /** The servers whose end is reported as a cause, or is part of a logged shutdown of all. */
+  readonly #stopped: ReadonlySet<ServerLane>;
   readonly #log: MergedLog;
   /** When each server was restarting, by `myid`. */
   readonly #restarts: ReadonlyMap<number, SpanIndex>;
@@ -52,8 +90,14 @@ export class Maintenance {
   /** Like `#lastLossMs`, but ignores timeouts. */
   readonly #lastCloseMs = new Map<string, number>();
 
-  constructor(log: MergedLog, outages: readonly Outage[]) {
+  constructor(log: MergedLog, outages: readonly Outage[], causes: readonly Cause[]) {
     this.#log = log;
+    const reported = causes.flatMap(({ kind, servers }) =>
+      kind === 'stoppedServer' || kind === 'overlappingRestarts' ? servers : [],
+    );
+    this.#stopped = new Set(
+      log.lanes.filter(({ server }) => isShutDown(log) || reported.includes(server)),
+    );
     this.#reconfigs = new SpanIndex(
       RECONFIG_EVENTS.flatMap((type): readonly Occurrence[] => log.of(type)).map(({ atMs }) => ({
         fromMs: atMs - MARGIN_MS,
@@ -172,6 +216,7 @@ export class Maintenance {
    */
   #hasShutDown(lane: ServerLane, witness: ServerLane, atMs: number): boolean {
     const log = this.#log;
+    if (!this.#stopped.has(lane)) return false;
     if (atMs < log.endMs - SHUTDOWN_MS || log.endOf(lane) > atMs + MARGIN_MS) return false;
     return (this.#lastLossMs.get(pairKey(lane, witness.myid)) ?? -Infinity) < atMs - MARGIN_MS;
   }
@@ -188,9 +233,13 @@ interface Restart extends Span {
   readonly myid: number;
 }
 
+/** A start excuses failed connections to its server only if that server is reached afterwards. */
 function loggedRestarts(starts: readonly Outage[], log: MergedLog): readonly Restart[] {
+  const contactMs = new Map(
+    log.lanes.map(({ myid }) => [myid, myid === null ? -Infinity : findLastContactMs(myid, log)]),
+  );
   return starts.flatMap(({ lane, fromMs, toMs, end }) => {
-    if (lane.myid === null) return [];
+    if (lane.myid === null || (contactMs.get(lane.myid) ?? -Infinity) < fromMs) return [];
     const last = findLastAtOrBefore(log.entriesOf(lane), fromMs - MARGIN_MS - 1);
     return {
       myid: lane.myid,

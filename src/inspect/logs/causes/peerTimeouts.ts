@@ -142,7 +142,7 @@ function classify(
   if (noticed !== null)
     return { ...verdict, kind: timeout.isLate ? 'explained' : 'cutLink', noticed };
   const silence = index?.silences.covering(atMs - 1, atMs + NOTICE_MS + 1);
-  // The other server was stopped or killed, or its log ends here.
+  // The other server was stopped or killed, or its log ends here. `diagnoseStoppedServers` reports it if it stays away.
   if (next === undefined || next.event.type === 'started') return { ...verdict, kind: 'explained' };
   return silence === undefined
     ? { ...verdict, kind: 'unknown' }

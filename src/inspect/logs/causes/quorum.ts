@@ -20,6 +20,8 @@ import { between, SpanIndex } from './timeSearch.ts';
 const MIN_REPEAT_COUNT = 3;
 /** Servers wait up to a minute between votes, so an outage can outlast its cause by more than that. */
 const RECOVERY_MS = 90_000;
+/** Servers that have both been looking for a leader for this long have dialled each other several times. */
+const REDIAL_MS = 3_000;
 const SIGNS_OF_NO_LEADER: ReadonlySet<LogEventType> = new Set([
   'state',
   'nobodyAnswered',
@@ -58,7 +60,9 @@ export function diagnoseUnreachablePeers(
     const during = (outage: Outage): readonly Occurrence[] =>
       between(group, outage.fromMs, outage.toMs).filter(({ lane }) => lane === outage.lane);
     const early = outages.filter((each) => isStartUp(each) && !isLongOutage(each));
-    const mayBeStarting = early.flatMap(during).length === group.length;
+    const mayBeStarting =
+      early.flatMap(during).length === group.length &&
+      !group.some((each) => ranTogether(each, log));
     const long = outages.filter((each) => isLongOutage(each) && during(each).length > 0);
     return {
       ...cause,
@@ -73,6 +77,14 @@ export function diagnoseUnreachablePeers(
         : [],
     };
   });
+}
+
+/** Whether both ends of a failed dial went on running, which rules out that the peer had just not started yet. */
+function ranTogether(dial: Occurrence, log: MergedLog): boolean {
+  const peer = log.lanes.find(({ myid }) => myid === log.peerOf(dial));
+  if (peer === undefined) return false;
+  const upMs = log.of('electionStarted', peer).at(-1)?.atMs ?? Infinity;
+  return Math.min(log.endOf(peer), log.endOf(dial.lane)) - Math.max(dial.atMs, upMs) >= REDIAL_MS;
 }
 
 /** Reports outages that none of the `known` failures explains. */

@@ -1,4 +1,4 @@
-/** Diagnoses overlapping restarts, restart loops and servers that stayed down. Pure. */
+/** Diagnoses overlapping restarts and restart loops. Pure. */
 
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
@@ -12,7 +12,7 @@ import {
 } from './clues.ts';
 import { sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
-import { isRetired, SHUTDOWN_MS } from './maintenance.ts';
+import { findLastShutdown } from './maintenance.ts';
 import type { Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
 import { between, firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
@@ -168,12 +168,6 @@ function absencesOf(lane: ServerLane, log: MergedLog): readonly Absence[] {
   ];
 }
 
-/** The line with which a log ends if its server was stopped on request. */
-function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence | null {
-  const last = log.entriesOf(lane).at(-1);
-  return last?.event.type === 'shutDown' ? last : null;
-}
-
 /** The entries in which other servers see their connection to this one close. */
 const lossesOf = (lane: ServerLane, log: MergedLog): readonly Occurrence[] =>
   log.all.filter((each) => isGone(each, lane, log));
@@ -213,71 +207,5 @@ export function diagnoseRestartLoops(log: MergedLog, known: readonly Cause[]): r
           against: [],
         };
       });
-  });
-}
-
-/**
- * An idle server logs nothing, so a loss at the end of the logs may be part of a shutdown of all. That is ruled out if
- * the server that noticed it would have logged its own shutdown.
- */
-function isOutlived(lane: ServerLane, loss: Occurrence, log: MergedLog): boolean {
-  const hasReturned = (['started', 'state', 'upToDate'] as const).some(
-    (type) => firstBetween(log.of(type, lane), loss.atMs) !== undefined,
-  );
-  return (
-    !hasReturned &&
-    log.of('started', loss.lane).at(-1)?.event.logsShutdown === true &&
-    firstBetween(log.of('shutDown', loss.lane), loss.atMs) === undefined
-  );
-}
-
-/** Reports servers whose connections close when their log ends, while the other logs continue. */
-export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]): readonly Cause[] {
-  return log.lanes.flatMap((lane): readonly Cause[] => {
-    const losses = lossesOf(lane, log).filter(
-      (loss) => loss.atMs < log.endMs - SHUTDOWN_MS || isOutlived(lane, loss, log),
-    );
-    const noticed = firstLoss(losses, log.endOf(lane), Infinity);
-    const own = known.filter(({ servers }) => servers.includes(lane.server));
-    if (noticed === null || indexEffectPeriods(own, log).overlaps(noticed.atMs)) return [];
-    const isBack = log
-      .of('vote')
-      .some(({ event, atMs }) => Number(event.peer) === lane.myid && atMs > noticed.atMs);
-    if (isBack || isRetired(lane.myid, noticed.atMs, log)) return [];
-    const unknownChange = log.members?.changes.findLast(
-      ({ isKnown, atMs }) => !isKnown && atMs < noticed.atMs,
-    );
-    const wasRequested = findLastShutdown(lane, log) !== null;
-    return [
-      {
-        kind: 'stoppedServer',
-        certainty: unknownChange === undefined ? 'likely' : 'possible',
-        title: `${lane.name} stopped and did not come back.`,
-        text: wasRequested
-          ? 'It was stopped on request, and its log ends there.'
-          : 'Its connections closed and its log ends. ZooKeeper logs nothing when it is shut down or killed.',
-        remedy: wasRequested
-          ? 'Start it again.'
-          : 'Start it again. Look up the exit reason with kubectl describe pod, journalctl or dmesg.',
-        servers: [lane.server],
-        span: computeTimeSpan([noticed]),
-        evidence: [
-          createLineClue(
-            `${noticed.lane.name} loses its connection to ${formatLaneNames([lane])}.`,
-            noticed,
-          ),
-        ],
-        against:
-          unknownChange === undefined
-            ? []
-            : [
-                createGeneralClue(
-                  'An earlier reconfiguration may have removed it. ZooKeeper does not log the new members, so add the zoo.cfg.dynamic files.',
-                  lane,
-                  unknownChange.atMs,
-                ),
-              ],
-      },
-    ];
   });
 }

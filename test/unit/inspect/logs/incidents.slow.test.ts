@@ -3,7 +3,7 @@
 import { openAsBlob, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import type { Incident } from '../../../../src/inspect/logs/incident.ts';
 
@@ -39,10 +39,52 @@ test.each(Object.entries(CAUSES))('%s', async (recording, [certainty, kind, serv
   expect(finding.outcome).toBe('found');
 });
 
-test('a healthy run has no cause', async () => {
-  const { finding } = await incidentOf('healthy');
+const CANNOT_TELL = 'cannot tell a failure from a planned stop';
+
+describe.each(['apache', 'tabkeeper'])('idle %s servers whose logs end soon after', (product) => {
+  const killed = product === 'apache' ? CANNOT_TELL : 'was killed';
+  const stopped = product === 'apache' ? CANNOT_TELL : 'stopped on request';
+
+  describe.each([
+    ['killed-leader', 'stoppedServer', [3], killed],
+    ['killed-follower', 'stoppedServer', [1], killed],
+    ['stopped-leader', 'stoppedServer', [3], stopped],
+    ['stopped-follower', 'stoppedServer', [1], stopped],
+    ['frozen-leader', 'stoppedServer', [3], 'frozen'],
+    ['frozen-follower', 'stoppedServer', [1], 'frozen'],
+    ['wrong-address', 'unreachablePeer', [1, 2, 3], 'another address'],
+    ['wrong-password', 'failedAuthentication', [1, 2, 3], 'different credentials'],
+  ])('a %s', (name, kind, servers, words) => {
+    test('show that cause alone', async () => {
+      expect((await incidentOf(`${product}-${name}`)).finding).toMatchObject({
+        outcome: 'found',
+        causes: [{ kind, servers, text: expect.stringContaining(words) }],
+      });
+    });
+
+    test('name the server even without its log', async () => {
+      const { causes } = (await incidentOf(`${product}-${name}`, servers[0])).finding;
+      const named = kind === 'failedAuthentication' ? 'SASL' : `servers? ${servers[0]}`;
+      expect(causes[0]?.title).toMatch(new RegExp(named, 'i'));
+    });
+  });
+});
+
+test('a shutdown of all Tabkeeper servers has no cause', async () => {
+  const { finding } = await incidentOf('tabkeeper-shutdown');
   expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [] });
 });
+
+test.each(['apache-shutdown', 'healthy'])(
+  '%s: a shutdown of all Apache servers may be a failure',
+  async (recording) => {
+    const { finding } = await incidentOf(recording);
+    expect(finding).toMatchObject({ outcome: 'cannotTell', unexplained: [] });
+    expect(finding.summary).toMatch(
+      new RegExp(`Server 1 stopped.*Server 2 stopped.*${CANNOT_TELL}`),
+    );
+  },
+);
 
 test.each(['3.8.0-with', '3.8.0-without', '3.9.6-with', '3.9.6-without'])(
   'healthy-%s-jetty blames nothing',

@@ -210,7 +210,8 @@ describe('the all-clear', () => {
         '03:10:01.600 INFO LOOKING',
       ],
     );
-    expect(finding).toMatchObject({ outcome: 'cannotTell', causes: [], unexplained: [] });
+    expect(finding).toMatchObject({ outcome: 'cannotTell', unexplained: [] });
+    expect(verdicts(finding)).toEqual(['possible stoppedServer', 'possible stoppedServer']);
   });
 
   test('says so when logs are missing', async () => {
