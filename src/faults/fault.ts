@@ -95,7 +95,13 @@ const SYNTAX: Readonly<Record<FaultVerb, Syntax<Fault>>> = {
         .split('|')
         .map((group) => parseServers(group.trim().split(' '), servers));
       const all = groups.flatMap((group) => group ?? []);
-      if (groups.length < 2 || new Set(all).size < all.length) return null;
+      const repeated = all.find((server, index) => all.indexOf(server) < index);
+      if (repeated !== undefined) {
+        throw new FaultError(
+          `server ${repeated} is named twice, but the groups of a partition must not overlap.`,
+        );
+      }
+      if (groups.length < 2) return null;
       return groups.every((group) => group !== null) ? { verb: 'partition', groups } : null;
     },
   },

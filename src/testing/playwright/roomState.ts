@@ -15,7 +15,7 @@ export interface TabState extends AutomationStatus {
 /** A tab that cannot report. Only `closed` and `frozen` ones are not expected to. */
 export interface SilentTab {
   readonly sid: number | null;
-  readonly why: 'closed' | 'frozen' | 'without a seat' | 'not answering';
+  readonly why: 'closed' | 'frozen' | 'loading' | 'without a seat' | 'not answering';
 }
 
 export interface RoomState {

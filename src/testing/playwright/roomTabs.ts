@@ -104,6 +104,11 @@ export class RoomTabs {
     return (await status(tab)).sid;
   }
 
+  /** Waits for the seat of a tab that is loading. One that is frozen or shows another page will not get it. */
+  async loaded(tab: Page): Promise<void> {
+    if (this.#showsRoom(tab) && !isFrozen(tab)) await waitInTab(tab, { timeoutMs: this.timeoutMs });
+  }
+
   /** Any id is accepted, since the room may have members that the test has opened itself. */
   id(server: ServerRef): number {
     const sid = isPage(server) ? this.#sids.get(server) : server;
@@ -113,8 +118,7 @@ export class RoomTabs {
 
   /** Like {@link id}, and also accepts a tab of the room that the test has opened itself. */
   async resolve(server: ServerRef): Promise<number> {
-    const isOther =
-      isPage(server) && !this.#sids.has(server) && findRoomName(server.url()) === this.channel.room;
+    const isOther = isPage(server) && !this.#sids.has(server) && this.#showsRoom(server);
     return isOther ? this.seated(server) : this.id(server);
   }
 
@@ -185,12 +189,17 @@ export class RoomTabs {
     if (isFrozen(tab)) return { sid, why: 'frozen' };
     const report = await within(
       ANSWER_TIMEOUT_MS,
-      tab.evaluate(reportInPage, !this.channel.failpoints.isEmpty),
+      // A reload ends the call.
+      tab.evaluate(reportInPage, !this.channel.failpoints.isEmpty).catch(() => null),
     );
     if (report instanceof Error) return { sid, why: 'not answering' };
-    if (report === null) return { sid, why: 'without a seat' };
+    if (report === null) return { sid, why: this.#showsRoom(tab) ? 'loading' : 'without a seat' };
     this.#sids.set(tab, report.sid);
     return report;
+  }
+
+  #showsRoom(tab: Page): boolean {
+    return findRoomName(tab.url()) === this.channel.room;
   }
 
   #wrongServer(server: unknown): Error {

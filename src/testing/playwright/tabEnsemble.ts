@@ -22,8 +22,15 @@ import { isFrozen, thaw } from './frozenTab.ts';
 import { reportStep } from './report.ts';
 import { agreesOnVoters, findQuorum, hasTimedOutage, roleOf } from './roomState.ts';
 import { roomsByOwner, RoomTabs } from './roomTabs.ts';
+import { sendCommand } from './tabCommands.ts';
 import { TabFaults } from './tabFaults.ts';
-import { isPage, resolveOptions, type ServerRef, type TabEnsembleOptions } from './tabOptions.ts';
+import {
+  isPage,
+  resolveLinkOptions,
+  resolveOptions,
+  type ServerRef,
+  type TabEnsembleOptions,
+} from './tabOptions.ts';
 import { closeTab, crash, newLink, status } from './tabs.ts';
 import { ROOM_TICK_TIME_MS } from './tabSettings.ts';
 import { TestBridge } from './testBridge.ts';
@@ -57,31 +64,31 @@ export class TabEnsemble extends TabFaults {
     ensemblesByContext.set(context, [...(ensemblesByContext.get(context) ?? []), this]);
   }
 
-  /** Opens a new room with a tab for each server, and waits until all serve over WebRTC. `appUrl` ends in a slash. */
+  /**
+   * Opens a tab for each server, and waits until all serve over WebRTC. `url` is the app's address, ending in a slash,
+   * for a new room. The `url` of an earlier ensemble reopens that room, with the data that this context has stored.
+   */
   static async open(
     context: BrowserContext,
-    appUrl: string,
+    url: string,
     options?: VoterCount | TabEnsembleOptions,
   ): Promise<TabEnsemble> {
-    const resolved = resolveOptions(options);
-    const { servers, observers, separateContexts, transport, shared } = resolved;
+    const isNew = !url.includes('#');
+    const resolved = isNew ? resolveOptions(options) : resolveLinkOptions(url, options);
+    const { servers, observers, transport, shared } = resolved;
     if (shared) throw new TypeError('only the fixture openEnsemble can share a room');
-    const ensemble = new TabEnsemble(context, appUrl + newLink(servers), resolved);
+    const ensemble = new TabEnsemble(context, isNew ? url + newLink(servers) : url, resolved);
     const room = ensemble.#room;
     await reportStep(`Open an ensemble of ${servers + observers}`, async () => {
       await exposeChannels(context);
-      for (const sid of voterSids(servers)) {
-        const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
-        // The first browser starts the room's history, and the others join it.
-        if (separateContexts && sid === 1) await room.seated(tab);
-      }
+      await (isNew ? openVoters(room, resolved) : reopenVoters(room));
       await waitForQuorum(room, 'a quorum');
       if (resolved.tickTimeMs !== ROOM_TICK_TIME_MS || Object.keys(resolved.settings).length > 0) {
         room.channel.requireSupport('tickTimeMs and settings');
       }
       for (let count = 0; count < observers; count++) await room.addSeated('&observer');
       await waitForTransport(room, transport);
-      await waitForQuorum(room, 'all servers', ({ tabs }) => tabs.length === servers + observers);
+      await waitForQuorum(room, 'all servers', ({ tabs }) => tabs.length === room.open.length);
     });
     return ensemble;
   }
@@ -116,6 +123,7 @@ export class TabEnsemble extends TabFaults {
 
   async status(server: ServerRef): Promise<AutomationStatus> {
     const tab = this.tab(server);
+    await this.#room.loaded(tab);
     const { channel } = this.#room;
     // The page's copy of the status lags behind the Worker's. Only a failpoint is worth waiting for a Worker that hangs.
     await (channel.failpoints.isEmpty ? channel.collectLastEvents(tab) : channel.flush(tab));
@@ -286,6 +294,7 @@ export class TabEnsemble extends TabFaults {
       const tab = this.#room.find(sid);
       if (tab === undefined) return this.#room.addSeated(`&sid=${sid}`, sid);
       if (isFrozen(tab)) await thaw(tab);
+      await this.#room.loaded(tab);
       if (roleOf(await this.#room.read(), sid) !== 'down') await this.kill(sid);
       await this.fault(`start ${sid}`);
       return tab;
@@ -294,7 +303,8 @@ export class TabEnsemble extends TabFaults {
 
   /**
    * Injects a fault written as in the lab: `freeze 2`. It ends after `durationMs`, with `Infinity` when it is healed, and by
-   * default as the option `autoHeal` says. Rejects with the reason if it is refused.
+   * default as the option `autoHeal` says. Waits for the tabs that it names to load, and for a leader if it needs one.
+   * Rejects with the reason if it is refused.
    */
   async fault(line: string, durationMs?: number): Promise<void> {
     if (typeof line !== 'string') throw wrongArgument('a fault', 'text such as "freeze 2"', line);
@@ -303,8 +313,7 @@ export class TabEnsemble extends TabFaults {
     }
     const ms = durationMs ?? (this.#options.autoHeal ? undefined : Infinity);
     await reportStep(line, async () => {
-      const tab = await this.#findSender('injecting a fault');
-      await tab.evaluate((args) => globalThis.tabkeeper?.fault(...args), [line, ms] as const);
+      await sendCommand(this.#room, { line, durationMs: ms });
       await waitForEffect(this.#room, line);
     });
   }
@@ -313,8 +322,7 @@ export class TabEnsemble extends TabFaults {
   async setSlowMotion(isOn: boolean): Promise<void> {
     if (typeof isOn !== 'boolean') throw wrongArgument('isOn', 'true or false', isOn);
     await reportStep(`Switch slow motion ${isOn ? 'on' : 'off'}`, async () => {
-      const sender = await this.#findSender('switching slow motion');
-      await sender.evaluate((on) => globalThis.tabkeeper?.setSlowMotion(on), isOn);
+      await sendCommand(this.#room, { isSlowMotion: isOn });
       await waitForSlowMotion(this.#room, isOn);
     });
   }
@@ -344,8 +352,12 @@ export class TabEnsemble extends TabFaults {
   async removeServer(server: ServerRef): Promise<void> {
     const sid = await this.#room.resolve(server);
     await reportStep(`Remove server ${sid}`, async () => {
-      const room = await this.#room.read();
       const tab = this.#room.find(sid);
+      let room = await this.#room.read();
+      if (room.tabs.length === 0) {
+        await this.#allLoaded();
+        room = await this.#room.read();
+      }
       const isVoter = (findQuorum(room) ?? room).tabs.some(({ servers }) => servers.includes(sid));
       if (isVoter) await this.demote(sid);
       else if (tab === undefined)
@@ -372,6 +384,7 @@ export class TabEnsemble extends TabFaults {
   reset(): Promise<void> {
     return reportStep('Reset the ensemble', async () => {
       for (const tab of this.tabs.filter(isFrozen)) await thaw(tab);
+      await this.#allLoaded();
       await this.#room.channel.failpoints.disarmAll();
       for (const sid of this.#room.away) await this.restart(sid);
       await this.heal();
@@ -399,14 +412,8 @@ export class TabEnsemble extends TabFaults {
     await Promise.all(this.#ownContexts.splice(0).map((context) => context.close()));
   }
 
-  /** Some commands go to the leader, which a tab outside the quorum may not know. */
-  async #findSender(action: string): Promise<Page> {
-    const sender = findQuorum(await this.#room.read())?.tabs[0];
-    const tab =
-      sender === undefined ? this.tabs.find((one) => !isFrozen(one)) : this.tab(sender.sid);
-    if (tab === undefined) throw new Error(`${action} needs an open tab that is not frozen`);
-    await this.#room.seated(tab);
-    return tab;
+  async #allLoaded(): Promise<void> {
+    await Promise.all(this.tabs.map((tab) => this.#room.loaded(tab)));
   }
 
   #changeVoters(line: string): Promise<void> {
@@ -456,6 +463,23 @@ export class TabEnsemble extends TabFaults {
   #openBridge(): TestBridge {
     return (this.#bridge ??= new TestBridge(this.url, this.#room));
   }
+}
+
+async function openVoters(
+  room: RoomTabs,
+  { servers, separateContexts }: Required<TabEnsembleOptions>,
+): Promise<void> {
+  for (const sid of voterSids(servers)) {
+    const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
+    // The first browser starts the room's history, and the others join it.
+    if (separateContexts && sid === 1) await room.seated(tab);
+  }
+}
+
+/** The voters may have changed since the link was made, so the first tab is asked for them. */
+async function reopenVoters(room: RoomTabs): Promise<void> {
+  const first = await status(await room.addSeated());
+  for (const sid of first.servers) if (sid !== first.sid) await room.add(`&sid=${sid}`);
 }
 
 warnOfExtraArguments(TabEnsemble.prototype, { ...FAULT_PARAMETER_COUNTS, fault: 2, closeTab: 1 });

@@ -4,7 +4,11 @@ import { inspect } from 'node:util';
 import type { Page } from '@playwright/test';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import { isTopic } from '../../events/eventCodec.ts';
-import { VOTER_COUNTS, type VoterCount } from '../../room/membership/invites/roomLink.ts';
+import {
+  parseRoomLink,
+  VOTER_COUNTS,
+  type VoterCount,
+} from '../../room/membership/invites/roomLink.ts';
 import { OBSERVER_SEAT_COUNT } from '../../room/membership/seats/seats.ts';
 import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
 import { MAX_TIMEOUT_MS } from '../shared/waits.ts';
@@ -105,6 +109,25 @@ export function resolveOptions(
     throw new TypeError(`topics must be a list such as ['packet', 'txn'], not ${inspect(topics)}`);
   }
   return { servers, observers, transport, timeoutMs, tickTimeMs, settings, topics, ...flags };
+}
+
+/** Like {@link resolveOptions}, for a room that is reopened from its link. */
+export function resolveLinkOptions(
+  url: string,
+  given: VoterCount | OpenEnsembleOptions = {},
+): Required<OpenEnsembleOptions> {
+  const parsed = parseRoomLink(url);
+  if (parsed.kind !== 'room') throw wrongArgument('the link', 'the url of an ensemble', url);
+  const options = resolveOptions(given);
+  const { servers } = parsed.link;
+  const asked = typeof given === 'object' ? (given.servers ?? servers) : given;
+  if (asked !== servers) throw wrongArgument('servers', `${servers}, as in the link`, asked);
+  if (options.separateContexts) {
+    throw new TypeError(
+      'a room cannot be reopened with separateContexts, because new contexts lack its data',
+    );
+  }
+  return { ...options, servers };
 }
 
 export function checkVoterCount(servers: VoterCount): void {

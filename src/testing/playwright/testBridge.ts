@@ -38,7 +38,8 @@ export class TestBridge {
 
   /** Waits until the bridge knows the open tabs, because it closes connections to a server that it does not know. */
   async connectString(sids: readonly number[]): Promise<string> {
-    for await (const { tabs } of poll(this.#tabs)) {
+    for await (const { tabs, silent } of poll(this.#tabs)) {
+      if (silent.some(({ sid, why }) => why === 'loading' && sids.includes(sid ?? 0))) continue;
       if (tabs.some(({ sid }) => sids.includes(sid) && !this.#bridge.isHere(sid))) continue;
       return (await Promise.all(sids.map((sid) => this.#ports.open(sid)))).join(',');
     }

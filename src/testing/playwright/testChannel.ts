@@ -160,7 +160,7 @@ export class TestChannel {
     for (;;) {
       const found = find();
       if (found !== null) return found;
-      if (!channels.has(this.room))
+      if (channels.get(this.room) !== this)
         throw new Error(`The ensemble closed while waiting for ${wait.what}.`);
       if (performance.now() >= endMs) throw await this.#timeoutError(wait);
       await pause(POLL_MS);
@@ -169,7 +169,8 @@ export class TestChannel {
 
   /** Leaves the test's cleanup out of the film. */
   close(): void {
-    channels.delete(this.room);
+    // The room may have been reopened from its link.
+    if (channels.get(this.room) === this) channels.delete(this.room);
     this.#sids.clear();
   }
 

@@ -58,7 +58,8 @@ describe('The text of a run', () => {
     [`${HEAD}@1 #1 crash 9`, 'there is no server 9: this ensemble has 1 to 4'],
     [`${HEAD}@1 #1 crash`, 'Write it as: crash 3'],
     [`${HEAD}@1 #1 read alice /a`, 'Line 3: there is no client "alice" yet'],
-    [`${HEAD}@1 #1 partition 1 2 | 2 3`, 'Write it as: partition 1 2 | 3'],
+    [`${HEAD}@1 #1 partition 1 2 | 2 3`, 'server 2 is named twice'],
+    [`${HEAD}@1 #1 partition 1 2`, 'Write it as: partition 1 2 | 3'],
     [`${HEAD}@1 #1 read alice hello`, 'is not a valid znode path: a path must start with /'],
     [`${HEAD}@1 #1 create alice /a "open`, 'unknown command ""'],
     [
