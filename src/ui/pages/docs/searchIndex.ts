@@ -36,7 +36,7 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 /** Ranks a term's definition above the many sections that use the term. */
 const DEFINITION_BOOST = 4;
-/** A query of up to this many words is a list of keywords, all of which a hit must contain. A longer query is a question. */
+/** A query of up to this many words is a list of keywords, and hits that contain them all come first. A longer query is a question. */
 const MAX_KEYWORD_COUNT = 3;
 /** The share of a question's words that a hit must contain. An answer seldom repeats most of them. */
 const MIN_MATCHED_SHARE = 0.3;
@@ -107,8 +107,11 @@ function listQueryTerms(words: readonly string[], isQuestion: boolean): readonly
   const keywords = dropWords([...new Set(words)], (word) => STOP_WORDS.has(word));
   if (isQuestion)
     return dropWords(keywords, (word) => VAGUE_WORD.test(word)).map((word) => [stem(word)]);
-  // The stem of `key` is `kei`, which would not find `keystore`.
-  return keywords.map((word) => (word.startsWith(stem(word)) ? [stem(word)] : [stem(word), word]));
+  return keywords.map((word) => {
+    if (stem(word) === 'node') return ['node', 'znode'];
+    // The stem of `key` is `kei`, which would not find `keystore`.
+    return word.startsWith(stem(word)) ? [stem(word)] : [stem(word), word];
+  });
 }
 
 export function createSearch(all: readonly Section[]): Search {
@@ -143,10 +146,9 @@ export function createSearch(all: readonly Section[]): Search {
     const minCount = termsByWord.length * (isQuestion ? MIN_MATCHED_SHARE : 1);
     // A longer question that mentions a term does not ask for its definition.
     const asksForDefinition = !isQuestion || terms.length === 1;
+    const hasEnough = ({ queryTerms }: SearchResult): boolean =>
+      termsByWord.filter((own) => own.some((term) => queryTerms.includes(term))).length >= minCount;
     const options: SearchOptions = {
-      filter: ({ queryTerms }) =>
-        termsByWord.filter((own) => own.some((term) => queryTerms.includes(term))).length >=
-        minCount,
       // Of a question, only the last word can be half typed.
       prefix: (_, at) => !isQuestion || (at === terms.length - 1 && !query.endsWith('?')),
       boostDocument: (id, term) =>
@@ -155,9 +157,16 @@ export function createSearch(all: readonly Section[]): Search {
     };
     const search = (mistakeCount: number): SearchResult[] =>
       index.search(terms.join(' '), { ...options, fuzzy: allowMistakes(mistakeCount) });
-    const results = search(1);
+    const close = search(1);
     // Swapped letters, as in "qourum", count as two mistakes.
-    return results.length > 0 ? results : search(2);
+    const results = close.some(hasEnough) ? close : search(2);
+    // A single letter is the prefix of some word in almost every section.
+    const partial = isQuestion
+      ? []
+      : results.filter(
+          (result) => !hasEnough(result) && result.queryTerms.some(({ length }) => length > 1),
+        );
+    return [...results.filter(hasEnough), ...partial];
   };
   return (query) =>
     find(query)

@@ -21,7 +21,7 @@ export interface Section {
   readonly boost: number;
 }
 
-/** Text that teaches ranks above the rest, and listings and notes on compatibility below it. */
+/** Text that teaches ranks above the rest, and listings, internals and notes on compatibility below it. */
 const CONCEPTS_BOOST = 2.5;
 const TEACHING_BOOST = 2;
 const LISTING_BOOST = 0.6;
@@ -30,7 +30,7 @@ const PAGE_BOOSTS: ReadonlyMap<string, number> = new Map([
   ['guide', TEACHING_BOOST],
   ['concepts', CONCEPTS_BOOST],
   ['api', LISTING_BOOST],
-  ['contributing', LISTING_BOOST],
+  ['contributing', COMPATIBILITY_BOOST],
   ['fidelity', COMPATIBILITY_BOOST],
   ['upgrading', COMPATIBILITY_BOOST],
   ['changelog', COMPATIBILITY_BOOST],
@@ -55,7 +55,9 @@ export function splitIntoSections(
   pageTitle: string,
   html: string,
 ): readonly Section[] {
-  const pageBoost = PAGE_BOOSTS.get(page) ?? 1;
+  const pageBoost = page.startsWith('internals/')
+    ? COMPATIBILITY_BOOST
+    : (PAGE_BOOSTS.get(page) ?? 1);
   return html.split(/(?=<h[23] )/).map((part) => {
     const [headingHtml = '', level, id] = /^<h([123]) id="(.*?)">.*?<\/h\1>/s.exec(part) ?? [];
     const isIntroduction = level === undefined || level === '1';

@@ -80,8 +80,18 @@ it('does not quote the answers of a lesson', () => {
   expect(JSON.stringify(listLessonSections(CHAPTERS))).not.toContain('It stays forever');
 });
 
-it('needs every word of a short query', () => {
-  expect(findLinks('quorum leader xylophone')).toEqual([]);
+it('lists the partial matches of a short query after the full ones', () => {
+  const find = createSearch([
+    ...splitIntoSections('concepts', 'Zebra', '<p>A zebra.</p>'),
+    ...splitIntoSections('changelog', 'Title', '<p>A zebra and a lion.</p>'),
+  ]);
+  expect(find('zebra lion').map(({ href }) => href)).toEqual(['#docs/changelog', '#docs/concepts']);
+});
+
+it('ranks Internals as low as the changelog', () => {
+  const internals = SECTIONS.find(({ title }) => title === 'Internals')?.pages ?? [];
+  const boosts = internals.map((page) => readPage(page)[0]?.boost);
+  expect(new Set(boosts)).toEqual(new Set([readPage('changelog')[0]?.boost]));
 });
 
 it('reads a page as text, by its headings', () => {
@@ -109,6 +119,7 @@ it.each([...TUNING_QUESTIONS, ...LATER_QUESTIONS, ...FURTHER_QUESTIONS])(
 );
 
 it.each([
+  ['ensemble in node', /#an-ensemble-in-node/],
   ['How do I start an ensemble in node?', /#an-ensemble-in-node/],
   ['How do I share a room with people on a call?', /#docs\/sharing/],
   ['How do I restore a server from a backup?', /#backup-and-restore/],
@@ -118,6 +129,7 @@ it.each([
 });
 
 it.each([
+  ['ephemeral node', /concepts#when-is-an-ephemeral/],
   ['optimistic locking', /concepts#can-two-clients/],
   ['How do I stop two clients from overwriting each other?', /concepts#can-two-clients/],
   ['disconnect or expiry', /disconnected-and-expired$/],
