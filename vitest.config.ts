@@ -7,7 +7,7 @@ import { defineConfig, defineProject } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { chromium } from './test/chromium.ts';
-import { findMockingTests } from './test/mockingTests.ts';
+import { findMockingTests, findUnseededTests } from './test/testFiles.ts';
 
 /** Tests that start real servers or browsers can time out on a shared CI machine. Durability tests set `retry: 0`. */
 const retry = process.env['CI'] === 'true' ? 1 : 0;
@@ -19,6 +19,13 @@ const SLOW_FILES = ['test/unit/**/*.slow.test.ts'];
 const MOCKING_FILES = findMockingTests(`${import.meta.dirname}/test/unit`).map(
   (file) => `test/unit/${file}`,
 );
+
+/** `npm run test:release` leaves out the files that `npm run test:all` has already run in the same way. */
+const findSkipped = (folder: string): string[] =>
+  process.env['TEST_ONLY_SEEDED'] === '1'
+    ? findUnseededTests(`${import.meta.dirname}/${folder}`).map((file) => `${folder}/${file}`)
+    : [];
+const SKIPPED_UNIT_FILES = findSkipped('test/unit');
 
 /** The longest files start first, so that no core sits idle at the end. */
 const FIRST_FILES = [
@@ -52,7 +59,7 @@ const unitTests = (name: string, include: string[], exclude: string[] = []) =>
     test: {
       name,
       include,
-      exclude,
+      exclude: [...exclude, ...SKIPPED_UNIT_FILES],
       setupFiles: ['test/unit/seed.ts'],
       // Reloading the sources for each file takes longer than the tests do.
       isolate: name.endsWith('-isolated'),
@@ -120,11 +127,17 @@ const components = defineProject({
 });
 
 /** Tabkeeper against the servers and clients of one version of Apache ZooKeeper. */
-const interopWith = (name: string, version: string, files: readonly string[]) =>
+const interopWith = (
+  name: string,
+  version: string,
+  files: readonly string[],
+  exclude: string[] = [],
+) =>
   defineProject({
     test: {
       name,
       include: files.map((file) => `test/interop/${file}.test.ts`),
+      exclude,
       env: { APACHE_VERSION: version },
       // One process per file, because servers exit with the process that started them.
       pool: 'forks',
@@ -138,7 +151,7 @@ const interopWith = (name: string, version: string, files: readonly string[]) =>
   });
 
 const interop = [
-  interopWith('interop', '3.9.6', ['**/*']),
+  interopWith('interop', '3.9.6', ['**/*'], findSkipped('test/interop')),
   interopWith('interop-3.8', '3.8.0', [
     'catchUp',
     'clientPort',
@@ -200,7 +213,7 @@ export default defineConfig({
     ...(reportFile === undefined
       ? {}
       : {
-          reporters: ['default', 'json'],
+          reporters: ['default', 'json', './test/interop/frame/conformanceReporter.ts'],
           outputFile: reportFile,
           silent: 'passed-only',
         }),

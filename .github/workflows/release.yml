@@ -20,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: node scripts/setup/installSystemPackages.mjs --release
-      - run: npm run test:release
+      - run: npm run suite -- release,weekly
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

@@ -24,13 +24,14 @@ import {
 const TAIL_LINES = 60;
 /** How long to wait for the output of a suite that has exited. A process that it leaked would keep the pipe open for ever. */
 const DRAIN_MS = 10_000;
+const SEARCHING_TIERS = ['release', 'weekly'];
 const INTERRUPTED = 'The run was interrupted.';
 
 function describeSuite({ name, purpose, tiers }) {
   const names = Object.entries(tiers)
     .filter(([tier]) => tier !== 'check')
     .map(([tier, args]) => (tier === 'gate' && args.length > 0 ? 'gate*' : tier));
-  return `  ${name.padEnd(13)}${names.join(' ').padEnd(19)}${purpose}`;
+  return `  ${name.padEnd(13)}${names.join(' ').padEnd(20)}${purpose}`;
 }
 
 const HELP = `npm run suite -- <suite> [arguments of its command]
@@ -46,7 +47,7 @@ ${Object.entries(TIERS)
   .join('\n')}`;
 
 /** Makes the suites search fresh seeds, and run in full what they otherwise sample. */
-function releaseEnvironment() {
+function searchEnvironment(tier) {
   const TEST_SEED = (process.env.TEST_SEED ??= String(randomInt(1_000_000, 1_000_000_000)));
   return {
     TEST_SEED,
@@ -54,6 +55,7 @@ function releaseEnvironment() {
     TABKEEPER_DIFFERENTIAL_SEED: TEST_SEED,
     KAZOO_TESTS: 'all',
     CURATOR_TESTS: 'all',
+    ...(tier === 'release' && { TEST_ONLY_SEEDED: '1' }),
   };
 }
 
@@ -119,12 +121,13 @@ const quote = (word) => (/^[\w./:=@-]+$/.test(word) ? word : JSON.stringify(word
 /** The suite as `tier` runs it, with the user's arguments. */
 function inTier(suite, tier) {
   const tierArgs = suite.tiers[tier] ?? [];
-  const differsFromAll = tier === 'release' || (tier === 'gate' && tierArgs.length > 0);
+  const isSearch = SEARCHING_TIERS.includes(tier);
+  const differsFromAll = isSearch || (tier === 'gate' && tierArgs.length > 0);
   const name = differsFromAll ? `${tier}:${suite.name}` : suite.name;
   return {
     ...suite,
     command: [...suite.command, ...tierArgs, ...args],
-    env: tier === 'release' ? releaseEnvironment() : {},
+    env: isSearch ? searchEnvironment(tier) : {},
     rerunName: [name, ...args.map(quote)].join(' '),
   };
 }
@@ -149,7 +152,8 @@ function refuse(message) {
   process.exit(2);
 }
 
-const [list = '--help', ...args] = process.argv.slice(2);
+// Unlike npm, pnpm passes on the `--`, after which Vitest would ignore a filter.
+const [list = '--help', ...args] = process.argv.slice(2).filter((word) => word !== '--');
 if (list === '--help') {
   console.log(HELP);
   process.exit(0);

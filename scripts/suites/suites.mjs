@@ -14,12 +14,14 @@ export const TIERS = {
   gate: '.ci/run, after npm test',
   all: 'npm run test:all, after npm test',
   release: 'npm run test:release',
+  weekly: 'npm run suite -- weekly',
 };
 
 const QUICK = { quick: '' };
 const GATE = { gate: '', all: '' };
 const ALL = { all: '' };
 const RELEASE = { release: '' };
+const WEEKLY = { weekly: '' };
 const TAGGED = { gate: '--grep @gate', all: '' };
 
 const BROWSER = 'app node pages site chromium';
@@ -38,7 +40,7 @@ const TABLE = {
   'unit-fast': {
     purpose: 'the unit tests, except for the files named *.slow.test.ts',
     tiers: QUICK,
-    command: vitest('unit --project unit-isolated'),
+    command: vitest('unit --project unit-isolated --reporter=dot --reporter=json'),
   },
   journey: {
     purpose: 'the main uses in real tabs: a quorum, a re-election and a shared link',
@@ -161,13 +163,13 @@ const TABLE = {
   },
   mutants: {
     purpose: 'that the simulator detects known bugs',
-    tiers: RELEASE,
+    tiers: WEEKLY,
     command: 'node scripts/sim/simMutants.mjs',
     isOneTest: true,
   },
   'sim-rooms': {
     purpose: 'whole rooms in the simulator',
-    tiers: { all: '--seeds 100', release: '--seeds 2000 --mutants' },
+    tiers: { all: '--seeds 100', release: '--seeds 300', weekly: '--seeds 2000 --mutants' },
     command: 'node scripts/sim/simRooms.mjs',
     isOneTest: true,
   },
@@ -201,7 +203,7 @@ const TABLE = {
   },
   recipes: {
     purpose: 'each recipe under 500 fault schedules, and their mutants',
-    tiers: RELEASE,
+    tiers: WEEKLY,
     command: 'node scripts/sim/simRecipes.mjs --runs 500 --mutants',
     isAlone: true,
     isOneTest: true,

@@ -1,45 +1,65 @@
-/**
- * The Vitest reporter for `npm run conformance`. Writes the results of a full run into
- * docs/fidelity.md, and ignores partial runs.
- */
+/** A Vitest reporter that saves the latest result of each interop file, from which `npm run conformance` builds its table. */
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { UserConsoleLog } from 'vitest';
-import type { Reporter, TestModule } from 'vitest/node';
-import {
-  COMPARED,
-  conformanceText,
-  type SuiteOutcome,
-  withConformance,
-} from './conformanceTable.ts';
+import type { Reporter, TestModule, TestRunEndReason } from 'vitest/node';
+import type { SuiteOutcome } from './conformanceTable.ts';
 
-const PAGE = 'docs/fidelity.md';
+interface SavedOutcome extends SuiteOutcome {
+  readonly runtimes: string;
+  readonly endedAtMs: number;
+  readonly conversationCount: number;
+}
+
 const FOLDER = 'test/interop/';
 
-export default class ConformanceReporter implements Reporter {
-  #said = '';
+const savedPath = (project: string, file: string): string =>
+  `test-results/conformance/${project}/${file}.json`;
 
-  onUserConsoleLog({ content }: UserConsoleLog): void {
-    this.#said += content;
+let currentRuntimes: string | undefined;
+const getRuntimes = (): string => (currentRuntimes ??= runtimes());
+
+/** Null unless the file has been run with these versions of Tabkeeper, Java and Node. */
+export function readSavedOutcome(project: string, file: string): SavedOutcome | null {
+  const path = savedPath(project, file);
+  if (!existsSync(path)) return null;
+  const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedOutcome;
+  return saved.runtimes === getRuntimes() ? saved : null;
+}
+
+export default class ConformanceReporter implements Reporter {
+  /** By the id of their test. */
+  readonly #conversationCounts = new Map<string | undefined, number>();
+
+  onUserConsoleLog({ content, taskId }: UserConsoleLog): void {
+    for (const [, count] of content.matchAll(/^differential, \w+: (\d+) scripts$/gm)) {
+      this.#conversationCounts.set(
+        taskId,
+        (this.#conversationCounts.get(taskId) ?? 0) + Number(count),
+      );
+    }
   }
 
-  onTestRunEnd(modules: readonly TestModule[]): void {
-    const suites = modules.map(outcomeOf);
-    const missing = [...COMPARED.keys()].filter((file) => !suites.some((s) => s.file === file));
-    if (missing.length > 0) {
-      console.log(`Not recorded, since it was not run: ${missing.join(', ')}`);
-      return;
+  onTestRunEnd(modules: readonly TestModule[], _errors: unknown, reason: TestRunEndReason): void {
+    for (const module of modules) {
+      const isPartial =
+        reason === 'interrupted' || module.project.globalConfig.testNamePattern !== undefined;
+      if (isPartial || !module.relativeModuleId.startsWith(FOLDER)) continue;
+      const saved: SavedOutcome = {
+        ...outcomeOf(module),
+        runtimes: getRuntimes(),
+        endedAtMs: Date.now(),
+        conversationCount: [...module.children.allTests()].reduce(
+          (sum, { id }) => sum + (this.#conversationCounts.get(id) ?? 0),
+          0,
+        ),
+      };
+      const path = savedPath(module.project.name, saved.file);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, JSON.stringify(saved));
     }
-    const counts = [...this.#said.matchAll(/^differential, \w+: (\d+) scripts$/gm)];
-    const text = conformanceText({
-      day: new Intl.DateTimeFormat('en-GB', { dateStyle: 'long' }).format(new Date()),
-      runtimes: runtimes(),
-      suites,
-      conversationCount: counts.reduce((sum, [, count]) => sum + Number(count), 0),
-    });
-    writeFileSync(PAGE, withConformance(readFileSync(PAGE, 'utf8'), text));
-    console.log(`Recorded in ${PAGE}.`);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { SUITES } from '../../../scripts/suites/suites.mjs';
+import { SUITES, TIERS } from '../../../scripts/suites/suites.mjs';
 import { USAGE } from '../../../src/cli/commandHelp.ts';
 import { readCommand } from '../../../src/cli/commandLine.ts';
 import { DOC_PAGES, shellLinesOf } from './docPages.ts';
@@ -29,6 +29,7 @@ function programProblem(words: readonly string[]): string | undefined {
 function scriptProblem(name: string, words: readonly string[]): string | undefined {
   const [, suite] = name === 'suite' ? words : [];
   if (suite !== undefined && /^--help$|^</.test(suite)) return undefined;
+  if (suite !== undefined && Object.hasOwn(TIERS, suite)) return undefined;
   const script =
     suite === undefined
       ? scripts[name]

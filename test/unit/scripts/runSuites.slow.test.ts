@@ -61,7 +61,7 @@ const rerunList = (stdout: string): string =>
 const suitesIn = (stdout: string): string[] =>
   [...stdout.matchAll(/^== (.+): [\d.]+ s$/gm)].map(([, name = '']) => name);
 
-test('test:all runs nothing twice, and the release tests run every other suite', () => {
+test('test:all runs nothing twice, and the weekly job runs every other suite', () => {
   const run = createProject();
   const { status, stdout } = run.npmRun('test:all');
   const inAll = suitesIn(stdout);
@@ -69,7 +69,10 @@ test('test:all runs nothing twice, and the release tests run every other suite',
   expect(stdout).toMatch(/\n\d+ passed, 0 failed\n$/);
   expect(status).toBe(0);
 
-  const ran = [...inAll, ...suitesIn(run.npmRun('test:release').stdout)];
+  const weekly = /npm run suite -- (\S+)/.exec(
+    readFileSync('.github/workflows/release.yml', 'utf8'),
+  )?.[1];
+  const ran = [...inAll, ...suitesIn(run('runSuites.mjs', [weekly ?? '']).stdout)];
   expect(SUITES.map(({ name }) => name).filter((name) => !ran.includes(name))).toEqual([
     'browser',
     'busy',
@@ -94,8 +97,17 @@ test('npm test first says what it runs, and shows the output of each suite', () 
   for (const name of ran) expect(stdout).toContain(`[${name}] output of ${name}\n`);
 });
 
-test('npm test with arguments runs only the matching unit tests', () => {
-  const args = ['quick', 'election', '-t', 'a tie'];
+test('a release searches 300 rooms, and runs no mutants', () => {
+  const { commands } = createProject().npmRun('test:release');
+  expect(commands['sim-rooms']).toMatch(/--seeds 300$/);
+  expect(Object.values(commands).join()).not.toMatch(/mutants/i);
+});
+
+test.each([
+  ['npm', []],
+  ['pnpm', ['--']],
+])('%s test with arguments runs only the matching unit tests', (_, separator) => {
+  const args = ['quick', ...separator, 'election', '-t', 'a tie'];
   const { commands, stdout } = createProject()('runSuites.mjs', args, 'unit');
   expect(commands).toEqual({ unit: 'vitest run --project unit* election -t a tie' });
   expect(rerunList(stdout)).toBe('unit election -t "a tie"');
@@ -115,6 +127,7 @@ test.each([
   ['quick,all', ['lint', 'rooms', 'sim-rooms']],
   ['gate', ['rooms', 'size']],
   ['release', ['sim-rooms', 'interop']],
+  ['weekly', ['sim-rooms']],
 ])('%s ends with a command that repeats exactly the failed suites', (tiers, failing) => {
   const run = createProject();
   const first = run('runSuites.mjs', [tiers], failing.join());
@@ -122,7 +135,7 @@ test.each([
   expect(Object.entries(again.commands)).toEqual(
     failing.map((name) => [name, first.commands[name]]),
   );
-  expect(again.stdout.includes('with a fresh seed')).toBe(tiers === 'release');
+  expect(again.stdout.includes('with a fresh seed')).toBe(['release', 'weekly'].includes(tiers));
   expect([again.status, rerunList(again.stdout)]).toEqual([0, '']);
 });
 

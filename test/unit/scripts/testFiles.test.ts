@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { findMockingTests, findUnseededTests } from '../../testFiles.ts';
+
+const isolated = findMockingTests('test/unit');
+
+test.each([
+  ['a global', 'ui/base/util/recentRooms'],
+  ['the timers', 'testing/fakeTimers'],
+  ['IndexedDB', 'platform/browser/strictStore'],
+  ['a module of Node through a helper', 'platform/node/freeSpace'],
+])('a file that mocks %s gets its own process', (_, name) => {
+  expect(isolated).toContain(`${name}.test.ts`);
+});
+
+test('a file that only spies on an object shares a process', () => {
+  expect(isolated).not.toContain('core/election/fastLeaderElection.test.ts');
+});
+
+test.each([
+  ['unit', 'core/wire/jute.test.ts', true],
+  ['unit', 'lab/lessons/lessons.slow.test.ts', true],
+  ['unit', 'faults/contract/room.slow.test.ts', true],
+  ['unit', 'cli/refusalLog.test.ts', false],
+  ['interop', 'clients/kazooTests.test.ts', true],
+  ['interop', 'clients/curator/recipeTests.test.ts', true],
+  ['interop', 'differential/differential.test.ts', true],
+  ['interop', 'startOrders.test.ts', true],
+  ['interop', 'leaders.test.ts', false],
+])('whether the release tests repeat %s/%s is %s', (folder, file, isRepeated) => {
+  expect(findUnseededTests(`test/${folder}`).includes(file)).toBe(!isRepeated);
+});
