@@ -64,8 +64,16 @@ export function diagnoseUnreachablePeers(
       early.flatMap(during).length === group.length &&
       !group.some((each) => ranTogether(each, log));
     const long = outages.filter((each) => isLongOutage(each) && during(each).length > 0);
+    // Tabkeeper logs a failed dial only once, however long it keeps failing.
+    const lasting = long.filter(
+      (each) =>
+        isStartUp(each) &&
+        each.end === 'endOfLog' &&
+        during(each).some((dial) => ranTogether(dial, log)),
+    );
     return {
       ...cause,
+      span: { ...cause.span, toMs: Math.max(cause.span.toMs, ...lasting.map(({ toMs }) => toMs)) },
       certainty: mayBeStarting && group[0].id === 'peerRefused' ? 'possible' : cause.certainty,
       evidence: [...cause.evidence, ...long.map(outageRemark)],
       against: mayBeStarting

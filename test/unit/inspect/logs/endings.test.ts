@@ -43,6 +43,17 @@ describe('after the leader has died', () => {
   });
 });
 
+test('a refusal that is logged once explains a start that never ends', async () => {
+  const stuck = (myid: number, peer: number) => [
+    `03:00:00.000 INFO Starting quorum peer, myid=${myid}`,
+    '03:00:01.000 INFO LOOKING',
+    `03:00:01.100 INFO New election. My id = ${myid}, proposed zxid=0x0`,
+    `03:00:01.200 WARN Cannot open channel to ${peer} at election address zk${peer}:3888 | java.net.ConnectException: Connection refused`,
+    '03:10:00.000 INFO Notification time out: 60000',
+  ];
+  expect(kindsOf(await read(stuck(1, 2), stuck(2, 1)))).toEqual(['unreachablePeer']);
+});
+
 test('one server without a leader does not mean that nobody serves', async () => {
   const looking = ['03:10:00.010 INFO LOOKING', '03:10:56.000 INFO Notification time out: 51200'];
   expect((await read([...ONE, ...looking], TWO, THREE)).finding.summary).not.toMatch(NOBODY);
