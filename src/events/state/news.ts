@@ -14,6 +14,13 @@ export type News =
   | { readonly kind: 'election'; readonly leader: number; readonly isRestored: boolean }
   /** A voter has left or come back. `isNew`: it started with an empty disk. */
   | { readonly kind: 'server'; readonly sid: number; readonly isNew?: boolean }
+  /** A session has ended with `count` ephemeral znodes, of which `path` is the first. */
+  | {
+      readonly kind: 'sessionEnd';
+      readonly path: string;
+      readonly count: number;
+      readonly hasExpired: boolean;
+    }
   | { readonly kind: 'write' | 'healed' | 'voters' };
 
 type Before = Pick<
@@ -23,6 +30,9 @@ type Before = Pick<
 
 const isWrite = (txnType: number): boolean =>
   ![OpCode.createSession, OpCode.closeSession, OpCode.reconfig].some((other) => other === txnType);
+
+const isAboutData = (news: News | null): boolean =>
+  news?.kind === 'write' || news?.kind === 'sessionEnd';
 
 /** Servers rejoin or elect a leader after these, and that is a part of the same news. */
 const hasEffects = (news: News | null): boolean =>
@@ -36,6 +46,11 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
   switch (event.type) {
     case 'proposed':
       return isWrite(event.txnType) ? { kind: 'write' } : news;
+    case 'closed':
+      // Every server reports it, and a follower's report can be later than other news.
+      return event.topic === 'session' && isLeading(before, sid)
+        ? newsAfterSessionEnd(before, event)
+        : news;
     case 'membership': {
       const { version } = event.active;
       return version > membership.version && counterOf(version) !== 0n && isLeading(before, sid)
@@ -50,7 +65,7 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
     }
     case 'syncChosen':
       // A write that is made while a server rejoins must not hide how that server catches up.
-      return news?.kind === 'write' && membership.isVoter(event.learner)
+      return isAboutData(news) && membership.isVoter(event.learner)
         ? { kind: 'server', sid: Number(event.learner) }
         : news;
     case 'state':
@@ -87,6 +102,19 @@ const isAwake =
 /** This page cannot know what a voter that it does not hear does in the meantime. */
 const newsAfterLostContact = (before: Before, sid: number): News | null =>
   before.membership.isVoter(sid) && isAwake(before)(sid) ? null : before.news;
+
+/** An election or a fault stays the news, since sessions expire as a result of it. */
+function newsAfterSessionEnd(
+  before: Before,
+  { ephemerals, expired }: Extract<ProbeEvent, { topic: 'session'; type: 'closed' }>,
+): News | null {
+  const { news, faults, membership } = before;
+  const [path] = ephemerals;
+  if (path === undefined || news?.kind === 'election' || news?.kind === 'healed') return news;
+  const hasFault = faults.some(cutsLink) || !membership.voters.every(isAwake(before));
+  if (hasFault && !isAboutData(news)) return news;
+  return { kind: 'sessionEnd', path, count: ephemerals.length, hasExpired: expired === true };
+}
 
 function newsAfterSearch(
   { news, servers }: Before,

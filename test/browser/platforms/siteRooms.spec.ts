@@ -118,7 +118,8 @@ test('in another site’s frame, an empty seat’s button runs the server in the
   await expect(room.getByTestId('standing')).toHaveAttribute('data-standing', 'serving');
   await expect(room.locator('a[href*="#room="]')).toHaveCount(0);
   await expect(room.getByTestId('room-server-away')).toContainText('Only servers in this window');
-  await room.getByTestId('add-server').click();
+  await expect(room.getByTestId('add-server')).toHaveCount(0);
+  await room.getByTestId('open-frame').click();
   await room.getByTestId('add-server').click();
   const listStates = () =>
     globalThis.tabkeeper

@@ -163,6 +163,7 @@ test.describe('in a healthy room', () => {
   test('the page counts the messages that it leaves out when there are too many to draw', async () => {
     const { leader, page } = room();
     await page.getByLabel('Every message').check();
+    await page.getByRole('button', { name: 'Legend' }).click();
     const writing = leader.evaluate(async () => {
       const client = globalThis.tabkeeper?.client;
       if (client === undefined) return;
@@ -170,7 +171,8 @@ test.describe('in a healthy room', () => {
         await Promise.all(Array.from({ length: 50 }, () => client.setData('/', 'x')));
       }
     });
-    await expect(page.getByTestId('drawn')).toHaveText(/^Showing \d+ of \d+ messages a second/);
+    await expect(page.getByTestId('legend')).toContainText(/Showing \d+ of \d+ messages a second/);
+    await page.keyboard.press('Escape');
     await writing;
     await page.getByLabel('Every message').uncheck();
   });

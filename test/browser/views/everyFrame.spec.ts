@@ -94,7 +94,7 @@ test(
     await expect(headline(three)).toContainText('Server 3 came later');
     await write(one, '/hello', 'world');
     for (const page of [one, two, three]) {
-      await expect(headline(page)).toContainText('saved the write to /hello');
+      await expect(headline(page)).toContainText('saved the creation of /hello');
       await takeFrames(page);
     }
 

@@ -63,7 +63,7 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   await hint(page).getByRole('button', { name: 'Create one' }).click();
   await page.getByTestId('create-path').fill('/hello');
   await page.getByTestId('create-confirm').click();
-  await expect(page.getByTestId('why-now')).toContainText('saved the write to /hello');
+  await expect(page.getByTestId('why-now')).toContainText('saved the creation of /hello');
   await expect(hint(page)).toContainText(`Close the tab of server ${await seated(leader)}`);
 
   const former = await leaderLeaves(leader, [page, other]);

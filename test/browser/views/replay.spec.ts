@@ -78,10 +78,10 @@ test('a room replays an election that it had in the background, a write and a re
   await page.getByTestId('back-to-live').click();
 
   const opened = context.waitForEvent('page');
-  await page.getByRole('link', { name: 'Add a server' }).click();
+  await page.getByTestId('members').getByRole('link', { name: 'Reopen' }).click();
   expect((await serving(await opened)).sid).toBe(former);
   await expect(headline(page)).toContainText(
-    'caught up by DIFF. It received the write to /missed.',
+    'caught up by DIFF. It received the creation of /missed.',
   );
   await page.getByRole('button', { name: `Watch server ${former} catch up` }).click();
   await step(page, 'sync').click();

@@ -139,7 +139,7 @@ test('the replay menu makes a server catch up by DIFF, TRUNC and SNAP, and offer
     await expect(page.getByTestId('watch-join')).toBeVisible();
     if (method === 'DIFF') continue;
     const dropped = 'Your write to /catch-up/lost was never committed, and was dropped.';
-    await expect(headline).toContainText('It rolled back the write to /catch-up/lost');
+    await expect(headline).toContainText('It rolled back the creation of /catch-up/lost');
     await expect(page.getByTestId('problem')).toContainText(dropped);
   }
 });

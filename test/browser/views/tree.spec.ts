@@ -223,6 +223,7 @@ test('the tree shows what a closed server lacks, and why its ephemeral znode goe
   await other.close({ runBeforeUnload: true });
   await expect(lock.getByTestId('expiry')).toHaveText(/\d+ s/);
   await expect(lock).toHaveCount(0);
+  await expect(page.getByTestId('why-now')).toContainText('/app/lock was deleted, because');
 
   await expect(page.getByTestId('save')).toBeInViewport({ ratio: 1 });
   await page.getByTestId('data').fill('new');
@@ -231,6 +232,13 @@ test('the tree shows what a closed server lacks, and why its ephemeral znode goe
   await expect(page.getByTestId('replicas')).toContainText(`${sid} lacked it when last heard`);
   await serving(await openTab(context, page.url()));
   await expect(page.getByTestId('lag')).toHaveCount(0);
+
+  await page.bringToFront();
+  for (let at = 0; at < 10; at++) await write(page, `/app/config/setting-${at}`, '');
+  await show(page, '/app');
+  await page.keyboard.press('Delete');
+  await page.getByTestId('delete-confirm').click();
+  await expect(page.getByTestId('why-now')).toContainText('the deletion of /app.');
 });
 
 test('a phone scrolls to the form and to the editor', async ({ page, appUrl }) => {

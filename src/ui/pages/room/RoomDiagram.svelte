@@ -39,6 +39,10 @@
 
   const { server, frames } = $derived(room);
   const mayOpenSeats = $derived(server.right !== 'watch' && cluster.playhead.isLive);
+  /** A free seat has a button on its own card. */
+  const mayAddServer = $derived(
+    mayOpenSeats && room.faults.length === 0 && !room.members.some(isSeatFree),
+  );
   /** Seats whose tab this one saw close are left out: their cards offer to reopen them. */
   const unusedSids = $derived(
     room.members
@@ -111,19 +115,17 @@
   </span>{/snippet}
 
 {#snippet actions()}
-  {#if mayOpenSeats && room.faults.length === 0 && room.isOneWindow}
+  {#if mayAddServer && room.isOneWindow}
     <button class="ghost small" onclick={() => frames.openNext()} data-testid="add-server">
       <Plus />{@render addLabel()}
     </button>
-  {:else if mayOpenSeats && room.faults.length === 0}
+  {:else if mayAddServer}
     <a
       class="button ghost small"
       href={formatOwnTabLink(server.shareUrl)}
       target="_blank"
       rel="noopener"
-      title={room.members.some(isSeatFree)
-        ? 'Opens a tab that takes a free seat.'
-        : 'Opens a tab that joins as an observer. With full control, its ⋯ menu makes it a voter.'}
+      title="Opens a tab that joins as an observer. With full control, its ⋯ menu makes it a voter."
       data-testid="add-server"
     >
       <Plus />{@render addLabel()}

@@ -85,11 +85,6 @@
   const isLive = $derived(cluster.playhead.isLive);
   const isSlowed = $derived(cluster.snapshot.isSlowed);
   const hasSlowedPills = $derived(findSlowMotionStep(cluster.snapshot) !== null);
-  const note = $derived.by(() => {
-    if (!isLive) return '';
-    if (isSlowed) return `Each vote is delayed by ${SLOW_VOTE_MS / 1_000} s`;
-    return countText;
-  });
   const selected = $derived(
     diagram.servers.find(
       ({ server }) => selection?.type === 'server' && server.sid === selection.sid,
@@ -303,13 +298,13 @@
     <div class="row grow">
       {@render page.footer(askPartition)}
       <span class="count muted" data-testid="drawn">
-        {#if note !== ''}<span>{note}</span>{/if}
+        {#if isLive && isSlowed}<span>Each vote is delayed by {SLOW_VOTE_MS / 1_000} s</span>{/if}
         {#if cluster.scene === 'room' && !cluster.isBeforeJoining}
           <span data-testid="carriers">{describeCarriers(cluster)}</span>
         {/if}
       </span>
     </div>
-    <Legend canInjectFaults={controls !== null} {isLive} />
+    <Legend canInjectFaults={controls !== null} {isLive} {countText} />
   </div>
 {/if}
 

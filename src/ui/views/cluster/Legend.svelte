@@ -9,9 +9,11 @@
   interface Props {
     canInjectFaults: boolean;
     isLive: boolean;
+    /** How many of the live messages are drawn, or '' if nearly all are. */
+    countText: string;
   }
 
-  const { canInjectFaults, isLive }: Props = $props();
+  const { canInjectFaults, isLive, countText }: Props = $props();
 
   const LINES = [
     ['1px solid var(--looking)', 'Election port'],
@@ -64,6 +66,7 @@
     <p class="muted small">
       Live messages are slowed down so that you can see them, and an idle room’s pings are not
       drawn. The Messages tab has their real times.
+      {#if countText !== ''}{countText}.{/if}
     </p>
   {/if}
 </Popover>

@@ -2,11 +2,11 @@
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import { pathText } from '../../../events/text/pathText.ts';
 import { findPrevious } from '../../../events/txns/logRuns.ts';
 import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
+import { nameWrite } from './writeNames.ts';
 
 export interface CatchUpText {
   readonly sid: number;
@@ -17,11 +17,6 @@ export interface CatchUpText {
   readonly isMainNews: boolean;
   readonly why: string;
 }
-
-const MAX_PATH_LENGTH = 30;
-
-export const nameWrite = (path: string): string =>
-  path.length > MAX_PATH_LENGTH ? 'the last write' : `the write to ${pathText(path)}`;
 
 export const isRollback = (sync: SyncChosen): boolean =>
   methodOf(sync) === 'TRUNC' || sync.cause === 'uncommitted';
@@ -45,7 +40,9 @@ export function describeCatchUp(
   const method = methodOf(sync);
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
-  const effect = isRollback(sync) ? describeRollback(sync, snapshot) : describeReceipt(sync);
+  const effect = isRollback(sync)
+    ? describeRollback(sync, snapshot)
+    : describeReceipt(sync, snapshot.labels);
   const hasDiverged = method === 'SNAP' && isRollback(sync);
   return {
     sid,
@@ -60,12 +57,17 @@ export function describeCatchUp(
   };
 }
 
-function describeReceipt({ sync, recentTxns = [], learnerZxid }: SyncChosen): string {
-  const paths = recentTxns.flatMap(({ zxid, path }) => (zxid > learnerZxid ? (path ?? []) : []));
-  const last = paths.at(-1);
+function describeReceipt(
+  { sync, recentTxns = [], learnerZxid }: SyncChosen,
+  labels: ClusterSnapshot['labels'],
+): string {
+  const writes = recentTxns.flatMap(({ zxid, path }) =>
+    zxid > learnerZxid && path !== null ? (labels.findEffect(zxid) ?? []) : [],
+  );
+  const last = writes.at(-1);
   if (last === undefined) return '';
   if (sync === 'SNAP') return `The snapshot includes ${nameWrite(last)}.`;
-  return paths.length === 1
+  return writes.length === 1
     ? `It received ${nameWrite(last)}.`
     : `It received the writes that it had missed, up to ${nameWrite(last)}.`;
 }
@@ -75,20 +77,21 @@ function describeRollback(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot
   // A leader that is cut off also logs the expiry of sessions, after the user's write.
   let zxid: SyncChosen['learnerZxid'] | null = sync.learnerZxid;
   while (zxid !== null && labels.find(zxid)?.session) zxid = findPrevious(removed, zxid);
-  if (zxid === null) return describeReceipt(sync);
-  const path = labels.find(zxid)?.path ?? null;
-  return path === null
+  if (zxid === null) return describeReceipt(sync, labels);
+  const write = labels.findEffect(zxid);
+  return write === null
     ? 'It rolled back a transaction that was never committed.'
-    : `It rolled back ${nameWrite(path)}, which was never committed.`;
+    : `It rolled back ${nameWrite(write)}, which was never committed.`;
 }
 
 /** Names a transaction that the leader had committed in a later epoch than the learner's last. */
 function nameDivergence(
   { recentTxns = [], learnerZxid }: SyncChosen,
-  { picture }: ClusterSnapshot,
+  { picture, labels }: ClusterSnapshot,
 ): string {
   const first = recentTxns.find(({ zxid }) => epochOf(zxid) > epochOf(learnerZxid));
-  if (first?.path) return `The new leader had already committed ${nameWrite(first.path)}.`;
+  const write = first?.path ? labels.findEffect(first.zxid) : null;
+  if (write !== null) return `The new leader had already committed ${nameWrite(write)}.`;
   if (first?.txnType === OpCode.createSession)
     return 'The new leader had already committed a new session.';
   if (first?.txnType !== OpCode.closeSession)

@@ -2,15 +2,19 @@
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import type { News } from '../../../events/state/news.ts';
+import { pathText } from '../../../events/text/pathText.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import { lastZxid } from '../../../events/txns/logRuns.ts';
+import { AUDIENCE_PATH } from '../../../room/audience/question.ts';
+import { DEMO_PATH } from '../../../room/demo/layout.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';
-import { type CatchUpText, describeCatchUp, nameWrite } from './catchUpCaption.ts';
+import { type CatchUpText, describeCatchUp } from './catchUpCaption.ts';
 import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
+import { MAX_PATH_LENGTH, nameWrite } from './writeNames.ts';
 import type { VoteField } from '../../../events/text/candidates.ts';
 
 /** An epoch with more writes than this has a program writing, whose writes are too many to read about. */
@@ -59,6 +63,8 @@ function describeNews(news: News, situation: Leading, snapshot: ClusterSnapshot)
       return isComplete ? describeHeal(situation, snapshot) : null;
     case 'voters':
       return isComplete ? recentChange(situation.leader, snapshot) : null;
+    case 'sessionEnd':
+      return isComplete ? describeSessionEnd(news) : null;
     case 'write':
       return describeWrite(situation, snapshot);
   }
@@ -152,7 +158,11 @@ function describeReturn(
   const about = { sids: [sid], why: WHY_JOINING };
   if (isNew !== true) return { ...about, detail: `Server ${sid} is back, and follows it.` };
   return sid > leader.sid
-    ? { ...about, detail: `Server ${sid} came later, and ids count only in an election.` }
+    ? {
+        ...about,
+        detail: `Server ${sid} came later.`,
+        why: `Ids count only in an election. ${WHY_JOINING}`,
+      }
     : null;
 }
 
@@ -178,8 +188,8 @@ const toOutcome = ({ sid, method, effect, isMainNews, why }: CatchUpText): Outco
 function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot): Outcome | null {
   const { lastWrite: zxid } = snapshot.picture;
   if (zxid === null || epochOf(zxid) !== leader.epoch || zxid > (leader.applied ?? 0n)) return null;
-  const path = snapshot.labels.find(zxid)?.path ?? null;
-  if (path === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
+  const write = snapshot.labels.findEffect(zxid);
+  if (write === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
   // A server that left after the write is the later news.
   const hasMissed = ({ sid, condition }: SnapshotServer): boolean =>
     condition === 'down' && lastZxid(snapshot.txnLogs.logs.get(sid)?.runs ?? []) < zxid;
@@ -188,8 +198,26 @@ function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot):
   return {
     detail:
       absent.length === 0
-        ? `A majority saved ${nameWrite(path)}.`
-        : `It committed ${nameWrite(path)}. ${serverListTitle(absent)} missed it.`,
+        ? `A majority saved ${nameWrite(write)}.`
+        : `It committed ${nameWrite(write)}. ${serverListTitle(absent)} missed it.`,
     why: 'The leader gives each write a zxid and sends it to its followers. The write is committed when the leader hears that a majority has saved it, so it survives the loss of any minority.',
+  };
+}
+
+function describeSessionEnd({
+  path,
+  count,
+  hasExpired,
+}: Extract<News, { kind: 'sessionEnd' }>): Outcome | null {
+  // The demo's and the polls' znodes are not the user's.
+  if ([DEMO_PATH, AUDIENCE_PATH].some((root) => path.startsWith(`${root}/`))) return null;
+  const znode = path.length > MAX_PATH_LENGTH ? 'An ephemeral znode' : pathText(path);
+  const ended = hasExpired ? 'expired' : 'ended';
+  return {
+    detail:
+      count === 1
+        ? `${znode} was deleted, because its owner’s session ${ended}.`
+        : `${count} ephemeral znodes were deleted, because their owner’s session ${ended}.`,
+    why: 'An ephemeral znode lasts as long as the session that created it. A session ends when its client closes it, or expires when the leader has not heard of that client for the session timeout.',
   };
 }

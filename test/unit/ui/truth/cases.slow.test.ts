@@ -209,16 +209,17 @@ test('the headline answers Heal, until the next write', async () => {
   await headlineAfter(room, 'partition 2 | 1 3');
   expect(await headlineAfter(room, 'heal')).toContain('The network is healed.');
   await room.write(1, 'next');
-  expect(await headlineAfter(room)).toContain('A majority saved the write to /next.');
+  expect(await headlineAfter(room)).toContain('A majority saved the creation of /next.');
 });
 
 test('the headline says why a higher id that joins later does not lead', async () => {
   const room = new WatchedRoom(1);
   for (const sid of [1, 2, 3]) await room.open(sid);
   for (const page of room.pages.values())
-    expect(page.read().headline).toContain(
-      'Server 3 came later, and ids count only in an election',
-    );
+    expect(page.read().caption).toMatchObject({
+      detail: 'Server 3 came later.',
+      why: expect.stringContaining('Ids count only in an election.'),
+    });
 });
 
 test('a reloaded tab shows which writes another server got in a snapshot', async () => {

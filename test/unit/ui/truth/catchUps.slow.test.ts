@@ -16,10 +16,11 @@ async function checkCatchUp(room: WatchedRoom, viewer: number, method: SyncMetho
   const droppedPath = method === 'DIFF' ? null : '/catch-up/lost';
   expect(await start(room, viewer, method)()).toEqual({ droppedPath });
   expect(room.page(viewer).tab.seated.control.faults).toEqual([]);
+  const isRepeated = room.peer(1)?.db.tree.getNode('/catch-up/missed')?.version !== 0;
   const effect =
     method === 'DIFF'
-      ? 'received the write to /catch-up/missed'
-      : 'rolled back the write to /catch-up/lost';
+      ? `received the ${isRepeated ? 'change to' : 'creation of'} /catch-up/missed`
+      : 'rolled back the creation of /catch-up/lost';
   for (const [sid, page] of room.pages) {
     expect(page.read().headline, `tab ${sid}`).toContain(`caught up by ${method}. It ${effect}`);
     const { tree } = room.peer(sid)?.db ?? expect.fail(`server ${sid} is down`);
@@ -123,7 +124,7 @@ test('another client’s write turns a TRUNC into a SNAP, and the result names i
   await start(room, 1, 'TRUNC')();
   expect(room.page(1).read().caption).toMatchObject({
     title: 'Server 2 caught up by SNAP, and not by TRUNC.',
-    detail: expect.stringContaining('already committed the write to /other.'),
+    detail: expect.stringContaining('already committed the creation of /other.'),
   });
   await created;
 });

@@ -70,7 +70,7 @@ describe.each([3, 5, 7] as const)('with %i servers', (servers) => {
         `Server ${former} catches up by DIFF.`,
       ]);
       expect(story.outcome).toContain(
-        `Server ${former} caught up by DIFF. It received the write to /missed.`,
+        `Server ${former} caught up by DIFF. It received the creation of /missed.`,
       );
       expect(story.returned).toEqual([]);
       expect(story.wordsPerSecond).toBeLessThanOrEqual(4.5);
@@ -214,7 +214,7 @@ test('a server that returns on left-over votes is said to be back', async () => 
   await room.settle();
   const { snapshot, headline } = room.page(1).read();
   expect(snapshot.servers[1]?.facts.cause?.kind).toBe('elected');
-  expect(headline).toContain('Server 2 caught up by DIFF. It received the write to /missed.');
+  expect(headline).toContain('Server 2 caught up by DIFF. It received the creation of /missed.');
 });
 
 test.each(MOMENTS_MS)('every frame stays true if the winner closes after %i ms', async (atMs) => {

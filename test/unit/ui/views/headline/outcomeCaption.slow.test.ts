@@ -18,7 +18,7 @@ const CRASH = '@2000 crash 3';
 const LATER = '@6000 create Alice /later x';
 
 it('gives a write a sentence, but not a session, a failed write or a stream of writes', () => {
-  expect(textAfter(WRITE)).toContain('A majority saved the write to /hello.');
+  expect(textAfter(WRITE)).toContain('A majority saved the creation of /hello.');
   expect(textAfter()).not.toContain('saved');
   expect(textAfter(WRITE, '@1500 create Alice /hello x')).not.toContain('saved');
   expect(textAfter('@1000 load Alice /counter 10')).not.toContain('saved');
@@ -36,16 +36,18 @@ it('does not promise the data after the others lost their disks', () => {
 });
 
 it('tells a write that a server missed from a server that left after the write', () => {
-  expect(textAfter(CRASH, LATER)).toContain('the write to /later. Server 3 missed it.');
+  expect(textAfter(CRASH, LATER)).toContain('the creation of /later. Server 3 missed it.');
   expect(textAfter(WRITE, '@2000 crash 2')).toContain('Server 2 is down.');
 });
 
 it('says what a server received when it caught up, until the next write', () => {
   const lines = [WRITE, CRASH, LATER, '@7000 start 3'];
   expect(textAfter(...lines)).toContain(
-    'Server 3 caught up by DIFF. It received the write to /later.',
+    'Server 3 caught up by DIFF. It received the creation of /later.',
   );
-  expect(textAfter(...lines, '@8500 create Alice /next x')).toContain('saved the write to /next.');
+  expect(textAfter(...lines, '@8500 create Alice /next x')).toContain(
+    'saved the creation of /next.',
+  );
 });
 
 it('does not return to an older write when a server comes back', () => {

@@ -1,0 +1,31 @@
+/** Names a transaction by what it does, such as "the deletion of /app". Pure. */
+
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { pathText } from '../../../events/text/pathText.ts';
+import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
+
+/** A longer path would take the headline's space. */
+export const MAX_PATH_LENGTH = 30;
+
+function nameZnodes(path: string | null): string {
+  if (path === null) return 'several znodes';
+  return path.length > MAX_PATH_LENGTH ? 'a znode' : pathText(path);
+}
+
+export function nameWrite({ txnType, path }: TxnEffect): string {
+  const znodes = nameZnodes(path);
+  switch (txnType) {
+    case OpCode.create:
+    case OpCode.create2:
+    case OpCode.createContainer:
+    case OpCode.createTTL:
+      return `the creation of ${znodes}`;
+    case OpCode.delete:
+    case OpCode.deleteContainer:
+      return `the deletion of ${znodes}`;
+    case OpCode.setACL:
+      return `the new ACL of ${znodes}`;
+    default:
+      return `the change to ${znodes}`;
+  }
+}
