@@ -10,8 +10,8 @@ import { parseArgs } from 'node:util';
 import { ensureDependencies } from '../setup/dependencies.mjs';
 
 const ENTRY = 'test/sim/rooms/run.ts';
-/** Each seed runs both. */
-const SCENARIOS = ['runRoom', 'runCommands'];
+/** Each seed runs all of them. */
+const SCENARIOS = ['runRoom', 'runCommands', 'runLinks'];
 const PROGRESS_SEED_COUNT = 100;
 const MUTANT_SEED_COUNT = 3000;
 

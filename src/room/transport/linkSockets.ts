@@ -22,7 +22,7 @@ export class LinkSockets {
         closed: (reason) => inner.closed(reason),
         take: (channel) => inner.take?.(channel) ?? false,
       });
-      this.#movable.set(pipe, { port, socket });
+      this.#movable.set(pipe, { port, socket, isKnownToPeer: true });
       const inner = handler.incoming(port, socket);
       inner.take?.(null);
       return socket.oldHandler;
@@ -49,12 +49,16 @@ export class LinkSockets {
     const pipe: MuxPipe = this.#mux.open(
       { port, to: 0, from: 0 },
       {
-        message: (message) => socket.oldHandler.message(message),
+        message: (message) => {
+          movable.isKnownToPeer = true;
+          socket.oldHandler.message(message);
+        },
         closed: (reason) => socket.oldHandler.closed(reason),
       },
     );
     const socket = new MigratablePipe(pipe, handler);
-    this.#movable.set(pipe, { port, socket });
+    const movable = { port, socket, isKnownToPeer: false };
+    this.#movable.set(pipe, movable);
     return socket;
   }
 

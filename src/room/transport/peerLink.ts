@@ -20,6 +20,8 @@ export type MigrationId = `${string}/${number}/${number}/${Port}`;
 export interface MovableSocket {
   readonly port: Port;
   readonly socket: MigratablePipe;
+  /** The other end has opened this socket, or has answered on it. */
+  readonly isKnownToPeer: boolean;
 }
 
 /** Maximum length of an event stream message. A tab that sends a longer one is ignored from then on. */

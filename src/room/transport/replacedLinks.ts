@@ -39,7 +39,10 @@ export class ReplacedLinks {
   /** Moves the sockets of all replaced links to this one. */
   moveSocketsTo({ id, link }: NamedLink): void {
     for (const old of this.#links.keys()) {
-      for (const [number, { port, socket }] of old.link.movable) {
+      for (const [number, { port, socket, isKnownToPeer }] of old.link.movable) {
+        // The new link can overtake the frame that opens the socket. The peer would refuse the move, and the socket would
+        // stay on the old link for good. So it waits for a later tick.
+        if (!isKnownToPeer) continue;
         if (this.#movedTo.get(socket) === id || !socket.canMove) continue;
         this.#movedTo.set(socket, id);
         const name: MigrationId = `${old.id}/${number}/${++this.#moveCount}/${port}`;

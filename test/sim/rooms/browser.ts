@@ -36,6 +36,7 @@ export class SimBrowser implements Machine {
   readonly latencyMs: number;
   connection: Machine['connection'] = 'online';
   signallingDelayMs = 0;
+  blocksWebRtc = false;
   readonly clockSettings: ClockSettings = { wallOffsetMs: 0, rate: 1 };
   record: RoomRecord;
   readonly disks = new Map<number, BrowserDisk>();

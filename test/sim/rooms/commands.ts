@@ -295,10 +295,12 @@ class CommandRun {
 export async function runCommands(seed: number): Promise<RoomRun> {
   const plan = new SimRandom(seed, 'commands');
   const room = new SimRoom(seed, seed % 8 === 0 ? 5 : 3, 'control');
+  room.network.hasFallbacks = true;
   // The voters and an observer.
   while (room.tabs.length <= room.link.servers) {
     const browser = room.addBrowser();
     browser.clockSettings.wallOffsetMs = plan.pick(SKEWS_MS);
+    browser.blocksWebRtc = seed % 5 === 0 && room.tabs.length % 2 === 0;
     const tab = room.open(browser);
     await room.until(() => tab.member !== null, LIMIT_MS);
   }

@@ -108,6 +108,20 @@ export const ROOM_MUTANTS = [
     'false',
   ),
   {
+    name: 'a link is given up after a short gap',
+    scenario: 'runLinks',
+    file: 'room/session/linkManager.ts',
+    from: 'new AdaptiveTimeout(MIN_TIMEOUT_MS)',
+    to: 'new AdaptiveTimeout()',
+  },
+  {
+    name: 'a replaced link closes before its sockets have moved',
+    scenario: 'runLinks',
+    file: 'room/transport/replacedLinks.ts',
+    from: 'old.link.pipeCount === 0',
+    to: 'true',
+  },
+  {
     name: 'a repeated order undoes a later command of its sender',
     scenario: 'runCommands',
     file: 'room/control/processCommands.ts',

@@ -1,6 +1,9 @@
 /** The room server and the peer links of a simulated room. Each path delivers in order, or not at all. */
 
-import type { Port } from '../../../src/core/ports/network.ts';
+import {
+  BroadcastLink,
+  type LinkChannel,
+} from '../../../src/platform/browser/net/broadcastLink.ts';
 import type { SimClock, SimTime } from '../../../src/platform/sim/simClock.ts';
 import type { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import type { SignallingChannel } from '../../../src/room/membership/signalling/signalling.ts';
@@ -8,9 +11,19 @@ import type {
   RoomServerChannel,
   RoomServerHandler,
 } from '../../../src/room/session/sessionWorld.ts';
-import type { LinkKind, PeerLink, PeerLinkHandler } from '../../../src/room/transport/peerLink.ts';
-import type { Pipe, PipeHandler } from '../../../src/room/transport/pipe.ts';
+import type {
+  LinkKind,
+  PeerLink,
+  PeerLinkHandler,
+  RefusedLink,
+} from '../../../src/room/transport/peerLink.ts';
+import { RelayLink } from '../../../src/room/transport/relayLink.ts';
 import { BURST_SECONDS, DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
+import { SimRelay } from './relay.ts';
+import { SimWebRtcLink } from './webRtcLink.ts';
+import { Wire } from './wire.ts';
+
+const RELAY_KEY = new Uint8Array(16);
 
 export interface Machine {
   readonly latencyMs: number;
@@ -18,7 +31,9 @@ export interface Machine {
   signallingDelayMs: number;
   /** Added to the latency of its peer links to other machines. Set it before they come up. */
   linkDelayMs?: number;
-  /** Without signalling, existing peer links keep working. */
+  /** New WebRTC connections fail, so its tabs fall back to the relay or a BroadcastChannel. */
+  blocksWebRtc: boolean;
+  /** Without signalling, the room server is out of reach. Existing peer links keep working unless they are relayed. */
   connection: 'online' | 'noSignalling' | 'offline';
 }
 
@@ -33,14 +48,20 @@ export class RoomNetwork {
   overLimitCount = 0;
   /** Whether new peer links carry the servers' events, which only pages need. */
   carriesEvents = false;
+  /** Whether there are relayed links and BroadcastChannels too, as in every search. */
+  hasFallbacks = false;
   readonly #time: SimTime;
   readonly #random: SimRandom;
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
   readonly #connected = new Set<Endpoint>();
   readonly #nearby = new Map<Endpoint, (sealed: Uint8Array) => void>();
-  /** When the last message on each path through the room server arrives. */
-  readonly #arrivals = new Map<string, number>();
-  readonly #links = new Map<string, SimLink[]>();
+  /** The signalling paths between each two tabs. */
+  readonly #paths = new Map<string, Wire>();
+  readonly #streams = new SimRelay();
+  readonly #offers = new Map<string, { tab: Endpoint; link: SimWebRtcLink }>();
+  readonly #channels = new Map<string, Map<Endpoint, LinkChannel>>();
+  readonly #gapEndsMs = new Map<Machine, number>();
+  #isServerUp = true;
 
   constructor(time: SimTime, random: SimRandom) {
     this.#time = time;
@@ -85,18 +106,18 @@ export class RoomNetwork {
   #relay(from: Endpoint, to: string | null, deliver: (handler: RoomServerHandler) => void): void {
     for (const other of this.#connected) {
       if (other === from || (to ?? other.id) !== other.id) continue;
-      const [path, { nowMs }] = [from.id + other.id, this.#time];
-      const delayMs = [from.browser, other.browser].reduce(
-        (sum, { latencyMs, signallingDelayMs }) => sum + latencyMs + signallingDelayMs,
-        0,
-      );
-      // The gap keeps rounding errors from reordering messages.
-      const arrivalMs = Math.max(nowMs + delayMs, (this.#arrivals.get(path) ?? 0) + 1e-6);
-      this.#arrivals.set(path, arrivalMs);
-      other.clock.after(arrivalMs - nowMs, () => {
+      const [a, b] = [from.browser, other.browser];
+      const path =
+        this.#paths.get(from.id + other.id) ??
+        this.#makeWire(
+          [a, b],
+          () => a.latencyMs + a.signallingDelayMs + b.latencyMs + b.signallingDelayMs,
+        );
+      this.#paths.set(from.id + other.id, path);
+      path.carry(() => {
         const handler = this.#handlers.get(other);
         if (handler !== undefined && this.#connected.has(other)) deliver(handler);
-      });
+      }, other.clock);
     }
   }
 
@@ -104,7 +125,7 @@ export class RoomNetwork {
     tab.clock.after(tab.browser.latencyMs + this.#random.integer(1, 50), () => {
       const handler = this.#handlers.get(tab);
       if (handler === undefined || this.#connected.has(tab)) return;
-      if (tab.browser.connection !== 'online') return handler.away('it does not answer');
+      if (!this.#reachesServer(tab)) return handler.away('it does not answer');
       this.#connected.add(tab);
       handler.connected(this.#connected.size - 1);
     });
@@ -120,126 +141,115 @@ export class RoomNetwork {
       if (tab.browser !== browser) continue;
       if (connection === 'online') this.#reconnect(tab);
       else {
+        if (connection === 'offline') this.#streams.silence(tab.clock);
+        else this.#streams.disconnect(tab.clock);
         this.#disconnect(tab);
         tab.clock.soon(() => handler.away('it does not answer'));
       }
     }
   }
 
+  /** A gap in its Wi-Fi. TCP and SCTP retransmit, so everything arrives afterwards. */
+  interrupt(browser: Machine, durationMs: number): void {
+    const endMs = Math.max(this.#gapEndsMs.get(browser) ?? 0, this.#time.nowMs + durationMs);
+    this.#gapEndsMs.set(browser, endMs);
+  }
+
+  /** All its connections close, so nobody is told that another tab has left. Tabs return one by one. */
+  restartRoomServer(downMs: number): void {
+    if (!this.#isServerUp) return;
+    this.#isServerUp = false;
+    this.#connected.clear();
+    this.#streams.disconnect();
+    for (const [tab, handler] of this.#handlers)
+      tab.clock.soon(() => handler.away('it cannot be reached'));
+    this.#time.schedule(downMs, () => {
+      this.#isServerUp = true;
+      // A tab's backoff has grown to about the length of the outage.
+      for (const tab of this.#handlers.keys())
+        tab.clock.after(this.#random.between(0, downMs), () => this.#reconnect(tab));
+    });
+  }
+
   remove(tab: Endpoint): void {
+    // Its last messages arrive before its WebSockets close.
+    this.#makeWire([tab.browser], () => tab.browser.latencyMs + 1).carry(() =>
+      this.#streams.disconnect(tab.clock),
+    );
     this.#disconnect(tab);
     this.#handlers.delete(tab);
     this.#nearby.delete(tab);
   }
 
-  makeLink(tab: Endpoint, kind: LinkKind, id: string, opens: boolean, handler: PeerLinkHandler) {
-    if (kind !== 'webrtc') return { refused: 'the simulation has only WebRTC' };
-    const ends = this.#links.get(id) ?? [];
-    this.#links.set(id, ends);
-    const link = new SimLink(tab, ends, handler);
-    link.carriesEvents = this.carriesEvents;
-    ends.push(link);
-    if (opens) this.#time.schedule(1, () => handler.signal('{"type":"offer"}'), tab.clock);
+  makeLink(
+    tab: Endpoint,
+    kind: LinkKind,
+    id: string,
+    opens: boolean,
+    handler: PeerLinkHandler,
+  ): PeerLink | RefusedLink {
+    if (kind !== 'webrtc' && !this.hasFallbacks) return { refused: 'this room has only WebRTC' };
+    const link = this.#makeLink(tab, kind, id, opens, handler);
+    if (!this.carriesEvents) link.closeEvents();
     return link;
   }
-}
 
-/** How long a browser takes to give up on a connection whose packets are lost. */
-const ICE_FAILURE_MS = 6_000;
-
-class SimLink implements PeerLink {
-  readonly kind = 'webrtc';
-  readonly begun = true;
-  carriesEvents = false;
-  readonly movable = new Map<number, never>();
-  readonly #tab: Endpoint;
-  readonly #ends: readonly SimLink[];
-  readonly #handler: PeerLinkHandler;
-  readonly #pipes = new Map<object, PipeHandler>();
-  #isOpen = true;
-  #isBroken = false;
-
-  constructor(tab: Endpoint, ends: readonly SimLink[], handler: PeerLinkHandler) {
-    this.#tab = tab;
-    this.#ends = ends;
-    this.#handler = handler;
+  #makeLink(
+    tab: Endpoint,
+    kind: LinkKind,
+    id: string,
+    opens: boolean,
+    handler: PeerLinkHandler,
+  ): PeerLink {
+    const { browser, clock } = tab;
+    if (kind === 'broadcast')
+      return new BroadcastLink(id, opens, handler, (name) => this.#openChannel(tab, name));
+    if (kind === 'relay') {
+      const makeWire = () =>
+        this.#makeWire([browser], () => browser.latencyMs + (browser.linkDelayMs ?? 0));
+      const open = this.#streams.opener(clock, makeWire, () => this.#reachesServer(tab));
+      return new RelayLink({ id, key: RELAY_KEY, random: this.#random }, opens, open, handler);
+    }
+    const link = new SimWebRtcLink(clock, opens, handler);
+    const offer = this.#offers.get(id);
+    if (offer === undefined) this.#offers.set(id, { tab, link });
+    else if (!browser.blocksWebRtc && !offer.tab.browser.blocksWebRtc) {
+      const crossed = browser === offer.tab.browser ? [] : [browser, offer.tab.browser];
+      const delayMs = () => crossed.reduce((sum, { linkDelayMs = 0 }) => sum + 2 + linkDelayMs, 1);
+      link.pair(offer.link, () => ({
+        wire: this.#makeWire(crossed, delayMs),
+        isCut: () => crossed.some(({ connection }) => connection === 'offline'),
+      }));
+    }
+    return link;
   }
 
-  get pipeCount(): number {
-    return this.#pipes.size;
-  }
-
-  open(port: Port, handler: PipeHandler): Pipe {
-    const key = {};
-    this.#pipes.set(key, handler);
-    this.#send((other) => other.#pipes.set(key, other.#handler.incoming(port, other.#pipe(key))));
-    return this.#pipe(key);
-  }
-
-  #pipe(key: object): Pipe {
-    return {
-      send: (message) => this.#send((other) => other.#pipes.get(key)?.message(message)),
-      close: () => {
-        this.#pipes.delete(key);
-        this.#send((other) => other.#endPipe(key));
+  #openChannel(tab: Endpoint, name: string): LinkChannel {
+    const ends = this.#channels.get(name) ?? new Map<Endpoint, LinkChannel>();
+    const channel: LinkChannel = {
+      onmessage: null,
+      close: () => void ends.delete(tab),
+      postMessage: (data) => {
+        // Chromium drops the messages for a paused page.
+        for (const other of ends.keys()) {
+          if (other === tab || !other.clock.running) continue;
+          other.clock.after(1, () =>
+            ends.get(other)?.onmessage?.(new MessageEvent('message', { data })),
+          );
+        }
       },
     };
+    this.#channels.set(name, ends.set(tab, channel));
+    return channel;
   }
 
-  #endPipe(key: object): void {
-    const handler = this.#pipes.get(key);
-    this.#pipes.delete(key);
-    handler?.closed('the connection was closed');
+  #reachesServer({ browser }: Endpoint): boolean {
+    return this.#isServerUp && browser.connection === 'online';
   }
 
-  sendControl(text: string): void {
-    this.#send((other) => other.#handler.control(text));
-  }
-
-  sendEvents(text: string): boolean {
-    if (this.carriesEvents) this.#send((other) => other.#handler.events(text));
-    return this.carriesEvents;
-  }
-
-  closeEvents(): void {}
-
-  signal(data: string): void {
-    if (data.includes('offer')) return this.#handler.signal('{"type":"answer"}');
-    this.#send((other) => other.#handler.up());
-    if (!this.#isBroken) this.#handler.up();
-  }
-
-  close(): void {
-    this.#send((other) => other.#fail());
-    this.#end();
-  }
-
-  #end(): void {
-    this.#isOpen = false;
-    for (const key of this.#pipes.keys()) this.#endPipe(key);
-  }
-
-  #fail(): void {
-    if (!this.#isOpen) return;
-    this.#end();
-    this.#handler.closed('the link has ended');
-  }
-
-  #send(deliver: (other: SimLink) => void): void {
-    const other = this.#ends.find((end) => end !== this);
-    if (other === undefined || !this.#isOpen || this.#isBroken) return;
-    const [from, to] = [this.#tab.browser, other.#tab.browser];
-    const isCut = from !== to && (from.connection === 'offline' || to.connection === 'offline');
-    if (isCut || !other.#tab.clock.alive) {
-      for (const end of this.#ends) {
-        end.#isBroken = true;
-        end.#tab.clock.after(ICE_FAILURE_MS, () => end.#fail());
-      }
-      return;
-    }
-    other.#tab.clock.after(
-      from === to ? 1 : 5 + (from.linkDelayMs ?? 0) + (to.linkDelayMs ?? 0),
-      () => other.#isOpen && deliver(other),
-    );
+  /** A wire that crosses the networks of these machines, and waits for the end of their gaps. */
+  #makeWire(crossed: readonly Machine[], latencyMs: () => number): Wire {
+    const gapMs = (machine: Machine) => (this.#gapEndsMs.get(machine) ?? 0) - this.#time.nowMs;
+    return new Wire(this.#time, () => Math.max(0, ...crossed.map(gapMs)) + latencyMs());
   }
 }

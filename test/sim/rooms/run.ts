@@ -3,10 +3,12 @@
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import { followAdvice } from './advice.ts';
 import type { SimBrowser } from './browser.ts';
+import { disturbNetwork } from './links.ts';
 import { hasMajority, type HistoryFacts, SimRoom } from './room.ts';
 import type { SimTab } from './tab.ts';
 
 export { runCommands } from './commands.ts';
+export { runLinks } from './links.ts';
 export { ROOM_MUTANTS } from './mutants.ts';
 
 const STEP_COUNT = 20;
@@ -134,6 +136,10 @@ export async function runRoom(seed: number): Promise<RoomRun> {
   );
   for (let count = plan.integer(2, 4); count > 0; count--)
     room.addBrowser().hasLocks = plan.chance(0.75);
+  room.network.hasFallbacks = true;
+  // A source of its own, so that the network's troubles come on top of what people do.
+  const troubles = new SimRandom(seed, 'network');
+  for (const browser of room.browsers) browser.blocksWebRtc = troubles.chance(0.2);
   if (seed % 4 === 1) room.observerSeatCount = 2;
   const steps: string[] = [];
   while (steps.length < STEP_COUNT && room.violations.length === 0) {
@@ -143,7 +149,8 @@ export async function runRoom(seed: number): Promise<RoomRun> {
         : plan.pick(room.observerSeatCount === null ? WEIGHTED : WITH_VISITORS);
     const text = action(room, plan.pick(room.browsers));
     if (text === null) continue;
-    steps.push(`${(room.time.nowMs / 1000).toFixed(2)} s: ${text}`);
+    const trouble = troubles.chance(0.1) ? `, and ${disturbNetwork(room, troubles)}` : '';
+    steps.push(`${(room.time.nowMs / 1000).toFixed(2)} s: ${text}${trouble}`);
     await room.run(plan.between(0, plan.pick([50, 500, 2_000, 2_000, 6_000])));
     const serving = room.tabs.filter(({ isServing }) => isServing);
     if (serving.length > 0) void room.write(plan.pick(serving));

@@ -1,7 +1,7 @@
 /** Browsers come and go in a simulated room with real servers. No acknowledged write may be lost or forked. */
 
 import { describe, expect, it } from 'vitest';
-import { runRoom } from '../../sim/rooms/run.ts';
+import { runLinks, runRoom } from '../../sim/rooms/run.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
 import { scene } from './scene.ts';
 
@@ -235,3 +235,11 @@ it.each([
   const { violations, steps } = await runRoom(seed);
   expect(violations, steps.join('\n')).toEqual([]);
 });
+
+it.each([1, 2, 3])(
+  'a short gap interrupts no server, on any kind of link (seed %i)',
+  async (seed) => {
+    const { violations, steps } = await runLinks(seed);
+    expect(violations, steps.join('\n')).toEqual([]);
+  },
+);

@@ -7,10 +7,17 @@ import { FramedLink } from '../../../room/transport/framedLink.ts';
 import type { PeerLink, PeerLinkHandler } from '../../../room/transport/peerLink.ts';
 import { Retransmitter } from '../../../room/transport/retransmitter.ts';
 
+/** The part of a BroadcastChannel that a link uses. */
+export interface LinkChannel {
+  onmessage: ((event: MessageEvent<unknown>) => void) | null;
+  postMessage(message: unknown): void;
+  close(): void;
+}
+
 export class BroadcastLink extends FramedLink implements PeerLink {
   readonly kind = 'broadcast';
   readonly begun = true;
-  readonly #channel: BroadcastChannel;
+  readonly #channel: LinkChannel;
   readonly #stream = new Retransmitter(
     (message) => this.#post(message),
     (frames) => this.sockets.received(frames),
@@ -18,9 +25,14 @@ export class BroadcastLink extends FramedLink implements PeerLink {
   #ended = false;
 
   /** `name` is the link's random id. */
-  constructor(name: string, opens: boolean, handler: PeerLinkHandler) {
+  constructor(
+    name: string,
+    opens: boolean,
+    handler: PeerLinkHandler,
+    openChannel = (channel: string): LinkChannel => new BroadcastChannel(channel),
+  ) {
     super(opens, handler, (frames) => this.#stream.send(frames));
-    this.#channel = new BroadcastChannel(`tabkeeper/link/${name}`);
+    this.#channel = openChannel(`tabkeeper/link/${name}`);
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       if (typeof data === 'string') handler.control(data);
       else if (isEventMessage(data)) this.receivedEvents(data.story);

@@ -13,7 +13,7 @@ import type {
   PeerLink,
   PeerLinkHandler,
 } from '../../../../src/room/transport/peerLink.ts';
-import type { Pipe, PipeHandler, PipeMessage } from '../../../../src/room/transport/pipe.ts';
+import type { Pipe } from '../../../../src/room/transport/pipe.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { ANY_SERVER, RoomClient } from '../../../../src/room/session/roomClient.ts';
 import type { Connection, Port } from '../../../../src/core/ports/network.ts';
@@ -27,19 +27,23 @@ import { SharedSockets } from '../../../../src/room/transport/sharedSockets.ts';
 import { SharedRelay } from '../../../../src/roomServer/sharedRelay.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { TestBrowser, testRandom } from '../membership/testWorld.ts';
+import { SimRelay } from '../../../sim/rooms/relay.ts';
+import { Wire } from '../../../sim/rooms/wire.ts';
+import { SimWebRtcLink } from '../../../sim/rooms/webRtcLink.ts';
+import { RelayLink } from '../../../../src/room/transport/relayLink.ts';
 // Loaded in advance: virtual time does not wait for files.
 import '../../../../src/room/membership/seats/refusals.ts';
 
 const TICK_MS = 500;
 const SIGNAL_MS = 5;
-const CONNECT_MS = 100;
 const REDIAL_MS = 100;
 
 export class TestHall {
   readonly time = new SimTime();
   readonly random: Random;
   readonly relay = new TestRelay(this.time);
-  readonly links = new Map<string, TestLink[]>();
+  readonly links = new Map<string, PeerLink[]>();
+  readonly #streams = new SimRelay();
   /** How long the relay needs to connect two members when WebRTC fails; null: WebRTC works. */
   relayMs: number | null = null;
   readonly link: RoomLink;
@@ -78,10 +82,19 @@ export class TestHall {
   makeLink(kind: LinkKind, id: string, opens: boolean, handler: PeerLinkHandler): PeerLink {
     const ends = this.links.get(id) ?? [];
     this.links.set(id, ends);
-    const connectMs = kind === 'relay' ? this.relayMs : this.relayMs === null ? CONNECT_MS : null;
-    const link = new TestLink(kind, this.time, ends, opens, connectMs, handler);
+    const { time, random, relayMs } = this;
+    const clock = new SimClock(time);
+    const upAtMs = time.nowMs + (relayMs ?? 0);
+    const makeWire = () => new Wire(time, () => Math.max(1, upAtMs - time.nowMs));
+    const open = this.#streams.opener(clock, makeWire, () => relayMs !== null);
+    const link =
+      kind === 'relay'
+        ? new RelayLink({ id, key: this.link.key, random }, opens, open, handler)
+        : new SimWebRtcLink(clock, opens, handler);
+    const [other] = ends;
+    if (relayMs === null && link instanceof SimWebRtcLink && other instanceof SimWebRtcLink)
+      link.pair(other, () => ({ wire: new Wire(time, () => 1), isCut: () => false }));
     ends.push(link);
-    if (kind === 'relay' && ends.length === 2) link.connect();
     return link;
   }
 }
@@ -338,119 +351,6 @@ export class TestClient {
         this.closed.push('message' in reason ? reason.message : reason.kind);
         this.#clock.after(REDIAL_MS, () => this.#dial(address, port));
       },
-    });
-  }
-}
-
-/** One end of a link. It opens a moment after the other end has answered. */
-class TestLink implements PeerLink {
-  readonly kind: LinkKind;
-  readonly begun = true;
-  readonly movable = new Map<number, never>();
-  readonly #time: SimTime;
-  readonly #ends: readonly TestLink[];
-  readonly #connectMs: number | null;
-  readonly #handler: PeerLinkHandler;
-  readonly #pipes = new Set<PipeHandler>();
-  #isOpen = true;
-
-  /** `connectMs` null: it never connects. */
-  constructor(
-    kind: LinkKind,
-    time: SimTime,
-    ends: readonly TestLink[],
-    opens: boolean,
-    connectMs: number | null,
-    handler: PeerLinkHandler,
-  ) {
-    this.kind = kind;
-    this.#time = time;
-    this.#ends = ends;
-    this.#connectMs = connectMs;
-    this.#handler = handler;
-    if (opens && kind === 'webrtc') time.schedule(1, () => handler.signal('{"type":"offer"}'));
-  }
-
-  get pipeCount(): number {
-    return this.#pipes.size;
-  }
-
-  open(port: Port, handler: PipeHandler): Pipe {
-    const there: { handler: PipeHandler | null } = { handler: null };
-    this.#pipes.add(handler);
-    this.#later((other) => {
-      other.#pipes.add(back);
-      there.handler = other.#handler.incoming(
-        port,
-        this.#pipe(() => handler, back),
-      );
-    });
-    const back: PipeHandler = {
-      message: (message) => there.handler?.message(message),
-      closed: (reason) => there.handler?.closed(reason),
-    };
-    return this.#pipe(() => back, handler);
-  }
-
-  sendControl(text: string): void {
-    this.#later((other) => other.#handler.control(text));
-  }
-
-  sendEvents(): boolean {
-    return false;
-  }
-
-  closeEvents(): void {}
-
-  signal(data: string): void {
-    if (data !== '{"type":"offer"}') return;
-    this.#handler.signal('{"type":"answer"}');
-    this.connect();
-  }
-
-  connect(): void {
-    if (this.#connectMs === null) return;
-    this.#time.schedule(this.#connectMs, () => {
-      for (const end of this.#ends) if (end.#isOpen) end.#handler.up();
-    });
-  }
-
-  close(): void {
-    if (!this.#isOpen) return;
-    this.#later((other) => {
-      other.#isOpen = false;
-      other.#endPipes();
-      other.#handler.closed('the other tab ended the link');
-    });
-    this.#isOpen = false;
-    this.#endPipes();
-  }
-
-  #endPipes(): void {
-    const pipes = [...this.#pipes];
-    this.#pipes.clear();
-    for (const { closed } of pipes) closed('the link was closed');
-  }
-
-  #pipe(to: () => PipeHandler, own: PipeHandler): Pipe {
-    let isOpen = true;
-    return {
-      send: (message: PipeMessage) => {
-        if (isOpen) this.#time.schedule(1, () => to().message(message));
-      },
-      close: () => {
-        if (!isOpen) return;
-        isOpen = false;
-        this.#pipes.delete(own);
-        this.#time.schedule(1, () => to().closed('the other side closed the connection'));
-      },
-    };
-  }
-
-  #later(action: (other: TestLink) => void): void {
-    this.#time.schedule(1, () => {
-      const other = this.#ends.find((end) => end !== this);
-      if (other !== undefined && other.#isOpen) action(other);
     });
   }
 }

@@ -165,7 +165,7 @@ describe('sockets between two tabs', () => {
       }
       await links.run(2_000);
       expect(links.near.pair.via).toBe('webrtc');
-      expect(links.relayed.size).toBe(0);
+      expect(links.relay.links.size).toBe(0);
       for (const stream of sockets.all.flatMap(({ there, back }) => [there, back])) {
         expect(stream).toMatchObject({
           writtenBytes: 50_000,
@@ -214,7 +214,7 @@ describe('sockets between two tabs', () => {
       const sockets = new Sockets(links);
       for (let count = 0; count < 4; count++) sockets.dial();
       await links.run(5_000);
-      links.silenceRelay();
+      links.relay.silence();
       links.webRtcWorks = true;
       links.near.pair.networkChanged();
       await links.run(5_000);
@@ -232,7 +232,7 @@ describe('sockets between two tabs', () => {
         await links.run(30_000);
         expect(streams).toMatchObject(WHOLE);
         expect(viaOf(links)).toEqual(['webrtc', 'webrtc']);
-        expect(links.relayed.size).toBe(0);
+        expect(links.relay.links.size).toBe(0);
       },
     );
 
@@ -242,10 +242,28 @@ describe('sockets between two tabs', () => {
         const { links, streams } = await upgrade(openerMs, 4_000);
         expect(streams).toMatchObject(WHOLE);
         expect(viaOf(links)).toEqual(['webrtc', 'webrtc']);
-        expect(links.relayed.size).toBe(0);
+        expect(links.relay.links.size).toBe(0);
       },
     );
   });
+
+  it.for([false, true])(
+    'move although WebRTC overtakes their opening on the relay (transferred: %s)',
+    async (moves) => {
+      const links = new SimLinks(1, moves);
+      links.near.pair.connect();
+      await links.run(5_000);
+      expect(links.near.pair.via).toBe('relay');
+      links.relayDelayMs = 300;
+      const sockets = new Sockets(links);
+      for (let count = 0; count < 8; count++) sockets.dial();
+      links.webRtcWorks = true;
+      links.near.pair.networkChanged();
+      await links.run(10_000);
+      expect(links.relay.links.size).toBe(0);
+      for (const socket of sockets.all) socket.check();
+    },
+  );
 
   it.for(Array.from({ length: SEED_COUNT }, (_, seed) => seed))(
     'carry their bytes in order or break, whatever happens to the links (seed %i)',
@@ -258,8 +276,8 @@ describe('sockets between two tabs', () => {
         if (!random.chance(0.2)) return;
         const event = random.pick([
           () => links.breakWebRtc(),
-          () => links.breakRelay(),
-          () => links.silenceRelay(),
+          () => links.relay.disconnect(),
+          () => links.relay.silence(),
           () => sockets.close(),
           () => sockets.write(),
         ]);
@@ -273,8 +291,8 @@ describe('sockets between two tabs', () => {
           if (links.webRtcWorks) links.near.pair.networkChanged();
         }
         if (random.chance(0.01)) links.breakWebRtc();
-        if (random.chance(0.01)) links.breakRelay();
-        if (random.chance(0.01)) links.silenceRelay();
+        if (random.chance(0.01)) links.relay.disconnect();
+        if (random.chance(0.01)) links.relay.silence();
         await links.run(random.between(0, 100));
       }
       links.moving = () => {};
@@ -282,7 +300,7 @@ describe('sockets between two tabs', () => {
       links.near.pair.networkChanged();
       await links.run(20_000);
       expect(links.near.pair.via).toBe('webrtc');
-      expect(links.relayed.size).toBe(0);
+      expect(links.relay.links.size).toBe(0);
       for (const socket of sockets.all) socket.check();
     },
   );

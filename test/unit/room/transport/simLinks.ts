@@ -12,37 +12,17 @@ import type {
 import type { Pipe, PipeHandler } from '../../../../src/room/transport/pipe.ts';
 import { isPort } from '../../../../src/room/transport/pipeMux.ts';
 import { RelayLink } from '../../../../src/room/transport/relayLink.ts';
-import type {
-  OpenRelaySocket,
-  RelaySocketHandler,
-} from '../../../../src/room/transport/relaySocket.ts';
 import type { Port } from '../../../../src/core/ports/network.ts';
 import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { LinkedTab } from '../../../acceptance/linkedTab.ts';
+import { SimRelay } from '../../../sim/rooms/relay.ts';
+import { Wire } from '../../../sim/rooms/wire.ts';
 
 const TICK_MS = 500;
 const OFFER = '{"type":"offer"}';
 const ANSWER = '{"type":"answer"}';
-
-/** Delivers in order, each message after its own delay. */
-class Wire {
-  readonly #links: SimLinks;
-  readonly #maxMs: number;
-  #lastMs = 0;
-
-  constructor(links: SimLinks, maxMs: number) {
-    this.#links = links;
-    this.#maxMs = maxMs;
-  }
-
-  carry(deliver: () => void): void {
-    const { time, random } = this.#links;
-    this.#lastMs = Math.max(this.#lastMs, time.nowMs + random.between(0.1, this.#maxMs));
-    time.schedule(this.#lastMs - time.nowMs, deliver);
-  }
-}
 
 export class SimLinks {
   readonly time = new SimTime();
@@ -50,14 +30,15 @@ export class SimLinks {
   readonly near: SimTab;
   readonly far: SimTab;
   webRtcWorks = false;
-  relayWorks = true;
+  /** Added to each way to and from the relay. */
+  relayDelayMs = 0;
   /** Time from the answer until that end's page knows that WebRTC has connected. */
   connectMs = (_opens: boolean): number => this.random.between(20, 300);
   /** Called when a socket begins to move. */
   moving = (): void => {};
   /** The labels of all data channels that were opened. */
   readonly labels: string[] = [];
-  readonly relayed = new Map<string, RelayEnd[]>();
+  readonly relay = new SimRelay();
   /** Both ends of each WebRTC link. */
   readonly webRtc = new Map<string, SimWebRtcLink[]>();
 
@@ -73,15 +54,8 @@ export class SimLinks {
     for (const ends of this.webRtc.values()) for (const end of ends) end.lose();
   }
 
-  breakRelay(): void {
-    for (const ends of this.relayed.values()) {
-      for (const end of ends) end.leave('the room server restarts');
-    }
-  }
-
-  /** Like a change of network: nothing passes from now on, and no end is told. */
-  silenceRelay(): void {
-    this.relayed.clear();
+  wire(maxMs: number): Wire {
+    return new Wire(this.time, () => this.random.between(0.1, maxMs));
   }
 
   /** Lets promises resolve after every event. */
@@ -103,8 +77,8 @@ class SimTab {
   constructor(links: SimLinks, sid: number, moves: boolean, other: () => SimTab) {
     this.#links = links;
     const clock = new SimClock(links.time);
-    const signals = new Wire(links, 40);
-    const [toPage, toWorker] = [new Wire(links, 2), new Wire(links, 2)];
+    const signals = links.wire(40);
+    const [toPage, toWorker] = [links.wire(2), links.wire(2)];
     this.tab = new LinkedTab(sid, moves, clock, (page, worker) => ({
       page: { post: (frames) => toWorker.carry(() => worker(frames)) },
       worker: { post: (frames) => toPage.carry(() => page(frames)) },
@@ -135,70 +109,13 @@ class SimTab {
     handler: PeerLinkHandler,
   ): PeerLink | RefusedLink {
     if (kind === 'webrtc') return new SimWebRtcLink(this.#links, id, opens, handler);
-    const { random } = this.#links;
-    return new RelayLink({ id, key: new Uint8Array(32), random }, opens, this.#openRelay, handler);
-  }
-
-  readonly #openRelay: OpenRelaySocket = (id, handler) => new RelayEnd(this.#links, id, handler);
-}
-
-class RelayEnd {
-  readonly bufferedBytes = 0;
-  readonly #links: SimLinks;
-  readonly #id: string;
-  readonly #handler: RelaySocketHandler;
-  readonly #wire: Wire;
-  #over = false;
-
-  constructor(links: SimLinks, id: string, handler: RelaySocketHandler) {
-    this.#links = links;
-    this.#id = id;
-    this.#handler = handler;
-    this.#wire = new Wire(links, 30);
-    this.#wire.carry(() => this.#arrive());
-  }
-
-  send(bytes: Uint8Array): void {
-    const other = this.#other;
-    if (other !== undefined)
-      this.#wire.carry(() => other.#hear(() => other.#handler.message(bytes)));
-  }
-
-  close(): void {
-    if (this.#over) return;
-    this.#over = true;
-    const other = this.#other;
-    this.#wire.carry(() => other?.leave('the other end has left'));
-    this.#links.relayed.delete(this.#id);
-  }
-
-  leave(reason: string): void {
-    this.#links.relayed.delete(this.#id);
-    this.#links.time.schedule(this.#links.random.between(0, 50), () =>
-      this.#hear(() => {
-        this.#over = true;
-        this.#handler.closed(reason);
-      }),
+    const { random, relay, time } = this.#links;
+    const open = relay.opener(
+      new SimClock(time),
+      () => new Wire(time, () => this.#links.relayDelayMs + random.between(0.1, 15)),
+      () => true,
     );
-  }
-
-  get #other(): RelayEnd | undefined {
-    return this.#links.relayed.get(this.#id)?.find((end) => end !== this);
-  }
-
-  #arrive(): void {
-    if (this.#over) return;
-    if (!this.#links.relayWorks) {
-      this.leave('the room server cannot be reached');
-      return;
-    }
-    const ends = [...(this.#links.relayed.get(this.#id) ?? []), this];
-    this.#links.relayed.set(this.#id, ends);
-    if (ends.length === 2) for (const end of ends) end.#hear(() => end.#handler.joined());
-  }
-
-  #hear(what: () => void): void {
-    if (!this.#over) what();
+    return new RelayLink({ id, key: new Uint8Array(32), random }, opens, open, handler);
   }
 }
 
@@ -268,7 +185,7 @@ class SimWebRtcLink implements PeerLink {
   constructor(links: SimLinks, id: string, opens: boolean, handler: PeerLinkHandler) {
     this.#links = links;
     this.#handler = handler;
-    this.#wire = new Wire(links, 10);
+    this.#wire = links.wire(10);
     this.#ends = links.webRtc.get(id) ?? [];
     this.#ends.push(this);
     links.webRtc.set(id, this.#ends);
@@ -288,11 +205,11 @@ class SimWebRtcLink implements PeerLink {
     this.#links.labels.push(purpose);
     if (!isPort(purpose)) this.#links.moving();
     // Channels do not wait for each other.
-    const wire = new Wire(this.#links, 10);
+    const wire = this.#links.wire(10);
     const channel = new SimChannel(purpose, wire, isCut);
     const other = this.#other;
     if (other !== undefined) {
-      channel.other = new SimChannel(purpose, new Wire(this.#links, 10), isCut);
+      channel.other = new SimChannel(purpose, this.#links.wire(10), isCut);
       channel.other.other = channel;
       wire.carry(() => {
         if (!this.#isLost && channel.other !== null) other.#incoming(channel.other);
