@@ -1,91 +1,135 @@
 /**
  * Keeps live text up to date while the browser translates the page.
  *
- * Chrome and Edge replace each text node with `<font>` elements. Svelte keeps updating the original node, which is no
- * longer in the document, so the page would show the old text forever. This puts the original back, empty, in front of
- * its translation. When Svelte changes or removes the original, the translation is removed, and the browser
- * translates the new text.
+ * Chrome and Edge replace each text node with `<font>` elements. WebKit removes all nodes of a paragraph, including
+ * Svelte's anchors, and then inserts its elements again with new text nodes. Svelte keeps updating the original nodes,
+ * so the page would show the old text forever. This puts the originals back, empty, beside their translation. When
+ * Svelte changes or removes one, the translation is removed, and the browser translates the new text.
  */
 
+import { findReplacedRuns, type ReplacedRun } from './replacedRuns.ts';
+
 interface Translation {
-  readonly original: Text;
-  readonly text: string;
-  readonly elements: readonly Element[];
+  /** The page's own nodes, each text node with the text that it had. */
+  readonly originals: Map<Node, string | null>;
+  readonly replacements: Set<Node>;
 }
 
-const isFont = (node: Node | null): node is Element => node?.nodeName === 'FONT';
+const isFont = (node: Node): boolean => node.nodeName === 'FONT';
+const isWording = (node: Node): boolean =>
+  isFont(node) || (node instanceof Text && node.data.trim() !== '');
+const isLost = (node: Node): boolean => node.parentNode === null;
+const remove = (node: Node): void => void node.parentNode?.removeChild(node);
+
+const listReplacements = ({ before, after }: ReplacedRun): Node[] =>
+  after.filter((node) => !before.includes(node) && (isFont(node) || node instanceof Text));
+
+function isTranslated(run: ReplacedRun, records: readonly MutationRecord[]): boolean {
+  const lost = run.before.filter((node) => isLost(node) && isWording(node));
+  const added = listReplacements(run).filter(isWording);
+  if (lost.length === 0 || added.length === 0) return false;
+  if ([...lost, ...added].some(isFont)) return true;
+  // Svelte also swaps one text for another, but inserts the new branch before it removes the old one.
+  const findFirst = (list: 'addedNodes' | 'removedNodes', nodes: readonly Node[]): number =>
+    records.findIndex((record) => [...record[list]].some((node) => nodes.includes(node)));
+  return findFirst('removedNodes', lost) <= findFirst('addedNodes', added);
+}
+
+function findTranslatedRuns(records: readonly MutationRecord[]): ReplacedRun[] {
+  const byParent = new Map<Node, MutationRecord[]>();
+  for (const { target, removedNodes } of records) {
+    // An editor manages its own text.
+    if (
+      removedNodes.length > 0 &&
+      target instanceof Element &&
+      target.closest('[contenteditable]') === null
+    )
+      byParent.set(target, []);
+  }
+  for (const record of records) byParent.get(record.target)?.push(record);
+  const translated = [...byParent]
+    .filter(([, own]) => own.some(({ removedNodes }) => [...removedNodes].some(isWording)))
+    .flatMap(([parent, own]) =>
+      findReplacedRuns(parent, own).filter((run) => isTranslated(run, own)),
+    );
+  if (translated.length === 0) return [];
+  // A paragraph also loses its anchors if all its text is in child elements.
+  const enclosing = [...byParent].flatMap(([parent, own]) =>
+    findReplacedRuns(parent, own).filter(
+      (run) =>
+        !isTranslated(run, own) &&
+        run.before.some(
+          (node) => !isLost(node) && translated.some((inner) => node.contains(inner.parent)),
+        ),
+    ),
+  );
+  return [...translated, ...enclosing];
+}
 
 /** Returns a function that stops it. */
 export function keepTranslatedTextLive(root: Node): () => void {
-  /** Keyed by the original node and by each element that replaces it. */
+  /** Keyed by each original and each replacement. */
   const translations = new WeakMap<Node, Translation>();
 
-  function discard({ original, elements }: Translation): void {
-    translations.delete(original);
-    for (const element of elements) {
-      translations.delete(element);
-      element.remove();
+  function adopt(run: ReplacedRun): void {
+    const translation: Translation = {
+      originals: new Map(),
+      replacements: new Set(listReplacements(run)),
+    };
+    const { originals, replacements } = translation;
+    // The browser can replace its own translation, with another one or with the original wording.
+    for (const earlier of new Set(run.before.flatMap((node) => translations.get(node) ?? []))) {
+      for (const [node, text] of earlier.originals) originals.set(node, text);
+      for (const node of earlier.replacements) replacements.add(node);
     }
+    // Svelte finds a block's nodes by walking from its first to its last, so they need their old order.
+    let { next } = run;
+    for (const node of [...run.before].reverse()) {
+      if (replacements.has(node)) continue;
+      if (isLost(node) ? node instanceof Element : node.parentNode !== run.parent) continue;
+      const isReplaced = isLost(node) && node instanceof Text;
+      if (!originals.has(node)) originals.set(node, isReplaced ? node.data : null);
+      if (isReplaced) {
+        node.data = '';
+        changes.observe(node, { characterData: true });
+      }
+      const isTooLate =
+        next !== null && node.compareDocumentPosition(next) === Node.DOCUMENT_POSITION_PRECEDING;
+      if (isLost(node) || isTooLate) run.parent.insertBefore(node, next);
+      next = node;
+    }
+    for (const node of [...originals.keys(), ...replacements]) translations.set(node, translation);
   }
 
-  /** A translator either replaces the node, or inserts its elements in front and then removes it. */
-  function adopt(original: Text, record: MutationRecord, added: ReadonlySet<Node>): void {
-    const elements = [...record.addedNodes].filter(isFont);
-    if (elements.length === 0) {
-      let node = record.previousSibling;
-      for (
-        ;
-        isFont(node) && added.has(node) && !translations.has(node);
-        node = node.previousSibling
-      )
-        elements.unshift(node);
-    }
-    const [first] = elements;
-    if (first?.isConnected !== true) return;
-    const translation = { original, text: original.data, elements };
-    for (const node of [original, ...elements]) translations.set(node, translation);
-    original.data = '';
-    first.before(original);
-    changes.observe(original, { characterData: true });
+  function discard({ originals, replacements }: Translation): void {
+    for (const node of [...originals.keys(), ...replacements]) translations.delete(node);
+    for (const node of replacements) remove(node);
+    for (const [node, text] of originals) if (text !== null) node.nodeValue = text;
   }
 
-  function onRemoved(node: Node, record: MutationRecord, added: ReadonlySet<Node>): void {
-    const translation = translations.get(node);
-    if (translation === undefined) {
-      if (node instanceof Text && node.parentNode === null) adopt(node, record, added);
-      return;
-    }
-    const { original, text } = translation;
-    if (node === original && original.parentNode !== null) {
-      // Svelte has moved the text, or the browser has put it back to show the original page.
-      if (original.data === '') original.data = text;
-    } else if (node !== original) {
-      // The browser has replaced its translation, with another one or with plain text.
-      const replacements = [...record.addedNodes].filter((each) => each !== original);
-      for (const replacement of replacements) replacement.parentNode?.removeChild(replacement);
-      if (original.data === '') original.data = text;
-    }
-    discard(translation);
-  }
-
-  function onChanged(records: readonly MutationRecord[]): void {
-    for (const { target } of records) {
-      const translation = translations.get(target);
-      if (translation !== undefined) discard(translation);
-    }
-  }
-
-  const changes = new MutationObserver(onChanged);
-  const structure = new MutationObserver((records) => {
-    onChanged(changes.takeRecords());
-    const added = new Set(records.flatMap(({ addedNodes }) => [...addedNodes].filter(isFont)));
-    for (const record of records) {
-      for (const node of record.removedNodes) onRemoved(node, record, added);
+  function update(records: readonly MutationRecord[]): void {
+    const all = [...records, ...changes.takeRecords(), ...structure.takeRecords()];
+    const changed = all.filter(({ type }) => type === 'characterData').map(({ target }) => target);
+    for (const node of changed) translations.get(node)?.originals.set(node, node.nodeValue);
+    const runs = findTranslatedRuns(all);
+    for (const run of runs) adopt(run);
+    const adopted = new Set(runs.flatMap(({ before }) => before));
+    const removed = all
+      .flatMap(({ removedNodes }) => [...removedNodes])
+      .filter((node) => !adopted.has(node));
+    for (const node of [...changed, ...removed]) {
+      const translation = translations.get(node);
+      // A plain text that disappears by itself was the page's own, so the text before it must not return.
+      if (translation?.originals.has(node) === true || (translation !== undefined && isFont(node)))
+        discard(translation);
     }
     // Discard the records of the changes made above.
     structure.takeRecords();
     changes.takeRecords();
-  });
+  }
+
+  const changes = new MutationObserver(update);
+  const structure = new MutationObserver(update);
   structure.observe(root, { childList: true, subtree: true });
   return () => {
     structure.disconnect();
