@@ -119,6 +119,7 @@ describe('the cluster diagram', () => {
     await expect.element(link('1 and 3')).toHaveAccessibleName(/: up$/);
     await change({ members: withMember(3, { presence: 'absent', state: null, link: null }) });
     const action = page.getByRole('link', { name: 'Open in a new tab' });
+    await expect.element(action).toHaveAccessibleDescription(/^Server \d$/);
     await expect.element(action).toHaveAttribute('href', '#sid=3');
     await expect.element(link('1 and 3')).not.toBeInTheDocument();
   });

@@ -6,6 +6,7 @@
   import { Tabs } from 'bits-ui';
   import { SvelteSet } from 'svelte/reactivity';
   import type { Tab } from './tab.ts';
+  import { muteLiveRegions } from './muteLiveRegions.ts';
 
   interface Props {
     label: string;
@@ -94,6 +95,7 @@
             id="{uid}-panel-{id}"
             aria-labelledby="{uid}-tab-{id}"
             inert={skippedIds.includes(id)}
+            {@attach id !== selectedId && muteLiveRegions}
           >
             {#if isLazy !== true || shownIds.has(id)}{@render content(id === selectedId)}{/if}
           </div>

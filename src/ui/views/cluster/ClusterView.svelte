@@ -168,7 +168,7 @@
   {#if selected !== undefined}
     {const action = $derived(actionOf(selected.server, selected.status.isRunning))}
     {@render serverMenu(selected.server, true)}
-    {#if action !== null}<SeatButton {action} />{/if}
+    {#if action !== null}<SeatButton sid={selected.server.sid} {action} />{/if}
   {/if}
 {/snippet}
 
@@ -333,7 +333,7 @@
   >
     {#snippet actions({ server, status })}
       {const action = $derived(actionOf(server, status.isRunning))}
-      {#if action !== null}<SeatButton {action} class="small" />{/if}
+      {#if action !== null}<SeatButton sid={server.sid} {action} class="small" />{/if}
       {@render serverMenu(server, false)}
     {/snippet}
   </WatcherList>

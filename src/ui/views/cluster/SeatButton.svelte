@@ -4,12 +4,15 @@
   import type { SeatAction } from './types.ts';
 
   interface Props {
+    sid: number;
     action: SeatAction;
     class?: 'wide' | 'small' | 'link';
   }
 
-  const { action, class: variant }: Props = $props();
+  const { sid, action, class: variant }: Props = $props();
 
+  /** A description and not part of the name, by which released programs find the button. */
+  const title = $derived(`Server ${sid}`);
   const isLink = $derived(variant === 'link');
   const isPrimary = $derived(action.isPrimary === true && !isLink);
   const classes = $derived([
@@ -26,6 +29,7 @@
   <a
     class={[classes, { button: !isLink }]}
     href={action.href}
+    {title}
     target="_blank"
     rel="noopener"
     draggable="false"
@@ -34,7 +38,7 @@
     {@render content()}
   </a>
 {:else}
-  <button class={classes} onclick={action.onselect} data-testid={action.testid}>
+  <button class={classes} {title} onclick={action.onselect} data-testid={action.testid}>
     {@render content()}
   </button>
 {/if}

@@ -146,7 +146,7 @@
   {#if isCard}
     <div class="body">
       {#if action !== null && isActionWide}
-        <SeatButton {action} class="wide" />
+        <SeatButton sid={server.sid} {action} class="wide" />
       {:else}
         <div class="badges">
           <RoleBadge
@@ -155,7 +155,7 @@
             isFrozen={status.isFrozen === true}
           />
           {#if action !== null}
-            <SeatButton {action} class="small" />
+            <SeatButton sid={server.sid} {action} class="small" />
           {:else}
             {#if needsEpoch}<span class="epoch">{epochText}</span>{:else}{@render ring()}{/if}
           {/if}
@@ -186,7 +186,11 @@
       {:else if !isActionWide}
         <span class="truncate">{chipLine}</span>
       {/if}
-      {#if action !== null}<SeatButton {action} class="link" />{:else}{@render ring()}{/if}
+      {#if action !== null}<SeatButton
+          sid={server.sid}
+          {action}
+          class="link"
+        />{:else}{@render ring()}{/if}
     </p>
     {#if status.isRunning}<span class="visually-hidden">{description}</span>{/if}
   {:else}
