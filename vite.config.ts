@@ -2,8 +2,8 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type UserConfig } from 'vite';
 import { devRelays } from './scripts/vite/devRelays.ts';
-import { entryError } from './scripts/vite/entryError.ts';
 import { linkPreview } from './scripts/vite/linkPreview.ts';
+import { loadingLine } from './scripts/vite/loadingLine.ts';
 import { manual } from './scripts/vite/manual.ts';
 import { notFoundPage } from './scripts/vite/notFoundPage.ts';
 import { collectNotices, noticesFile, noticesInPage } from './scripts/vite/notices.ts';
@@ -15,8 +15,8 @@ import { sandboxWorker } from './scripts/vite/sandboxWorker.ts';
 import { scriptHashes } from './scripts/vite/scriptHashes.ts';
 import { SIMPLE_PEER_ALIASES } from './scripts/vite/simplePeerAliases.ts';
 import { siteSettings } from './scripts/vite/siteSettings.ts';
-import { stripHistoryKeeper } from './scripts/vite/stripHistoryKeeper.ts';
 import { stripRuleSwitches } from './scripts/vite/stripRuleSwitches.ts';
+import { WORKER_LOADED } from './src/ui/base/util/workerLoaded.ts';
 
 const source = (file: string): string => fileURLToPath(new URL(`src/${file}`, import.meta.url));
 
@@ -28,13 +28,21 @@ const CHECK = 'check.html';
 /** A page's address is its path from the root on. */
 const pagesFolder: UserConfig = { root: 'src', publicDir: '../public' };
 
+const workers = (banner = ''): NonNullable<UserConfig['worker']> => ({
+  format: 'es',
+  plugins: () => [stripRuleSwitches('src/platform/browser/worker/worker.ts'), collectNotices],
+  // One file each: a running server must not need a chunk that a later deployment has removed.
+  rolldownOptions: { output: { codeSplitting: false, banner }, checks: { pluginTimings: false } },
+});
+
 /** The app: `vite`, `vite build`. */
 const app: UserConfig = {
   ...pagesFolder,
+  worker: workers(`postMessage('${WORKER_LOADED}');`),
   plugins: [
     svelte({ configFile: false }),
     oldBrowsers,
-    entryError(),
+    loadingLine(),
     preloadPage,
     roomCode,
     scriptHashes,
@@ -143,16 +151,7 @@ const products: Readonly<Record<string, UserConfig>> = { acceptance, client, rec
 const shared: UserConfig = {
   base: './',
   resolve: { alias: SIMPLE_PEER_ALIASES },
-  worker: {
-    format: 'es',
-    plugins: () => [
-      stripRuleSwitches('src/platform/browser/worker/worker.ts'),
-      stripHistoryKeeper,
-      collectNotices,
-    ],
-    // One file each: a running server must not need a chunk that a later deployment has removed.
-    rolldownOptions: { output: { codeSplitting: false }, checks: { pluginTimings: false } },
-  },
+  worker: workers(),
   // Known from the start, so that the first page under `npm run dev` need not load twice. Vite's scan follows no Worker, and no
   // `import()` in a function that only a component's markup calls.
   optimizeDeps: { entries: [...PAGES, CHECK, '**/{worker,*Worker}.ts', '**/*.svelte'] },

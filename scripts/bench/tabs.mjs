@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { compareCheckouts, parseCount } from './comparison.mjs';
 import { startServer } from './roomTabs.mjs';
+import { measureLoading } from './slowLink.mjs';
 import {
   measureDemo,
   measureMemory,
@@ -20,9 +21,10 @@ const PARTS = {
   views: { measure: measureViews, tabCounts: [3] },
   tests: { measure: measureTests, tabCounts: [3] },
   memory: { measure: measureMemory, tabCounts: [3] },
+  loading: { measure: measureLoading, tabCounts: [3] },
   demo: { measure: measureDemo, tabCounts: [3] },
 };
-const USAGE = `npm run bench -- tabs [runs] [--only start,writes,views,tests,memory,demo] [--tabs 3,7] [--against <built checkout>]`;
+const USAGE = `npm run bench -- tabs [runs] [--only start,writes,views,tests,memory,loading,demo] [--tabs 3,7] [--against <built checkout>]`;
 
 const programOf = (checkout) => resolve(checkout, 'dist/node/tabkeeper.js');
 

@@ -1,4 +1,4 @@
-/** Size budgets for everything that a room and an audience's phone load before their first view. */
+/** Size budgets for everything that a page loads until it is usable. Each limit leaves about 10% of headroom. */
 import { readFileSync } from 'node:fs';
 
 /** size-limit resolves paths from this folder. */
@@ -6,23 +6,33 @@ const app = '../../dist/app';
 const html = readFileSync(new URL(`${app}/index.html`, import.meta.url), 'utf8');
 
 /** `index.html` and the files it names, without those it preloads for other pages (`scripts/vite/pageChunks.ts`). */
-function filesOf(page) {
-  const own = html.replaceAll(new RegExp(`<link data-for="(?!${page}")[^>]*>`, 'g'), '');
-  if (!own.includes(`data-for="${page}"`)) throw new Error(`index.html preloads no ${page}`);
+function filesOf(...pages) {
+  const own = html.replaceAll(
+    new RegExp(`<link data-for="(?!(${pages.join('|')})")[^>]*>`, 'g'),
+    '',
+  );
+  const missing = pages.find((page) => !own.includes(`data-for="${page}"`));
+  if (missing !== undefined) throw new Error(`index.html preloads no ${missing}`);
   return ['index.html', ...own.match(/assets\/[\w.-]+/g)].map((file) => `${app}/${file}`);
 }
 
 export default [
   {
-    name: "First view of a room: page, styles and the server's Worker",
-    path: [...filesOf('room'), `${app}/assets/worker-*.js`],
+    name: 'The front page, without its simulated cluster',
+    path: filesOf('front'),
     gzip: true,
-    limit: '290 kB',
+    limit: '57 kB',
+  },
+  {
+    name: "A room until its diagram and tree are drawn: page, views, styles and the server's Worker",
+    path: [...filesOf('room', 'views'), `${app}/assets/worker-*.js`],
+    gzip: true,
+    limit: '645 kB',
   },
   {
     name: "An audience's phone",
     path: filesOf('audience'),
     gzip: true,
-    limit: '96 kB',
+    limit: '110 kB',
   },
 ];

@@ -1,7 +1,6 @@
 import {
   defineConfig,
   type EnvironmentOptions,
-  minifySync,
   type Plugin,
   type Rolldown,
   type UserConfig,
@@ -59,30 +58,13 @@ const markFromLibrary: Plugin = {
     source === './markCommand.ts' ? { id: './mark.js', external: true } : null,
 };
 
-/** The client has a size budget. Names and line breaks stay, so that stack traces remain readable. */
-const compressClient: Plugin = {
-  name: 'compress-client',
-  renderChunk(source, { name }) {
-    if (name !== 'client') return null;
-    const { code, map, errors } = minifySync('client.js', source, {
-      module: true,
-      sourcemap: true,
-      mangle: false,
-      compress: { target: 'node20', keepNames: { function: true, class: true } },
-      codegen: { removeWhitespace: false },
-    });
-    for (const { message } of errors) this.error(message);
-    return { code, map: JSON.stringify(map) };
-  },
-};
-
 /**
  * Two bundles in `dist/node`. The program runs real servers and has no rule switches. The library
  * keeps them for the simulator.
  */
 const modules: UserConfig = {
   publicDir: false,
-  plugins: [markFromLibrary, compressClient, stripRuleSwitches(PROGRAM), noticesFile],
+  plugins: [markFromLibrary, stripRuleSwitches(PROGRAM), noticesFile],
   // The package test reads the source maps. They are not shipped, since the code is not minified.
   build: { ssr: true, outDir: 'dist/node', sourcemap: 'hidden' },
   environments: {

@@ -54,7 +54,7 @@ const IN_NODE = 'An ensemble in Node';
 /** The room server's address in the recipes. */
 const DEFAULT_LINK = 'http://127.0.0.1:8080/';
 /** The size limit of a client entry point, which must not include the server. */
-const CLIENT_LIMIT_BYTES = 155_000;
+const CLIENT_LIMIT_BYTES = 176_000;
 const CONSUMER_TOOLS = ['typescript', '@types/node', 'undici-types', '@playwright/test'];
 const project = resolve(import.meta.dirname, '../..');
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-package-')));

@@ -22,14 +22,11 @@ const ENTRIES = {
 } as const;
 
 /** For each step of a room, the pages that must not load more of its code than they use. */
-const SMALL_PAGES = { room: ['front', 'audience'], views: ['demo', 'audience', 'inspector'] };
+const SMALL_PAGES = {
+  room: ['front', 'audience'],
+  views: ['front', 'demo', 'audience', 'inspector'],
+};
 const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'codePage', 'inspector', 'films'];
-
-/** Parts of Svelte that the small pages do not use. Its index imports them all, so every page seems to need them. */
-const OPTIONAL_RUNTIME =
-  /\/svelte\/src\/.*\/(blocks\/(await|html)|bindings\/(size|universal)|shared\/clone)\.js$/;
-/** The same for parts that only an audience's page does without. */
-const NOT_FOR_PHONES = /\/svelte\/src\/.*\/blocks\/svelte-(element|head)\.js$/;
 
 const isEntry = (id: string, files: readonly string[]): boolean =>
   files.some((file) => id.endsWith(`/src/ui/${file}`));
@@ -48,12 +45,6 @@ function pagesUsing(id: string, graph: Pick<Rolldown.PluginContext, 'getModuleIn
 function chunkName(id: string, pages: readonly string[]): string | null {
   // The scripts that the HTML files name stay in their own chunks.
   if (pages.length === 0 || isEntry(id, ENTRIES.index)) return null;
-  if (OPTIONAL_RUNTIME.test(id)) return 'svelte';
-  if (NOT_FOR_PHONES.test(id) && pages.includes('audience'))
-    return chunkName(
-      id,
-      pages.filter((page) => page !== 'audience'),
-    );
   if (pages.includes('index')) return 'common';
   const step = pages.includes('room') ? 'room' : pages.includes('views') ? 'views' : null;
   if (step === null) return pages.join('.');
@@ -79,18 +70,14 @@ export const chunksByPage: NonNullable<Rolldown.OutputOptions['codeSplitting']> 
 export const preloadPage: Plugin = {
   name: 'preload-page',
   apply: 'build',
-  // Otherwise the chunk with Svelte's index would import them, and every page would load them.
-  transform: {
-    filter: { id: [OPTIONAL_RUNTIME, NOT_FOR_PHONES] },
-    handler: () => ({ moduleSideEffects: false }),
-  },
   transformIndexHtml: {
     order: 'post',
     handler: (html, { bundle, path }) => {
       if (bundle === undefined || path !== '/index.html') return [];
-      return (['front', 'audience', 'room'] as const).flatMap((page) =>
+      const ofRoom = filesOf('room', bundle);
+      return (['front', 'audience', 'room', 'views'] as const).flatMap((page) =>
         filesOf(page, bundle)
-          .filter((file) => !html.includes(file))
+          .filter((file) => !html.includes(file) && !(page === 'views' && ofRoom.includes(file)))
           .map((file) => preloadTag(page, file)),
       );
     },

@@ -9,6 +9,7 @@ import './app.css';
 import { startPage } from './base/shell/startPage.ts';
 import { watchStorage } from './base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from './base/util/pageUrl.ts';
+import { loadPart } from './base/util/loadPart.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
 
@@ -18,10 +19,14 @@ const ENCODED_HASH = /%23(?=room(=|%3D))/i;
 /** Matches an audience link, whose page runs no server. `index.html` repeats this pattern. */
 const AUDIENCE = /(&|%26|;)audience\b/;
 
-const loadRoom = () => import('./roomEntry.ts');
+const importRoom = () => import('./roomEntry.ts');
+const loadRoom = () => loadPart('the room', importRoom);
 
 const makeWorker = (): Worker =>
-  new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), { type: 'module' });
+  new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'the ZooKeeper server',
+  });
 
 /** Starts the server's Worker early. Its code is the largest part of a room, so it loads together with the page's. */
 function startWorkerEarly(): () => Worker {
@@ -48,18 +53,24 @@ async function showRoom(target: Element): Promise<void> {
 }
 
 async function showAudiencePage(target: Element): Promise<void> {
-  const { showAudience } = await import('./pages/audience/showAudience.ts');
+  const { showAudience } = await loadPart(
+    'the audience’s page',
+    () => import('./pages/audience/showAudience.ts'),
+  );
   const flaws = await showAudience(location.href);
   if (flaws.length > 0) await showHome(target, flaws);
 }
 
 /** `flaws` are those of the invite link that led here. */
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
-  const { showFrontPage } = await import('./pages/home/showFrontPage.ts');
+  const { showFrontPage } = await loadPart(
+    'the front page',
+    () => import('./pages/home/showFrontPage.ts'),
+  );
   const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),
     // Only a head start: `onopen` loads the code again and reports a failure.
-    onintent: () => void loadRoom().catch(() => undefined),
+    onintent: () => void importRoom().catch(() => undefined),
     onopen: async (servers: VoterCount, readOnlyMode: boolean) => {
       const { enterNewRoom, newRoom } = await loadRoom();
       const link = newRoom(servers, readOnlyMode);

@@ -21,10 +21,11 @@ import { acceptGuests } from './panels/guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
 import { parseSeatLink } from './pages/room/seatLink.ts';
 import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.ts';
-import { viewsLoader } from './pages/room/viewsLoader.svelte.ts';
 import { markRoomOpen } from './base/util/openRooms.ts';
+import { viewsLoader } from './pages/room/viewsLoader.ts';
 import { rememberRoom } from './base/util/recentRooms.ts';
 import { mayKeepData } from './base/util/siteData.ts';
+import { loadPart } from './base/util/loadPart.ts';
 
 const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
   ['Web Workers', () => 'Worker' in globalThis],
@@ -111,7 +112,7 @@ async function join(
   const missingFeatures = REQUIRED_FEATURES.flatMap(([name, has]) => (has() ? [] : [name]));
   if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures };
   if (!mayKeepData()) return { kind: 'refused', reason: STORAGE_BLOCKED };
-  const signallingUrl = await findRoomServer();
+  const signallingUrl = await loadPart('the site’s settings', findRoomServer);
   try {
     const server = await joinRoom(link, {
       pageUrl: location.origin + location.pathname,

@@ -46,9 +46,11 @@ test('a tab reports a full disk, and joins once there is space', async ({ newPro
 test('a tab reports that its server cannot be loaded', async ({ context, appUrl }) => {
   await context.route(/worker-.*\.js/, (route) => route.abort());
   const page = await openTab(context, appUrl + newLink(1));
-  await expect(page.getByTestId('refused')).toContainText('could not be loaded');
+  await expect(page.getByTestId('load-notice')).toContainText(
+    'failed to load the ZooKeeper server',
+  );
   await context.unroute(/worker-.*\.js/);
-  await tryAgain(page);
+  await serving(page);
   expect(await seated(page)).toBe(1);
 });
 

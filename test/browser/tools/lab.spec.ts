@@ -310,7 +310,7 @@ test('the page says that the lab is loading, or that it failed to load', async (
     await route.abort();
   });
   await page.goto(`${appUrl}lab`, { waitUntil: 'commit' });
-  await expect(page.getByText('Loading the lab')).toBeVisible();
+  await expect(page.getByText('Loading Tabkeeper')).toBeVisible();
   refuse();
   await expect(page.getByRole('alert')).toContainText('failed to load');
 });

@@ -1,4 +1,4 @@
-<!-- Shown in place of a part of the page whose code failed to load. -->
+<!-- Shown in place of a part of the page whose code failed to load, while the loader keeps trying. -->
 <script lang="ts">
   import { watchHost } from '../util/hostState.svelte.ts';
   import ErrorText from './ErrorText.svelte';
@@ -14,7 +14,9 @@
       Do not reload until <span translate="no">{location.host}</span> answers: start Tabkeeper there again,
       or check your connection.
     {:else if host.state !== null}
-      Reload the page to try again.
+      <!-- Some browsers remember a failed import until the page is reloaded. -->
+      If it does not appear in a few seconds, reload the page.
+      <button class="small" onclick={() => location.reload()}>Reload</button>
     {/if}
   </ErrorText>
 </div>

@@ -10,12 +10,10 @@ export class OwnWorker<T> {
   readonly #ended = new AbortController();
   #released = false;
 
-  /** `notLoaded`: the error message if the Worker's file cannot be loaded, for which browsers give none. */
-  constructor(make: () => WorkerLike, notLoaded?: string) {
+  constructor(make: () => WorkerLike) {
     this.#worker = make();
     this.#worker.onerror = ({ message }) => {
-      const broke = `The background worker failed: ${message}`;
-      this.#ended.abort(new Error(message ? broke : (notLoaded ?? broke)));
+      this.#ended.abort(new Error(`The background worker failed: ${message}`));
     };
     this.remote = wrap<T>(this.#worker);
   }

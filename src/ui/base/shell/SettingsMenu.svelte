@@ -10,6 +10,7 @@
   import type { MenuItem } from '../design/menuItems.ts';
   import { pageSize } from '../util/pageSize.svelte.ts';
   import { getTheme, isProjector, setProjector, setTheme } from './theme.ts';
+  import { loadPart } from '../util/loadPart.ts';
 
   interface Props {
     /** Entries in front of the appearance settings. */
@@ -26,14 +27,15 @@
 
   let Menu = $state.raw<typeof MenuComponent | null>(null);
   let isOpen = $state(false);
-  let hasLoadFailed = $state(false);
 
   const Glyph = $derived(pageSize.isNarrow ? MenuIcon : Settings);
   const label = $derived(pageSize.isNarrow ? 'Menu' : 'Settings');
 
   async function load(): Promise<void> {
-    Menu = (await import('../design/Menu.svelte')).default;
-    isOpen = true;
+    const focused = document.activeElement;
+    Menu = (await loadPart('the menu', () => import('../design/Menu.svelte'))).default;
+    // After a long download, the user may be typing somewhere else.
+    isOpen ||= document.activeElement === focused;
   }
 
   const listItems = (): readonly MenuItem[] => [
@@ -56,14 +58,7 @@
 </script>
 
 {#if Menu === null}
-  {#if hasLoadFailed}<span class="error small" role="alert">The menu failed to load.</span>{/if}
-  <IconButton
-    icon={Glyph}
-    {label}
-    aria-haspopup="menu"
-    data-testid="settings"
-    onclick={() => load().catch(() => (hasLoadFailed = true))}
-  />
+  <IconButton icon={Glyph} {label} aria-haspopup="menu" data-testid="settings" onclick={load} />
 {:else}
   <!-- The settings are not reactive, so they are read again each time the menu opens. -->
   <Menu {label} items={isOpen ? listItems() : []} bind:isOpen testid="settings"><Glyph /></Menu>

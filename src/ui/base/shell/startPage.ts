@@ -1,9 +1,38 @@
 /** What every page does before it loads its own code. */
 
 import { ignoreComposingKeys } from '../util/composing.ts';
-import { watchForNewVersion } from './newVersion.ts';
+import { DownloadError, loadPart } from '../util/loadPart.ts';
+import { IS_ONE_FILE } from '../util/pageUrl.ts';
+import { checkForNewVersion } from './newVersion.ts';
+import { retryWorkerDownloads } from './retryingWorkers.ts';
 import { applyStoredTheme } from './theme.ts';
 import { keepTranslatedTextLive } from './translation.ts';
+
+/** Inserts the style sheet where the HTML preloads it, so that the order of the sheets stays the same after a retry. */
+function applyStyleSheet(preload: HTMLLinkElement): Promise<unknown> {
+  const { href, crossOrigin } = preload;
+  const link = Object.assign(document.createElement('link'), {
+    rel: 'stylesheet',
+    crossOrigin,
+    href,
+  });
+  return new Promise((resolve, reject) => {
+    link.onload = resolve;
+    link.onerror = () => {
+      link.remove();
+      reject(new DownloadError(`${href} failed to load.`));
+    };
+    preload.after(link);
+  });
+}
+
+/** See scripts/vite/loadingLine.ts. */
+const applyPageStyles = (): Promise<unknown> =>
+  Promise.all(
+    [...document.querySelectorAll<HTMLLinkElement>('link[data-page-style]')].map((preload) =>
+      loadPart('its styles', () => applyStyleSheet(preload)),
+    ),
+  );
 
 /** Calls `show` with the element to mount the page in, and reports a failure to load. */
 export function startPage(show: (target: Element) => Promise<void>): void {
@@ -13,17 +42,22 @@ export function startPage(show: (target: Element) => Promise<void>): void {
   if (target.hasAttribute('data-too-old')) return;
   ignoreComposingKeys();
   applyStoredTheme();
-  watchForNewVersion();
+  globalThis.tabkeeperWatchdog?.entry.end();
+  // Vite dispatches this for every `import()` that fails.
+  addEventListener('vite:preloadError', () => void checkForNewVersion());
+  if (import.meta.env.PROD && !IS_ONE_FILE && 'Worker' in globalThis) retryWorkerDownloads();
   keepTranslatedTextLive(document.body);
-  show(target).catch((error: unknown) => {
-    const message = document.createElement('p');
-    message.className = 'padded';
-    message.setAttribute('role', 'alert');
-    message.textContent =
-      error instanceof SyntaxError
-        ? 'Tabkeeper failed to load, probably because this browser is too old. Update it, or use another one.'
-        : 'Tabkeeper failed to load. Check your connection, then reload the page.';
-    target.replaceChildren(message);
-    reportError(error);
-  });
+  applyPageStyles()
+    .then(() => show(target))
+    .catch((error: unknown) => {
+      const message = document.createElement('p');
+      message.className = 'padded';
+      message.setAttribute('role', 'alert');
+      message.textContent =
+        error instanceof SyntaxError
+          ? 'Tabkeeper failed to load, probably because this browser is too old. Update it, or use another one.'
+          : 'Tabkeeper failed to load. Check your connection, then reload the page.';
+      target.replaceChildren(message);
+      reportError(error);
+    });
 }

@@ -8,6 +8,7 @@
   import Logo from '../../base/shell/Logo.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import type { AudienceState } from './audienceState.svelte.ts';
+  import { loadPart } from '../../base/util/loadPart.ts';
 
   interface Props {
     audience: AudienceState;
@@ -17,16 +18,13 @@
 
   let tapError: string | null = $state(null);
   let Demo: typeof PhoneDemo | null = $state.raw(null);
-  let hasDemoFailed = $state(false);
   /** The demo has its own session, which may reconnect later than that of the polls. */
   let isDemoOffline = $state(false);
 
-  // `{#await}` and `LoadError` would add 3 kB to this page's download.
   $effect(() => {
     if (audience.demoRun === null) return;
-    import('../../panels/demo/PhoneDemo.svelte').then(
+    void loadPart('the demo', () => import('../../panels/demo/PhoneDemo.svelte')).then(
       (loaded) => (Demo = loaded.default),
-      () => (hasDemoFailed = true),
     );
   });
 
@@ -156,8 +154,6 @@
         onoffline={(isOffline) => (isDemoOffline = isOffline)}
       />
     {/key}
-  {:else if demoRun !== null && hasDemoFailed}
-    <p class="error" role="alert">The demo failed to load. Check your connection, then reload.</p>
   {/if}
 
   {#if audience.count !== null}

@@ -4,6 +4,5 @@ import { mount } from 'svelte';
 import CodePage from './CodePage.svelte';
 
 export function mountCode(target: Element): void {
-  target.replaceChildren();
   mount(CodePage, { target });
 }

@@ -1,7 +1,7 @@
 <!-- The manual: a list of its pages beside the open one. -->
 <script lang="ts">
   import EmptyState from '../../base/design/EmptyState.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import AppShell from '../../base/shell/AppShell.svelte';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Article from './Article.svelte';
@@ -95,11 +95,11 @@
     {:else if page === undefined}
       <EmptyState title="Page not found">The manual has no page called “{name}”.</EmptyState>
     {:else}
-      {#await page.load() then content}
-        <Article {name} {content} {heading} />
-      {:catch}
-        <LoadError />
-      {/await}
+      {#key page}<Lazy name="the manual" load={page.load}>
+          {#snippet children(content)}
+            <Article {name} {content} {heading} />
+          {/snippet}
+        </Lazy>{/key}
     {/if}
   </div>
 </AppShell>

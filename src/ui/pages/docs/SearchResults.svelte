@@ -2,11 +2,13 @@
 <script lang="ts" module>
   import type { loadSearch } from './search.ts';
 
-  let loading: ReturnType<typeof loadSearch> | undefined;
+  let index: Awaited<ReturnType<typeof loadSearch>> | undefined;
+
+  const loadIndex = async () => (index ??= await (await import('./search.ts')).loadSearch());
 </script>
 
 <script lang="ts">
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
 
   interface Props {
     query: string;
@@ -15,7 +17,6 @@
 
   const { query, onchoose }: Props = $props();
 
-  const index = (loading ??= import('./search.ts').then((module) => module.loadSearch()));
   let list = $state<HTMLElement>();
 
   export function focusFirst(): void {
@@ -25,26 +26,26 @@
 
 <section aria-labelledby="search-title">
   <h1 id="search-title">Search results</h1>
-  {#await index}
-    <p class="muted" role="status">Searching…</p>
-  {:then search}
-    {const hits = $derived(search(query))}
-    <p class="muted" role="status">
-      {hits.length === 0 ? `Nothing matches “${query}”.` : `The best matches for “${query}”:`}
-    </p>
-    <ol bind:this={list}>
-      {#each hits as { href, pageTitle, heading, excerpt } (href)}
-        <li>
-          <a {href} onclick={onchoose}>
-            {heading === '' ? pageTitle : `${pageTitle} › ${heading}`}
-          </a>
-          <p>{excerpt.before} <strong>{excerpt.match}</strong> {excerpt.after}</p>
-        </li>
-      {/each}
-    </ol>
-  {:catch}
-    <LoadError />
-  {/await}
+  <Lazy name="the search" load={loadIndex}>
+    {#snippet pending()}
+      <p class="muted" role="status">Searching…</p>
+    {/snippet}{#snippet children(search)}
+      {const hits = $derived(search(query))}
+      <p class="muted" role="status">
+        {hits.length === 0 ? `Nothing matches “${query}”.` : `The best matches for “${query}”:`}
+      </p>
+      <ol bind:this={list}>
+        {#each hits as { href, pageTitle, heading, excerpt } (href)}
+          <li>
+            <a {href} onclick={onchoose}>
+              {heading === '' ? pageTitle : `${pageTitle} › ${heading}`}
+            </a>
+            <p>{excerpt.before} <strong>{excerpt.match}</strong> {excerpt.after}</p>
+          </li>
+        {/each}
+      </ol>
+    {/snippet}
+  </Lazy>
 </section>
 
 <style>

@@ -5,7 +5,7 @@
   import type { LinkProblem } from '../../../room/membership/invites/linkProblems.ts';
   import type { VoterCount } from '../../../room/membership/invites/roomLink.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import AppShell from '../../base/shell/AppShell.svelte';
   import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
   import RecentRooms from './RecentRooms.svelte';
@@ -74,11 +74,11 @@
         <StartActions {onintent} {onopen} />
       </div>
       <section class="panel live" aria-label="A simulated cluster">
-        {#await loadLiveCluster() then { default: LiveCluster }}
-          <LiveCluster />
-        {:catch}
-          <LoadError />
-        {/await}
+        <Lazy name="the simulated cluster" load={loadLiveCluster}>
+          {#snippet children({ default: LiveCluster })}
+            <LiveCluster />
+          {/snippet}
+        </Lazy>
       </section>
     </div>
 

@@ -27,10 +27,16 @@
 
   let size: (typeof SIZES)[number] = $state.raw(SIZES[1]);
   let hasLoadFailed = $state(false);
+  let isOpening = $state(false);
 
   function open(): void {
-    hasLoadFailed = false;
-    onopen?.(size.count, 'readOnlyMode' in size).catch(() => (hasLoadFailed = true));
+    // On a slow network, a second press would open a second room in this page.
+    if (isOpening) return;
+    [isOpening, hasLoadFailed] = [true, false];
+    onopen?.(size.count, 'readOnlyMode' in size).catch((error: unknown) => {
+      [isOpening, hasLoadFailed] = [false, true];
+      reportError(error);
+    });
   }
 </script>
 
@@ -44,7 +50,7 @@
         onfocus={onintent}
         data-testid="open-room"
       >
-        Open a room
+        {isOpening ? 'Opening…' : 'Open a room'}
       </button>
     {/if}
     <a class={['button large', { primary: onopen === null }]} href={learnUrl('#start')}>
@@ -64,7 +70,7 @@
     </p>
   {/if}
   {#if hasLoadFailed}
-    <ErrorText>The room failed to load. Check your connection and try again.</ErrorText>
+    <ErrorText>The room failed to load. Reload the page to try again.</ErrorText>
   {/if}
 </div>
 

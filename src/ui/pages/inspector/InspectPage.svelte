@@ -5,7 +5,7 @@
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
   import IconButton from '../../base/design/IconButton.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import AppShell from '../../base/shell/AppShell.svelte';
   import TryInLabDialog from '../../panels/storage/TryInLabDialog.svelte';
   import { foundInDrop, foundInList } from '../../base/util/droppedFiles.ts';
@@ -87,23 +87,23 @@
     data-testid="inspect-files"
   />
   {#if film !== null}
-    {#await import('../film/FilmPage.svelte') then { default: FilmPage }}
-      {#key film}<FilmPage file={film} />{/key}
-    {:catch}
-      <LoadError />
-    {/await}
+    <Lazy name="the film player" load={() => import('../film/FilmPage.svelte')}>
+      {#snippet children({ default: FilmPage })}
+        {#key film}<FilmPage file={film} />{/key}
+      {/snippet}
+    </Lazy>
   {:else if incidentFiles !== null}
-    {#await import('../incident/IncidentView.svelte') then { default: IncidentView }}
-      {#key incidentFiles}
-        <IncidentView
-          files={incidentFiles.map(({ path, file }) => ({ path, content: file }))}
-          note={sample?.note ?? null}
-          onopendata={(paths) => void inspect.openIncidentData(paths)}
-        />
-      {/key}
-    {:catch}
-      <LoadError />
-    {/await}
+    <Lazy name="the log viewer" load={() => import('../incident/IncidentView.svelte')}>
+      {#snippet children({ default: IncidentView })}
+        {#key incidentFiles}
+          <IncidentView
+            files={incidentFiles.map(({ path, file }) => ({ path, content: file }))}
+            note={sample?.note ?? null}
+            onopendata={(paths) => void inspect.openIncidentData(paths)}
+          />
+        {/key}
+      {/snippet}
+    </Lazy>
   {:else if phase.kind === 'open'}
     <DirectoryView {directory} {...phase} {sample} />
   {:else}

@@ -1,6 +1,7 @@
 /** The samples on the Inspect page. `scripts/build/samples.mjs` records their files from simulated runs. */
 
 import type { FoundFile } from '../../base/util/droppedFiles.ts';
+import { loadForAction } from '../../base/util/loadPart.ts';
 
 export interface Sample {
   readonly title: string;
@@ -19,7 +20,10 @@ export const SAMPLE_INCIDENT: Sample = {
   description: 'The leader changed without warning. Three server logs show why.',
   note: 'Sample logs from a simulation of three Tabkeeper servers.',
   async load() {
-    const { default: logs } = await import('./samples/incident.json');
+    const { default: logs } = await loadForAction(
+      'the sample',
+      () => import('./samples/incident.json'),
+    );
     return Object.entries(logs).map(([path, lines]) => toFile(path, `${lines.join('\n')}\n`));
   },
 };
@@ -31,7 +35,10 @@ export const SAMPLE_DIRECTORY: Sample = {
   note: 'Find out in this sample from a simulation.',
   selectedPath: '/app/config',
   async load() {
-    const { default: files } = await import('./samples/dataDirectory.json');
+    const { default: files } = await loadForAction(
+      'the sample',
+      () => import('./samples/dataDirectory.json'),
+    );
     return Object.entries(files).map(([path, base64]) =>
       toFile(
         path,

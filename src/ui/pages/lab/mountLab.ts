@@ -10,7 +10,7 @@ import { LabSession } from './labSession.svelte.ts';
 import { LabState } from './labState.svelte.ts';
 import { RunStore } from './saved/runStore.ts';
 import { readLinkedRun } from './share/runSharing.ts';
-import { LOAD_ERROR, startLabWorker } from './startLabWorker.ts';
+import { startLabWorker } from './startLabWorker.ts';
 
 /** Lessons and challenges were once part of the lab, and links to them still lead here. */
 function forwardToLearn(): boolean {
@@ -31,7 +31,7 @@ export function mountLab(target: Element, worker: Worker): void {
     isEmbedded || !mayKeepData() ? null : { tab: sessionStorage, browser: localStorage };
   const session = new LabSession(new LabState(worker, null), new RunStore(storages));
   worker.onerror = ({ message }) => {
-    session.error = message ? `The simulation stopped: ${message}` : LOAD_ERROR;
+    session.error = `The simulation stopped: ${message}`;
   };
 
   /** Once the run is saved, a reload must continue it instead of opening the link again. */
@@ -55,7 +55,6 @@ export function mountLab(target: Element, worker: Worker): void {
     clearFragment();
     location.reload();
   };
-  target.replaceChildren();
   mount(LabPage, {
     target,
     props: { session, startWorker: startLabWorker, isEmbedded, onabandon },

@@ -5,10 +5,7 @@ import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
 
 export type LabWorker = OwnWorker<LabTasks>;
 
-export const LOAD_ERROR = 'The simulator failed to load. Check your connection, then reload.';
-
 export const startLabWorker = (): LabWorker =>
   new OwnWorker(
     () => new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), { type: 'module' }),
-    LOAD_ERROR,
   );

@@ -1,8 +1,9 @@
 /** The entry point of `learn.html`. */
 
 import { startPage } from '../../base/shell/startPage.ts';
+import { loadPart } from '../../base/util/loadPart.ts';
 
 startPage(async (target) => {
-  const { mountLearn } = await import('./mountLearn.ts');
+  const { mountLearn } = await loadPart('the course', () => import('./mountLearn.ts'));
   mountLearn(target);
 });

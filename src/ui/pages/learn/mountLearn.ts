@@ -4,6 +4,5 @@ import { mount } from 'svelte';
 import LearnPage from './LearnPage.svelte';
 
 export function mountLearn(target: Element): void {
-  target.replaceChildren();
   mount(LearnPage, { target });
 }

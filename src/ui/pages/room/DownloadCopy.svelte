@@ -4,6 +4,7 @@
   import { errorMessage } from '../../../core/base/errors.ts';
   import type { Admin } from '../../../room/membership/admin.ts';
   import type { StorageState } from '../../panels/storage/storageState.svelte.ts';
+  import { loadForAction } from '../../base/util/loadPart.ts';
 
   interface Props {
     server: Admin;
@@ -17,8 +18,14 @@
   async function download(): Promise<void> {
     try {
       const [{ makeStorageWorker }, state] = await Promise.all([
-        import('../../panels/storage/makeStorageWorker.ts'),
-        import('../../panels/storage/storageState.svelte.ts'),
+        loadForAction(
+          'the storage tools',
+          () => import('../../panels/storage/makeStorageWorker.ts'),
+        ),
+        loadForAction(
+          'the storage tools',
+          () => import('../../panels/storage/storageState.svelte.ts'),
+        ),
       ]);
       storage ??= new state.StorageState(server, makeStorageWorker);
       await storage.download();

@@ -8,6 +8,7 @@
   import { SharingState } from '../../panels/invite/sharingState.svelte.ts';
   import { describeAwaited } from './awaitedText.ts';
   import type { RoomState } from './roomState.svelte.ts';
+  import { loadForAction } from '../../base/util/loadPart.ts';
 
   interface Props {
     room: RoomState;
@@ -56,7 +57,10 @@
   async function copy(): Promise<void> {
     isCopying = true;
     try {
-      const { continueInNewRoom } = await import('./continueInNewRoom.ts');
+      const { continueInNewRoom } = await loadForAction(
+        'the storage tools',
+        () => import('./continueInNewRoom.ts'),
+      );
       await continueInNewRoom(room.server);
     } catch (caught) {
       error = errorMessage(caught);

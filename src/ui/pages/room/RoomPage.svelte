@@ -12,7 +12,7 @@
   import { formatTitle, showRoleIcon } from './roleIcon.ts';
   import RoomPlaceholder from './RoomPlaceholder.svelte';
   import { ServerFrames } from './serverFrames.svelte.ts';
-  import { viewsLoader } from './viewsLoader.svelte.ts';
+  import { viewsLoader } from './viewsLoader.ts';
   import { watchOwnFacts } from './watchOwnFacts.svelte.ts';
 
   const { server, signallingUrl, isFirstVisit, isNewRoom }: JoinedRoom = $props();
@@ -21,7 +21,7 @@
   // svelte-ignore state_referenced_locally
   const frames = new ServerFrames(server);
 
-  const { views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
+  const { value: views, hasFailed: hasLoadFailed } = $derived(viewsLoader);
   const room = $derived(
     views && untrack(() => new views.RoomState(server, frames, signallingUrl !== null)),
   );

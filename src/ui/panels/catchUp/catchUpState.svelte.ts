@@ -7,6 +7,7 @@ import type { SyncMethod } from '../../../events/state/serverFacts.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { OwnAction } from '../../snapshot/ownAction.ts';
 import { chooseLearner, METHODS, SUMMARIES } from './catchUpPlan.ts';
+import { loadForAction } from '../../base/util/loadPart.ts';
 
 interface Room {
   readonly server: TabServer;
@@ -63,7 +64,10 @@ export class CatchUpState {
     const { server } = this.#room;
     this.#isRunning = true;
     try {
-      const { stageCatchUp } = await import('./stageCatchUp.ts');
+      const { stageCatchUp } = await loadForAction(
+        'the catch-up',
+        () => import('./stageCatchUp.ts'),
+      );
       const droppedPath = await stageCatchUp(method, learner, {
         clientWorld: server.clients.clientWorld,
         control: server.roomControl,

@@ -7,6 +7,7 @@ import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
 import { DEMO_MARK, DEMO_PATH, DEMO_READ_INTERVAL_MS } from '../../../room/demo/layout.ts';
 import type { Participant } from '../../../room/demo/participant.ts';
 import { tryToKeep } from '../../base/util/siteData.ts';
+import { loadPart } from '../../base/util/loadPart.ts';
 
 class DemoLauncher {
   /** Counts the times that this tab's server has reported a demo. 0 while it has none. */
@@ -57,7 +58,10 @@ class DemoLauncher {
     this.#workerRun = run;
     if (!isWanted) return this.#worker?.stop();
     try {
-      const { startTabWorker } = await import('./tabWorker.ts');
+      const { startTabWorker } = await loadPart(
+        'the demo’s worker',
+        () => import('./tabWorker.ts'),
+      );
       if (run !== this.#workerRun || this.#worker?.isStopped === false) return;
       this.#worker = startTabWorker(server, () => (this.error = this.#worker?.error ?? null));
     } catch (error) {

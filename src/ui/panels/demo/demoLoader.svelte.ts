@@ -6,6 +6,7 @@ import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import { demoLauncher } from './demoLauncher.svelte.ts';
 import type { DemoRoom, DemoState } from './demoState.svelte.ts';
 import type * as Views from './demoViews.ts';
+import { loadForAction, loadPart } from '../../base/util/loadPart.ts';
 
 export class DemoLoader {
   views: typeof Views | null = $state.raw(null);
@@ -22,7 +23,9 @@ export class DemoLoader {
       if (!this.exists) return;
       const { views } = this;
       if (views === null)
-        return void this.#load().catch((error: unknown) => (this.error = errorMessage(error)));
+        return void this.#load(loadPart).catch(
+          (error: unknown) => (this.error = errorMessage(error)),
+        );
       const state = untrack(() => new views.DemoState(room, cluster));
       this.state = state;
       cluster.nameWrite = (label) => state.nameWrite(label);
@@ -35,7 +38,7 @@ export class DemoLoader {
   }
 
   async start(): Promise<void> {
-    this.error = await this.#load()
+    this.error = await this.#load(loadForAction)
       .then(({ createDemo }) => createDemo(this.room.server.clients.pageClient))
       .then(() => null, errorMessage);
   }
@@ -44,7 +47,7 @@ export class DemoLoader {
     this.error = null;
   }
 
-  async #load(): Promise<typeof Views> {
-    return (this.views = await import('./demoViews.ts'));
+  async #load(loader: typeof loadForAction): Promise<typeof Views> {
+    return (this.views = await loader('the demo', () => import('./demoViews.ts')));
   }
 }

@@ -4,6 +4,7 @@ import { mount, unmount } from 'svelte';
 import { Consent } from '../../../platform/browser/guest/consent.ts';
 import { GuestAcceptor } from '../../../platform/browser/guest/guestAcceptor.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import { loadForAction } from '../../base/util/loadPart.ts';
 
 export function acceptGuests(server: Pick<TabServer, 'room' | 'openClientPipe'>): void {
   // Consent is for one room and one tab, and survives a reload.
@@ -28,7 +29,10 @@ export function acceptGuests(server: Pick<TabServer, 'room' | 'openClientPipe'>)
 }
 
 async function askUser(origin: string): Promise<boolean> {
-  const { default: ConsentDialog } = await import('./ConsentDialog.svelte');
+  const { default: ConsentDialog } = await loadForAction(
+    'the consent dialog',
+    () => import('./ConsentDialog.svelte'),
+  );
   return new Promise((resolve) => {
     const onanswer = (isAllowed: boolean): void => {
       void unmount(dialog);

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import Dialog from '../../base/design/Dialog.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import type { HistoryStart } from './historyState.svelte.ts';
 
@@ -21,9 +21,9 @@
 </script>
 
 <Dialog title="History of server {view.status.sid}" isWide {onclose}>
-  {#await import('./HistoryView.svelte') then { default: HistoryView }}
-    <HistoryView {...view} />
-  {:catch}
-    <LoadError />
-  {/await}
+  <Lazy name="the history" load={() => import('./HistoryView.svelte')}>
+    {#snippet children({ default: HistoryView })}
+      <HistoryView {...view} />
+    {/snippet}
+  </Lazy>
 </Dialog>

@@ -1,7 +1,7 @@
 <!-- A room's Storage tab. The persistence note is always in the page; the rest loads when the tab is first shown. -->
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import type { HistoryStart } from '../history/historyState.svelte.ts';
   import PersistenceNote from './PersistenceNote.svelte';
 
@@ -30,11 +30,11 @@
 
 <div class="grow">
   {#if wasShown}
-    {#await import('./StorageView.svelte') then { default: StorageView }}
-      <StorageView {server} {status} {members} {isActive} {onhistory} />
-    {:catch}
-      <LoadError />
-    {/await}
+    <Lazy name="the Storage panel" load={() => import('./StorageView.svelte')}>
+      {#snippet children({ default: StorageView })}
+        <StorageView {server} {status} {members} {isActive} {onhistory} />
+      {/snippet}
+    </Lazy>
   {/if}
 </div>
 <PersistenceNote startedEmpty={isFirstVisit && isAlone} />

@@ -5,7 +5,7 @@
   import type { ServerMode } from '../../../core/ports/inside.ts';
   import { isReadOnly, isServing, type ServerView } from '../../../events/state/serverViews.ts';
   import Dialog from '../../base/design/Dialog.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import Zxid from '../../base/design/Zxid.svelte';
   import Evidence from '../explain/Evidence.svelte';
@@ -125,11 +125,11 @@
     </details>
   {/each}
   {#if hasInside}
-    {#await import('../inside/ServerInside.svelte') then { default: ServerInside }}
-      <ServerInside {sid} {reader} {mode} sids={cluster.servers.map((each) => each.sid)} />
-    {:catch}
-      <LoadError />
-    {/await}
+    <Lazy name="the server’s details" load={() => import('../inside/ServerInside.svelte')}>
+      {#snippet children({ default: ServerInside })}
+        <ServerInside {sid} {reader} {mode} sids={cluster.servers.map((each) => each.sid)} />
+      {/snippet}
+    </Lazy>
   {/if}
 </Dialog>
 

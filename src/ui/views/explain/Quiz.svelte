@@ -1,6 +1,6 @@
 <!-- Shows quiz questions over the cluster view, if the user has turned them on. Their code loads on demand. -->
 <script lang="ts">
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { quizSetting } from './quizSetting.svelte.ts';
 
@@ -12,9 +12,9 @@
 </script>
 
 {#if quizSetting.isOn}
-  {#await import('./QuizCard.svelte') then { default: QuizCard }}
-    <QuizCard {cluster} />
-  {:catch}
-    <LoadError />
-  {/await}
+  <Lazy name="the quiz" load={() => import('./QuizCard.svelte')}>
+    {#snippet children({ default: QuizCard })}
+      <QuizCard {cluster} />
+    {/snippet}
+  </Lazy>
 {/if}

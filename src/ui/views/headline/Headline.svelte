@@ -1,7 +1,7 @@
 <!-- Describes the cluster at the shown moment in one or two sentences, with a button that explains them. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
+  import Lazy from '../../base/design/Lazy.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
@@ -121,17 +121,17 @@
 </div>
 
 {#if isLoaded}
-  {#await import('./WhyPopover.svelte') then { default: WhyPopover }}
-    <WhyPopover
-      bind:isOpen
-      bind:held
-      anchor={button}
-      {caption}
-      content={message === null ? undefined : why}
-    />
-  {:catch}
-    <LoadError />
-  {/await}
+  <Lazy name="the explanation" load={() => import('./WhyPopover.svelte')}>
+    {#snippet children({ default: WhyPopover })}
+      <WhyPopover
+        bind:isOpen
+        bind:held
+        anchor={button}
+        {caption}
+        content={message === null ? undefined : why}
+      />
+    {/snippet}
+  </Lazy>
 {/if}
 
 <style>

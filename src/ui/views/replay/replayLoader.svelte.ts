@@ -4,12 +4,13 @@ import { untrack } from 'svelte';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type * as Views from './replayViews.ts';
 import { rememberFocus } from './returnFocus.ts';
+import { LazyPart } from '../../base/util/lazyPart.svelte.ts';
 
 export class ReplayLoader {
   open: { readonly views: typeof Views; readonly player: Views.ReplayPlayer } | null =
     $state.raw(null);
-  hasFailed = $state(false);
-  #views: typeof Views | null = $state.raw(null);
+  readonly #views = new LazyPart('the replay', () => import('./replayViews.ts'));
+  readonly hasFailed: boolean = $derived(this.#views.hasFailed);
 
   /** With `isBrief`, each replay has three steps in plain words. */
   constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
@@ -24,7 +25,7 @@ export class ReplayLoader {
     });
     $effect(() => {
       const { replays } = cluster;
-      const [request, views] = [replays.request, this.#views];
+      const [request, views, hasFailed] = [replays.request, this.#views.value, this.hasFailed];
       untrack(() => {
         if (request === null) this.open = null;
         else if (views !== null) {
@@ -32,12 +33,10 @@ export class ReplayLoader {
             views,
             player: new views.ReplayPlayer(cluster, request, this.open?.player, isBrief),
           };
-        } else {
-          import('./replayViews.ts').then(
-            (loaded) => ([this.#views, this.hasFailed] = [loaded, false]),
-            () => ([replays.request, this.hasFailed] = [null, true]),
-          );
-        }
+        } else if (hasFailed) {
+          // The replay must not open by itself long after it was requested.
+          replays.request = null;
+        } else this.#views.load();
       });
     });
   }

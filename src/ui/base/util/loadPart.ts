@@ -1,0 +1,67 @@
+/** The loader of every part of the app that is downloaded on demand. It retries, and reports to the page's watchdog. */
+
+import type { Wait } from './watchdog.ts';
+
+const FIRST_RETRY_MS = 500;
+const LAST_RETRY_MS = 5_000;
+const ACTION_ATTEMPT_COUNT = 3;
+
+export class DownloadError extends Error {
+  override readonly name = 'DownloadError';
+}
+
+/** Only its message tells a failed download from a module that threw. These are the browsers' and Vite's. */
+const FAILED_IMPORT = /dynamically imported module|module script|MIME type|Unable to preload CSS/;
+
+const isDownloadError = (error: unknown): boolean =>
+  error instanceof DownloadError || (error instanceof Error && FAILED_IMPORT.test(error.message));
+
+const beginWait = (name: string): Wait | undefined => globalThis.tabkeeperWatchdog?.begin(name);
+
+interface LoadOptions {
+  /** Called after each failed download, in place of the watchdog's notice. It can throw to give up. */
+  readonly onfailure?: (failureCount: number) => void;
+}
+
+/**
+ * Calls `load` until its downloads succeed, and rejects only with other errors. `name` is a noun phrase, such as "the
+ * room’s views". Some browsers remember a failed import, so every report of a failure also offers a reload.
+ */
+export async function loadPart<Part>(
+  name: string,
+  load: () => Promise<Part>,
+  { onfailure }: LoadOptions = {},
+): Promise<Part> {
+  const wait = beginWait(name);
+  try {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await load();
+      } catch (error) {
+        if (!isDownloadError(error)) throw error;
+      }
+      if (onfailure === undefined) wait?.fail();
+      else {
+        wait?.end();
+        onfailure(attempt);
+      }
+      const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (attempt - 1), LAST_RETRY_MS);
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
+    }
+  } finally {
+    wait?.end();
+  }
+}
+
+/** For the code behind a button. It gives up soon, because the action must not happen minutes after the press. */
+export async function loadForAction<Part>(name: string, load: () => Promise<Part>): Promise<Part> {
+  // Nothing is shown until it gives up, so the watchdog covers the retries too.
+  const wait = beginWait(name);
+  const onfailure = (failureCount: number): void => {
+    if (failureCount < ACTION_ATTEMPT_COUNT) return;
+    throw new DownloadError(
+      `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
+    );
+  };
+  return loadPart(name, load, { onfailure }).finally(() => wait?.end());
+}
