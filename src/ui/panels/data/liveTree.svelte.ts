@@ -46,9 +46,9 @@ export class LiveTree {
   readonly #listener: LiveTreeListener;
   readonly #children: SvelteMap<string, readonly string[]>;
   readonly #expanded: SvelteSet<string>;
-  readonly #collapsed: Set<string>;
+  readonly #collapsed: SvelteSet<string>;
   /** The parents of the znodes to reveal with the next update, each with the row to scroll to. */
-  readonly #grown = new Map<string, string>();
+  readonly #grown = new SvelteMap<string, string>();
   readonly #sorts = new PendingSorts();
   readonly #changes = new ChangeBatch();
   readonly #listWatches: ChildListWatches;
@@ -62,7 +62,7 @@ export class LiveTree {
     this.#listener = listener;
     this.#children = new SvelteMap(known.children);
     this.#expanded = new SvelteSet(known.expanded);
-    this.#collapsed = new Set(known.collapsed);
+    this.#collapsed = new SvelteSet(known.collapsed);
     this.#firstZxid = known.firstZxid;
     this.#listWatches = new ChildListWatches(client, () => this.#scheduleUpdate());
     this.previews = new Previews(client, known.previews, {
@@ -214,9 +214,9 @@ export class LiveTree {
       .flatMap(([parent]) => [...ancestorsOf(parent), parent])
       .filter((path) => !this.#expanded.has(path));
     if (folded.length > 0 && !(await isSmallTree(this.#client))) return;
-    for (const path of new Set(folded)) {
+    for (const path of folded) {
       // The user may have collapsed it in the meantime.
-      if (!this.#mayUnfold(path)) continue;
+      if (this.#expanded.has(path) || !this.#mayUnfold(path)) continue;
       this.#expanded.add(path);
       await this.#readChildrenIfAllowed(path);
     }
