@@ -14,6 +14,7 @@ const STYLE = `
 #app:not(:empty) ~ #loading, #new-version ~ #load-notice { display: none }
 #load-notice { bottom: 1rem; z-index: 100; display: flex; flex-wrap: wrap; gap: 0.5rem; align-items: center; max-width: 40rem; padding: 0.75rem 1rem; border: 1px solid GrayText; border-radius: 0.75rem; background: var(--accent-soft, Canvas) }
 #app:empty ~ #load-notice { top: calc(40% + 3rem); bottom: auto }
+#app:not(:empty) ~ #load-notice { font: inherit }
 #load-notice span { flex: 1 1 20rem }
 #load-notice button { min-height: 2rem; font: inherit }
 `;

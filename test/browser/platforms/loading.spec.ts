@@ -123,3 +123,22 @@ test('WebKit recovers from a failed preload and a failed Worker', async ({
     .toBe(true);
   expect(await readNotice()).toBe('');
 });
+
+test('Firefox, which remembers a failed import, recovers with the reload on offer', async ({
+  firefox,
+  badNetwork,
+}) => {
+  void badNetwork.spoil(/\/room-/, 'fail');
+  const tab = await firefox.open(badNetwork.url + newLink(1));
+  await expect
+    .poll(() => tab.evaluate(() => document.querySelector('#load-notice button')?.textContent))
+    .toBe('Reload');
+  badNetwork.heal();
+  await tab.evaluate(() => {
+    setTimeout(() => document.querySelector<HTMLElement>('#load-notice button')?.click());
+  });
+  // A call fails if the reload interrupts it.
+  await expect(async () =>
+    expect(await tab.evaluate(() => globalThis.tabkeeper?.status().serving)).toBe(true),
+  ).toPass({ timeout: 45_000 });
+});

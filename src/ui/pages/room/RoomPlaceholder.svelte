@@ -34,7 +34,7 @@
   );
 </script>
 
-<div class={['layout', { narrow: pageSize.isNarrow }]}>
+<div class={['layout', { narrow: pageSize.isNarrow, failed: members !== undefined }]}>
   <section class="panel cluster" aria-label="Cluster">
     <div data-testid={members && 'standing'} data-standing={standing}>
       <p class="headline" role="status"><strong>{message.title}</strong> {message.detail}</p>
@@ -137,6 +137,11 @@
   .narrow {
     grid-template: minmax(0, 52fr) minmax(0, 48fr) / minmax(0, 1fr);
     padding: 0;
+  }
+
+  /* The error takes its space from the empty side panel, so that the seats do not overlap. */
+  .narrow.failed {
+    grid-template-rows: minmax(0, 1fr) auto;
   }
 
   .narrow .cluster {
