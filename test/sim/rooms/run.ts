@@ -127,7 +127,8 @@ export interface RoomRun {
   readonly recoveredCount: number;
 }
 
-export async function runRoom(seed: number): Promise<RoomRun> {
+/** `hasFallbacks: false` repeats a seed that was found with only WebRTC, and without gaps or restarts. */
+export async function runRoom(seed: number, { hasFallbacks = true } = {}): Promise<RoomRun> {
   const plan = new SimRandom(seed, 'plan');
   const room = new SimRoom(
     seed,
@@ -136,10 +137,10 @@ export async function runRoom(seed: number): Promise<RoomRun> {
   );
   for (let count = plan.integer(2, 4); count > 0; count--)
     room.addBrowser().hasLocks = plan.chance(0.75);
-  room.network.hasFallbacks = true;
+  room.network.hasFallbacks = hasFallbacks;
   // A source of its own, so that the network's troubles come on top of what people do.
   const troubles = new SimRandom(seed, 'network');
-  for (const browser of room.browsers) browser.blocksWebRtc = troubles.chance(0.2);
+  for (const browser of room.browsers) browser.blocksWebRtc = hasFallbacks && troubles.chance(0.2);
   if (seed % 4 === 1) room.observerSeatCount = 2;
   const steps: string[] = [];
   while (steps.length < STEP_COUNT && room.violations.length === 0) {
@@ -149,7 +150,8 @@ export async function runRoom(seed: number): Promise<RoomRun> {
         : plan.pick(room.observerSeatCount === null ? WEIGHTED : WITH_VISITORS);
     const text = action(room, plan.pick(room.browsers));
     if (text === null) continue;
-    const trouble = troubles.chance(0.1) ? `, and ${disturbNetwork(room, troubles)}` : '';
+    const trouble =
+      hasFallbacks && troubles.chance(0.1) ? `, and ${disturbNetwork(room, troubles)}` : '';
     steps.push(`${(room.time.nowMs / 1000).toFixed(2)} s: ${text}${trouble}`);
     await room.run(plan.between(0, plan.pick([50, 500, 2_000, 2_000, 6_000])));
     const serving = room.tabs.filter(({ isServing }) => isServing);

@@ -146,7 +146,7 @@ it.each([
   ['a voter that fell asleep before its link came up', 20104164],
   ['an observer’s seat that the voters know with another disk', 20103708],
 ])('the advice leads past %s', async (_what, seed) => {
-  const { violations, steps } = await runRoom(seed);
+  const { violations, steps } = await runRoom(seed, { hasFallbacks: false });
   expect(violations).toEqual([]);
   expect(steps.at(-2)).toMatch(/^follow the advice.*serving$/);
 });

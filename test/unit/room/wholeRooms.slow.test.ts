@@ -232,7 +232,8 @@ it.each([
   1, 2, 3, 4, 5, 6, 7, 8, 132, 7340094, 30122154, 30122382, 30122937, 481516443, 481516929,
   481517273, 481517640,
 ])('random comings and goings break no rule (seed %i)', async (seed) => {
-  const { violations, steps } = await runRoom(seed);
+  // The higher seeds once found bugs.
+  const { violations, steps } = await runRoom(seed, { hasFallbacks: seed <= 8 });
   expect(violations, steps.join('\n')).toEqual([]);
 });
 
