@@ -52,6 +52,8 @@ export interface PeerLinkHandler {
 export interface PeerLink {
   readonly kind: LinkKind;
   readonly pipeCount: number;
+  /** The link may still have to send some frames again, which it cannot do once it is closed. */
+  readonly hasUnacknowledged?: boolean;
   /** Sockets that can migrate to a better link, keyed by ids that both ends share. Empty for WebRTC. */
   readonly movable: ReadonlyMap<number, MovableSocket>;
   /** Whether connecting has made progress, so that it is worth waiting. */

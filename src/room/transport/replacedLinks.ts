@@ -80,7 +80,9 @@ export class ReplacedLinks {
   closeUnusedAndDead(): void {
     for (const [old, count] of this.#links) {
       const missedCount = this.#isHeardElsewhere ? count + 1 : count;
-      if (old.link.pipeCount === 0 || missedCount >= MAX_MISSED_COUNT) this.#close(old);
+      // A paused tab may have missed the marker that completes a socket's move at its end.
+      const isUnused = old.link.pipeCount === 0 && old.link.hasUnacknowledged !== true;
+      if (isUnused || missedCount >= MAX_MISSED_COUNT) this.#close(old);
       else this.#links.set(old, missedCount);
     }
     this.#isHeardElsewhere = false;

@@ -34,6 +34,10 @@ export class Retransmitter {
     this.#deliver = deliver;
   }
 
+  get hasUnacknowledged(): boolean {
+    return this.#unacknowledged.length > 0;
+  }
+
   /** `frames` must not be empty. */
   send(frames: Batch): void {
     if (this.#peerAcknowledges) this.#unacknowledged.push(frames);

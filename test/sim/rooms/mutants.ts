@@ -118,8 +118,8 @@ export const ROOM_MUTANTS = [
     name: 'a replaced link closes before its sockets have moved',
     scenario: 'runLinks',
     file: 'room/transport/replacedLinks.ts',
-    from: 'old.link.pipeCount === 0',
-    to: 'true',
+    from: 'if (isUnused ||',
+    to: 'if (true ||',
   },
   {
     name: 'a repeated order undoes a later command of its sender',

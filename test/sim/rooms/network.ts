@@ -50,6 +50,8 @@ export class RoomNetwork {
   carriesEvents = false;
   /** Whether there are relayed links and BroadcastChannels too, as in every search. */
   hasFallbacks = false;
+  /** When the last tab reconnects after the room server's latest restart. */
+  restartedAtMs = 0;
   readonly #time: SimTime;
   readonly #random: SimRandom;
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
@@ -159,6 +161,7 @@ export class RoomNetwork {
   restartRoomServer(downMs: number): void {
     if (!this.#isServerUp) return;
     this.#isServerUp = false;
+    this.restartedAtMs = Math.max(this.restartedAtMs, this.#time.nowMs + 2 * downMs);
     this.#connected.clear();
     this.#streams.disconnect();
     for (const [tab, handler] of this.#handlers)

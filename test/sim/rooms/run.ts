@@ -159,6 +159,9 @@ export async function runRoom(seed: number, { hasFallbacks = true } = {}): Promi
     await room.run(plan.pick([10, 80, 80]));
     for (const tab of room.tabs) room.checkServed(tab);
   }
+  // The user who follows the advice can do nothing about a restart, and waits for its end.
+  const restartMs = room.network.restartedAtMs - room.time.nowMs;
+  if (seed % 3 === 0 && restartMs > 0) await room.run(restartMs);
   const stuck = room.tabs.filter(({ clock, isServing }) => clock.running && !isServing);
   if (seed % 3 === 0 && stuck.length > 0 && room.violations.length === 0) {
     const tab = plan.pick(stuck);

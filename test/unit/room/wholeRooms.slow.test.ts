@@ -237,7 +237,8 @@ it.each([
   expect(violations, steps.join('\n')).toEqual([]);
 });
 
-it.each([1, 2, 3])(
+// In seed 218, a tab stalls while its sockets move from a BroadcastChannel.
+it.each([1, 2, 3, 218])(
   'a short gap interrupts no server, on any kind of link (seed %i)',
   async (seed) => {
     const { violations, steps } = await runLinks(seed);

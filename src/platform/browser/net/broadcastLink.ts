@@ -40,6 +40,10 @@ export class BroadcastLink extends FramedLink implements PeerLink {
     };
   }
 
+  get hasUnacknowledged(): boolean {
+    return this.#stream.hasUnacknowledged;
+  }
+
   sendControl(text: string): void {
     this.#stream.sendHeartbeat();
     this.#post(text);
