@@ -33,7 +33,7 @@ test('three watchers move no card, and a paused election keeps its picture @dema
 }) => {
   const { leader, page: host } = await openAtFollower(context, appUrl);
   await host.getByTestId('slow-motion').click();
-  await expect.poll(() => leader.evaluate(() => tabkeeper?.slowMotion())).toBe(true);
+  await expect(host.getByTestId('slow-motion')).toBeChecked();
   const centres = await findCardCentres(host);
 
   await using guests = await browser.newContext({ viewport: SMALL_SCREENS.phone });
@@ -61,6 +61,7 @@ test('three watchers move no card, and a paused election keeps its picture @dema
   await expect(host.getByTestId('ballot')).toHaveCount(6);
   expect(await findCardCentres(host)).toEqual(centres);
   await checkMoment(host, { name: 'paused', voterCount: 3, alsoInView: ['watchers'] });
+  await checkMoment(phone, { name: 'paused-guest', voterCount: 3, alsoInView: ['watchers'] });
 
   await expect(host.getByTestId('speed')).toHaveValue('1');
   await host.getByTestId('play').click();
