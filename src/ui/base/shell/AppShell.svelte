@@ -156,6 +156,11 @@
     box-shadow: var(--shadow);
   }
 
+  .elsewhere a {
+    color: var(--accent);
+    text-decoration: underline;
+  }
+
   .shell,
   main {
     display: flex;
