@@ -33,7 +33,7 @@ test.each([
   const replays = { election: { fromMs: performance.timeOrigin + fromMs }, open };
   const cluster = {
     replays,
-    snapshot: { room: { isSlowed } },
+    snapshot: { isSlowed },
     playhead: { isLive: true },
     liveMs: performance.timeOrigin + LOADED_MS,
   } as unknown as ClusterState;
