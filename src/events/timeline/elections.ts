@@ -3,7 +3,7 @@
  * until a leader is established. Also finds the servers that joined a leader later. Pure.
  */
 
-import type { EnsembleCommand } from '../../core/ports/command.ts';
+import type { ActiveFault, EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { type Epoch, type Sid, sid as toSid } from '../../core/wire/ids.ts';
 import { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../slowMotion.ts';
@@ -180,6 +180,11 @@ export const lateLearnerMs = (wasSlowed: boolean): number =>
 /** The same for an observer that had lost the old leader. It is often a guest's, on a slower link. */
 const LATE_OBSERVER_MS = 15_000;
 
+/** Whether the fault stops all messages between the two servers, in at least one direction. */
+const separates = (fault: ActiveFault, sids: readonly Sid[]): boolean =>
+  (fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity)) &&
+  [fault.server, fault.from].every((end) => sids.includes(toSid(end)));
+
 /** Returns the completed joins in `explained`, in the order of their ends. */
 export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] {
   const spans: JoinSpan[] = [];
@@ -193,11 +198,13 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       lost: Sid | null;
     }
   >();
-  const establishedMs = new Map<Epoch, number>();
+  const epochStarts = new Map<Epoch, { atMs: number; faults: readonly ActiveFault[] }>();
+  let faults: readonly ActiveFault[] = [];
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
     const search = searches.get(sid);
-    if (event.type === 'established') establishedMs.set(event.epoch, atMs);
+    if (event.type === 'established') epochStarts.set(event.epoch, { atMs, faults });
+    else if (event.type === 'deed') faults = event.faults ?? faults;
     else if (event.type === 'state' && event.state === 'LOOKING') {
       searches.set(sid, {
         fromMs: atMs,
@@ -213,7 +220,11 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
     } else if (event.type === 'upToDate') {
       searches.delete(sid);
       const { fromMs, isReturn, isElector, isObserver, lost } = search;
-      const electedMs = establishedMs.get(event.epoch);
+      const start = epochStarts.get(event.epoch);
+      const electedMs = start?.atMs;
+      // The leader was elected without such a server, however soon it was healed.
+      const wasCutOff =
+        start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
       const isJoin =
         electedMs === undefined
@@ -221,7 +232,7 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
             : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));
-      if (isJoin) spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn });
+      if (isJoin || wasCutOff) spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn });
     }
   }
   return spans;

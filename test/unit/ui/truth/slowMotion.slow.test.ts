@@ -7,6 +7,7 @@ import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
 import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
 import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
+import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
 
 /** During the first vote, the changed vote, LEADERINFO and DIFF. */
 const MOMENTS_MS = [900, 2_600, 4_300, 5_300];
@@ -265,4 +266,22 @@ test('the guide does not ask to close the leader during the election that follow
   expect(describeStep('succession', { ...view, snapshot, isInFrame: () => false })?.title).toBe(
     'The servers are choosing a leader',
   );
+});
+
+test.each([
+  ['the old leader', 2],
+  ['an observer', 4],
+])('%s that is healed just after a failover gets a catch-up of its own', async (_, sid) => {
+  const room = await openRoom({ servers: 3 });
+  await room.open(4);
+  await room.settle();
+  const joins = () =>
+    findJoinSpans(room.page(1).timeline.explained).filter((join) => join.sid === sid).length;
+  const before = joins();
+  expect(await room.fault(1, 'partition 2 4 | 1 3')).toBeNull();
+  const hasWon = () => room.peer(3)?.status().state === 'LEADING' && room.page(3).tab.isServing;
+  expect(await room.room.until(hasWon, 60_000)).toBe(true);
+  expect(await room.fault(1, 'heal')).toBeNull();
+  await room.settle();
+  expect(joins()).toBe(before + 1);
 });
