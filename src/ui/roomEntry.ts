@@ -25,7 +25,7 @@ import { markRoomOpen } from './base/util/openRooms.ts';
 import { viewsLoader } from './pages/room/viewsLoader.ts';
 import { rememberRoom } from './base/util/recentRooms.ts';
 import { mayKeepData } from './base/util/siteData.ts';
-import { loadPart } from './base/util/loadPart.ts';
+import { loadForAction, loadPart } from './base/util/loadPart.ts';
 
 const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
   ['Web Workers', () => 'Worker' in globalThis],
@@ -118,6 +118,7 @@ async function join(
       pageUrl: location.origin + location.pathname,
       signallingUrl,
       makeWorker,
+      loadCode: loadForAction,
       isNewRoom,
       waiting: (reason, serverProblem) => waiting({ reason, signallingUrl, serverProblem }),
       sidStorage: isServerFrame() ? null : sessionStorage,

@@ -19,7 +19,7 @@ import { BroadcastSignalling } from './net/broadcastSignalling.ts';
 import { hasLocks, lockSeat, lockTab, watchTab } from './net/browserLocks.ts';
 import { createRoomTransports } from './net/peerLinks.ts';
 import { ServerWorker } from './serverWorker.ts';
-import { TabServer } from './tabServer.ts';
+import { type TabParts, TabServer } from './tabServer.ts';
 import { CryptoRandom } from './worker/workerWorld.ts';
 
 /** Why a tab could not become a server, and what to do about it. The message is shown to users. */
@@ -40,6 +40,7 @@ export interface JoinOptions {
   /** The room server's signalling URL. If it is null, only tabs of this browser can join. */
   readonly signallingUrl: string | null;
   readonly makeWorker: () => Worker;
+  readonly loadCode: TabParts['loadCode'];
   /**
    * Where the tab keeps its sid across reloads. Null for a server in a frame, which shares `sessionStorage` with the
    * tab's own server.
@@ -82,7 +83,8 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     if (test !== null) await test.seated(seat.sid);
-    server = new TabServer(link, { pageUrl: options.pageUrl, seat, joining, worker });
+    const { pageUrl, loadCode } = options;
+    server = new TabServer(link, { pageUrl, loadCode, seat, joining, worker });
     test?.started(server);
     session.reportEarlierProblems();
     return server;

@@ -38,6 +38,8 @@ export interface TabParts {
   readonly seat: ClaimedSeat;
   readonly joining: JoiningMember;
   readonly worker: ServerWorker;
+  /** Downloads the code for an action, with the page's retries and notices. */
+  readonly loadCode: <Code>(name: string, load: () => Promise<Code>) => Promise<Code>;
 }
 
 export class TabServer implements Admin {
@@ -56,7 +58,7 @@ export class TabServer implements Admin {
   readonly #session: RoomSession;
   readonly #worker: ServerWorker;
 
-  constructor(link: RoomLink, { pageUrl, seat, joining, worker }: TabParts) {
+  constructor(link: RoomLink, { pageUrl, seat, joining, worker, loadCode }: TabParts) {
     this.#link = link;
     this.#session = joining.session;
     this.#worker = worker;
@@ -67,7 +69,11 @@ export class TabServer implements Admin {
     const member = joining.occupy(seat, {
       start: (options) => worker.start({ ...options, ...this.directory.acquire() }),
       wipe: () => this.directory.wipe(),
-      loadReconfigurer: () => import('../../room/control/reconfigurer.ts'),
+      loadReconfigurer: () =>
+        loadCode(
+          'the code that changes the voters',
+          () => import('../../room/control/reconfigurer.ts'),
+        ),
       statusChanged: () => this.directory.opened(),
     });
     this.member = member;

@@ -95,6 +95,17 @@ test('a panel that failed while the host was away appears when it is back @gate'
   expect((await page.evaluate(() => performance.timeOrigin)) !== openedAt).toBe(hasReloaded);
 });
 
+test('a change of the voters says that it waits for its code', async ({ page, badNetwork }) => {
+  void badNetwork.spoil(/room-code|\/reconfigurer-/, 'stall');
+  await page.goto(badNetwork.url + newLink(1));
+  await serving(page);
+  const refusal = page.evaluate(() => globalThis.tabkeeper?.fault('demote 1').catch(String));
+  await expect(notice(page)).toContainText('the code that changes the voters');
+  badNetwork.heal();
+  await refusal;
+  await expect(notice(page)).toHaveCount(0);
+});
+
 test('the front page needs none of a room’s code, and opens one room for two presses', async ({
   page,
   badNetwork,
