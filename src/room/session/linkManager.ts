@@ -65,8 +65,11 @@ interface Linked {
 const MAX_FORWARDED_TAB_COUNT = 128;
 /** A little more than one keep-alive interval. Links that fail together were last heard at most this far apart. */
 const OVERDUE_MS = 600;
-/** Giving up a link breaks its sockets, and can depose a leader. TCP survives a gap of a few seconds, so a link must too. */
-const MIN_TIMEOUT_MS = 5_000;
+/**
+ * Giving up a link breaks its sockets, and can depose a leader. TCP survives a gap of a few seconds, so a link lasts at
+ * least 5 s. It is checked once per keep-alive interval, which can shorten the timeout by that interval.
+ */
+const MIN_TIMEOUT_MS = 5_500;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;

@@ -85,7 +85,7 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
       label: '',
       isRunning: true,
       fault,
-      line: 'reading its disk',
+      line: 'starting up',
       summary,
     };
   }

@@ -304,14 +304,14 @@ test('a tab that is back before its server runs is starting, until that takes to
   expect(page.screen.cards[1]?.label).toBe('Stopped');
 });
 
-test('a reopened server reads its disk, and is never empty', async () => {
+test('a reopened server starts up, and is never empty', async () => {
   const room = await openRoom();
   room.close(2);
   await room.settle();
   const lines = new Set<string | undefined>();
   room.page(1).listeners.add(({ cards }) => lines.add(cards[1]?.line));
   const headlines = await collectHeadlines(room, 1, () => room.open(2));
-  expect(lines).toContain('reading its disk');
+  expect(lines).toContain('starting up');
   expect(lines).not.toContain('empty log');
   expect(headlines.slice(-3)).toEqual([
     'Server 2 is starting.',
@@ -627,4 +627,21 @@ test('a failover says that the newest log won', async () => {
   expect(await headlineAfter(room)).toBe(
     'Server 2 crashed, and server 1 took over. The data is still there. The newest log won.',
   );
+});
+
+test('a silent link between servers is given up after 5 s at the earliest', async () => {
+  const room = await openRoom(3, true);
+  // A new link has a longer timeout.
+  await room.room.run(30_000);
+  const silences: number[] = [];
+  const { tick } = LinkPair.prototype;
+  const spy = vi.spyOn(LinkPair.prototype, 'tick').mockImplementation(function (text, nowMs) {
+    const { via, heardMs } = this;
+    tick.call(this, text, nowMs);
+    if (via !== null && this.via === null) silences.push(nowMs - heardMs);
+  });
+  await room.stall(2, 6_000);
+  spy.mockRestore();
+  expect(silences).toHaveLength(2);
+  expect(Math.min(...silences)).toBeGreaterThanOrEqual(5_000);
 });
