@@ -170,9 +170,10 @@ function formerRole(
   const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
   if (last === undefined) return { line: '' };
   const line = FORMER_ROLES[last.state];
-  return last.state === 'LEADING' && last.epoch !== null && !context.picture.isOnlyElected(sid)
-    ? { line: `${line} of epoch ${last.epoch}`, tileLine: line }
-    : { line };
+  if (last.state !== 'LEADING') return { line };
+  return last.epoch === null || context.picture.isOnlyElected(sid)
+    ? { line: 'had been elected' }
+    : { line: `${line} of epoch ${last.epoch}`, tileLine: line };
 }
 
 function roleTexts(server: SnapshotServer, state: ServerState, context: StatusContext): Texts {

@@ -68,11 +68,13 @@ export const explainLeader = (
 /** Says why the winner won. Null if it had no rival. */
 export function describeVictory(
   election: Election,
-  { disabledRule }: ClusterSnapshot,
+  { disabledRule, membership }: ClusterSnapshot,
 ): Remark | null {
   // Without these, a vote does not go to the newest log.
   const detail =
-    disabledRule === 'history' || disabledRule === 'fix-2845' ? null : victoryText(election);
+    disabledRule === 'history' || disabledRule === 'fix-2845'
+      ? null
+      : victoryText(election, membership.allVoters);
   const sid = Number(election.winner.leader);
   const isNew = (election.previousLeader ?? sid) !== sid;
   return detail === null
@@ -96,7 +98,10 @@ function isUnchangedSince(
   );
 }
 
-function victoryText({ winner, runnerUp, decidedBy }: Election): string | null {
+function victoryText(
+  { winner, runnerUp, decidedBy }: Election,
+  voters: readonly number[],
+): string | null {
   if (runnerUp === null || decidedBy === null) return null;
   switch (decidedBy) {
     case 'peerEpoch':
@@ -104,7 +109,8 @@ function victoryText({ winner, runnerUp, decidedBy }: Election): string | null {
     case 'zxid':
       return `Its log was newer than server ${runnerUp.leader}’s.`;
     case 'leader':
-      return winner.zxid === 0n
+      // A voter with a higher id may have started too late to take part.
+      return winner.zxid === 0n && voters.every((sid) => sid <= winner.leader)
         ? 'The logs were all empty, so the highest id won.'
         : `Its log was as new as server ${runnerUp.leader}’s, and its id is higher.`;
   }

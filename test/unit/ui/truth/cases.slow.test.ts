@@ -635,7 +635,11 @@ test('a silent link between servers is given up after 5 s at the earliest', asyn
   await room.room.run(30_000);
   const silences: number[] = [];
   const { tick } = LinkPair.prototype;
-  const spy = vi.spyOn(LinkPair.prototype, 'tick').mockImplementation(function (text, nowMs) {
+  const spy = vi.spyOn(LinkPair.prototype, 'tick').mockImplementation(function (
+    this: LinkPair,
+    text,
+    nowMs,
+  ) {
     const { via, heardMs } = this;
     tick.call(this, text, nowMs);
     if (via !== null && this.via === null) silences.push(nowMs - heardMs);
@@ -644,4 +648,16 @@ test('a silent link between servers is given up after 5 s at the earliest', asyn
   spy.mockRestore();
   expect(silences).toHaveLength(2);
   expect(Math.min(...silences)).toBeGreaterThanOrEqual(5_000);
+});
+
+test('the first leader is not said to have the highest id if a higher one started later', async () => {
+  const room = new WatchedRoom(1);
+  await room.open(1);
+  const details = new Set<string | undefined>();
+  room.page(1).listeners.add(({ caption }) => details.add(caption.detail));
+  await room.open(2);
+  await room.open(3);
+  await room.settle();
+  expect(details).toContain('Its log was as new as server 1’s, and its id is higher.');
+  expect([...details].join()).not.toContain('highest id');
 });

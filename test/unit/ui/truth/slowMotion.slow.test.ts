@@ -285,3 +285,13 @@ test.each([
   await room.settle();
   expect(joins()).toBe(before + 1);
 });
+
+test('a winner that closes before its epoch begins is not called the former leader', async () => {
+  const room = await openRoom({ servers: 3 });
+  room.close(2);
+  await room.room.until(() => room.page(1).screen.cards[2]?.role === 'LEADING', 10_000);
+  room.close(3);
+  await room.room.run(2_000);
+  const [, former, winner] = room.page(1).read().cards;
+  expect([former?.line, winner?.line]).toEqual(['was the leader of epoch 1', 'had been elected']);
+});
