@@ -269,8 +269,11 @@ test('a phone is not "Connected" while its demo session is offline, and is told 
   const [card, header] = [page.getByTestId('phone-demo'), page.getByTestId('audience-state')];
   await page.getByRole('button', { name: 'Queue for the microphone' }).click();
   await expect.element(card).toHaveTextContent('You have the microphone');
+  await live.client().setData('/demo/colour', 'teal');
+  await expect.element(card).toHaveClass('filled');
   await live.meanwhile(async (other) => {
     await expect.element(card).toHaveTextContent('You are offline');
+    await expect.element(card).not.toHaveClass('filled');
     await expect.element(header).toHaveTextContent('Reconnecting');
     await expect.poll(() => other.exists('/demo/microphone')).toMatchObject({ numChildren: 0 });
   });

@@ -1,6 +1,7 @@
 <!-- Fills a panel that has nothing to show, and says why. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { pageSize } from '../util/pageSize.svelte.ts';
 
   interface Props {
     title: string;
@@ -12,7 +13,7 @@
   const { title, testid, children, actions }: Props = $props();
 </script>
 
-<div class="empty" data-testid={testid}>
+<div class={['empty', { narrow: pageSize.isNarrow }]} data-testid={testid}>
   <strong>{title}</strong>
   {#if children !== undefined}<p class="muted">{@render children()}</p>{/if}
   {#if actions !== undefined}<div class="row">{@render actions()}</div>{/if}
@@ -27,6 +28,12 @@
     justify-items: center;
     padding: var(--space-6);
     text-align: center;
+  }
+
+  /* On a phone, only the top of a panel is in view. */
+  .narrow {
+    align-content: start;
+    padding-top: var(--space-3);
   }
 
   strong {

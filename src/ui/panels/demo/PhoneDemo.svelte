@@ -29,7 +29,8 @@
 
   const { title, text, button } = $derived(describePhone(shown, leader));
 
-  const isFilled = $derived(shown.showsColour && !shown.isStopped && !isCompact);
+  // The colour would cover the page's explanation of why the phone is offline.
+  const isFilled = $derived(shown.showsColour && shown.isOnline && !shown.isStopped && !isCompact);
 
   $effect(() => {
     if (isFilled) scrollTo(0, 0);
