@@ -30,7 +30,6 @@ export async function recordAnimation(context) {
 
   await create(watched, '/hello', 'world');
   await watched.getByTestId('slow-motion').click();
-  await watched.getByTestId('slow-motion').blur();
   await watched.mouse.move(0, 0);
   await everyTab((tab) => tab.getByRole('treeitem', { name: 'hello' }).waitFor());
   await everyTab((tab) => waitForHeadline(tab, 'is the leader'));

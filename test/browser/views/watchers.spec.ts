@@ -61,6 +61,7 @@ test('three watchers move no card, and a paused election keeps its picture @dema
   await expect(host.getByTestId('ballot')).toHaveCount(6);
   expect(await findCardCentres(host)).toEqual(centres);
   await checkMoment(host, { name: 'paused', voterCount: 3, alsoInView: ['watchers'] });
+  await expect(host.getByTestId('log-row').last()).toBeInViewport({ ratio: 1 });
   await checkMoment(phone, { name: 'paused-guest', voterCount: 3, alsoInView: ['watchers'] });
 
   await expect(host.getByTestId('speed')).toHaveValue('1');
@@ -102,3 +103,20 @@ for (const hasLocks of [true, false]) {
     await seated(page);
   });
 }
+
+test('Space pauses after a click on Slow motion, and toggles it for a keyboard user', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}#new`);
+  const toggle = page.getByTestId('slow-motion');
+  await toggle.press('Space');
+  await expect(toggle).toBeChecked();
+  await page.keyboard.press('Space');
+  await expect(toggle).not.toBeChecked();
+  await toggle.click();
+  await expect(toggle).toBeChecked();
+  await page.keyboard.press('Space');
+  await expect(page.getByTestId('past')).toBeVisible();
+  await expect(toggle).toBeChecked();
+});

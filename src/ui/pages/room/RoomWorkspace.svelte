@@ -200,6 +200,11 @@
 
 <svelte:document bind:visibilityState />
 
+{#snippet past()}
+  {#if room.isPastShown && cluster.replays.request === null}
+    <PastCard onlive={() => cluster.playhead.live()} />
+  {/if}
+{/snippet}
 {#snippet liveNote()}
   {#if room.isPastShown}
     <div class="live-note">
@@ -287,14 +292,14 @@
       menuItems={catchUps.menuItems}
     />
   {/snippet}
-  {#snippet notices()}
-    {#if room.isPastShown && cluster.replays.request === null}<PastCard
-        onlive={() => cluster.playhead.live()}
-      />{/if}
+  {#snippet notices(isGuideBeside: boolean)}
+    {#if !isGuideBeside}{@render past()}{/if}
     <RoomNotice {room} {signallingUrl} {isFirstVisit} />
     {#if cluster.hasLoadFailed}<LoadError />{/if}
   {/snippet}
   {#snippet guide(isBeside: boolean)}
+    <!-- Below the diagram, it would hide the logs of a paused election. -->
+    {#if isBeside}{@render past()}{/if}
     <!-- The demo has suggestions of its own. -->
     {#if !demo.exists && (isBeside ? hint !== null || (hints.isOn && !room.isPastShown) : hint !== null && !isSlowedStep)}
       <HintCard

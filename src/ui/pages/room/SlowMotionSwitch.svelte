@@ -5,6 +5,7 @@
   import ErrorText from '../../base/design/ErrorText.svelte';
   import { listPhases } from '../../views/headline/phaseResults.ts';
   import type { RoomState } from './roomState.svelte.ts';
+  import { releaseFocusAfterClick } from '../../base/util/releaseFocus.ts';
 
   const { room }: { room: RoomState } = $props();
 
@@ -22,6 +23,7 @@
     disabled={!mayChange}
     title="Delays each message of an election, in every tab of this room."
     onclick={() => room.setSlowMotion(!isOn)}
+    onclickcapture={releaseFocusAfterClick}
     data-testid="slow-motion"
   >
     <i></i>Slow motion

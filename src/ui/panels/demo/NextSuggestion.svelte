@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { DemoState } from './demoState.svelte.ts';
   import { HEAL, SUGGESTION_COUNT } from './suggestions.ts';
+  import { releaseFocusAfterClick } from '../../base/util/releaseFocus.ts';
 
   interface Props {
     demo: DemoState;
@@ -31,6 +32,7 @@
       class="primary"
       disabled={!demo.canFollow(suggestion)}
       onclick={once(() => demo.follow(suggestion))}
+      onclickcapture={releaseFocusAfterClick}
       data-testid="suggestion"
     >
       {suggestion.button}

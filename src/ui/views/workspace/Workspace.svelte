@@ -22,7 +22,7 @@
     cluster: ClusterState;
     headline: Snippet;
     /** Shown below the diagram, in space that they take from the logs. */
-    notices?: Snippet;
+    notices?: Snippet<[isGuideBeside: boolean]>;
     /** For the element that contains both the headline and the notices. */
     statusAttributes?: Readonly<Record<`data-${string}`, string>>;
     /** What the headline is talking about, which stays in view in a small window. */
@@ -195,7 +195,7 @@
       <div bind:offsetHeight={headlinePixels}>{@render headline()}</div>
       <div class={['rest', { linked: hasPanelLink, last: subject === 'logs' && isScrolling }]}>
         <NoticeLines>
-          {@render notices?.()}
+          {@render notices?.(isGuideBeside)}
           {#if loader.hasFailed}<LoadError />{/if}
           {#if !isGuideBeside}{@render guide?.(false)}{/if}
         </NoticeLines>
