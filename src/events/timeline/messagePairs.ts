@@ -3,6 +3,7 @@
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { MessageEnd, MessageKind } from './messages.ts';
 import type { MessageRow } from './rows.ts';
+import { SLOW_VOTE_MS } from '../slowMotion.ts';
 
 /**
  * Maximum time between sending and receiving a vote, even on a busy machine. Servers resend their votes, so a later
@@ -25,6 +26,7 @@ const EARLY_VOTE_WEIGHT = 50;
 
 /** Only the disconnects around a tab's reopening matter. */
 const MAX_DROP_COUNT = 32;
+const MAX_START_COUNT = 32;
 
 export interface PairingResult {
   readonly row: MessageRow;
@@ -37,8 +39,10 @@ export interface PairingResult {
 export class MessagePairs {
   /** Messages of which only one end is known, by key. Identical messages share a key; the oldest comes first. */
   readonly #unpaired = new Map<string, MessageRow[]>();
-  /** The first recorded start of each server. */
-  readonly #starts = new Map<bigint, ProbeRecord>();
+  /** The latest starts of each server, oldest first. */
+  readonly #starts = new Map<bigint, readonly ProbeRecord[]>();
+  /** The first known event of each server. What it sent before that is unknown. */
+  readonly #firsts = new Map<bigint, ProbeRecord>();
   /** The latest events in which a leader has dropped a learner. */
   #drops: readonly { readonly record: ProbeRecord; readonly learner: bigint }[] = [];
 
@@ -48,8 +52,10 @@ export class MessagePairs {
       this.#drops = [...this.#drops, { record, learner: record.event.learner }].slice(
         -MAX_DROP_COUNT,
       );
-    if (record.event.type === 'loaded' && !this.#starts.has(record.sid))
-      this.#starts.set(record.sid, record);
+    const { sid, event } = record;
+    if (event.type === 'loaded')
+      this.#starts.set(sid, [...(this.#starts.get(sid) ?? []), record].slice(-MAX_START_COUNT));
+    if (event.topic !== 'room' && !this.#firsts.has(sid)) this.#firsts.set(sid, record);
   }
 
   /** Forgets all messages, so that they can be paired again. */
@@ -68,9 +74,8 @@ export class MessagePairs {
     // A reopened tab repeats the first messages of its predecessor, whose own events are gone. Pairing such a message
     // with the old receipt would move all that the receiver did since then to after the reopening.
     const isOfPredecessor = (sent: ProbeRecord, received: ProbeRecord): boolean => {
-      const start = this.#starts.get(sent.sid);
+      const start = this.#starts.get(sent.sid)?.findLast(({ timeMs }) => timeMs <= sent.timeMs);
       if (start?.event.type !== 'loaded' || start.event.snapshot === null) return false;
-      if (sent.timeMs < start.timeMs) return false;
       if (timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
       // After a quick reload, the gap is small enough to be clock skew. But a packet cannot arrive on a connection that
       // the leader had dropped before it was sent.
@@ -85,8 +90,16 @@ export class MessagePairs {
         )
       );
     };
+    // In slow motion, a vote can be in flight when this page's record of its sender begins.
+    const mayPrecedeRecord = (sent: ProbeRecord, received: ProbeRecord): boolean =>
+      kind === 'vote' &&
+      !this.#starts.has(sent.sid) &&
+      (timeOf(sent) - timeOf(received)) * EARLY_VOTE_WEIGHT >= MAX_VOTE_FLIGHT_MS &&
+      timeOf(received) - timeOf(this.#firsts.get(sent.sid) ?? sent) < SLOW_VOTE_MS;
+    const isOfUnknownCopy = (sent: ProbeRecord, received: ProbeRecord): boolean =>
+      isOfPredecessor(sent, received) || mayPrecedeRecord(sent, received);
     const at =
-      unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf, isOfPredecessor);
+      unpaired === undefined ? -1 : closest(unpaired, kind, end, record, timeOf, isOfUnknownCopy);
     const partner = unpaired?.[at];
     if (unpaired !== undefined && partner !== undefined) {
       const isUnique = kind !== 'vote';
@@ -136,7 +149,7 @@ function closest(
   end: 'sent' | 'received',
   record: ProbeRecord,
   timeOf: (record: ProbeRecord) => number,
-  isOfPredecessor: (sent: ProbeRecord, received: ProbeRecord) => boolean,
+  isOfUnknownCopy: (sent: ProbeRecord, received: ProbeRecord) => boolean,
 ): number {
   const timeMs = timeOf(record);
   const canRecur = kind === 'vote' || (record.event.topic === 'packet' && record.event.zxid < 0n);
@@ -149,7 +162,7 @@ function closest(
     if (row[end] !== null || other === null) continue;
     const flightMs = end === 'sent' ? timeOf(other) - timeMs : timeMs - timeOf(other);
     if (canRecur && flightMs < -MAX_EARLY_MS) continue;
-    if (flightMs < 0 && isOfPredecessor(row.sent ?? record, row.received ?? record)) continue;
+    if (flightMs < 0 && isOfUnknownCopy(row.sent ?? record, row.received ?? record)) continue;
     if (kind === 'vote' && flightMs >= MAX_VOTE_FLIGHT_MS) continue;
     const distanceMs =
       Math.abs(flightMs) * (kind === 'vote' && flightMs < 0 ? EARLY_VOTE_WEIGHT : 1);
