@@ -143,8 +143,10 @@ export class LinkPair {
     const silentMs = this.#silentMs(nowMs);
     const deadAfterMs = active.answered ? SILENT_AFTER_MS : FIRST_MESSAGE_TIMEOUT_MS;
     if (silentMs >= deadAfterMs) {
+      // `silentMs` leaves out the time that the adaptive timeout has forgiven.
+      const unheardMs = Math.max(silentMs, nowMs - this.heardMs);
       this.#world.signal({ kind: 'end', link: active.id });
-      this.#lose(`nothing was heard for ${(silentMs / 1000).toFixed(1)} s`);
+      this.#lose(`nothing was heard for ${(unheardMs / 1000).toFixed(1)} s`);
     } else if (silentMs >= deadAfterMs / 2 && !active.silent) {
       active.silent = true;
       this.#changed('silent', active.link.kind, 'its keep-alives are overdue');

@@ -648,6 +648,9 @@ test('a silent link between servers is given up after 5 s at the earliest', asyn
   spy.mockRestore();
   expect(silences).toHaveLength(2);
   expect(Math.min(...silences)).toBeGreaterThanOrEqual(5_000);
+  expect(room.page(1).timeline.explained.map(({ record }) => record.event)).toContainEqual(
+    expect.objectContaining({ reason: expect.stringMatching(/^nothing was heard for 5\.\d s$/) }),
+  );
 });
 
 test('the first leader is not said to have the highest id if a higher one started later', async () => {
