@@ -58,6 +58,10 @@ export class EnsembleFacts {
     this.reconfig = reconfigFactsAfter(this.reconfig, why, this.eventCount);
     this.lastLeader = leaderIn(why) ?? this.lastLeader;
 
+    if (event.type === 'upToDate') this.#change(sid, { isWiped: false });
+    if (event.type === 'deed' && event.parsed?.verb === 'wipe')
+      for (const server of event.parsed.servers) this.#change(server, { isWiped: true });
+
     if (event.type === 'state' && event.state === 'LEADING' && 'vote' in event.cause) {
       const election = concludeElection(why, event.cause, this.servers, this.lastLeader);
       this.#change(sid, { election });

@@ -51,6 +51,8 @@ export interface ServerFacts extends Progress {
   readonly hasStopped: boolean;
   /** How its tab or process ended, until it has a state again. */
   readonly departure: 'closed' | 'crashed' | null;
+  /** A fault has deleted its data, and it has not caught up since. Unlike that fault, this outlives its tab. */
+  readonly isWiped: boolean;
   /** Its tab is back after that departure. */
   readonly hasReturned: boolean;
   /** The event that best explains its current state. */
@@ -82,6 +84,7 @@ export const NO_FACTS: ServerFacts = {
   sync: null,
   catchUp: null,
   command: null,
+  isWiped: false,
   hasReturned: false,
   roleIndex: 0,
   establishedIndex: 0,

@@ -116,6 +116,8 @@ interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
   readonly members: readonly Member[];
   readonly faults: readonly ActiveFault[];
   readonly isObstructed?: boolean | undefined;
+  /** The servers whose data was deleted. A closed one's report no longer shows that. */
+  readonly wiped?: readonly number[];
 }
 
 export function assessHealth(
@@ -131,9 +133,10 @@ export function assessHealth(
       ? { ...member, presence: 'here', state: 'LOOKING' }
       : member;
   });
+  const wiped = servers.flatMap(({ sid, facts }) => (facts.isWiped ? sid : []));
   return assessRoom(
     status,
-    { members, membership, hasQuorum, faults: picture.faults, isObstructed },
+    { members, membership, hasQuorum, faults: picture.faults, isObstructed, wiped },
     circumstances,
   );
 }
@@ -232,7 +235,12 @@ function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
     return advise({ kind: 'endHalt', sids: sidsOf(toRestart), areFrozen });
   }
   if (toOpen !== null) {
-    if (isObstructed) return advise({ kind: 'openTab', sids: sidsOf(toOpen) }, toOpen.length);
+    // Any new tab might take a wiped seat, which cannot vote.
+    const intact = free.filter(({ sid }) => room.wiped?.includes(Number(sid)) !== true);
+    const named =
+      (intact.length < free.length ? findFewest(intact, joinable) : null) ??
+      (isObstructed ? toOpen : null);
+    if (named !== null) return advise({ kind: 'openTab', sids: sidsOf(named) }, named.length);
     const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
     return advise({ kind: 'openTab' }, tabCount);
   }
