@@ -200,6 +200,14 @@ function trackArrivals(
     untilMs: nowMs + waitMs,
   });
 
+  const isHeardByOthers = (sid: number): boolean =>
+    members.some(
+      ({ link, links, isOverdue }) =>
+        link?.state === 'up' &&
+        isOverdue !== true &&
+        links?.some(({ peer, state }) => peer === sid && state === 'up'),
+    );
+
   function findArrival(member: Member, sid: number): Arrival | undefined {
     const before = previous.members.find((each) => each.sid === member.sid);
     const wasHalted = findHalt(previous.faults, sid) !== null;
@@ -207,6 +215,9 @@ function trackArrivals(
     if (wasHalted || before === undefined || isGone(before)) return expect('start', ANSWER_MS);
     if (!member.isSelf && isSelfBack)
       return expect('ownLink', member.presence === 'cutOff' ? ANSWER_MS : LINK_MS);
+    // Only this tab's link has failed, and a new one usually takes less than a second.
+    if (isLinked(before) && isLost(member) && !isLate(member) && isHeardByOthers(sid))
+      return expect('link', ANSWER_MS);
     return previous.arrivals.get(sid);
   }
 
@@ -220,7 +231,7 @@ function trackArrivals(
       if (awaits === 'join') return member.serving && isLinked(member) ? [] : [[sid, arrival]];
       if (awaits === 'start')
         return [[sid, member.state === null ? arrival : expect('join', LINK_MS)]];
-      if (!isLinked(member)) return [[sid, arrival]];
+      if (!isLinked(member) || member.isOverdue === true) return [[sid, arrival]];
       // A server that had lost power starts again.
       const isStarting = awaits === 'link' && member.state === null;
       return [[sid, isStarting ? expect('start', ANSWER_MS) : expect('join', LINK_MS)]];
