@@ -46,13 +46,16 @@ function readTruth(
       (browsers.every((each) => each?.connection === 'online') && !isLinkBroken(one, other))
     );
   };
-  const isHeld = (from: number, to: number) =>
-    ordered.includes(`${to} from ${from}`) ||
-    servers
-      .get(to)
-      ?.tab.seated.control.faults.some(
-        ({ server, part, state }) => server === to && part === `from ${from}` && state === 'held',
-      );
+  // Listing a tab's faults is slow, and the search for groups below asks about each link many times.
+  const holds = new Set([
+    ...ordered,
+    ...[...servers].flatMap(([sid, { tab }]) =>
+      tab.seated.control.faults.flatMap(({ server, part, state }) =>
+        server === sid && state === 'held' ? `${sid} ${part}` : [],
+      ),
+    ),
+  ]);
+  const isHeld = (from: number, to: number) => holds.has(`${to} from ${from}`);
   const reaches = (one: number, other: number) =>
     isOnline(one, other) && !isHeld(one, other) && !isHeld(other, one);
   const isQuorum = (sids: number[], judge: number) => {
@@ -67,12 +70,13 @@ function readTruth(
       )
     );
   };
-  const leader = awake.find((sid) => {
-    const { state, serving } = servers.get(sid)?.status ?? {};
-    const follows = (other: number) =>
-      reaches(sid, other) && servers.get(other)?.status?.leader === BigInt(sid);
-    return state === 'LEADING' && serving && isQuorum(awake.filter(follows), sid);
-  });
+  const findLeader = (isOpen: typeof reaches) =>
+    awake.find((sid) => {
+      const { state, serving } = servers.get(sid)?.status ?? {};
+      const follows = (other: number) =>
+        isOpen(sid, other) && servers.get(other)?.status?.leader === BigInt(sid);
+      return state === 'LEADING' && serving && isQuorum(awake.filter(follows), sid);
+    });
   // Each further server doubles the number of groups, and one without the room's secret can never vote.
   const voting = awake.filter(
     (sid) =>
@@ -91,7 +95,17 @@ function readTruth(
   const canElect = groups.some(
     (group) => group.length > 0 && group.every((sid) => isQuorum(group, sid)),
   );
-  return { atMs: room.room.time.nowMs, servers, awake, leader, canElect, isSplit, unheard };
+  return {
+    atMs: room.room.time.nowMs,
+    servers,
+    awake,
+    leader: findLeader(reaches),
+    leaderIfHealed: findLeader(isOnline),
+    hasHold: holds.size > 0,
+    canElect,
+    isSplit,
+    unheard,
+  };
 }
 
 type Truth = ReturnType<typeof readTruth>;
@@ -146,7 +160,12 @@ function* findStaleFacts({ snapshot, caption, cards }: Screen, recent: readonly 
       yield `server ${sid} has data`;
   }
   const isBlind = snapshot.leader === null && snapshot.phase.kind === 'reconnecting';
-  if (!isBlind && !was(({ leader }) => leader === snapshot.leader?.sid))
+  // A page can hear of a Heal before it hears of a crash that came just earlier.
+  const isHealed = was(({ hasHold }) => !hasHold);
+  const leaders = recent.flatMap(({ leader, leaderIfHealed }) =>
+    isHealed ? [leader, leaderIfHealed] : [leader],
+  );
+  if (!isBlind && !leaders.includes(snapshot.leader?.sid))
     yield `the leader is not ${snapshot.leader?.sid}`;
 }
 

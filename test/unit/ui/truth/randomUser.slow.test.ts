@@ -18,6 +18,11 @@ const SEED_COUNT = sampleSize(4, 80);
 const KEPT_SEEDS = [
   8, 14, 30, 30122075, 30122090, 30122093, 993890814, 993890830, 993890879, 5150007,
 ];
+/**
+ * These were found with the presenter's actions. 915901718 and 915901730: the viewer has missed the sending of a message.
+ * 915901728 and 915901754: a guest's links fail after its network is back. 915901751: a wiped server's tab is closed.
+ */
+const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
@@ -130,7 +135,11 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
   }
 }
 
-test.each([...KEPT_SEEDS, ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index)])(
+test.each([
+  ...KEPT_SEEDS,
+  ...PRESENTER_SEEDS,
+  ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
+])(
   'every screen of every tab is true, and its advice restores the quorum (seed %i)',
   async (seed) => {
     const random = new SimRandom(seed, 'user');
