@@ -178,7 +178,9 @@ function asRead(operation: Operation, damage: Damage): MatchFields {
   if (frame.length < BODY_OFFSET) return undamaged;
   try {
     const decoded = decode(codeOf(operation), new JuteReader(frame, BODY_OFFSET));
-    return damage.kind === 'patch' ? { ...undamaged, ...decoded } : undamaged;
+    // A stray part has no body, so a server may read the bytes after it as one, such as that of a `check`.
+    const hasStrayPart = undamaged.parts?.some(({ op }) => op === 'stray') === true;
+    return damage.kind === 'patch' || hasStrayPart ? { ...undamaged, ...decoded } : undamaged;
   } catch (error) {
     if (error instanceof JuteError) return { ...undamaged, isUnreadable: true };
     throw error;
