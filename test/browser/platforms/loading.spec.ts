@@ -99,10 +99,10 @@ test('a change of the voters says that it waits for its code', async ({ page, ba
   void badNetwork.spoil(/room-code|\/reconfigurer-/, 'stall');
   await page.goto(badNetwork.url + newLink(1));
   await serving(page);
-  const refusal = page.evaluate(() => globalThis.tabkeeper?.fault('demote 1').catch(String));
+  const refusal = page.evaluate(() => globalThis.tabkeeper?.fault('promote 2').catch(String));
   await expect(notice(page)).toContainText('the code that changes the voters');
   badNetwork.heal();
-  await refusal;
+  expect(await refusal).toContain('must be running');
   await expect(notice(page)).toHaveCount(0);
 });
 
