@@ -78,7 +78,10 @@ test('Solr keeps every acknowledged document when the leader’s tab closes, and
 
   await expectCountsOfCons();
   for (const path of ['/live_nodes', '/collections', '/collections/numbers']) {
-    await row(`="${path}"`).locator('button').click();
+    // While the tree was small, it may have revealed the new znodes by itself.
+    const parent = row(`="${path}"`);
+    if ((await parent.getAttribute('aria-expanded')) !== 'true')
+      await parent.locator('button').click();
   }
   await expect(row('^="/live_nodes/"')).toHaveText([/session 0x/, /session 0x/]);
   await row('="/collections/numbers/state.json"').click();
