@@ -161,7 +161,7 @@ test.each([0, ...MOMENTS_MS])(
     await room.room.run(atMs);
     const [alarms, story] = [recordAlarms(room), recordStory(room.page(3))];
     const lines = follow(room.page(3), ({ cards }) => cards[0]?.line);
-    await room.stall(1, 3_900);
+    await room.stall(1, 4_400);
     await room.room.run(9_000);
     expect(alarms()).toEqual([]);
     if (atMs === 0) expect(lines).toContain('its answer is late');
