@@ -46,6 +46,8 @@ export class MessagePairs {
   /** The latest events in which a leader has dropped a learner. */
   #drops: readonly { readonly record: ProbeRecord; readonly learner: bigint }[] = [];
 
+  #hasBeenSlowed = false;
+
   /** Call with every event. */
   note(record: ProbeRecord): void {
     if (record.event.type === 'learnerDropped')
@@ -53,6 +55,7 @@ export class MessagePairs {
         -MAX_DROP_COUNT,
       );
     const { sid, event } = record;
+    if (event.type === 'seat' && event.seat?.isSlowed === true) this.#hasBeenSlowed = true;
     if (event.type === 'loaded')
       this.#starts.set(sid, [...(this.#starts.get(sid) ?? []), record].slice(-MAX_START_COUNT));
     if (event.topic !== 'room' && !this.#firsts.has(sid)) this.#firsts.set(sid, record);
@@ -93,6 +96,7 @@ export class MessagePairs {
     // In slow motion, a vote can be in flight when this page's record of its sender begins.
     const mayPrecedeRecord = (sent: ProbeRecord, received: ProbeRecord): boolean =>
       kind === 'vote' &&
+      this.#hasBeenSlowed &&
       !this.#starts.has(sent.sid) &&
       (timeOf(sent) - timeOf(received)) * EARLY_VOTE_WEIGHT >= MAX_VOTE_FLIGHT_MS &&
       timeOf(received) - timeOf(this.#firsts.get(sent.sid) ?? sent) < SLOW_VOTE_MS;
