@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
-import { sid } from '../../src/core/wire/ids.ts';
+import { sid, zxid } from '../../src/core/wire/ids.ts';
+import { PacketType } from '../../src/core/wire/quorumPackets.ts';
 import { findElectionSpans } from '../../src/events/timeline/elections.ts';
 import { Membership } from '../../src/events/membership.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
@@ -17,6 +18,19 @@ const backToLive = page.getByTestId('back-to-live');
 const slider = page.getByRole('slider', { name: 'Time' });
 const play = page.getByTestId('play');
 const roles = ({ servers }: ClusterState) => servers.map(({ state }) => state);
+
+const PING = {
+  topic: 'packet',
+  type: 'sent',
+  connection: 1,
+  peer: sid(3),
+  offsetBytes: 1_000,
+  packetType: PacketType.PING,
+  zxid: zxid(0n),
+  data: null,
+  dataBytes: 0,
+} as const;
+const STOPPED = { topic: 'peer', type: 'stopped', cause: 'told', reason: '' } as const;
 
 const recordAt = (timeMs: number, event: ProbeEvent, server = 0): ProbeRecord => ({
   sid: sid(server),
@@ -68,18 +82,46 @@ test('a past moment is marked, and one click returns to the present', async () =
 test('new events do not change a paused room, and Play returns to live', async () => {
   const fake = await showRoom();
   await play.click();
-  const stopped = { topic: 'peer', type: 'stopped', cause: 'told', reason: '' } as const;
-  await fake.addEvents([recordAt(fake.nowMs, stopped, 3)]);
+  await fake.addEvents([recordAt(fake.nowMs, STOPPED, 3)]);
   expect(roles(fake.cluster)).toContain('LEADING');
   await play.click();
   await expect.poll(() => roles(fake.cluster)).not.toContain('LEADING');
   expect(fake.cluster.playhead.isLive).toBe(true);
 });
 
+test('Pause keeps the picture on screen, although a newer event is waiting to be drawn', async () => {
+  const fake = await showRoom();
+  // Defers the drawing, as a busy machine does.
+  fake.cluster.setVisible(false);
+  const drawing = fake.addEvents([recordAt(fake.nowMs - 300, STOPPED, 3)]);
+  (play.element() as HTMLElement).click();
+  expect(roles(fake.cluster)).toContain('LEADING');
+  await drawing;
+  expect(roles(fake.cluster)).toContain('LEADING');
+});
+
+test('an event from before the pause that arrives after it does not change the picture', async () => {
+  const fake = await showRoom();
+  await fake.addEvents([recordAt(fake.nowMs, PING, 1)]);
+  await play.click();
+  await fake.addEvents([recordAt(fake.nowMs - 300, STOPPED, 3)]);
+  expect(roles(fake.cluster)).toContain('LEADING');
+  await play.click();
+  expect(fake.cluster.playhead.isLive).toBe(true);
+  expect(roles(fake.cluster)).not.toContain('LEADING');
+});
+
+test('a late event does not move a pause to before an event that was on screen', async () => {
+  const fake = await showRoom();
+  await fake.addEvents([recordAt(fake.nowMs, STOPPED, 3)]);
+  await play.click();
+  await fake.addEvents([recordAt(fake.nowMs - 300, STOPPED, 2)]);
+  expect(roles(fake.cluster)).not.toContain('LEADING');
+});
+
 test('a gap in the recording is explained on hover', async () => {
   const fake = await showRoom();
-  const stopped = { topic: 'peer', type: 'stopped', cause: 'told', reason: '' } as const;
-  const records = [recordAt(fake.nowMs, stopped, 3)];
+  const records = [recordAt(fake.nowMs, STOPPED, 3)];
   fake.cluster.addEvents({ sid: sid(3), records, missedCount: 500 });
   const findGap = () => document.querySelector('.rail .gap')?.getBoundingClientRect();
   await expect.poll(findGap).toBeDefined();

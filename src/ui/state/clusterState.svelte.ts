@@ -25,6 +25,7 @@ import {
 } from '../snapshot/clusterSnapshot.ts';
 import type { Scene, SnapshotServer } from '../snapshot/servers.ts';
 import { findJoinMs } from './joinTime.ts';
+import { LivePause } from './livePause.ts';
 import { Playhead } from './playhead.svelte.ts';
 import { Replays } from './replays.svelte.ts';
 
@@ -99,6 +100,7 @@ export class ClusterState {
   /** Replaced when another run is opened. */
   timeline: Timeline;
   readonly playhead: Playhead;
+  readonly livePause: LivePause;
   readonly replays: Replays = new Replays({
     explained: () => (this.version >= 0 ? this.timeline.notable : []),
     shownMs: () => this.#at((atMs) => atMs),
@@ -195,6 +197,7 @@ export class ClusterState {
     this.#timelineOptions = { self, membership, isLab, ...capacity };
     this.timeline = new Timeline(this.#timelineOptions);
     this.playhead = new Playhead(() => this.timeline, endMs === undefined ? { nowMs } : { endMs });
+    this.livePause = new LivePause(this.playhead, () => this.timeline);
     this.#nowMs = nowMs;
   }
 
@@ -263,6 +266,7 @@ export class ClusterState {
   /** Adds events. Also called for those that the source does not contain, such as the room's seats. */
   addEvents(batch: Batch): void {
     this.timeline.add(batch);
+    this.livePause.noteArrival(batch.records);
     // Each missing message is two missing events.
     if (this.everyMessage) this.#unreportedCount += Math.ceil(batch.missedCount / 2);
     const { records } = batch;
@@ -371,6 +375,7 @@ export class ClusterState {
     clearTimeout(this.#hiddenTimer);
     this.#hiddenTimer = undefined;
     this.#drawnMs = performance.now();
+    this.livePause.beforeDrawing();
     this.version++;
     this.#room?.update();
     this.#drawMissed();

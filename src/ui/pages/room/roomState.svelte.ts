@@ -135,6 +135,7 @@ export class RoomState {
     this.roomServerProblem = server.roomServerProblem;
     this.viewersCannotEdit = server.roomControl.viewersCannotEdit;
     this.#input = this.#read();
+    this.cluster.livePause.beforeDrawing();
     this.snapshot = buildRoomSnapshot(this.cluster.timeline, this.#input, this.snapshot);
     this.#timer?.timer.cancel();
     this.#timer = null;

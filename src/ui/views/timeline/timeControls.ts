@@ -30,11 +30,8 @@ export interface TimeRange {
 /** A room, whose right end is the present. */
 export class LiveControls implements TimeControls {
   readonly #cluster: ClusterState;
-  /**
-   * Where the live view was paused. Playing from there returns to live, since slow playback would never catch up. A slowed
-   * election is first played to its end, and this moment moves along with it.
-   */
-  #pausedMs: number | null = null;
+  /** How far a slowed election has been played since the live view was paused. */
+  #resumedMs: number | null = null;
 
   constructor(cluster: ClusterState) {
     this.#cluster = cluster;
@@ -54,6 +51,12 @@ export class LiveControls implements TimeControls {
     );
   }
 
+  /** Playing from a pause of the live view returns to live, since slow playback would never catch up. A slowed election is first played to its end. */
+  get #isResuming(): boolean {
+    const { playhead, livePause } = this.#cluster;
+    return livePause.isHeld || playhead.momentMs === this.#resumedMs;
+  }
+
   show(atMs: number): void {
     this.#cluster.playhead.show(atMs);
   }
@@ -61,10 +64,10 @@ export class LiveControls implements TimeControls {
   frame(elapsedMs: number): void {
     const { playhead } = this.#cluster;
     if (!playhead.isPlaying) return;
-    const isResuming = playhead.momentMs === this.#pausedMs;
+    const isResuming = this.#isResuming;
     if (isResuming && !this.isSlowed) return playhead.live();
     playhead.frame(elapsedMs, this.isSlowed);
-    if (isResuming) this.#pausedMs = playhead.momentMs;
+    if (isResuming) this.#resumedMs = playhead.momentMs;
   }
 
   toStart(): void {
@@ -76,12 +79,10 @@ export class LiveControls implements TimeControls {
   }
 
   toggle(): void {
-    const { playhead } = this.#cluster;
-    if (playhead.isLive) {
-      playhead.show(this.seenMs);
-      this.#pausedMs = playhead.momentMs;
-    } else if (playhead.isPlaying) playhead.pause();
-    else if (playhead.momentMs === this.#pausedMs && !this.isSlowed) playhead.live();
+    const { playhead, livePause } = this.#cluster;
+    if (playhead.isLive) livePause.hold(this.seenMs);
+    else if (playhead.isPlaying) playhead.pause();
+    else if (this.#isResuming && !this.isSlowed) playhead.live();
     else playhead.play();
   }
 }

@@ -1,0 +1,60 @@
+/**
+ * Keeps a paused room at the picture that was on screen. On a slow link or a busy machine, that picture is a little behind
+ * the servers, so events from before the pause are still to be drawn. The pause moves back to just before them.
+ */
+
+import { untrack } from 'svelte';
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { isHeartbeat } from '../../events/thinning.ts';
+import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
+import type { Timeline } from '../../events/timeline/timeline.ts';
+import type { Playhead } from './playhead.svelte.ts';
+
+export class LivePause {
+  readonly #playhead: Playhead;
+  readonly #timelineOf: () => Timeline;
+  /** The events that have arrived since the live view was last drawn. */
+  #unseen = new WeakSet<ProbeRecord>();
+  #heldMs: number | null = null;
+
+  constructor(playhead: Playhead, timelineOf: () => Timeline) {
+    this.#playhead = playhead;
+    this.#timelineOf = timelineOf;
+  }
+
+  /** Whether the playhead is still where the live view was paused. */
+  get isHeld(): boolean {
+    return this.#playhead.atMs === this.#heldMs;
+  }
+
+  noteArrival(records: readonly ProbeRecord[]): void {
+    if (untrack(() => this.#playhead.isLive || this.isHeld))
+      for (const record of records) this.#unseen.add(record);
+  }
+
+  /** Call whenever the page is about to show the timeline's new events. */
+  beforeDrawing(): void {
+    untrack(() => {
+      const { isLive, isPlaying, atMs } = this.#playhead;
+      if (isLive) {
+        this.#unseen = new WeakSet();
+        this.#heldMs = null;
+      } else if (this.isHeld && !isPlaying) this.hold(atMs);
+    });
+  }
+
+  /** Pauses at `untilMs`, or earlier if the last events before it were never on screen. */
+  hold(untilMs: number): void {
+    const timeline = this.#timelineOf();
+    const { entries } = timeline;
+    let atMs = untilMs;
+    for (let index = timeline.countAt(untilMs) - 1; index >= 0; index--) {
+      const entry = entries[index];
+      if (entry === undefined || isHeartbeat(entry.record.event)) continue;
+      if (!this.#unseen.has(entry.record)) break;
+      atMs = entry.atMs - MIN_EVENT_GAP_MS;
+    }
+    this.#playhead.show(atMs);
+    this.#heldMs = this.#playhead.momentMs;
+  }
+}
