@@ -1,8 +1,9 @@
 /** Says by which method a server has caught up, and what it received or rolled back. Every tab can, from the events. Pure. */
 
-import { epochOf } from '../../../core/wire/ids.ts';
+import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { findPrevious } from '../../../events/txns/logRuns.ts';
+import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
 import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
@@ -13,7 +14,10 @@ export interface CatchUpText {
   readonly method: string;
   /** What became of the writes. Empty if only sessions were concerned. */
   readonly effect: string;
-  /** A rollback, or a catch-up that this tab has staged, matters more than who leads. */
+  /**
+   * The rollback of a known write, or a catch-up that this tab has staged, matters more than who leads. A transaction whose
+   * events this tab has missed is usually a session's.
+   */
   readonly isMainNews: boolean;
   readonly why: string;
 }
@@ -40,9 +44,11 @@ export function describeCatchUp(
   const method = methodOf(sync);
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
-  const effect = isRollback(sync)
-    ? describeRollback(sync, snapshot)
-    : describeReceipt(sync, snapshot.labels);
+  const { labels } = snapshot;
+  const dropped = isRollback(sync) ? findDropped(sync, snapshot) : null;
+  const write = dropped === null ? null : labels.findEffect(dropped);
+  const effect = dropped === null ? describeReceipt(sync, labels) : describeRollback(write);
+  const namesWrite = dropped === null ? effect !== '' : write !== null;
   const hasDiverged = method === 'SNAP' && isRollback(sync);
   return {
     sid,
@@ -50,7 +56,7 @@ export function describeCatchUp(
       ? `Server ${sid} caught up by ${method}, and not by ${wanted}.`
       : `Server ${sid} caught up by ${method}.`,
     effect: isOther && hasDiverged ? `${nameDivergence(sync, snapshot)} ${effect}` : effect,
-    isMainNews: wanted !== null || (isRollback(sync) && effect !== ''),
+    isMainNews: wanted !== null || (isRollback(sync) && namesWrite),
     why: hasDiverged
       ? `${nameDivergence(sync, snapshot)} The two logs then differed across two epochs. TRUNC cannot cross an epoch, so the leader sent a copy of its whole tree (SNAP).`
       : 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF), has it drop those that were never committed (TRUNC), or sends a snapshot (SNAP). Only then may the server answer clients.',
@@ -72,13 +78,16 @@ function describeReceipt(
     : `It received the writes that it had missed, up to ${nameWrite(last)}.`;
 }
 
-function describeRollback(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot): string {
+/** The last transaction that the learner has dropped, apart from those known to be a session's. */
+function findDropped(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot): Zxid | null {
   const removed = txnLogs.logs.get(Number(sync.learner))?.removed ?? [];
   // A leader that is cut off also logs the expiry of sessions, after the user's write.
-  let zxid: SyncChosen['learnerZxid'] | null = sync.learnerZxid;
+  let zxid: Zxid | null = sync.learnerZxid;
   while (zxid !== null && labels.find(zxid)?.session) zxid = findPrevious(removed, zxid);
-  if (zxid === null) return describeReceipt(sync, labels);
-  const write = labels.findEffect(zxid);
+  return zxid;
+}
+
+function describeRollback(write: TxnEffect | null): string {
   return write === null
     ? 'It rolled back a transaction that was never committed.'
     : `It rolled back ${nameWrite(write)}, which was never committed.`;

@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { chooseLearner, METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
 import type { SyncMethod } from '../../../../src/events/state/serverFacts.ts';
+import { TxnLabels } from '../../../../src/events/txns/txnLabels.ts';
+import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { sampleSize } from '../../seed.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
@@ -143,6 +145,17 @@ test.each([
   await room.stall(2, lateMs);
   await finish();
   expect(room.page(1).read().headline).toContain(result);
+});
+
+test('a tab that missed what was rolled back still names the leader, since it may have been only a session', async () => {
+  const room = await openRoom({ isSlow: false });
+  await start(room, 1, 'TRUNC')();
+  const { snapshot, caption } = room.page(3).read();
+  expect(caption.title).toBe('Server 2 caught up by TRUNC.');
+  expect(chooseHeadline({ ...snapshot, labels: new TxnLabels() })).toMatchObject({
+    title: 'Server 3 is the leader.',
+    detail: 'Server 2 caught up by TRUNC. It rolled back a transaction that was never committed.',
+  });
 });
 
 test('a dropped write is the headline until the next news', async () => {
