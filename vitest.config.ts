@@ -31,6 +31,7 @@ const SKIPPED_UNIT_FILES = findSkipped('test/unit');
 const FIRST_FILES = [
   'unit/faults/contract/room.slow',
   'unit/ui/truth/randomUser.slow',
+  'unit/ui/truth/randomUserFiveVoters.slow',
   'unit/room/course.slow',
   'unit/room/membership/seats/seatReuse.slow',
   'unit/platform/sim/runs.slow',

@@ -15,12 +15,21 @@ const POLL_MS = 250;
 /** No link is given up for a page that is busy for this long. */
 export const MAX_HARMLESS_STALL_MS = 1_300;
 
+/** The holds that any tab knows of, and those that their own server knows of. Listing faults is slow, so each sample does it once. */
+function readHolds({ room }: WatchedRoom) {
+  const [known, inForce] = [new Set<string>(), new Set<string>()];
+  for (const { member } of room.tabs) {
+    for (const { server, part, state } of member?.control.faults ?? []) {
+      if (state !== 'held') continue;
+      known.add(`${server} ${part}`);
+      if (server === member?.sid) inForce.add(`${server} ${part}`);
+    }
+  }
+  return { known, inForce };
+}
+
 /** Read from the servers' memory and the network, without the product's rules. */
-function readTruth(
-  room: WatchedRoom,
-  unheard: readonly number[] = [],
-  ordered: readonly string[] = [],
-) {
+function readTruth(room: WatchedRoom, holds: ReadonlySet<string>, unheard: readonly number[] = []) {
   const tabs = room.room.tabs.filter(({ member }) => member !== null);
   const servers = new Map(
     tabs.map((tab) => {
@@ -46,15 +55,6 @@ function readTruth(
       (browsers.every((each) => each?.connection === 'online') && !isLinkBroken(one, other))
     );
   };
-  // Listing a tab's faults is slow, and the search for groups below asks about each link many times.
-  const holds = new Set([
-    ...ordered,
-    ...[...servers].flatMap(([sid, { tab }]) =>
-      tab.seated.control.faults.flatMap(({ server, part, state }) =>
-        server === sid && state === 'held' ? `${sid} ${part}` : [],
-      ),
-    ),
-  ]);
   const isHeld = (from: number, to: number) => holds.has(`${to} from ${from}`);
   const reaches = (one: number, other: number) =>
     isOnline(one, other) && !isHeld(one, other) && !isHeld(other, one);
@@ -229,17 +229,15 @@ export class FrameChecker {
   }
 
   /** These may not have reached their servers yet. If a Heal follows at once, two of them are never in force together. */
-  #listNewHolds(nowMs: number): readonly string[] {
-    const holds = this.#room.room.tabs
-      .flatMap(({ member }) => member?.control.faults ?? [])
-      .flatMap(({ server, part, state }) => (state === 'held' ? `${server} ${part}` : []));
+  #listNewHolds(holds: readonly string[], nowMs: number): readonly string[] {
     this.#holdsMs = new Map(holds.map((hold) => [hold, this.#holdsMs.get(hold) ?? nowMs]));
     return [...this.#holdsMs].flatMap(([hold, atMs]) => (nowMs - atMs < MAX_LEAD_MS ? hold : []));
   }
 
   /** Returns what has been true at any time around the screen that is checked now. */
   #sample(): readonly Truth[] {
-    const now = readTruth(this.#room);
+    const { known, inForce } = readHolds(this.#room);
+    const now = readTruth(this.#room, inForce);
     // After a longer stall, a tab may count as present or as lost, until its links are back.
     const unheard = [...this.#room.stalls]
       .filter(
@@ -247,11 +245,11 @@ export class FrameChecker {
           durationMs > MAX_HARMLESS_STALL_MS && now.atMs < untilMs + RELINK_MS,
       )
       .map(([sid]) => sid);
-    const ordered = this.#listNewHolds(now.atMs);
+    const ordered = this.#listNewHolds([...known], now.atMs);
     const truths = [
       ...this.#truths,
-      ...(ordered.length > 0 ? [readTruth(this.#room, [], ordered)] : []),
-      ...(unheard.length > 0 ? [readTruth(this.#room, unheard)] : []),
+      ...(ordered.length > 0 ? [readTruth(this.#room, new Set([...inForce, ...ordered]))] : []),
+      ...(unheard.length > 0 ? [readTruth(this.#room, inForce, unheard)] : []),
       now,
     ];
     this.#truths = truths.filter(

@@ -1,0 +1,199 @@
+/** A user who does random things to a room, while every screen is checked. Each room size has a test file, so that they run side by side. */
+
+import { expect } from 'vitest';
+import { findHalt } from '../../../../src/events/state/recordedFaults.ts';
+import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
+import { METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
+import { sampleSize, TEST_SEED } from '../../seed.ts';
+import { findUntruths } from './findUntruths.ts';
+import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
+import { recordAlarms } from './stories.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+const SEED_COUNT = sampleSize(4, 80);
+/**
+ * 14: a report comes before its leader's older events. 30: signalling overtakes a keep-alive to a frozen tab. 8: five voters.
+ * 30122075: a server lost power before the viewer joined. 30122090 and 30122093: two observers lose their leader.
+ * 993890814: a server hears no majority. 993890830: a former voter has no link to an observer. 993890879: a server joins beside an old leader.
+ * 5150007: a tab that gets its power back must not wait for a server that has closed.
+ */
+const KEPT_SEEDS = [
+  8, 14, 30, 30122075, 30122090, 30122093, 993890814, 993890830, 993890879, 5150007,
+];
+/**
+ * These were found with the presenter's actions. 915901718 and 915901730: the viewer has missed the sending of a message.
+ * 915901728 and 915901754: a guest's links fail after its network is back. 915901751: a wiped server's tab is closed.
+ */
+const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754];
+const STEP_COUNT = 8;
+
+/** Does one thing that a tab's menus or the browser offer. */
+async function act(room: WatchedRoom, random: SimRandom): Promise<unknown> {
+  const open = [...room.pages.keys()];
+  const sid = random.chance(0.3) ? (room.leader?.sid ?? random.pick(open)) : random.pick(open);
+  const others = open.filter((each) => each !== sid);
+  const options = { getsPast: random.chance(0.5) };
+  if (room.closed.length > 0 && (others.length === 0 || random.chance(0.3)))
+    return room.open(random.pick(room.closed), options);
+  if (random.chance(0.3)) {
+    room.close(sid);
+    return random.chance(0.6) ? room.open(sid, options) : null;
+  }
+  if (random.chance(0.1)) return room.dropGuests(random.pick([1_000, 4_000, 15_000]));
+  const other = random.pick(others);
+  const [session] = room.peer(sid)?.db.sessionsWithTimeouts.keys() ?? [];
+  const line = random.pick([
+    ...['crash', 'freeze', 'freeze', 'stop', 'powerOff', 'wipe', 'start', 'thaw'].map(
+      (verb) => `${verb} ${sid}`,
+    ),
+    `partition ${sid} | ${others.join(' ')}`,
+    `partition ${sid} | ${others.join(' ')}`,
+    `hold ${sid} > ${other}`,
+    `hold ${sid} ${other}`,
+    `slow ${sid} ${other} ${random.pick([20, 300])}`,
+    ...Array.from({ length: 3 }, () => `${room.isVoter(sid) ? 'demote' : 'promote'} ${sid}`),
+    `break ${sid} ${other}`,
+    `disk ${sid} slow`,
+    `disk ${sid} full`,
+    `clock ${sid} +3600000`,
+    ...(session === undefined
+      ? []
+      : ['expire', 'cut'].map((verb) => `${verb} 0x${session.toString(16)}`)),
+    'heal',
+  ]);
+  return room.fault(random.pick(open), line);
+}
+
+/** Stages a catch-up, which somebody may heal at any step. */
+async function catchUp(room: WatchedRoom, random: SimRandom): Promise<void> {
+  const open = [...room.pages.keys()];
+  const finish = room.startCatchUp(random.pick(open), random.pick(METHODS));
+  if (finish === null) return;
+  if (random.chance(0.6)) {
+    await room.room.run(random.integer(0, 16_000));
+    await room.fault(random.pick(open), 'heal');
+  }
+  expect(await finish(), room.steps.join(', ')).not.toHaveProperty('failure');
+}
+
+/** In a healthy room, a short stall must go unnoticed. */
+async function stall(room: WatchedRoom, random: SimRandom): Promise<void> {
+  const durationMs = random.pick([600, MAX_HARMLESS_STALL_MS, MAX_HARMLESS_STALL_MS, 2_500, 6_000]);
+  const isHealthy = [...room.pages.values()].every(
+    ({ tab, screen: { snapshot } }) =>
+      tab.isServing &&
+      snapshot.room.faults.length === 0 &&
+      snapshot.servers.every(({ condition }) => condition !== 'unreachable'),
+  );
+  const readEpoch = () => room.peer(room.leader?.sid ?? 0)?.status().epoch;
+  const [epoch, readAlarms] = [readEpoch(), recordAlarms(room)];
+  await room.room.run(random.integer(0, 500));
+  await room.stall(random.pick([...room.pages.keys()]), durationMs);
+  await room.room.run(3_000);
+  const alarms = readAlarms();
+  if (isHealthy && durationMs <= MAX_HARMLESS_STALL_MS)
+    expect([alarms, readEpoch()], room.steps.join(', ')).toEqual([[], epoch]);
+}
+
+/** Does what that tab advises. Returns whether the advice promised a quorum. */
+async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean> {
+  const { snapshot, headline } = room.page(viewer).read();
+  const own = snapshot.room.health;
+  const health = own.kind === 'stopped' ? own.quorum : own;
+  const order = async (line: string) => expect(await room.fault(viewer, line), headline).toBeNull();
+  room.steps.push(`tab ${viewer} says "${headline}"`);
+  if (health?.kind === 'electing' && (health.isSplit || health.isObstructed)) {
+    await order('heal');
+    return true;
+  }
+  if (health?.kind === 'lostData') {
+    const isOpen = (sid: bigint) => room.pages.has(Number(sid));
+    expect(health.sids.filter(isOpen), room.steps.join(', ')).toEqual([]);
+  }
+  if (health?.kind !== 'lostQuorum') return false;
+  const { remedy, missingCount } = health;
+  const free = snapshot.servers
+    .filter(
+      ({ sid, kind, disk }) =>
+        kind === 'participant' && disk === 'here' && room.closed.includes(Number(sid)),
+    )
+    .map(({ sid }) => sid);
+  switch (remedy.kind) {
+    case 'heal':
+      await order('heal');
+      return remedy.isEnough;
+    case 'openTab':
+      for (const sid of remedy.sids ?? free.slice(0, missingCount)) await room.open(Number(sid));
+      return true;
+    case 'endHalt':
+    case 'resume':
+      for (const sid of remedy.sids)
+        await order(
+          `${findHalt(snapshot.picture.faults, Number(sid)) === 'frozen' ? 'thaw' : 'start'} ${sid}`,
+        );
+      return !('tabCount' in remedy);
+    default:
+      throw new Error(`The host of an open room cannot follow "${headline}"`);
+  }
+}
+
+const countVoters = (seed: number) => (seed % 8 === 0 ? 5 : 3);
+
+export const listSeeds = (voterCount: 3 | 5): number[] =>
+  [
+    ...KEPT_SEEDS,
+    ...PRESENTER_SEEDS,
+    ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
+  ].filter((seed) => countVoters(seed) === voterCount);
+
+export async function checkRandomUser(seed: number): Promise<void> {
+  const random = new SimRandom(seed, 'user');
+  const voterCount = countVoters(seed);
+  const room = new WatchedRoom(seed, voterCount);
+  Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
+  const tabCount = voterCount + random.pick([0, 0, 1, 2]);
+  for (let sid = 1; sid <= tabCount; sid++)
+    await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
+  const check = async () => {
+    await room.settle();
+    expect(
+      [
+        ...room.frames.untruths.values(),
+        ...[...room.pages.keys()].flatMap((sid) => findUntruths(room, sid)),
+      ],
+      room.steps.join(', '),
+    ).toEqual([]);
+  };
+  await room.settle();
+  await room.write(1, 'first');
+  expect(await room.room.until(() => room.writes.length === 1, 3_000)).toBe(true);
+  // The kept seeds were found at full speed.
+  if (seed % 4 === 2 && !KEPT_SEEDS.includes(seed))
+    void room.page(1).tab.seated.control.setSlowMotion(true);
+  // Its own random source keeps the steps of the kept seeds.
+  const presenter = new SimRandom(seed, 'presenter');
+  const present = async (chance: number) => {
+    for (const action of KEPT_SEEDS.includes(seed) ? [] : [stall, catchUp]) {
+      if (room.pages.size === 0 || !presenter.chance(chance)) continue;
+      await action(room, presenter);
+      await check();
+    }
+  };
+  await present(0.8);
+  for (let step = 0; step < STEP_COUNT; step++) {
+    await act(room, random);
+    await room.write(room.leader?.sid ?? random.pick([...room.pages.keys()]), `w${step}`);
+    if (random.chance(0.25)) continue;
+    await check();
+    await present(0.15);
+    if (room.leader !== undefined || random.chance(0.4)) continue;
+    if (await followAdvice(room, random.pick([...room.pages.keys()])))
+      expect(
+        await room.room.until(() => room.leader !== undefined, 60_000),
+        room.steps.join(', '),
+      ).toBe(true);
+    await check();
+  }
+  await check();
+  expect(room.frames.frameCount).toBeGreaterThan(1_000);
+}

@@ -1,0 +1,7 @@
+import { test } from 'vitest';
+import { checkRandomUser, listSeeds } from './randomUser.ts';
+
+test.each(listSeeds(5))(
+  'with five voters, every screen of every tab is true, and its advice restores the quorum (seed %i)',
+  checkRandomUser,
+);
