@@ -173,6 +173,14 @@ test('the second click of a double click does not carry out the next suggestion'
   expect([follow.mock.calls, fault.mock.calls]).toEqual([[], [['crash 1', 10_000]]]);
 });
 
+test('a click leaves no focus on the suggestion, so that Space can pause', async () => {
+  const { state } = await openPanel();
+  const follow = vi.spyOn(state, 'follow').mockResolvedValue();
+  await page.getByTestId('suggestion').click();
+  expect(follow).toHaveBeenCalledOnce();
+  expect(page.getByTestId('suggestion').element()).not.toHaveFocus();
+});
+
 test('a suggestion that another tab has just brought up cannot be pressed at once', async () => {
   const { live } = await openPanel();
   const button = page.getByTestId('suggestion');
