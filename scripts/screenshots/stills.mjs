@@ -45,6 +45,10 @@ async function stepUntil(page, key, locator) {
 
 const message = (page, kind) => page.locator(`[data-testid=message][data-kind=${kind}]`);
 
+/** A past tree draws an arrow on each row until it has asked which have children. */
+const waitForLeaves = (page) =>
+  page.getByTestId('past-tree').locator('[aria-selected=true]:not([aria-expanded])').waitFor();
+
 async function showLab(page) {
   await page.goto(`/lab#run=${deflateRawSync(LAB_RUN).toString('base64url')}`);
   await page.getByTestId('tab-script').click();
@@ -89,6 +93,7 @@ export async function capturePages(context) {
   await page.getByTestId('sample-directory').click();
   await page.getByTestId('txn').filter({ hasText: 'setData' }).last().click();
   await page.getByTestId('txn-detail').waitFor();
+  await waitForLeaves(page);
   await save(page, 'inspector');
 }
 
@@ -146,10 +151,13 @@ export async function captureRoom(context) {
   await page.getByTestId('member').filter({ hasText: 'in sync' }).nth(1).waitFor();
   await page.getByTestId('log-cell').filter({ hasText: 'set' }).nth(2).waitFor();
   await page.getByRole('treeitem', { name: 'hello' }).waitFor();
+  // The animation of the writes ends later than the writes.
+  await page.getByTestId('message').filter({ hasText: /\w/ }).first().waitFor({ state: 'hidden' });
   await save(page, 'room');
 
   await page.getByTestId('znode-history').click();
   await page.getByTestId('znode-change').first().waitFor();
+  await waitForLeaves(page);
   await save(page, 'history');
 }
 
