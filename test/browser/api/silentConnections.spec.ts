@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { expect, freeze, test, thaw } from '../../../src/testing/playwright/fixtures.ts';
 import { withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer } from '../harness/restartableServer.ts';
+import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
 import { newLink, openTab, serving } from '../../../src/testing/playwright/tabs.ts';
 import { built } from '../harness/built.ts';
 
@@ -131,8 +131,10 @@ test('a room with a tab of release 1.4.0 refuses to hold a client', async ({ bro
   const current = await openTab(await browser.newContext(), url);
   await serving(current);
   await withReleasedApp(async (released) => {
+    const reconnected = waitForReconnection(current);
     await server.stop();
     await server.start(released);
+    await reconnected;
     const older = await openTab(await browser.newContext(), url);
     await serving(older);
     const hold = () =>

@@ -1,5 +1,6 @@
 /** A room server that a test can stop and restart at the same address. */
 
+import type { Page } from '@playwright/test';
 import { type RoomServer, startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { built } from './built.ts';
 
@@ -31,3 +32,12 @@ export async function startRestartableServer(appFolder = built('app')): Promise<
     },
   };
 }
+
+/** Call before the restart. Until the page is back, a tab of another browser finds the room empty, and starts it again. */
+export const waitForReconnection = (page: Page) =>
+  page.waitForEvent('websocket', (socket) =>
+    socket.waitForEvent('framereceived').then(
+      () => true,
+      () => false,
+    ),
+  );

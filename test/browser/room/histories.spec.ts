@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { read, write } from '../harness/ensemble.ts';
 import { withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer } from '../harness/restartableServer.ts';
+import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
 import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { showMoreOptions } from '../harness/invite.ts';
@@ -97,12 +97,7 @@ for (const [release, starter] of [
         await deploy(folders[0]);
         const first = await openTab(await browser.newContext(), url);
         await seated(first);
-        const reconnected = first.waitForEvent('websocket', (socket) =>
-          socket.waitForEvent('framereceived').then(
-            () => true,
-            () => false,
-          ),
-        );
+        const reconnected = waitForReconnection(first);
         await deploy(folders[1]);
         await reconnected;
         const second = await openTab(await browser.newContext(), url);
