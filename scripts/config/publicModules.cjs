@@ -327,7 +327,13 @@ const PUBLIC_MODULES = {
     'mark',
     'markTable',
   ],
-  'lab/data': ['importData', 'importedEnsemble', 'runFile', 'truncateDataDirectory'],
+  'lab/data': [
+    'copyRunningServers',
+    'importData',
+    'importedEnsemble',
+    'runFile',
+    'truncateDataDirectory',
+  ],
   'lab/lessons': [
     'course',
     'lesson',

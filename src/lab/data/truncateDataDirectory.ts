@@ -76,12 +76,19 @@ export function lastZxid(files: readonly NamedBytes[]): Zxid {
 }
 
 /**
- * Returns the highest zxid that a majority of the directories contain. Later transactions exist only in the directories
- * that were copied last.
+ * Returns the highest zxid that a majority of the voters may have logged. Later transactions exist only in the directories
+ * that were copied last. A voter whose directory is missing or empty may have acknowledged any of them.
  */
-export function majorityZxid(directories: readonly (readonly NamedBytes[])[]): Zxid {
-  const ends = directories.map(lastZxid).sort((a, b) => (a > b ? -1 : a < b ? 1 : 0));
-  return ends[Math.floor(ends.length / 2)] ?? asZxid(0n);
+export function majorityZxid(
+  directories: readonly (readonly NamedBytes[])[],
+  voterCount: number,
+): Zxid {
+  const ends = directories
+    .map(lastZxid)
+    .filter((end) => end > 0n)
+    .sort((a, b) => (a > b ? -1 : a < b ? 1 : 0));
+  const unknownCount = Math.max(0, voterCount - ends.length);
+  return ends[Math.max(0, Math.floor(voterCount / 2) - unknownCount)] ?? asZxid(0n);
 }
 
 /**

@@ -70,7 +70,10 @@ export class InspectWorker {
   copyForLab(): LabFile | null {
     checkDataSize(this.#sets.map((set) => toFileEntries(selectStartupFiles(set))));
     const { servers, participantCount } = identifyEnsemble(this.#sets);
-    const until = majorityZxid(servers.map(({ files }) => files));
+    const until = majorityZxid(
+      servers.map(({ files }) => files),
+      participantCount,
+    );
     return toLabFile(importData(servers, participantCount, until));
   }
 

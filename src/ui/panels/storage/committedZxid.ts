@@ -1,4 +1,4 @@
-/** Finds the zxid up to which a room's data is copied for the lab. Pure. */
+/** Finds the zxid that a copy of a room's data for the lab must at least reach. Pure. */
 
 import { MAX_ZXID } from '../../../lab/data/truncateDataDirectory.ts';
 import type { Member } from '../../../room/membership/admin.ts';

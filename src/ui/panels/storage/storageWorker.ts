@@ -24,9 +24,7 @@ import {
 } from '../../../inspect/data/restorePlan.ts';
 import { unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
 import { zip } from '../../../inspect/data/zipArchive.ts';
-import { listNeededFiles } from '../../../lab/data/truncateDataDirectory.ts';
-import { checkDataSize, type ServerFiles, importData } from '../../../lab/data/importData.ts';
-import type { FileEntry } from '../../../core/ports/disk.ts';
+import { copyRunningServers, type RunningDirectory } from '../../../lab/data/copyRunningServers.ts';
 import { type Epoch, epoch, type Zxid } from '../../../core/wire/ids.ts';
 import { type LabFile, toLabFile } from './labFile.ts';
 import { inflateNatively } from './inflateNatively.ts';
@@ -56,33 +54,21 @@ export class StorageWorker {
     return new Blob([...pieces], { type: 'application/zip' });
   }
 
-  /**
-   * Copies these servers' directories for the lab, up to the zxid `until`. Returns null if a server no longer has the
-   * files for that zxid.
-   * @throws Error with a message for the user if the data is too large
-   */
+  /** See {@link copyRunningServers}. */
   async copyForLab(
     databases: readonly { readonly sid: number; readonly databaseName: string }[],
     participantCount: number,
-    until: Zxid,
+    reported: Zxid,
   ): Promise<LabFile | null> {
-    const wanted: { directory: StoredDirectory; sid: number; names: readonly string[] }[] = [];
-    const listings: (readonly FileEntry[])[] = [];
-    for (const { sid, databaseName } of databases) {
+    const directories = databases.map(({ sid, databaseName }): RunningDirectory => {
       const directory = new StoredDirectory(databaseName);
-      const { files } = await directory.list();
-      const names = listNeededFiles(files, until);
-      if (names === null) return null;
-      wanted.push({ directory, sid, names });
-      listings.push(files);
-    }
-    checkDataSize(listings, until);
-    const servers: ServerFiles[] = [];
-    for (const { directory, sid, names } of wanted) {
-      const files = await directory.read(undefined, (name) => names.includes(name));
-      servers.push({ sid, files });
-    }
-    return toLabFile(importData(servers, participantCount, until));
+      return {
+        sid,
+        list: async () => (await directory.list()).files,
+        read: (names) => directory.read(undefined, (name) => names.includes(name)),
+      };
+    });
+    return toLabFile(await copyRunningServers(directories, participantCount, reported));
   }
 
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */

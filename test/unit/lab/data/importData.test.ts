@@ -6,7 +6,9 @@ import {
   lastZxid,
   majorityZxid,
   MAX_ZXID,
+  toFileEntries,
 } from '../../../../src/lab/data/truncateDataDirectory.ts';
+import { copyRunningServers } from '../../../../src/lab/data/copyRunningServers.ts';
 import { readRunFile } from '../../../../src/lab/data/runFile.ts';
 import { type ServerFiles, importData } from '../../../../src/lab/data/importData.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
@@ -86,7 +88,35 @@ describe('copies of a running ensemble’s data', () => {
 
   test('end at the last transaction that a majority has, if no server knows what was committed', () => {
     const ends = servers.map(({ files }) => lastZxid(files));
-    expect(majorityZxid(servers.map(({ files }) => files))).toBe(ends[1]);
+    expect(
+      majorityZxid(
+        servers.map(({ files }) => files),
+        3,
+      ),
+    ).toBe(ends[1]);
+  });
+
+  test('keep what one server and a missing or wiped one may have committed', () => {
+    const [behind = [], ahead = []] = servers.map(({ files }) => files);
+    expect(lastZxid(behind)).toBeLessThan(lastZxid(ahead));
+    expect(majorityZxid([behind, ahead], 3)).toBe(lastZxid(ahead));
+    expect(majorityZxid([behind, ahead, []], 3)).toBe(lastZxid(ahead));
+    expect(majorityZxid([behind, ahead], 5)).toBe(lastZxid(ahead));
+  });
+
+  test('contain the writes that a majority has saved since the servers last reported', async () => {
+    const directories = servers.map(({ sid: server, files }) => ({
+      sid: server,
+      list: async () => toFileEntries(files),
+      read: async (names: readonly string[]) => files.filter(({ path }) => names.includes(path)),
+    }));
+    const copyEnds = async (reported: Zxid) => {
+      const run = runOf((await copyRunningServers(directories, 3, reported))?.pieces ?? []);
+      return [1, 2, 3].map((server) => endOf(run, server));
+    };
+    const [first, second, third] = servers.map(({ files }) => lastZxid(files));
+    expect(await copyEnds(committed)).toEqual([first, second, second]);
+    expect(await copyEnds(third ?? committed)).toEqual([first, second, third]);
   });
 
   test('cannot be used if a snapshot is newer than the chosen transaction', () => {
