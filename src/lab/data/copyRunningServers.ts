@@ -1,4 +1,4 @@
-/** Copies the data directories of running servers for the lab, with every write that was acknowledged before the copy began. */
+/** Copies the data directories of running servers for the lab, without cutting off an acknowledged write that they had saved when the copy began. */
 
 import type { FileEntry } from '../../core/ports/disk.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
