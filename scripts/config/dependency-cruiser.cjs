@@ -62,6 +62,17 @@ const LAYERS = {
     'demo',
     'catchUp',
   ],
+  'src/ui/panels/data': [
+    'subtree',
+    'importing',
+    'marks',
+    'tree',
+    'state',
+    'search',
+    'notices',
+    'editor',
+    'dialogs',
+  ],
   'src/ui/pages': [
     'lab',
     'learn',

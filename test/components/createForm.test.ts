@@ -7,7 +7,7 @@ import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { DEMO_MARK } from '../../src/room/demo/layout.ts';
 import { ignoreComposingKeys } from '../../src/ui/base/util/composing.ts';
-import { SMALL_TREE_COUNT } from '../../src/ui/panels/data/newZnodes.ts';
+import { SMALL_TREE_COUNT } from '../../src/ui/panels/data/tree/newZnodes.ts';
 import { field, path, showTree, znode } from './harness/shownTree.ts';
 
 const dialog = page.getByRole('dialog');

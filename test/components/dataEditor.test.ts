@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import DataEditor from '../../src/ui/panels/data/DataEditor.svelte';
-import type { SelectedZnode } from '../../src/ui/panels/data/treeState.svelte.ts';
+import DataEditor from '../../src/ui/panels/data/editor/DataEditor.svelte';
+import type { SelectedZnode } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { zxid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
 

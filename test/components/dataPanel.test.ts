@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import { Creation } from '../../src/ui/panels/data/creation.svelte.ts';
-import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
+import { Creation } from '../../src/ui/panels/data/state/creation.svelte.ts';
+import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';

@@ -2,8 +2,8 @@
 
 import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import DeleteDialog from '../../src/ui/panels/data/DeleteDialog.svelte';
-import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
+import DeleteDialog from '../../src/ui/panels/data/dialogs/DeleteDialog.svelte';
+import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { Perms } from '../../src/core/wire/dataRecords.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';

@@ -1,7 +1,7 @@
 /** A dry run does exactly what its preview shows, and its preview is dropped when the input changes. */
 
 import { expect, test } from 'vitest';
-import { DryRun } from '../../src/ui/panels/data/dryRun.svelte.ts';
+import { DryRun } from '../../src/ui/panels/data/dialogs/dryRun.svelte.ts';
 
 test('a dry run does exactly what its preview listed, and nothing without a preview', async () => {
   const dry = new DryRun<readonly string[]>();

@@ -5,8 +5,8 @@
 
 import { expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import ImportDialog from '../../src/ui/panels/data/ImportDialog.svelte';
-import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
+import ImportDialog from '../../src/ui/panels/data/dialogs/ImportDialog.svelte';
+import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';

@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { Op } from '../../src/client/zooKeeper.ts';
-import { TreeState } from '../../src/ui/panels/data/treeState.svelte.ts';
+import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
 
 const MANY = Array.from({ length: 300_000 }, (_, at) => `n-${(at * 104_729) % 300_000}`);

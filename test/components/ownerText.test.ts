@@ -6,7 +6,7 @@ import { page } from 'vitest/browser';
 import type { Member } from '../../src/room/membership/admin.ts';
 import type { HolderReply } from '../../src/ui/state/roomSessions.ts';
 import type { Holder } from '../../src/ui/state/sessionHolders.ts';
-import OwnerText from '../../src/ui/panels/data/OwnerText.svelte';
+import OwnerText from '../../src/ui/panels/data/editor/OwnerText.svelte';
 import { sessionId, sid } from '../../src/core/wire/ids.ts';
 import { SessionOwners } from '../../src/ui/state/sessionOwners.ts';
 import { show } from './harness/shown.svelte.ts';

@@ -4,12 +4,12 @@
  */
 
 import { expect, test } from 'vitest';
-import { readSubtreeFile } from '../../src/ui/panels/data/readSubtreeFile.ts';
+import { readSubtreeFile } from '../../src/ui/panels/data/importing/readSubtreeFile.ts';
 import {
   formatSubtree,
   type Subtree,
   type SubtreeZnode,
-} from '../../src/ui/panels/data/subtreeFile.ts';
+} from '../../src/ui/panels/data/subtree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
 

@@ -26,7 +26,7 @@
   import StorageTab from '../../panels/storage/StorageTab.svelte';
   import TimelineBar from '../../views/timeline/TimelineBar.svelte';
   import DataPanel from '../../panels/data/DataPanel.svelte';
-  import { readRoomMarks } from '../../panels/data/roomMarks.ts';
+  import { readRoomMarks } from '../../panels/data/marks/roomMarks.ts';
   import { isUserBusy } from '../../base/util/isUserBusy.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';

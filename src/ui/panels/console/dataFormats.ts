@@ -1,7 +1,7 @@
 /** The data formats of zkCli's `get -b`, `get -x` and `set -b`. */
 
 import { decodeUtf8, encodeUtf8 } from '../../../core/wire/utf8.ts';
-import { base64Of, bytesOfBase64 } from '../data/subtreeFile.ts';
+import { base64Of, bytesOfBase64 } from '../data/subtree/subtreeFile.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 
 const ROW_BYTES = 16;

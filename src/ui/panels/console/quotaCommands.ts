@@ -15,7 +15,7 @@ import {
 import { ErrorCode } from '../../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../../core/wire/utf8.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
-import { listSubtree } from '../data/subtree.ts';
+import { listSubtree } from '../data/subtree/subtree.ts';
 import { validatePath, type CommandContext, command, javaNumber, nullOn } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 

@@ -7,7 +7,7 @@ import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
 import { keeperError } from '../../../core/wire/errorMeanings.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../../base/scheduling/longWork.ts';
-import { deletePaths, listSubtree } from '../data/subtree.ts';
+import { deletePaths, listSubtree } from '../data/subtree/subtree.ts';
 import { isNoNode } from '../../views/znodes/problemText.ts';
 import { sortedInSlices } from '../../views/znodes/znodeNames.ts';
 import { aclOf, command, type CommandContext, pathOf, versionOf } from './command.ts';

@@ -22,21 +22,21 @@
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import TreeList from '../../views/znodes/TreeList.svelte';
-  import AclDialog from './AclDialog.svelte';
-  import CompareDialog from './CompareDialog.svelte';
-  import CreateForm from './CreateForm.svelte';
-  import type { Creation } from './creation.svelte.ts';
-  import DeletedEphemeralsDialog from './DeletedEphemeralsDialog.svelte';
-  import DeleteDialog from './DeleteDialog.svelte';
-  import ImportDialog from './ImportDialog.svelte';
-  import { NO_MARKS, type RoomMarks } from './roomMarks.ts';
-  import SearchResults from './SearchResults.svelte';
-  import StaleNotice from './StaleNotice.svelte';
-  import TreeNotices from './TreeNotices.svelte';
-  import { TreeState } from './treeState.svelte.ts';
-  import WatchList from './WatchList.svelte';
-  import ZnodePanel from './ZnodePanel.svelte';
-  import { ZnodeSearch } from './znodeSearch.svelte.ts';
+  import AclDialog from './dialogs/AclDialog.svelte';
+  import CompareDialog from './dialogs/CompareDialog.svelte';
+  import CreateForm from './editor/CreateForm.svelte';
+  import type { Creation } from './state/creation.svelte.ts';
+  import DeletedEphemeralsDialog from './dialogs/DeletedEphemeralsDialog.svelte';
+  import DeleteDialog from './dialogs/DeleteDialog.svelte';
+  import ImportDialog from './dialogs/ImportDialog.svelte';
+  import { NO_MARKS, type RoomMarks } from './marks/roomMarks.ts';
+  import SearchResults from './search/SearchResults.svelte';
+  import StaleNotice from './notices/StaleNotice.svelte';
+  import TreeNotices from './notices/TreeNotices.svelte';
+  import { TreeState } from './state/treeState.svelte.ts';
+  import WatchList from './notices/WatchList.svelte';
+  import ZnodePanel from './editor/ZnodePanel.svelte';
+  import { ZnodeSearch } from './search/znodeSearch.svelte.ts';
 
   interface Props {
     server: Pick<TabServer, 'onChange'>;

@@ -6,10 +6,13 @@
 import { expect, test } from 'vitest';
 import { gzipSync } from 'node:zlib';
 import { fileText } from '../../../../../src/ui/base/util/fileText.ts';
-import { planImport } from '../../../../../src/ui/panels/data/importPlan.ts';
-import { parseImport } from '../../../../../src/ui/panels/data/importFormats.ts';
+import { planImport } from '../../../../../src/ui/panels/data/importing/importPlan.ts';
+import { parseImport } from '../../../../../src/ui/panels/data/importing/importFormats.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
-import { formatSubtree, type Subtree } from '../../../../../src/ui/panels/data/subtreeFile.ts';
+import {
+  formatSubtree,
+  type Subtree,
+} from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE, Perms } from '../../../../../src/core/wire/dataRecords.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

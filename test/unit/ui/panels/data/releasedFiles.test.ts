@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseRoomLink } from '../../../../../src/room/membership/invites/roomLink.ts';
-import { parseSubtree } from '../../../../../src/ui/panels/data/subtreeFile.ts';
+import { parseSubtree } from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
 
 interface KeptNode {
   readonly path: string;

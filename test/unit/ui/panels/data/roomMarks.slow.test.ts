@@ -8,8 +8,8 @@ import {
   describeLag,
   describeReplicas,
   listReplicas,
-} from '../../../../../src/ui/panels/data/replicas.ts';
-import { readRoomMarks } from '../../../../../src/ui/panels/data/roomMarks.ts';
+} from '../../../../../src/ui/panels/data/marks/replicas.ts';
+import { readRoomMarks } from '../../../../../src/ui/panels/data/marks/roomMarks.ts';
 import { SessionOwners } from '../../../../../src/ui/state/sessionOwners.ts';
 import { openRoom } from '../../truth/stories.ts';
 import type { WatchedRoom } from '../../truth/watchedRoom.ts';

@@ -6,7 +6,7 @@ import {
   type ServerCopy,
   readCopy,
   isBehind,
-} from '../../../../../src/ui/panels/data/serverCopies.ts';
+} from '../../../../../src/ui/panels/data/dialogs/serverCopies.ts';
 
 const DATA = new TextEncoder().encode('42');
 

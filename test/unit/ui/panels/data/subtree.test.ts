@@ -5,17 +5,20 @@ import { Op, ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../../../src/core/wire/dataRecords.ts';
 import { SimEnsemble } from '../../../../../src/platform/sim/ensemble.ts';
 import { type LongWork, unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
-import { applyImport } from '../../../../../src/ui/panels/data/applyImport.ts';
-import { readDestination } from '../../../../../src/ui/panels/data/importDestination.ts';
-import { parseImport } from '../../../../../src/ui/panels/data/importFormats.ts';
+import { applyImport } from '../../../../../src/ui/panels/data/importing/applyImport.ts';
+import { readDestination } from '../../../../../src/ui/panels/data/importing/importDestination.ts';
+import { parseImport } from '../../../../../src/ui/panels/data/importing/importFormats.ts';
 import {
   type ImportMode,
   type ImportPlan,
   planImport,
-} from '../../../../../src/ui/panels/data/importPlan.ts';
-import { deleteSubtree, readSubtree } from '../../../../../src/ui/panels/data/subtree.ts';
-import { formatSubtree, type Subtree } from '../../../../../src/ui/panels/data/subtreeFile.ts';
-import { findUndoLosses, undoOfDeletion } from '../../../../../src/ui/panels/data/undo.ts';
+} from '../../../../../src/ui/panels/data/importing/importPlan.ts';
+import { deleteSubtree, readSubtree } from '../../../../../src/ui/panels/data/subtree/subtree.ts';
+import {
+  formatSubtree,
+  type Subtree,
+} from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
+import { findUndoLosses, undoOfDeletion } from '../../../../../src/ui/panels/data/state/undo.ts';
 import { problemOf } from '../../../../../src/ui/views/znodes/problemText.ts';
 
 const anyone = (perms: number): ACL => ({ perms, id: { scheme: 'world', id: 'anyone' } });

@@ -5,13 +5,13 @@ import {
   type ImportMode,
   type ImportPlan,
   planImport,
-} from '../../../../../src/ui/panels/data/importPlan.ts';
+} from '../../../../../src/ui/panels/data/importing/importPlan.ts';
 import {
   formatSubtree,
   parseSubtree,
   type Subtree,
   type SubtreeZnode,
-} from '../../../../../src/ui/panels/data/subtreeFile.ts';
+} from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../../../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
 

@@ -1,0 +1,324 @@
+<!-- Edits a znode's data as text, JSON, hex or gzipped text. A draft survives changes by other clients, and a look at another znode. -->
+<script module lang="ts">
+  /** An unsaved edit of a znode that is not on screen. */
+  export interface Draft {
+    readonly base: SelectedZnode;
+    readonly view: ContentView;
+    readonly text: string;
+    readonly lastSaved: Save | null;
+  }
+
+  /** What was sent, and what the field held at that moment. */
+  interface Save {
+    readonly bytes: Uint8Array;
+    readonly text: string;
+  }
+</script>
+
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import { onDestroy, type Snippet, untrack } from 'svelte';
+  import Menu from '../../../base/design/Menu.svelte';
+  import {
+    CONTENT_VIEWS,
+    type ContentView,
+    convertContent,
+    problemWith,
+    type Read,
+    readContent,
+    viewFor,
+    writeContent,
+  } from '../../../views/znodes/contentViews.ts';
+  import HexColumns from '../../../views/znodes/HexColumns.svelte';
+  import { sameBytes } from '../subtree/subtreeFile.ts';
+  import type { SelectedZnode } from '../state/treeState.svelte.ts';
+
+  interface Props {
+    znode: SelectedZnode;
+    /** Disables Save. The field stays enabled, since it would lose the focus. */
+    disabled: boolean;
+    mayEdit?: boolean;
+    /** By path. The editor is removed while an unreadable znode is selected. */
+    drafts: Map<string, Draft>;
+    onsave: (data: Uint8Array) => Promise<boolean>;
+    /** Called when a value is shown that needs more than a few lines. */
+    onlongvalue?: () => void;
+    /** Shown below the value. */
+    note?: string | null;
+    heading?: Snippet;
+    /** Buttons beside Save. */
+    actions?: Snippet;
+  }
+
+  const {
+    znode,
+    disabled,
+    mayEdit = true,
+    drafts,
+    onsave,
+    onlongvalue,
+    note = null,
+    heading,
+    actions,
+  }: Props = $props();
+  const uid = $props.id();
+
+  /** Laying out more text blocks the page for seconds, which can cost the tab its peer links and its session. */
+  const MAX_SHOWN_LENGTH = 100_000;
+  /** More than three lines, or enough characters to wrap that often. */
+  const LONG_VALUE = /^(?:.*\n){3}|^[^]{150}/;
+  /** The field takes these from the tree. In a tall panel it grows further. */
+  const MAX_ROW_COUNT = 3;
+  const ROW_LENGTH = 36;
+  const VIEW_NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
+
+  let chosen = $state.raw<{ readonly path: string; readonly view: ContentView } | null>(null);
+  /** The znode as it was when the draft was started. */
+  let base = $state.raw(untrack(() => znode));
+  let content = $state.raw<Read>({ ok: true, text: '' });
+  let draft = $state('');
+  /** The znode that the user asked to see in full. */
+  let fullPath: string | null = $state(null);
+  let conversionProblem: string | null = $state(null);
+  let isSaving = $state(false);
+  /** Identifies the znode, version and view on screen. */
+  let shownKey = '';
+  /** The znode that `draft` belongs to, which lags behind `base` while its content is read. */
+  let draftPath: string | null = null;
+  /** The draft of the previous view, converted to the new one. */
+  let convertedDraft: string | null = null;
+  let lastSaved: Save | null = null;
+  /** The text of the save that has just arrived. If the field differs from it, the user has typed on. */
+  let arrivedText: string | null = null;
+
+  const data = $derived(base.data ?? new Uint8Array());
+  const view = $derived(chosen?.path === base.path ? chosen.view : viewFor(data));
+  const isTruncated = $derived(
+    content.ok && content.text.length > MAX_SHOWN_LENGTH && fullPath !== base.path,
+  );
+  const problem = $derived.by(() => {
+    if (!content.ok) return content.reason;
+    return isTruncated ? null : problemWith(view, draft);
+  });
+  const isDirty = $derived(content.ok && !isTruncated && draft !== content.text);
+  const hasConflict = $derived(
+    isDirty && znode.path === base.path && znode.stat.mzxid !== base.stat.mzxid,
+  );
+  const rowCount = $derived(
+    Math.min(
+      MAX_ROW_COUNT,
+      Math.max(draft.split('\n', MAX_ROW_COUNT).length, Math.ceil(draft.length / ROW_LENGTH)),
+    ),
+  );
+  const viewItems = $derived(
+    CONTENT_VIEWS.map((each) => ({
+      label: VIEW_NAMES[each],
+      testid: `view-${each}`,
+      isChecked: each === view,
+      onselect: () => void switchView(each),
+    })),
+  );
+
+  // New data replaces the draft, unless the user is editing that znode. This editor's own save is not a conflict.
+  $effect(() => {
+    const isOwnSave = lastSaved !== null && sameBytes(lastSaved.bytes, znode.data);
+    const isSameZnode = znode.path === untrack(() => base.path);
+    const isOnScreen = isSameZnode && draftPath === znode.path;
+    if (isEditing() && isOnScreen && !isOwnSave) return;
+    untrack(() => {
+      if (isOnScreen && isOwnSave) return adoptSave();
+      if (!isSameZnode) putDraftAside();
+      show(znode);
+    });
+  });
+  onDestroy(putDraftAside);
+
+  $effect(() => {
+    const key = `${base.path} ${base.stat.mzxid} ${view}`;
+    if (key === shownKey) return;
+    shownKey = key;
+    const converted = convertedDraft;
+    const saved = arrivedText;
+    convertedDraft = conversionProblem = arrivedText = null;
+    void readContent(view, data).then((result) => {
+      if (key !== shownKey) return;
+      // The draft can be valid in a view in which the stored data is not.
+      content = converted === null || result.ok ? result : { ok: true, text: '' };
+      if (saved === null || draft === saved) draft = converted ?? storedText();
+      draftPath = base.path;
+      drafts.delete(base.path);
+      if (LONG_VALUE.test(draft)) onlongvalue?.();
+    });
+  });
+
+  /** During a save, the old value is an edit too: the user may have typed it back. */
+  function isEditing(): boolean {
+    return isDirty || (isSaving && lastSaved !== null);
+  }
+
+  /** Makes the saved version the base of whatever was typed during the save. */
+  function adoptSave(): void {
+    if (lastSaved === null || znode.stat.mzxid === base.stat.mzxid) return;
+    if (draft !== lastSaved.text) {
+      chosen = { path: base.path, view };
+      fullPath = base.path;
+    }
+    arrivedText = lastSaved.text;
+    lastSaved = null;
+    base = znode;
+  }
+
+  function putDraftAside(): void {
+    if (isEditing() && draftPath === base.path)
+      drafts.set(base.path, { base, view, text: draft, lastSaved });
+    draftPath = null;
+  }
+
+  function show(next: SelectedZnode): void {
+    const { path } = next;
+    const kept = drafts.get(path);
+    const isSaved = Boolean(kept?.lastSaved && sameBytes(kept.lastSaved.bytes, next.data));
+    const isAllSaved = isSaved && kept?.text === kept?.lastSaved?.text;
+    lastSaved = null;
+    if (kept?.base.stat.czxid !== next.stat.czxid || isAllSaved) return void (base = next);
+    base = isSaved ? next : kept.base;
+    if (!isSaved) lastSaved = kept.lastSaved;
+    chosen = { path, view: kept.view };
+    fullPath = path;
+    convertedDraft = kept.text;
+    shownKey = '';
+  }
+
+  function storedText(): string {
+    if (!content.ok) return '';
+    return fullPath === base.path ? content.text : content.text.slice(0, MAX_SHOWN_LENGTH);
+  }
+
+  async function switchView(next: ContentView): Promise<void> {
+    if (isDirty && next !== view) {
+      const converted = await convertContent(next, view, draft, data);
+      conversionProblem = converted.ok ? null : converted.reason;
+      if (!converted.ok) return;
+      convertedDraft = converted.text;
+    }
+    chosen = { path: base.path, view: next };
+  }
+
+  function discard(): void {
+    lastSaved = null;
+    draft = storedText();
+    base = znode;
+  }
+
+  function showAll(): void {
+    fullPath = base.path;
+    draft = storedText();
+  }
+
+  async function save(): Promise<void> {
+    const text = draft;
+    const written = await writeContent(view, text, data);
+    if (!written.ok) {
+      content = written;
+      return;
+    }
+    lastSaved = { bytes: written.bytes, text };
+    isSaving = true;
+    await onsave(written.bytes);
+    isSaving = false;
+  }
+</script>
+
+<div class="head">
+  <div class="grow">{@render heading?.()}</div>
+  <Menu items={viewItems} class="ghost small" testid="data-format">
+    <span class="visually-hidden">Format:</span>
+    {VIEW_NAMES[view]}<ChevronDown />
+  </Menu>
+</div>
+<HexColumns hex={view === 'hex' ? draft : null}>
+  <textarea
+    class="mono"
+    rows={rowCount}
+    translate="no"
+    spellcheck="false"
+    autocapitalize="off"
+    placeholder="No data"
+    bind:value={draft}
+    oninput={() => (conversionProblem = null)}
+    readonly={!mayEdit || !content.ok || isTruncated}
+    aria-label="Data"
+    aria-invalid={problem !== null}
+    aria-describedby="{uid}-problem"
+    data-testid="data"></textarea>
+</HexColumns>
+<div class="notes small">
+  <p id="{uid}-problem" class="error" role="status" data-testid="data-problem">
+    {conversionProblem ?? problem ?? ''}
+  </p>
+  {#if isTruncated}
+    <p class="muted" data-testid="data-part">
+      Only the beginning is shown. <button class="link" onclick={showAll}>Show all</button>
+    </p>
+  {:else if isSaving}
+    <p class="muted" role="status">Waiting for a majority to save it…</p>
+  {:else if isDirty}
+    <p class="muted" role="status">
+      {#if znode.isDeleted}
+        <span data-testid="unsavable">The znode no longer exists, but you can copy your text.</span>
+      {:else if hasConflict}
+        <span data-testid="conflict">
+          Another client changed this znode while you were editing.
+        </span>
+      {/if}
+      <button class="link" onclick={discard}>Discard changes</button>
+    </p>
+  {/if}
+  {#if note !== null && !isDirty && !isSaving}<p class="muted" data-testid="replicas">
+      {note}
+    </p>{/if}
+</div>
+<div class="row">
+  <button
+    class={isDirty ? 'primary' : 'ghost'}
+    disabled={disabled || isSaving || znode.isDeleted || !isDirty || problem !== null}
+    onclick={save}
+    data-testid="save"
+  >
+    {#if isSaving}Saving…{:else if hasConflict}Save anyway{:else}Save{/if}
+  </button>
+  {@render actions?.()}
+</div>
+
+<style>
+  .head {
+    display: flex;
+    gap: var(--space-1);
+    align-items: baseline;
+    margin-inline-end: -0.375rem;
+  }
+
+  .head > :global(button) {
+    gap: 0.125rem;
+  }
+
+  textarea {
+    flex: 1 0 auto;
+    padding-block: 0.375rem;
+    resize: none;
+  }
+
+  textarea:read-only {
+    border-style: dashed;
+    color: var(--text-muted);
+  }
+
+  .notes {
+    margin-block: -0.125rem;
+    overflow-wrap: anywhere;
+  }
+
+  .row {
+    gap: 0.375rem;
+  }
+</style>

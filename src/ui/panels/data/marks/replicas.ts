@@ -1,0 +1,67 @@
+/** Which voters have a znode's current version, according to their transaction logs. Pure. */
+
+import type { Stat } from '../../../../core/wire/dataRecords.ts';
+import { serverList, serverListTitle } from '../../../../events/text/sentence.ts';
+import { NO_ZXID } from '../../../../events/txns/logRuns.ts';
+import { isInSync, type RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+import { isUp, sidsOf } from '../../../snapshot/servers.ts';
+
+export interface Replica {
+  readonly sid: number;
+  /** The end of its log. In Zab, a log has every committed transaction up to its end. */
+  readonly endZxid: bigint;
+  /** It gets every committed write, so it lacks one only for a moment. */
+  readonly isInSync: boolean;
+  /** False if `endZxid` is only the last that this tab has heard. */
+  readonly isHeard: boolean;
+}
+
+type Version = Pick<Stat, 'czxid' | 'mzxid'>;
+
+/** The voters whose logs are known. None while this tab's own tree may be outdated. */
+export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
+  if (!snapshot.room.isCurrent) return [];
+  const { logs } = snapshot.txnLogs;
+  return snapshot.servers.flatMap((server) => {
+    const { sid, isLastKnown } = server;
+    const log = logs.get(sid);
+    if (log === undefined || !snapshot.membership.isVoter(sid)) return [];
+    if (log.mayBeLonger === true || (log.end === NO_ZXID && !log.isComplete)) return [];
+    const isHeard = isUp(server) && !isLastKnown;
+    return { sid, endZxid: log.end, isInSync: isInSync(server, snapshot), isHeard };
+  });
+}
+
+const listLacking = (replicas: readonly Replica[], { mzxid }: Version): readonly Replica[] =>
+  replicas.filter((replica) => !replica.isInSync && replica.endZxid < mzxid);
+
+/** The mark of a row, if a voter that is away or catching up lacks this version. */
+export function describeLag(replicas: readonly Replica[], version: Version): string | undefined {
+  const lacking = listLacking(replicas, version);
+  if (lacking.length === 0) return undefined;
+  const servers = serverList(sidsOf(lacking));
+  return lacking.every(({ endZxid }) => endZxid < version.czxid)
+    ? `missing on ${servers}`
+    : `outdated on ${servers}`;
+}
+
+/** Null for a znode that no transaction has written, such as a new room's root. */
+export function describeReplicas(replicas: readonly Replica[], version: Version): string | null {
+  if (version.mzxid <= NO_ZXID || replicas.length === 0) return null;
+  const having = replicas.filter(({ endZxid }) => endZxid >= version.mzxid);
+  const lacking = listLacking(replicas, version);
+  const say = (
+    group: readonly Replica[],
+    isHeard: boolean,
+    sentence: (sids: readonly number[]) => string,
+  ): readonly string[] => {
+    const sids = sidsOf(group.filter((replica) => replica.isHeard === isHeard));
+    return sids.length === 0 ? [] : [sentence(sids)];
+  };
+  return [
+    ...say(having, true, (sids) => `This version is on ${serverList(sids)}.`),
+    ...say(having, false, (sids) => `${serverListTitle(sids)} had it when last heard.`),
+    ...say(lacking, true, (sids) => `It has not reached ${serverList(sids)}.`),
+    ...say(lacking, false, (sids) => `${serverListTitle(sids)} lacked it when last heard.`),
+  ].join(' ');
+}

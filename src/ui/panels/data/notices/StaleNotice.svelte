@@ -1,0 +1,36 @@
+<!-- Says how old the data is. Mounted while this tab does not get the committed writes. -->
+<script lang="ts">
+  import Notice from '../../../base/design/Notice.svelte';
+  import { agoText } from '../../../base/util/timeText.ts';
+
+  const { isServing }: { isServing: boolean } = $props();
+
+  /** Also the delay before the notice appears, so that a normal election does not show it. */
+  const TICK_MS = 1_000;
+
+  const sinceMs = Date.now();
+  let ageMs = $state(0);
+
+  $effect(() => {
+    const timer = setInterval(() => (ageMs = Math.max(TICK_MS, Date.now() - sinceMs)), TICK_MS);
+    return () => clearInterval(timer);
+  });
+</script>
+
+{#if ageMs > 0}
+  <div>
+    <!-- Not a live region, which would be read out every second. -->
+    <Notice role="note" data-testid="last-known">
+      <strong>Last known data, from {agoText(ageMs)}.</strong>
+      {isServing
+        ? 'This tab cannot reach a quorum, so it may be out of date.'
+        : 'This server is not serving clients, so it may be out of date.'}
+    </Notice>
+  </div>
+{/if}
+
+<style>
+  div {
+    padding: 0 var(--space-3) var(--space-2);
+  }
+</style>

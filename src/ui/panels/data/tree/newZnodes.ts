@@ -1,0 +1,27 @@
+/** Chooses the new znodes that the tree reveals without being asked. */
+
+import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
+import { PROC_ZOOKEEPER } from '../../../../core/tree/paths.ts';
+import { AUDIENCE_PATH } from '../../../../room/audience/question.ts';
+import { DEMO_MARK, DEMO_PATH } from '../../../../room/demo/layout.ts';
+import { isNoAuth } from '../../../views/znodes/problemText.ts';
+import type { Preview } from './previews.ts';
+
+/** A tree with more znodes has a program writing, and its rows would never keep still. */
+export const SMALL_TREE_COUNT = 60;
+
+/** Counts the collapsed znodes too. The server answers for the root without a scan. */
+export async function isSmallTree(client: ZooKeeper): Promise<boolean> {
+  try {
+    return (await client.getAllChildrenNumber('/')) <= SMALL_TREE_COUNT;
+  } catch (error) {
+    if (isNoAuth(error)) return false;
+    throw error;
+  }
+}
+
+/** Whether ZooKeeper, the polls or the demo write below this znode. Only its data tells the demo from a user's own `/demo`. */
+export const isBookkeeping = (path: string, preview: Preview | undefined): boolean =>
+  path === PROC_ZOOKEEPER ||
+  path === AUDIENCE_PATH ||
+  (path === DEMO_PATH && (preview?.text ?? DEMO_MARK) === DEMO_MARK);
