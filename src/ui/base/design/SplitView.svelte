@@ -29,28 +29,42 @@
   const MIN_PERCENT = 20;
 
   let firstPane: Pane | undefined = $state();
-  let applied: { readonly size: number; readonly isStacked: boolean } | undefined;
+  let applied: { readonly size: number; readonly axis: Props['direction'] } | undefined;
   const isStacked = $derived(direction === undefined && pageSize.isNarrow);
   const percent = $derived(isStacked ? STACKED_PERCENT : firstPercent);
+  const axis = $derived(direction ?? (isStacked ? 'vertical' : 'horizontal'));
+  let currentPercent = $state(untrack(() => percent));
+
+  /** The first pane's share. Reactive. */
+  export function getPercent(): number {
+    return currentPercent;
+  }
+
+  /** Moves the divider, as the user would. */
+  export function resize(size: number): void {
+    firstPane?.resize(size);
+  }
 
   // Not `{#key}`: turning a phone must not discard what the panes hold.
   $effect(() => {
     const [size, pane] = [percent, firstPane];
-    const isTurned = applied?.isStacked !== isStacked;
+    const isTurned = applied?.axis !== axis;
     const frame = requestAnimationFrame(() => {
       if (!pane || (!isTurned && pane.getSize() !== applied?.size)) return;
       pane.resize(size);
-      applied = { size: pane.getSize(), isStacked };
+      applied = { size: pane.getSize(), axis };
     });
     return () => cancelAnimationFrame(frame);
   });
 </script>
 
-<PaneGroup
-  class={['split', { scrolling: isScrolling }]}
-  direction={direction ?? (isStacked ? 'vertical' : 'horizontal')}
->
-  <Pane bind:this={firstPane} defaultSize={untrack(() => percent)} minSize={MIN_PERCENT}>
+<PaneGroup class={['split', { scrolling: isScrolling }]} direction={axis}>
+  <Pane
+    bind:this={firstPane}
+    defaultSize={untrack(() => percent)}
+    minSize={MIN_PERCENT}
+    onResize={(size) => (currentPercent = size)}
+  >
     {@render first()}
   </Pane>
   <PaneResizer aria-label={label} />

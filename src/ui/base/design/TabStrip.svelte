@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import { Tabs } from 'bits-ui';
+  import type { Snippet } from 'svelte';
   import { SvelteSet } from 'svelte/reactivity';
   import type { Tab } from './tab.ts';
   import { muteLiveRegions } from './muteLiveRegions.ts';
@@ -15,9 +16,11 @@
     active?: string | undefined;
     /** Called when the user presses a tab. */
     onpick?: (() => void) | undefined;
+    /** A button after the tabs. */
+    action?: Snippet;
   }
 
-  let { label, tabs, active = $bindable(), onpick }: Props = $props();
+  let { label, tabs, active = $bindable(), onpick, action }: Props = $props();
   const uid = $props.id();
 
   let strip: HTMLElement;
@@ -75,19 +78,22 @@
 <Tabs.Root bind:value={() => selectedId, (id) => (active = id)}>
   {#snippet child({ props })}
     <div {...props} class="tabs">
-      <Tabs.List aria-label={label}>
-        {#each tabs as { id, label: name } (id)}
-          <Tabs.Trigger
-            value={id}
-            onclick={() => onpick?.()}
-            id="{uid}-tab-{id}"
-            aria-controls="{uid}-panel-{id}"
-            data-testid="tab-{id}"
-          >
-            {name}
-          </Tabs.Trigger>
-        {/each}
-      </Tabs.List>
+      <div class="bar">
+        <Tabs.List aria-label={label}>
+          {#each tabs as { id, label: name } (id)}
+            <Tabs.Trigger
+              value={id}
+              onclick={() => onpick?.()}
+              id="{uid}-tab-{id}"
+              aria-controls="{uid}-panel-{id}"
+              data-testid="tab-{id}"
+            >
+              {name}
+            </Tabs.Trigger>
+          {/each}
+        </Tabs.List>
+        {@render action?.()}
+      </div>
       <div class="strip" bind:this={strip} bind:clientWidth={stripWidth} onscroll={followScroll}>
         {#each tabs as { id, content, isLazy } (id)}
           <div
@@ -114,18 +120,25 @@
     min-height: 0;
   }
 
-  .tabs > :global([role='tablist']) {
-    position: relative;
+  .bar {
     display: flex;
     flex: none;
-    padding: 0 var(--space-2);
+    align-items: center;
+    padding-right: var(--space-2);
+    box-shadow: inset 0 -1px var(--border);
+  }
+
+  .bar > :global([role='tablist']) {
+    position: relative;
+    display: flex;
+    flex: 1;
+    padding-left: var(--space-2);
     overflow-x: auto;
     container-type: inline-size;
-    box-shadow: inset 0 -1px var(--border);
     scrollbar-width: none;
   }
 
-  .tabs > :global([role='tablist'] > button) {
+  .bar > :global([role='tablist'] > button) {
     flex: none;
     height: 2.75rem;
     padding: 0 0.5625rem;
@@ -138,21 +151,21 @@
   }
 
   /* Six tabs fit on a phone only if their padding shrinks with the strip. */
-  .tabs > :global([role='tablist']:has(> :nth-child(6)) > button) {
+  .bar > :global([role='tablist']:has(> :nth-child(6)) > button) {
     padding-inline: clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
   }
 
   /* Seven need smaller type too. */
-  .tabs > :global([role='tablist']:has(> :nth-child(7)) > button) {
+  .bar > :global([role='tablist']:has(> :nth-child(7)) > button) {
     padding-inline: clamp(0.25rem, 7cqw - 1.5rem, 0.5625rem);
     font-size: clamp(var(--text-xs), 3.45cqw, var(--text-md));
   }
 
-  .tabs > :global([role='tablist'] > :is(:hover, [aria-selected='true'])) {
+  .bar > :global([role='tablist'] > :is(:hover, [aria-selected='true'])) {
     color: var(--text);
   }
 
-  .tabs > :global([role='tablist'] > [aria-selected='true']) {
+  .bar > :global([role='tablist'] > [aria-selected='true']) {
     box-shadow: inset 0 -2px var(--accent);
   }
 

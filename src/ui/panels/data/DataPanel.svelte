@@ -14,10 +14,10 @@
   import type { TabServer } from '../../../platform/browser/tabServer.ts';
   import type { Member } from '../../../room/membership/admin.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
+  import ListDetail from '../../base/design/ListDetail.svelte';
   import Menu from '../../base/design/Menu.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import Notice from '../../base/design/Notice.svelte';
-  import SplitView from '../../base/design/SplitView.svelte';
   import { WorkState } from '../../base/scheduling/work.svelte.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
@@ -247,107 +247,102 @@
   </EmptyState>
 {/if}
 <div class="data" hidden={!hasServed} bind:clientHeight={heightPixels} data-testid="tree-view">
-  <SplitView
-    first={browser}
-    second={selected}
-    firstPercent={treePercent}
-    direction="vertical"
+  <ListDetail
+    list={browser}
+    detail={selected}
+    stackedPercent={treePercent}
     label="Resize the tree and the editor"
   />
 </div>
 
 {#snippet browser()}
-  <div class="browser">
-    <div class="toolbar">
-      <form
-        class="grow"
-        role="search"
-        onsubmit={(event) => {
-          event.preventDefault();
-          void search.run();
-        }}
-      >
-        <Search />
-        <input
-          type="search"
-          bind:value={() => search.text, (text) => search.setText(text)}
-          placeholder="Find a znode"
-          aria-label="Find a znode"
-          autocapitalize="off"
-          spellcheck="false"
-          data-testid="search"
-        />
-      </form>
-      <button bind:this={createButton} disabled={!canWrite} onclick={openForm} data-testid="create">
-        <Plus />Create a node
-      </button>
-      <Menu label="More actions" {items} testid="data-menu" />
-    </div>
-    {#if isServerReadOnly}
-      <div class="notice-row">
-        <Notice data-testid="read-only">
-          <strong>Read-only.</strong> Without a leader, this data may be stale.
-        </Notice>
-      </div>
-    {:else if hasServed && (!isServing || isCutOff(client.sessionId))}
-      <StaleNotice {isServing} />
-    {:else if !mayEdit}
-      <p class="notice-row muted small">Viewers cannot edit in this room.</p>
-    {/if}
-    <SearchResults {search} onchoose={(path) => void showEditor(tree.reveal(path))} />
-    <TreeList
-      bind:this={treeList}
-      {tree}
-      label="Data tree"
-      {highlightedPaths}
-      ondelete={askToDelete}
-      onpick={(path) => void showEditor(tree.select(path))}
-    />
-    <TreeNotices
-      {tree}
-      {sessions}
-      {work}
-      {isServing}
-      hasDialog={dialog !== null}
-      {inForm}
-      {onundo}
-      ongoto={goTo}
-    />
-    <WatchList watches={tree.watches} onchoose={goTo} />
+  <div class="toolbar">
+    <form
+      class="grow"
+      role="search"
+      onsubmit={(event) => {
+        event.preventDefault();
+        void search.run();
+      }}
+    >
+      <Search />
+      <input
+        type="search"
+        bind:value={() => search.text, (text) => search.setText(text)}
+        placeholder="Find a znode"
+        aria-label="Find a znode"
+        autocapitalize="off"
+        spellcheck="false"
+        data-testid="search"
+      />
+    </form>
+    <button bind:this={createButton} disabled={!canWrite} onclick={openForm} data-testid="create">
+      <Plus />Create a node
+    </button>
+    <Menu label="More actions" {items} testid="data-menu" />
   </div>
+  {#if isServerReadOnly}
+    <div class="notice-row">
+      <Notice data-testid="read-only">
+        <strong>Read-only.</strong> Without a leader, this data may be stale.
+      </Notice>
+    </div>
+  {:else if hasServed && (!isServing || isCutOff(client.sessionId))}
+    <StaleNotice {isServing} />
+  {:else if !mayEdit}
+    <p class="notice-row muted small">Viewers cannot edit in this room.</p>
+  {/if}
+  <SearchResults {search} onchoose={(path) => void showEditor(tree.reveal(path))} />
+  <TreeList
+    bind:this={treeList}
+    {tree}
+    label="Data tree"
+    {highlightedPaths}
+    ondelete={askToDelete}
+    onpick={(path) => void showEditor(tree.select(path))}
+  />
+  <TreeNotices
+    {tree}
+    {sessions}
+    {work}
+    {isServing}
+    hasDialog={dialog !== null}
+    {inForm}
+    {onundo}
+    ongoto={goTo}
+  />
+  <WatchList watches={tree.watches} onchoose={goTo} />
 {/snippet}
 
 {#snippet selected()}
-  <div class="lower">
-    {#if form !== null}
-      {#key form}
-        <CreateForm
-          bind:this={createForm}
-          {tree}
-          {canWrite}
-          creation={inForm}
-          oncreate={create}
-          onclose={closeForm}
-        />
-      {/key}
-    {/if}
-    <ZnodePanel
-      bind:this={znodePanel}
-      hidden={form !== null}
-      replicas={marks.replicas}
-      {tree}
-      {members}
-      {sessions}
-      {canWrite}
-      {mayEdit}
-      {canRead}
-      {onhistory}
-      ondelete={() => open('delete')}
-      onacl={() => open('acl')}
-      onlongvalue={() => (hasShownLongValue = true)}
-      bind:isExpanded
-    />
-  </div>
+  {#if form !== null}
+    {#key form}
+      <CreateForm
+        bind:this={createForm}
+        {tree}
+        {canWrite}
+        creation={inForm}
+        oncreate={create}
+        onclose={closeForm}
+      />
+    {/key}
+  {/if}
+  <ZnodePanel
+    bind:this={znodePanel}
+    hidden={form !== null}
+    replicas={marks.replicas}
+    {tree}
+    {members}
+    {sessions}
+    {canWrite}
+    {mayEdit}
+    {canRead}
+    {onhistory}
+    ondelete={() => open('delete')}
+    onacl={() => open('acl')}
+    onlongvalue={() => (hasShownLongValue = true)}
+    bind:isExpanded
+  />
 {/snippet}
 
 {#if dialog === 'delete'}
@@ -368,49 +363,13 @@
   }
 
   .data {
-    --min-browser-height: 7.25rem;
+    --min-tree-height: 3.75rem;
 
     position: relative;
     display: flex;
     flex: 1;
     flex-direction: column;
     min-height: 0;
-    overflow: hidden auto;
-    container: data / size;
-  }
-
-  .browser {
-    --min-tree-height: 3.75rem;
-
-    display: flex;
-    flex: 1 0 var(--min-browser-height);
-    flex-direction: column;
-    overflow: hidden auto;
-    border-bottom: 1px solid var(--border);
-  }
-
-  .lower {
-    display: grid;
-    flex: none;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    max-height: max(100cqh - var(--min-browser-height), 8rem);
-  }
-
-  /* Wherever the divider is, the editor or the form fits. A flex item that clips would shrink below its content. */
-  .data > :global(.split > [data-pane]:last-child) {
-    overflow: visible !important;
-  }
-
-  /* Too short for a divider: the editor takes what it needs, and the tree gets the rest. */
-  @container data (height < 30rem) {
-    .data > :global(.split),
-    .data > :global(.split > [data-pane]) {
-      display: contents !important;
-    }
-
-    .data > :global(.split > [data-pane-resizer]) {
-      display: none;
-    }
   }
 
   form {

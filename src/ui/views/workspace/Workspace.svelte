@@ -17,6 +17,7 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { divideHeight } from './heights.ts';
+  import WidenButton, { CLUSTER_PERCENT } from './WidenButton.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -116,6 +117,7 @@
 
   let clusterElement: HTMLElement | undefined = $state();
   let sideElement: HTMLElement | undefined = $state();
+  let split: SplitView | undefined = $state();
   let viewRect: DOMRectReadOnly | undefined = $state();
   let headlinePixels = $state(0);
 
@@ -173,12 +175,15 @@
 
 {#snippet asideContent()}{@render aside?.()}{/snippet}
 
-{#snippet tabStrip()}<TabStrip
-    label="Details"
-    tabs={allTabs}
-    bind:active={activeTab}
-    onpick={showSidePanel}
-  />{/snippet}
+{#snippet tabStrip()}
+  <TabStrip label="Details" tabs={allTabs} bind:active={activeTab} onpick={showSidePanel}>
+    {#snippet action()}
+      {#if split && viewRect && !isScrolling}
+        <WidenButton {split} widthRem={viewRect.width / pageSize.rem} />
+      {/if}
+    {/snippet}
+  </TabStrip>
+{/snippet}
 
 {#snippet clusterPanel()}
   <section
@@ -273,7 +278,13 @@
   bind:contentRect={viewRect}
 >
   {#if aside === undefined}
-    <SplitView first={clusterPanel} second={sidePanel} firstPercent={65} {isScrolling} />
+    <SplitView
+      bind:this={split}
+      first={clusterPanel}
+      second={sidePanel}
+      firstPercent={CLUSTER_PERCENT}
+      {isScrolling}
+    />
   {:else if pageSize.isNarrow}
     <SplitView first={clusterPanel} second={sidePanel} firstPercent={52} />
   {:else}

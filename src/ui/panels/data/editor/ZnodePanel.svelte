@@ -199,7 +199,7 @@
     height: 0;
   }
 
-  @container data (height < 30rem) {
+  @container list-detail (height < 30rem) {
     .editor {
       padding-top: 0.375rem;
     }
