@@ -48,6 +48,7 @@ const LATER_RELEASES = [
   '507b058',
   '98e86ce',
   '9eb33f8',
+  '9c77ebf',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

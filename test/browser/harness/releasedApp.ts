@@ -12,6 +12,7 @@ const KEPT = {
   '507b058': new URL('../../package/released/507b058/data/app.json.br', import.meta.url),
   '98e86ce': new URL('../../package/released/98e86ce/data/app.json.br', import.meta.url),
   '9eb33f8': new URL('../../package/released/9eb33f8/data/app.json.br', import.meta.url),
+  '9c77ebf': new URL('../../package/released/9c77ebf/data/app.json.br', import.meta.url),
 };
 
 /** Runs `use` with a folder that contains the released pages. */

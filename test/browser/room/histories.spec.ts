@@ -80,6 +80,8 @@ for (const [release, starter] of [
   ['98e86ce', 'this version'],
   ['9eb33f8', 'that release'],
   ['9eb33f8', 'this version'],
+  ['9c77ebf', 'that release'],
+  ['9c77ebf', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
