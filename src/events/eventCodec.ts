@@ -301,6 +301,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       via: nullable(oneOf('webrtc', 'broadcast')),
       relayed: maybe(flag),
       timeout: maybe(shape({ leftMs: number, timeoutMs: number })),
+      cause: maybe(oneOf('network')),
       ...reason,
     },
     presence: {

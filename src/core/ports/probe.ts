@@ -498,6 +498,9 @@ export type RequestEvent = { readonly topic: 'request' } & (
     }
 );
 
+/** `network`: two running tabs of one browser stopped hearing each other, as when their machine leaves the Wi-Fi. */
+export type LinkLossCause = 'network';
+
 /** Events from outside the server: peer links, and which servers are present or how they left. */
 export type RoomEvent = { readonly topic: 'room' } & (
   | {
@@ -511,6 +514,8 @@ export type RoomEvent = { readonly topic: 'room' } & (
       readonly relayed?: boolean;
       /** The state is unchanged, but the peer has gone quiet. The link breaks after `leftMs`. */
       readonly timeout?: { readonly leftMs: number; readonly timeoutMs: number };
+      /** Why the link went down, if that is known. */
+      readonly cause?: LinkLossCause;
       readonly reason: string;
     }
   | {

@@ -21,6 +21,8 @@ export type News =
       readonly count: number;
       readonly hasExpired: boolean;
     }
+  /** The tabs of this browser have lost their WebRTC links to each other. */
+  | { readonly kind: 'network' }
   | { readonly kind: 'write' | 'healed' | 'voters' };
 
 type Before = Pick<
@@ -36,7 +38,7 @@ const isAboutData = (news: News | null): boolean =>
 
 /** Servers rejoin or elect a leader after these, and that is a part of the same news. */
 const hasEffects = (news: News | null): boolean =>
-  news?.kind === 'healed' || news?.kind === 'voters';
+  news?.kind === 'healed' || news?.kind === 'voters' || news?.kind === 'network';
 
 /** `before` is the picture without this record, and `self` the viewing page's own server. */
 export function newsAfter(before: Before, record: ProbeRecord, self: number): News | null {
@@ -80,6 +82,7 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
         ? newsAfterLostContact(before, Number(event.peer))
         : news;
     case 'link': {
+      if (sid === self && event.cause === 'network') return { kind: 'network' };
       const isGivenUp =
         event.state === 'down' && before.link(sid, Number(event.peer))?.state === 'silent';
       return sid === self && isGivenUp ? newsAfterLostContact(before, Number(event.peer)) : news;

@@ -14,12 +14,11 @@ import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import type { ChannelKind } from '../membership/signalling/signalling.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
-import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import type { ClientHub } from './clientHub.ts';
-import { TO_PHONE_GAP_MS } from './phoneKeepAlives.ts';
+import { MIN_PHONE_TIMEOUT_MS, TO_PHONE_GAP_MS } from './phoneKeepAlives.ts';
 import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 
 /** Maximum concurrent link setups. */
@@ -174,6 +173,7 @@ export class ClientLinks {
         kind === 'relay' && isShared
           ? hub.makeLink(id, handler)
           : makeLink(kind, id, opens, handler),
+      minTimeoutMs: () => MIN_PHONE_TIMEOUT_MS,
       startsOnRelay: relay !== undefined,
       // A program has no WebRTC.
       takeUpgradeTurn: () => relay !== 'own' && this.#takeUpgradeTurn(),
@@ -200,7 +200,7 @@ export class ClientLinks {
         clock.soon(() => this.#dropDead(tab, reason));
       },
     };
-    return new LinkPair(true, world, new AdaptiveTimeout());
+    return new LinkPair(true, world);
   }
 
   #takeUpgradeTurn(): boolean {

@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
+import type { LinkLossCause } from '../../core/ports/probe.ts';
 import type { ServerOutline } from '../../core/ports/serverOutline.ts';
 import { type Extras, type ForwardedSessions, readExtras, SentExtras } from './reportExtras.ts';
 import type {
@@ -17,7 +18,7 @@ import type { Member as SeatMember } from '../membership/admin.ts';
 import type { RosterEntry } from '../membership/seats/roster.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld, type LinkState } from '../transport/linkPair.ts';
-import { AdaptiveTimeout, KeepAliveGapTracker } from '../transport/adaptiveTimeout.ts';
+import { KeepAliveGapTracker } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 
@@ -35,6 +36,7 @@ export interface LinkManagerWorld {
     state: LinkState,
     via: LinkKind | null,
     reason: string,
+    cause?: LinkLossCause,
   ): void;
   /** The tab announced over its link that it is closing. */
   goodbye(tab: TabId): void;
@@ -65,11 +67,10 @@ interface Linked {
 const MAX_FORWARDED_TAB_COUNT = 128;
 /** A little more than one keep-alive interval. Links that fail together were last heard at most this far apart. */
 const OVERDUE_MS = 600;
-/**
- * Giving up a link breaks its sockets, and can depose a leader. TCP survives a gap of a few seconds, so a link lasts at
- * least 5 s. It is checked once per keep-alive interval, which can shorten the timeout by that interval.
- */
-const MIN_TIMEOUT_MS = 5_500;
+/** Giving up a link breaks its sockets, and can depose a leader. So it must outlast a busy page. */
+const MIN_LOCAL_TIMEOUT_MS = 5_000;
+/** Between browsers, retransmission backs off: a gap of 3 to 5 s in the Wi-Fi silences a link for about 6.3 s. */
+const MIN_REMOTE_TIMEOUT_MS = 8_000;
 
 export class LinkManager {
   readonly #world: LinkManagerWorld;
@@ -259,17 +260,18 @@ export class LinkManager {
       makeLink: this.#world.makeLink,
       sameBrowser: () => this.#members.get(tab)?.reach.has('broadcast') ?? false,
       startsOnBroadcast: true,
+      minTimeoutMs: () => (world.sameBrowser() ? MIN_LOCAL_TIMEOUT_MS : MIN_REMOTE_TIMEOUT_MS),
       incoming: (port, pipe) => this.#world.incoming(sid, port, pipe),
       control: (text) => this.#control(tab, text),
       events: (text) => this.#world.events(tab, sid, text),
-      changed: (state, via, reason) => {
+      changed: (state, via, reason, cause) => {
         const linked = this.#links.get(tab);
         if (linked !== undefined && state === 'up') linked.sent = new SentExtras();
         if (linked !== undefined && state === 'silent') this.#silencedMs = linked.pair.heardMs;
-        this.#world.linkChanged(tab, sid, state, via, reason);
+        this.#world.linkChanged(tab, sid, state, via, reason, cause);
       },
     };
-    return new LinkPair(self > sid, world, new AdaptiveTimeout(MIN_TIMEOUT_MS), this.#lateness);
+    return new LinkPair(self > sid, world, this.#lateness);
   }
 
   #control(tab: TabId, text: string): void {

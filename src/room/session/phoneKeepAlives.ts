@@ -8,3 +8,8 @@
 export const TO_PHONE_GAP_MS = 750;
 /** Every three seconds. A vanished phone only takes up a place, and its session has its own timeout. */
 export const FROM_PHONE_GAP_MS = 2_750;
+/**
+ * The minimum timeout on any kind of link. A gap of 2 s silences a link for about 3.3 s. A much longer timeout would
+ * cost a phone its session when its server dies.
+ */
+export const MIN_PHONE_TIMEOUT_MS = 4_000;

@@ -18,20 +18,19 @@ import type {
 import { isSeated, readReport } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { clientProof } from '../membership/invites/clientProof.ts';
-import type { RoomLink } from '../membership/invites/roomLink.ts';
+import { getRoomRight, type RoomLink } from '../membership/invites/roomLink.ts';
 import type { Sealer } from '../membership/signalling/sealing.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 import { type ChannelKind, newId, Signalling } from '../membership/signalling/signalling.ts';
 import { VotingRight } from '../membership/invites/votingRight.ts';
 import { ByteSocket } from '../transport/byteSocket.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
-import { AdaptiveTimeout } from '../transport/adaptiveTimeout.ts';
 import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
 import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
-import { FROM_PHONE_GAP_MS } from './phoneKeepAlives.ts';
+import { FROM_PHONE_GAP_MS, MIN_PHONE_TIMEOUT_MS } from './phoneKeepAlives.ts';
 import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
-import { type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
+import { AvoidedServers, type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
 import { RelayLink } from '../transport/relayLink.ts';
 import { WaitingDials } from '../transport/waitingDials.ts';
 
@@ -55,7 +54,7 @@ export interface ClientWorld extends Pick<
   SessionWorld,
   'clock' | 'random' | 'makeLink' | 'nearby' | 'roomServer'
 > {
-  /** The minimum keep-alive timeout of a link. By default, links use the same timeout as those between servers. */
+  /** The minimum keep-alive timeout of a link. By default, that of a phone. */
   readonly forgivenSilenceMs?: number;
   /** Whether that server is known to be frozen. Its connections then never time out, as with a paused process. */
   readonly isFrozen?: (sid: number) => boolean;
@@ -87,6 +86,7 @@ interface Linked {
   keptAliveAtMs: number;
   /** When it was last known to be frozen. */
   frozenAtMs: number;
+  hasBeenUp: boolean;
   /** Deadline for its link to come up. */
   giveUpAtMs: number;
 }
@@ -102,8 +102,7 @@ export class RoomClient {
   readonly #right: VotingRight;
   readonly #links = new Map<number, Linked>();
   readonly #waiting = new Map<number, WaitingDials>();
-  /** Tabs whose link has not come up yet, or was lost. Others are tried first. */
-  readonly #avoided = new Set<TabId>();
+  readonly #avoided: AvoidedServers;
   /** The sid that the address `room` resolves to. */
   #home: number | null = null;
   #serverProblem: string | null = null;
@@ -115,6 +114,7 @@ export class RoomClient {
     this.#link = link;
     this.#world = world;
     this.#changed = changed;
+    this.#avoided = new AvoidedServers(world.clock);
     this.#right = new VotingRight(link);
     const network: Network = {
       connect: (address, port, handler) => {
@@ -268,7 +268,6 @@ export class RoomClient {
     const proof = clientProof(this.#link.secret, this.#signalling.tab);
     const shared = this.#roomServer?.shared;
     const relay = this.#world.isProgram === true ? 'own' : shared?.isUp ? 'shared' : undefined;
-    const timeout = new AdaptiveTimeout(this.#world.forgivenSilenceMs);
     const world: LinkPairWorld = {
       clock,
       makeLink: (kind, id, opens, handler) =>
@@ -281,6 +280,7 @@ export class RoomClient {
           type: 'clientLink',
           signal: signal.kind === 'ask' ? { ...signal, proof, relay } : signal,
         }),
+      minTimeoutMs: () => this.#world.forgivenSilenceMs ?? MIN_PHONE_TIMEOUT_MS,
       sameBrowser: () => linked.isNearby,
       incoming: (_port, pipe) => {
         pipe.close();
@@ -291,13 +291,13 @@ export class RoomClient {
       changed: (state, _via, reason) => {
         if (state === 'up') this.#avoided.delete(tab);
         // WebRTC may have failed while the relay is still being tried, so link setup has its own timeout.
-        const wasUp = !this.#avoided.has(tab);
+        linked.hasBeenUp ||= state === 'up';
         // Deferred, because the link is still processing this state change.
-        if (state === 'down' && wasUp) clock.soon(() => this.#drop(linked, reason));
+        if (state === 'down' && linked.hasBeenUp) clock.soon(() => this.#drop(linked, reason));
         this.#changed();
       },
     };
-    const pair = new LinkPair(false, world, timeout);
+    const pair = new LinkPair(false, world);
     const linked: Linked = {
       tab,
       sid,
@@ -310,6 +310,7 @@ export class RoomClient {
       heardAtMs: nowMs,
       keptAliveAtMs: -Infinity,
       frozenAtMs: -Infinity,
+      hasBeenUp: false,
       giveUpAtMs: nowMs + LINK_TIMEOUT_MS,
     };
     this.#links.set(sid, linked);
@@ -347,10 +348,10 @@ export class RoomClient {
     const nowMs = this.#world.clock.now();
     for (const [sid, dials] of this.#waiting) if (this.#isFrozen(sid)) dials.extend();
     for (const linked of [...this.#links.values()]) {
-      const { tab, heardAtMs, giveUpAtMs } = linked;
+      const { hasBeenUp, heardAtMs, giveUpAtMs } = linked;
       if (this.#isFrozen(linked.sid)) linked.frozenAtMs = nowMs;
       if (nowMs - linked.frozenAtMs < THAW_MS) linked.pair.forgiveSilence(nowMs);
-      if (this.#avoided.has(tab) && nowMs >= giveUpAtMs) this.#drop(linked, 'no link came up');
+      if (!hasBeenUp && nowMs >= giveUpAtMs) this.#drop(linked, 'no link came up');
       else if (nowMs - heardAtMs >= QUIET_MS) keepAlive(linked, nowMs);
     }
     this.#connectDials();
@@ -374,9 +375,12 @@ export class RoomClient {
     const { seat, servers, proof, report } = message.state;
     const isServer =
       isSeated(seat) && servers === this.#link.servers && this.#right.allows(from, seat, proof);
+    const isWatcher = proof === undefined && getRoomRight(this.#link) !== 'unguarded';
     this.#search.heard(
       from,
-      isServer ? { tab: from, sid: seat.sid, report, isNearby, view: message.state } : null,
+      isServer
+        ? { tab: from, sid: seat.sid, report, isNearby, isWatcher, view: message.state }
+        : null,
     );
   }
 

@@ -6,6 +6,7 @@
  * link. In each case `#memberGone` closes its link, so the ZooKeeper server sees the connections close.
  */
 
+import type { LinkLossCause } from '../../core/ports/probe.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import { NEWCOMER_WAIT_MS } from '../membership/seats/claims.ts';
 import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/seats/claimSeat.ts';
@@ -105,7 +106,8 @@ export class RoomSession {
       new VotingRight(link),
       (to, message) => {
         // WebRTC's many signals need no second copy through the room server. A failed attempt is retried.
-        const isWebRtc = message.type === 'link' && message.signal.kind === 'webrtc';
+        const isWebRtc =
+          message.type === 'link' && ['webrtc', 'unheard'].includes(message.signal.kind);
         const isNearby = to !== null && this.#watches.has(to) && world.locks.areReal;
         this.#signalling.send(to, message, isWebRtc && isNearby ? 'broadcast' : undefined);
       },
@@ -158,8 +160,7 @@ export class RoomSession {
       newLinkId: () => newId(world.random),
       signal: (tab, signal) => this.roster.sendLink(tab, signal),
       incoming: (from, port, pipe) => handler.incoming(from, port, pipe),
-      linkChanged: (tab, sid, state, via, reason) =>
-        this.#linkChanged(tab, sid, state, via, reason),
+      linkChanged: (...change) => this.#linkChanged(...change),
       goodbye: (tab) => this.roster.remove(tab, 'closed'),
       reported: (tab, report) => this.roster.reported(tab, report),
       events: (tab, sid, text) => handler.events(tab, sid, text),
@@ -384,9 +385,10 @@ export class RoomSession {
     state: LinkState,
     via: LinkKind | null,
     reason: string,
+    cause?: LinkLossCause,
   ): void {
     const link = { peer: sidOf(sid), state, ...toTransportFields(via), reason };
-    this.#handler.event({ topic: 'room', type: 'link', ...link });
+    this.#handler.event({ topic: 'room', type: 'link', ...link, ...(cause && { cause }) });
     const member = this.roster.members.get(tab);
     const wasUp = this.#linkedTabs.delete(tab);
     if (state === 'up' || state === 'silent') this.departures.delete(sid);

@@ -23,6 +23,8 @@ const FRESH_GATHER_MS = 2_000;
 const LEARNER_WAIT_MS = 2_000;
 /** Backoff between broadcasts. */
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 4_000 };
+/** Long enough to try a few other servers. The fault may have been the client's own, so it must not count for ever. */
+const AVOID_MS = 30_000;
 
 /** A server that answered. */
 export interface FoundServer {
@@ -30,6 +32,8 @@ export interface FoundServer {
   readonly sid: number;
   readonly report: ServerReport | null;
   readonly isNearby: boolean;
+  /** It runs on the device of a watch-only guest. */
+  readonly isWatcher?: boolean;
   /** If the room was started twice, clients use the history that newcomers join. */
   readonly view: HistoryView;
 }
@@ -131,26 +135,51 @@ export class ServerSearch {
   }
 }
 
+/** The servers whose link has not come up yet, or was lost recently. */
+export class AvoidedServers {
+  readonly #clock: Clock;
+  readonly #untilMs = new Map<TabId, number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add(tab: TabId): void {
+    for (const other of this.#untilMs.keys()) if (!this.has(other)) this.delete(other);
+    this.#untilMs.set(tab, this.#clock.now() + AVOID_MS);
+  }
+
+  delete(tab: TabId): void {
+    this.#untilMs.delete(tab);
+  }
+
+  has(tab: TabId): boolean {
+    return this.#clock.now() < (this.#untilMs.get(tab) ?? -Infinity);
+  }
+}
+
 /**
  * Picks two servers at random and returns the first, unless the second has significantly fewer clients. Always picking
- * the least loaded would send all concurrent clients to one server. Servers in `avoided` are a last resort.
+ * the least loaded would send all concurrent clients to one server.
  *
- * Followers come first, because an observer is often a viewer's tab, which is far away and may close at any time.
- * The leader is picked only if every other server is full or avoided. It has the most work already, and when it fails
- * its clients would need new links in the middle of an election.
+ * Followers come first, then observers. The leader is next: it has the most work already, and when it fails its clients
+ * would need new links in the middle of an election. Then come the servers in `avoided`. Those of watch-only guests are
+ * last, because they are far away and may close at any time.
  */
 export function pickServer(
   found: Iterable<FoundServer>,
-  avoided: ReadonlySet<TabId>,
+  avoided: Pick<AvoidedServers, 'has'>,
   random: Random,
 ): FoundServer | null {
   const free = [...found].filter(
     ({ report }) => report?.serving === true && clientCountOf(report) < MAX_CLIENT_COUNT,
   );
-  const good = free.filter(({ tab }) => !avoided.has(tab));
+  const trusted = free.filter(({ isWatcher }) => isWatcher !== true);
+  const eligible = trusted.length > 0 ? trusted : free;
+  const good = eligible.filter(({ tab }) => !avoided.has(tab));
   const learners = good.filter((server) => !isLeader(server));
   const followers = learners.filter(({ report }) => report?.state === 'FOLLOWING');
-  const choice = [followers, learners, good].find(({ length }) => length > 0) ?? free;
+  const choice = [followers, learners, good].find(({ length }) => length > 0) ?? eligible;
   const [first, second] = [one(choice, random), one(choice, random)];
   if (first === null || second === null) return null;
   const totalCount = choice.reduce((sum, { report }) => sum + clientCountOf(report), 0);

@@ -1,11 +1,10 @@
 /**
  * An adaptive keep-alive timeout. On a busy machine keep-alives arrive with long gaps, and declaring a link dead breaks
- * all its sockets. So a tab that has been late before gets a longer timeout than `LinkPair`'s default, and so do the
- * other tabs of its browser.
+ * all its sockets. So a tab that has been late before gets a longer timeout, and so do the other tabs
+ * of its browser.
  */
 
-/** `LinkPair`'s default timeout: four keep-alive intervals. */
-const DEFAULT_TIMEOUT_MS = 2_000;
+/** The timeout is this many times the longest recent gap. */
 const PAUSE_COUNT = 4;
 /** ZooKeeper's own limit in a room (`syncLimit`). A longer gap is an outage, not lateness. */
 const MAX_TIMEOUT_MS = 10_000;
@@ -17,7 +16,6 @@ const DECAY = 0.93;
 const HALF_LIFE_MS = 5_000;
 /** A gap of two keep-alive intervals indicates a busy machine. */
 const BUSY_PAUSE_MS = 1_000;
-const FORECAST_STEP_MS = 100;
 
 /**
  * Tracks the longest keep-alive gap among this browser's tabs. They share a machine, so a delay in one predicts delays
@@ -43,12 +41,14 @@ export class KeepAliveGapTracker {
 }
 
 export class AdaptiveTimeout {
-  readonly #leastMs: number;
+  readonly #leastMs: () => number;
   #heardMs = -Infinity;
   #longestPauseMs = FIRST_PAUSE_MS;
+  /** The shared gap when the silence started. Its decay must not bring the deadline forward. */
+  #sharedPauseMs = 0;
 
-  /** `leastMs` is the minimum timeout. */
-  constructor(leastMs = 0) {
+  /** `leastMs` returns the minimum timeout. */
+  constructor(leastMs: () => number) {
     this.#leastMs = leastMs;
   }
 
@@ -57,28 +57,24 @@ export class AdaptiveTimeout {
     const pauseMs = nowMs - this.#heardMs;
     this.#heardMs = nowMs;
     this.#longestPauseMs *= DECAY;
-    if (pauseMs >= MAX_TIMEOUT_MS) return;
-    this.#longestPauseMs = Math.max(this.#longestPauseMs, pauseMs);
-    shared?.note(pauseMs, nowMs);
-  }
-
-  /** How long the current silence may last in all. */
-  limitMs(shared: KeepAliveGapTracker | null): number {
-    // The shared gap decays meanwhile.
-    let forgivenMs = 0;
-    while (this.forgives(this.#heardMs + forgivenMs, shared)) forgivenMs += FORECAST_STEP_MS;
-    return forgivenMs + DEFAULT_TIMEOUT_MS;
+    if (pauseMs < MAX_TIMEOUT_MS) {
+      this.#longestPauseMs = Math.max(this.#longestPauseMs, pauseMs);
+      shared?.note(pauseMs, nowMs);
+    }
+    this.#sharedPauseMs = shared?.pauseMs(nowMs) ?? 0;
   }
 
   get heardMs(): number {
     return this.#heardMs;
   }
 
-  /** Whether the current silence is still tolerated. If so, `LinkPair` restarts its default timeout. */
-  forgives(nowMs: number, shared: KeepAliveGapTracker | null = null): boolean {
-    const pauseMs = Math.max(this.#longestPauseMs, shared?.pauseMs(nowMs) ?? 0);
-    const lateMs = Math.min(PAUSE_COUNT * pauseMs, MAX_TIMEOUT_MS);
-    const limitMs = Math.max(lateMs, this.#leastMs);
-    return nowMs - this.#heardMs < limitMs - DEFAULT_TIMEOUT_MS;
+  /** How long the current silence may last in all. */
+  limitMs(nowMs: number, shared: KeepAliveGapTracker | null = null): number {
+    const pauseMs = Math.max(
+      this.#longestPauseMs,
+      this.#sharedPauseMs,
+      shared?.pauseMs(nowMs) ?? 0,
+    );
+    return Math.max(this.#leastMs(), Math.min(PAUSE_COUNT * pauseMs, MAX_TIMEOUT_MS));
   }
 }

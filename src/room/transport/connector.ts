@@ -9,6 +9,7 @@
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
+import type { LinkLossCause } from '../../core/ports/probe.ts';
 import type { LinkSignal } from '../membership/signalling/messages.ts';
 import { tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { type BackoffOptions, Backoff } from './backoff.ts';
@@ -70,7 +71,12 @@ export interface ConnectorWorld {
   readonly startsOnRelay?: boolean;
   /** Returns whether an upgrade to WebRTC may start now. By default it may. */
   takeUpgradeTurn?(): boolean;
-  changed(state: 'connecting' | 'down', via: LinkKind | null, reason: string): void;
+  changed(
+    state: 'connecting' | 'down',
+    via: LinkKind | null,
+    reason: string,
+    cause?: LinkLossCause,
+  ): void;
 }
 
 /** Creates the links that the connector tries, and uses those that connect. */
@@ -161,7 +167,7 @@ export class Connector {
   }
 
   /** Handles a signal from the other tab. */
-  signalled(signal: LinkSignal): void {
+  signalled(signal: Exclude<LinkSignal, { kind: 'unheard' }>): void {
     if (this.hasEnded) return;
     switch (signal.kind) {
       case 'ask':
@@ -238,13 +244,15 @@ export class Connector {
   }
 
   /** Called when the link in use has been lost. */
-  lost(kind: LinkKind, reason: string): void {
+  lost(kind: LinkKind, reason: string, cause?: LinkLossCause): void {
     const better = this.#attempt;
     this.#isStarting = false;
     if (better !== null && kind === 'relay') this.#goOnWith(better, reason);
     else {
       if (better !== null) this.drop(better);
-      this.#retryLater(reason);
+      this.#retryLater(reason, cause);
+      // Without a network, another WebRTC attempt would only take seconds to fail.
+      if (cause === 'network' && this.#opens && !this.hasEnded) this.#offerBroadcast(reason);
     }
   }
 
@@ -463,10 +471,10 @@ export class Connector {
     this.#world.changed('connecting', attempt.link.kind, reason);
   }
 
-  #retryLater(reason: string): void {
+  #retryLater(reason: string, cause?: LinkLossCause): void {
     this.#state.become({ kind: 'down' });
     this.#state.limit(this.#retries.next(), () => this.#open());
-    this.#world.changed('down', null, reason);
+    this.#world.changed('down', null, reason, cause);
   }
 }
 

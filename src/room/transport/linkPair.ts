@@ -4,6 +4,7 @@
  */
 
 import type { Port } from '../../core/ports/network.ts';
+import type { LinkLossCause } from '../../core/ports/probe.ts';
 import { BROADCAST_OFFERS_MS, Connector, type ConnectorWorld } from './connector.ts';
 import type { LinkSignal } from '../membership/signalling/messages.ts';
 import {
@@ -13,7 +14,8 @@ import {
   type PeerLinkHandler,
   type RefusedLink,
 } from './peerLink.ts';
-import type { AdaptiveTimeout, KeepAliveGapTracker } from './adaptiveTimeout.ts';
+import { AdaptiveTimeout, type KeepAliveGapTracker } from './adaptiveTimeout.ts';
+import { MutualSilence, UNHEARD_MS } from './mutualSilence.ts';
 import { PendingPipe } from './pendingPipe.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
 import { type NamedLink, ReplacedLinks } from './replacedLinks.ts';
@@ -21,8 +23,10 @@ import { WaitingDials } from './waitingDials.ts';
 
 /** How long a dial waits for a link. */
 const DIAL_TIMEOUT_MS = 3_000;
-/** A link that is silent for this long is dead. Keep-alives are sent four times as often. */
-const SILENT_AFTER_MS = 2_000;
+/** A link is reported as silent this long before its deadline. */
+const WARNING_MS = 1_000;
+/** How long a page that has stalled gets to read the keep-alives that arrived meanwhile. */
+const RESUME_GRACE_MS = 2_000;
 /**
  * Timeout for the first message on an accepted BroadcastChannel. The other tab may learn of the acceptance only with
  * its last offer.
@@ -41,16 +45,17 @@ export interface LinkPairWorld extends ConnectorWorld {
     opens: boolean,
     handler: PeerLinkHandler,
   ): PeerLink | RefusedLink;
+  /** The shortest silence after which the link is given up. */
+  minTimeoutMs(): number;
   incoming(port: Port, pipe: Pipe): PipeHandler;
   control(text: string): void;
   /** A message on the other tab's event stream. */
   events(text: string): void;
-  changed(state: LinkState, via: LinkKind | null, reason: string): void;
+  changed(state: LinkState, via: LinkKind | null, reason: string, cause?: LinkLossCause): void;
 }
 
 /** The link on which sockets are opened. */
 interface ActiveLink extends NamedLink {
-  lastHeardMs: number;
   /** Whether the other end is known to use this link too. */
   answered: boolean;
   silent: boolean;
@@ -68,28 +73,22 @@ export class LinkPair {
   readonly #waiting: WaitingDials;
   readonly #replaced = new ReplacedLinks();
   readonly #connector: Connector;
-  readonly #timeout: AdaptiveTimeout | null;
+  readonly #timeout: AdaptiveTimeout;
   readonly #lateness: KeepAliveGapTracker | null;
+  readonly #mutualSilence = new MutualSilence();
   #active: ActiveLink | null = null;
+  #forgivenUntilMs = -Infinity;
 
-  /**
-   * `timeout` extends the silence limit for a peer whose keep-alives have been late; without it the limit is fixed.
-   * `lateness` is shared by all of a tab's links, and applies only to peers in the same browser.
-   */
-  constructor(
-    opens: boolean,
-    world: LinkPairWorld,
-    timeout: AdaptiveTimeout | null = null,
-    lateness: KeepAliveGapTracker | null = null,
-  ) {
-    this.#timeout = timeout;
+  /** `lateness` is shared by all of a tab's links, and applies only to peers in the same browser. */
+  constructor(opens: boolean, world: LinkPairWorld, lateness: KeepAliveGapTracker | null = null) {
+    this.#timeout = new AdaptiveTimeout(() => world.minTimeoutMs());
     this.#lateness = lateness;
     this.#opens = opens;
     this.#world = world;
     this.#waiting = new WaitingDials(world.clock, DIAL_TIMEOUT_MS);
     this.#connector = new Connector(opens, world, {
       active: () => this.#active,
-      isHeard: () => this.#silentMs(world.clock.now()) < SILENT_AFTER_MS / 2,
+      isHeard: () => this.#leftMs(world.clock.now()) > WARNING_MS,
       isBusy: () => this.#sharedLateness()?.isBusy(world.clock.now()) ?? false,
       make: (kind, id) => this.#make(kind, id),
       use: (link, relay) => this.#use(link, relay),
@@ -126,49 +125,62 @@ export class LinkPair {
 
   /** Handles a signal from the other tab. */
   signalled(signal: LinkSignal): void {
-    this.#connector.signalled(signal);
+    const isAboutActive = 'link' in signal && signal.link === this.#active?.id;
+    if (signal.kind === 'unheard') {
+      if (isAboutActive) this.#mutualSilence.signalled(this.#world.clock.now());
+    } else if (
+      signal.kind === 'end' &&
+      signal.isUnheard === true &&
+      isAboutActive &&
+      this.#isLocalWebRtc
+    ) {
+      this.#loseNetwork();
+    } else this.#connector.signalled(signal);
   }
 
   /** Called by the Worker's timer. Sends a keep-alive unless `text` is null, and checks for silence at the other end. */
   tick(text: string | null, nowMs: number): void {
     const active = this.#active;
     if (active === null) return;
-    if (this.#timeout?.forgives(nowMs, this.#sharedLateness()) === true) active.lastHeardMs = nowMs;
     if (active.fallback === null) this.#replaced.closeUnusedAndDead();
     this.#moveSockets(active);
     if (text !== null) {
       active.link.sendControl(text);
       this.#replaced.sendControl(text);
     }
-    const silentMs = this.#silentMs(nowMs);
-    const deadAfterMs = active.answered ? SILENT_AFTER_MS : FIRST_MESSAGE_TIMEOUT_MS;
-    if (silentMs >= deadAfterMs) {
-      // `silentMs` leaves out the time that the adaptive timeout has forgiven.
-      const unheardMs = Math.max(silentMs, nowMs - this.heardMs);
+    const silentMs = nowMs - this.heardMs;
+    if (this.#isLocalWebRtc && silentMs >= UNHEARD_MS) {
+      if (this.#mutualSilence.isConfirmed) {
+        this.#world.signal({ kind: 'end', link: active.id, isUnheard: true });
+        return this.#loseNetwork();
+      }
+      this.#world.signal({ kind: 'unheard', link: active.id });
+    }
+    const leftMs = this.#leftMs(nowMs);
+    if (leftMs === 0) {
       this.#world.signal({ kind: 'end', link: active.id });
-      this.#lose(`nothing was heard for ${(unheardMs / 1000).toFixed(1)} s`);
-    } else if (silentMs >= deadAfterMs / 2 && !active.silent) {
+      this.#lose(`nothing was heard for ${(silentMs / 1000).toFixed(1)} s`);
+    } else if (leftMs <= WARNING_MS && !active.silent) {
       active.silent = true;
-      this.#changed('silent', active.link.kind, 'its keep-alives are overdue');
+      this.#world.changed('silent', active.link.kind, 'its keep-alives are overdue');
     }
   }
 
   /** When the link breaks if nothing more arrives, to within one keep-alive interval. Null without a link. */
   forecastTimeout(nowMs: number): { readonly leftMs: number; readonly timeoutMs: number } | null {
     if (this.#active === null) return null;
-    const timeoutMs = this.#timeout?.limitMs(this.#sharedLateness()) ?? SILENT_AFTER_MS;
-    const heardMs = this.#timeout?.heardMs ?? this.#active.lastHeardMs;
-    return { timeoutMs, leftMs: Math.max(0, heardMs + timeoutMs - nowMs) };
+    return { timeoutMs: this.#limitMs(nowMs), leftMs: this.#leftMs(nowMs) };
   }
 
-  /** When the other tab was last heard, however much silence has been forgiven since. */
+  /** When the other tab was last heard, or the link came up. */
   get heardMs(): number {
-    return this.#timeout?.heardMs ?? this.#active?.lastHeardMs ?? -Infinity;
+    return this.#timeout.heardMs;
   }
 
-  /** Restarts the silence timeout after this page itself was stalled. */
+  /** Postpones the deadline after this page itself was stalled. */
   forgiveSilence(nowMs: number): void {
-    if (this.#active !== null) this.#active.lastHeardMs = nowMs;
+    this.#forgivenUntilMs = nowMs + RESUME_GRACE_MS;
+    this.#mutualSilence.reset();
   }
 
   /** Call when the network changes, since a better link may now be possible. */
@@ -205,12 +217,26 @@ export class LinkPair {
     this.#connector.end();
     this.#replaced.close();
     for (const { pipe } of this.#waiting.take()) pipe.fail(reason);
-    if (wasOpen) this.#changed('down', null, reason);
+    if (wasOpen) this.#world.changed('down', null, reason);
   }
 
-  /** Time since the last message on the link in use. */
-  #silentMs(nowMs: number): number {
-    return this.#active === null ? Infinity : nowMs - this.#active.lastHeardMs;
+  #limitMs(nowMs: number): number {
+    return this.#active?.answered === false
+      ? FIRST_MESSAGE_TIMEOUT_MS
+      : this.#timeout.limitMs(nowMs, this.#sharedLateness());
+  }
+
+  /** Time until the deadline of the link in use. */
+  #leftMs(nowMs: number): number {
+    if (this.#active === null) return 0;
+    return Math.max(this.heardMs + this.#limitMs(nowMs), this.#forgivenUntilMs, nowMs) - nowMs;
+  }
+
+  /** Whether WebRTC is in use between two servers of one browser. */
+  get #isLocalWebRtc(): boolean {
+    return (
+      this.via === 'webrtc' && this.#world.startsOnBroadcast === true && this.#world.sameBrowser()
+    );
   }
 
   #make(kind: LinkKind, id: string): NamedLink | RefusedLink {
@@ -246,13 +272,14 @@ export class LinkPair {
     const active: ActiveLink = {
       id,
       link,
-      lastHeardMs: this.#world.clock.now(),
       answered: this.#opens || link.kind !== 'broadcast',
       silent: false,
       fallback: this.#active,
     };
     this.#active = active;
-    this.#changed('up', link.kind, 'connected');
+    // The first keep-alive on a new link may be as late as any other.
+    this.#restartDeadline();
+    this.#world.changed('up', link.kind, 'connected');
     for (const { port, pipe } of this.#waiting.take()) this.#openOn(link, port, pipe);
     this.#moveSockets(active);
   }
@@ -263,22 +290,26 @@ export class LinkPair {
   #ended(reason: string): void {
     const active = this.#active;
     if (active === null || active.fallback === null) return this.#lose(reason);
-    const { fallback, lastHeardMs, silent } = active;
+    const { fallback, silent } = active;
     this.#replaced.delete(fallback);
-    this.#active = { ...fallback, lastHeardMs, silent };
+    this.#active = { ...fallback, silent };
     active.link.close();
     this.#connector.upgradeLater(fallback);
-    this.#changed(this.state, fallback.link.kind, reason);
+    this.#world.changed(this.state, fallback.link.kind, reason);
   }
 
   /** Closes the link in use, if any, and the links it replaced. */
-  #lose(reason: string): void {
+  #lose(reason: string, cause?: LinkLossCause): void {
     const active = this.#active;
     if (active === null) return;
     this.#active = null;
     active.link.close();
     this.#replaced.close();
-    this.#connector.lost(active.link.kind, reason);
+    this.#connector.lost(active.link.kind, reason, cause);
+  }
+
+  #loseNetwork(): void {
+    this.#lose('WebRTC has stopped, probably because the network changed', 'network');
   }
 
   /** The initiator migrates the sockets of replaced links to WebRTC. */
@@ -297,19 +328,17 @@ export class LinkPair {
     if (active.link === on.link) active.fallback = null;
     else if (active.fallback?.link !== on.link) return;
     active.answered = true;
-    active.lastHeardMs = this.#world.clock.now();
+    this.#restartDeadline();
     if (active.silent) {
       active.silent = false;
-      this.#changed('up', active.link.kind, 'it is heard again');
+      this.#world.changed('up', active.link.kind, 'it is heard again');
     }
-    this.#timeout?.heard(active.lastHeardMs, this.#sharedLateness());
     this.#world.control(text);
   }
 
-  #changed(state: LinkState, via: LinkKind | null, reason: string): void {
-    // The first keep-alive on a new link may be as late as any other.
-    if (state === 'up') this.#timeout?.heard(this.#world.clock.now(), this.#sharedLateness());
-    this.#world.changed(state, via, reason);
+  #restartDeadline(): void {
+    this.#timeout.heard(this.#world.clock.now(), this.#sharedLateness());
+    this.#mutualSilence.reset();
   }
 
   #sharedLateness(): KeepAliveGapTracker | null {

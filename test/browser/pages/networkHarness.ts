@@ -67,6 +67,7 @@ async function makeLinked(
       newLinkId: () => newId(new CryptoRandom()),
       signal: (signal: LinkSignal) => clock.soon(() => other().signalled(signal)),
       makeLink,
+      minTimeoutMs: () => 5_000,
       sameBrowser: () => false,
       incoming: tab.incoming,
       control: () => {},

@@ -9,7 +9,8 @@ import type { RoomRun } from './run.ts';
 import type { SimTab } from './tab.ts';
 
 const ROUND_COUNT = 3;
-const SHORT_GAP_MS = 3_500;
+const SHORT_GAP_MS = 5_000;
+const SHORT_STALL_MS = 3_500;
 const LONG_GAP_MS = 12_000;
 /** Longer than the longest pause between two attempts at WebRTC. */
 const LIMIT_MS = 330_000;
@@ -57,9 +58,10 @@ function disturbSlightly(room: SimRoom, plan: SimRandom, usesRelay: boolean): st
     return `the room server, which relays nothing, is away for ${durationMs} ms`;
   }
   if (plan.chance(0.3)) {
+    const stallMs = Math.min(durationMs, SHORT_STALL_MS);
     tab.clock.freeze();
-    room.time.schedule(durationMs, () => tab.clock.thaw());
-    return `${String(tab)} stalls for ${durationMs} ms`;
+    room.time.schedule(stallMs, () => tab.clock.thaw());
+    return `${String(tab)} stalls for ${stallMs} ms`;
   }
   room.network.interrupt(tab.browser, durationMs);
   return `a short gap of ${durationMs} ms at ${tab.browser.name}`;

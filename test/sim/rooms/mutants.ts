@@ -111,8 +111,8 @@ export const ROOM_MUTANTS = [
     name: 'a link is given up after a short gap',
     scenario: 'runLinks',
     file: 'room/session/linkManager.ts',
-    from: 'new AdaptiveTimeout(MIN_TIMEOUT_MS)',
-    to: 'new AdaptiveTimeout()',
+    from: 'MIN_LOCAL_TIMEOUT_MS : MIN_REMOTE_TIMEOUT_MS',
+    to: 'MIN_LOCAL_TIMEOUT_MS : MIN_LOCAL_TIMEOUT_MS',
   },
   {
     name: 'a replaced link closes before its sockets have moved',

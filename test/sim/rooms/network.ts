@@ -24,6 +24,14 @@ import { SimWebRtcLink } from './webRtcLink.ts';
 import { Wire } from './wire.ts';
 
 const RELAY_KEY = new Uint8Array(16);
+const FIRST_RETRANSMISSION_MS = 200;
+
+/** The sender doubles its timeout after each loss. So a gap of 2 s delays a packet by 3 s, and one of 3 to 6 s by 6.2 s. */
+function findRetransmissionDelayMs(gapMs: number): number {
+  let delayMs = 0;
+  while (delayMs <= gapMs) delayMs = 2 * delayMs + FIRST_RETRANSMISSION_MS;
+  return delayMs;
+}
 
 export interface Machine {
   readonly latencyMs: number;
@@ -33,7 +41,10 @@ export interface Machine {
   linkDelayMs?: number;
   /** New WebRTC connections fail, so its tabs fall back to the relay or a BroadcastChannel. */
   blocksWebRtc: boolean;
-  /** Without signalling, the room server is out of reach. Existing peer links keep working unless they are relayed. */
+  /**
+   * Without signalling, the room server is out of reach. Existing peer links keep working unless they are relayed.
+   * Offline, WebRTC fails even between its own tabs.
+   */
   connection: 'online' | 'noSignalling' | 'offline';
 }
 
@@ -48,7 +59,7 @@ export class RoomNetwork {
   overLimitCount = 0;
   /** Whether new peer links carry the servers' events, which only pages need. */
   carriesEvents = false;
-  /** Whether there are relayed links and BroadcastChannels too, as in every search. */
+  /** Whether there are relayed links and BroadcastChannels too, as in every search. An offline browser always has the latter. */
   hasFallbacks = false;
   /** When the last tab reconnects after the room server's latest restart. */
   restartedAtMs = 0;
@@ -151,7 +162,7 @@ export class RoomNetwork {
     }
   }
 
-  /** A gap in its Wi-Fi. TCP and SCTP retransmit, so everything arrives afterwards. */
+  /** A gap in its Wi-Fi. TCP and SCTP retransmit, so everything arrives some time after it. */
   interrupt(browser: Machine, durationMs: number): void {
     const endMs = Math.max(this.#gapEndsMs.get(browser) ?? 0, this.#time.nowMs + durationMs);
     this.#gapEndsMs.set(browser, endMs);
@@ -191,7 +202,9 @@ export class RoomNetwork {
     opens: boolean,
     handler: PeerLinkHandler,
   ): PeerLink | RefusedLink {
-    if (kind !== 'webrtc' && !this.hasFallbacks) return { refused: 'this room has only WebRTC' };
+    const isOnlyWay = kind === 'broadcast' && tab.browser.connection === 'offline';
+    if (kind !== 'webrtc' && !this.hasFallbacks && !isOnlyWay)
+      return { refused: 'this room has only WebRTC' };
     const link = this.#makeLink(tab, kind, id, opens, handler);
     if (!this.carriesEvents) link.closeEvents();
     return link;
@@ -221,7 +234,8 @@ export class RoomNetwork {
       const delayMs = () => crossed.reduce((sum, { linkDelayMs = 0 }) => sum + 2 + linkDelayMs, 1);
       link.pair(offer.link, () => ({
         wire: this.#makeWire(crossed, delayMs),
-        isCut: () => crossed.some(({ connection }) => connection === 'offline'),
+        isCut: () =>
+          [browser, offer.tab.browser].some(({ connection }) => connection === 'offline'),
       }));
     }
     return link;
@@ -250,9 +264,15 @@ export class RoomNetwork {
     return this.#isServerUp && browser.connection === 'online';
   }
 
-  /** A wire that crosses the networks of these machines, and waits for the end of their gaps. */
+  /** A wire that crosses the networks of these machines, and retransmits what is lost in their gaps. */
   #makeWire(crossed: readonly Machine[], latencyMs: () => number): Wire {
-    const gapMs = (machine: Machine) => (this.#gapEndsMs.get(machine) ?? 0) - this.#time.nowMs;
-    return new Wire(this.#time, () => Math.max(0, ...crossed.map(gapMs)) + latencyMs());
+    let resumesMs = 0;
+    return new Wire(this.#time, () => {
+      const { nowMs } = this.#time;
+      const gapEndMs = Math.max(0, ...crossed.map((machine) => this.#gapEndsMs.get(machine) ?? 0));
+      if (gapEndMs > Math.max(nowMs, resumesMs))
+        resumesMs = nowMs + findRetransmissionDelayMs(gapEndMs - nowMs);
+      return Math.max(0, resumesMs - nowMs) + latencyMs();
+    });
   }
 }

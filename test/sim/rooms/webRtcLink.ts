@@ -18,7 +18,7 @@ export interface WebRtcPath {
 }
 
 /** How long a browser takes to give up on a connection whose packets are lost. */
-const ICE_FAILURE_MS = 6_000;
+const ICE_FAILURE_MS = 15_000;
 
 export class SimWebRtcLink implements PeerLink {
   readonly kind = 'webrtc';

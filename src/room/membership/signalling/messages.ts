@@ -198,7 +198,10 @@ export type LinkSignal =
   | { readonly kind: 'broadcastReady'; readonly link: string }
   /** WebRTC is slow to connect: also connect to the room server's relay. Older builds ignore this. */
   | { readonly kind: 'relay'; readonly link: string; readonly isShared?: boolean }
-  | { readonly kind: 'end'; readonly link: string };
+  /** The sender is running, but hears nothing on this WebRTC link within one browser. Older builds ignore this. */
+  | { readonly kind: 'unheard'; readonly link: string }
+  /** `isUnheard`: the link ends because neither tab hears the other. */
+  | { readonly kind: 'end'; readonly link: string; readonly isUnheard?: boolean };
 
 /** A message with its sender, its recipient (null for a broadcast) and the sender's sequence number. */
 export interface Envelope {
@@ -313,7 +316,8 @@ const signalField = variants<'kind', LinkSignal>('kind', {
   broadcast: { link: idField },
   broadcastReady: { link: idField },
   relay: { link: idField, isShared: maybe(flag) },
-  end: { link: idField },
+  unheard: { link: idField },
+  end: { link: idField, isUnheard: maybe(flag) },
 });
 
 const messageField = variants<'type', RoomMessage>('type', {

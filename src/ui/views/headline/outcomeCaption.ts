@@ -13,6 +13,7 @@ import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';
 import { type CatchUpText, describeCatchUp } from './catchUpCaption.ts';
 import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
+import { NETWORK_CHANGE } from './phaseCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
 import { MAX_PATH_LENGTH, nameWrite } from './writeNames.ts';
 import type { VoteField } from '../../../events/text/candidates.ts';
@@ -61,6 +62,8 @@ function describeNews(news: News, situation: Leading, snapshot: ClusterSnapshot)
       );
     case 'healed':
       return isComplete ? describeHeal(situation, snapshot) : null;
+    case 'network':
+      return isComplete ? NETWORK_CHANGE : null;
     case 'voters':
       return isComplete ? recentChange(situation.leader, snapshot) : null;
     case 'sessionEnd':

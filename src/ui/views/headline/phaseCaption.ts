@@ -8,6 +8,11 @@ import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
 
+export const NETWORK_CHANGE = {
+  detail: 'The tabs had to reconnect, probably because this computer’s network changed.',
+  why: 'WebRTC uses the computer’s network address, even between tabs of one browser. When it stopped, the tabs switched to a BroadcastChannel, which needs no network. That broke their servers’ connections, and a follower that loses its leader starts an election.',
+} as const;
+
 /** Says that this tab does not know the room, since any description of it would be a guess. */
 export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot): Caption | null {
   if (phase.kind === 'offline') {
@@ -95,6 +100,7 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
   return {
     topic: 'electing',
     title: 'The servers are electing a leader.',
+    ...(snapshot.picture.news?.kind === 'network' && { detail: NETWORK_CHANGE.detail }),
     why: explainVoting(voting, snapshot),
     comparison: compareCandidates(voting),
     reasons: reasonsOf(voting),

@@ -64,6 +64,7 @@ class Tab {
       newLinkId: () => `link ${++tabs.linkCount}`,
       signal: (signal) => this.#signal(signal),
       makeLink: (kind, id, first, handler) => this.#makeLink(kind, id, first, handler),
+      minTimeoutMs: () => 2_000,
       sameBrowser: () => tabs.sameBrowser,
       incoming: () => ({ message: () => {}, closed: () => {} }),
       control: () => {},
@@ -225,6 +226,8 @@ describe('a link between two tabs of one browser', () => {
   it('is reported down and opened again if it is lost while waiting for a better one', () => {
     tabs.first.pair.connect();
     expect(tabs.bothUp(5_000)).toBe(true);
+    // Until the timeout has shrunk to its minimum.
+    tabs.run(15_000);
     tabs.second.cutOff = true;
     tabs.run(2_500);
     expect(tabs.first.told.slice(-3)).toEqual(['silent', 'down', 'connecting']);
@@ -262,7 +265,7 @@ describe('a link between two tabs of one browser', () => {
     expect(second.pair.state).toBe('connecting');
     expect(tabs.bothUp(10_000)).toBe(true);
     first.cutOff = true;
-    expect(tabs.time.runUntil(() => second.pair.state === 'down', 10_000)).toBe(true);
+    expect(tabs.time.runUntil(() => second.pair.state === 'down', 10_000 + TICK_MS)).toBe(true);
   });
 
   it('is reported down at once, even if it came up during a long pause between attempts', () => {

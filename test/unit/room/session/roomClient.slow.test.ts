@@ -193,6 +193,29 @@ describe('a member without a seat', () => {
     expect(isLinkDown()).toBe(false);
   });
 
+  it('returns to a follower that it lost a while ago, rather than to the leader', async () => {
+    const [hall, servers] = await hallOf([1, 2, 3]);
+    for (const [index, server] of servers.entries()) {
+      server.isLeader = index === 0;
+      server.serve(true);
+    }
+    const client = new TestClient(hall);
+    const findHome = () => servers[(client.member.server?.sid ?? 0) - 1];
+    await hall.run(15_000, 50);
+    const first = findHome();
+    first?.freeze();
+    await hall.run(3_400, 50);
+    expect(client.closed).toEqual([]);
+    await hall.run(1_600, 50);
+    expect(client.closed).toHaveLength(1);
+    first?.thaw();
+    await hall.run(35_000, 50);
+    expect(findHome()).not.toBe(first);
+    findHome()?.close();
+    await hall.run(3_000, 50);
+    expect(findHome()).toBe(first);
+  });
+
   it('says goodbye, which frees its place at once', async () => {
     const [hall, servers] = await hallOf([1]);
     const client = new TestClient(hall);
@@ -247,6 +270,12 @@ describe('the choice of a server for a new client', () => {
     };
     expect(picks([observer, server(2, 299)])).toEqual(new Set([2]));
     expect(picks([observer, server(2, 300)])).toEqual(new Set([4]));
+  });
+
+  it('falls on a watch-only guest’s server last, even after servers that the client has lost', () => {
+    const watcher: FoundServer = { ...server(4, 0), isWatcher: true };
+    expect(picks([watcher, server(1, 200)], ['1'])).toEqual(new Set([1]));
+    expect(picks([watcher, server(1, 300)])).toEqual(new Set([4]));
   });
 
   it('avoids a server that the client lost before, unless it is the only one', () => {

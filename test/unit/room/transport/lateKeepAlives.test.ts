@@ -2,10 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { LinkPair, type LinkPairWorld } from '../../../../src/room/transport/linkPair.ts';
-import {
-  AdaptiveTimeout,
-  KeepAliveGapTracker,
-} from '../../../../src/room/transport/adaptiveTimeout.ts';
+import { KeepAliveGapTracker } from '../../../../src/room/transport/adaptiveTimeout.ts';
 import type {
   LinkKind,
   PeerLink,
@@ -36,6 +33,7 @@ class Tab {
       clock: this.#clock,
       newLinkId: () => `link ${tried.length}`,
       signal: () => {},
+      minTimeoutMs: () => 2_000,
       sameBrowser: () => sameBrowser,
       makeLink: (kind, _id, _opens, handler) => {
         tried.push({ kind, handler });
@@ -46,7 +44,7 @@ class Tab {
       events: () => {},
       changed: () => {},
     };
-    const pair = new LinkPair(true, world, new AdaptiveTimeout(), this.#lateness);
+    const pair = new LinkPair(true, world, this.#lateness);
     pair.connect();
     if (via === 'broadcast') tried[0]?.handler.hopeless('no network');
     const other = { pair, tried, speaksOn: tried.at(-1)?.handler ?? null };

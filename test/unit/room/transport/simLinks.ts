@@ -88,6 +88,7 @@ class SimTab {
       newLinkId: () => newId(links.random),
       signal: (signal) => signals.carry(() => other().pair.signalled(signal)),
       makeLink: (kind, id, opens, handler) => this.#makeLink(kind, id, opens, handler),
+      minTimeoutMs: () => 2_000,
       sameBrowser: () => false,
       incoming: this.tab.incoming,
       control: () => {},

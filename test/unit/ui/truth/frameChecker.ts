@@ -8,12 +8,12 @@ import type { WatchedRoom } from './watchedRoom.ts';
 const MAX_AGE_MS = 1_000;
 /** A page can hear of a fault before the server that it is for. */
 const MAX_LEAD_MS = 300;
-/** A simulated peer link that has lost a packet stays broken until WebRTC gives up on it. */
-const LINK_RECOVERY_MS = 8_000;
+/** A simulated peer link that has lost a packet stays broken until its deadline. */
+const LINK_RECOVERY_MS = 12_000;
 const RELINK_MS = 2_000;
 const POLL_MS = 250;
 /** No link is given up for a page that is busy for this long. */
-export const MAX_HARMLESS_STALL_MS = 1_300;
+export const MAX_HARMLESS_STALL_MS = 4_400;
 
 /** The holds that any tab knows of, and those that their own server knows of. Listing faults is slow, so each sample does it once. */
 function readHolds({ room }: WatchedRoom) {

@@ -78,7 +78,7 @@ async function catchUp(room: WatchedRoom, random: SimRandom): Promise<void> {
 
 /** In a healthy room, a short stall must go unnoticed. */
 async function stall(room: WatchedRoom, random: SimRandom): Promise<void> {
-  const durationMs = random.pick([600, MAX_HARMLESS_STALL_MS, MAX_HARMLESS_STALL_MS, 2_500, 6_000]);
+  const durationMs = random.pick([600, 1_300, MAX_HARMLESS_STALL_MS, 2_500, 6_000]);
   const isHealthy = [...room.pages.values()].every(
     ({ tab, screen: { snapshot } }) =>
       tab.isServing &&

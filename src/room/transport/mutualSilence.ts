@@ -1,0 +1,33 @@
+/**
+ * Detects that WebRTC has stopped between two tabs of one browser. Their packets use the machine's network address, so
+ * they are lost when it leaves the Wi-Fi. Browsers report that late, and fire no `offline` event while a second
+ * interface is up.
+ *
+ * Silence alone could mean a busy or frozen tab. So a tab that hears nothing says so by signalling, which needs no
+ * network. If both keep saying so, both are running, and the link is at fault.
+ */
+
+/** Just under two keep-alive intervals: the silence before a tab signals, and how long it must repeat the signal. */
+export const UNHEARD_MS = 900;
+
+export class MutualSilence {
+  #firstSignalMs: number | null = null;
+  #isConfirmed = false;
+
+  /** Signals that arrive together prove nothing, since keep-alives may be queued behind them. */
+  get isConfirmed(): boolean {
+    return this.#isConfirmed;
+  }
+
+  /** The other tab has signalled that it hears nothing. */
+  signalled(nowMs: number): void {
+    this.#firstSignalMs ??= nowMs;
+    this.#isConfirmed = nowMs - this.#firstSignalMs >= UNHEARD_MS;
+  }
+
+  /** Call when the other tab is heard, or this page has stalled. */
+  reset(): void {
+    this.#firstSignalMs = null;
+    this.#isConfirmed = false;
+  }
+}

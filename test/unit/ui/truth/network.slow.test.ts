@@ -1,0 +1,90 @@
+/** What a room does and says when a machine loses its network, or some packets. */
+
+import { expect, test } from 'vitest';
+import { WatchedRoom } from './watchedRoom.ts';
+
+/** Server 2 leads, and the links are old enough to have their shortest timeouts. */
+async function openRoom(seed: number, { isLeaderRemote = false } = {}) {
+  const watched = new WatchedRoom(seed);
+  const { room } = watched;
+  room.network.hasFallbacks = true;
+  for (const sid of [1, 2, 3]) {
+    await watched.open(sid, { isGuest: isLeaderRemote && sid === 2 });
+    // The tabs' timers are out of step.
+    await room.run((137 * seed * sid) % 500);
+  }
+  await room.run(15_000);
+  expect(watched.leader?.sid).toBe(2);
+  const usesOnly = (via: string): boolean =>
+    room.tabs.every((from) =>
+      room.tabs.every((to) => to === from || from.session.links.linkTo(to.id)?.via === via),
+    );
+  const readEpoch = (): number => Number(watched.peer(1)?.status().epoch);
+  return { watched, room, browser: watched.page(2).tab.browser, usesOnly, readEpoch };
+}
+
+test.for([1, 2, 3, 4, 5])(
+  'three tabs serve again soon after their laptop leaves the Wi-Fi, and say why (seed %i)',
+  async (seed) => {
+    const { watched, room, browser, usesOnly, readEpoch } = await openRoom(seed);
+    const pages = [...watched.pages.values()];
+    const topics = new Set<string>();
+    for (const page of pages) page.listeners.add(({ caption }) => topics.add(caption.topic));
+    room.network.setConnection(browser, 'offline');
+    await room.run(4_000);
+    expect(usesOnly('broadcast')).toBe(true);
+    for (const page of pages) {
+      expect(page.read().headline).toMatch(
+        /is the leader.*probably because this computer’s network changed/,
+      );
+    }
+    await watched.write(1, 'offline');
+    expect(watched.writes).toHaveLength(1);
+
+    await room.run(15_000);
+    room.network.setConnection(browser, 'online');
+    await room.run(2_000);
+    expect(usesOnly('webrtc')).toBe(true);
+    expect(readEpoch()).toBeLessThanOrEqual(2);
+    expect([...topics].filter((topic) => ['noQuorum', 'offline'].includes(topic))).toEqual([]);
+    watched.close(watched.leader?.sid ?? 0);
+    await room.run(2_000);
+    for (const page of watched.pages.values()) expect(page.read().headline).toContain('took over');
+  },
+);
+
+test('tabs that stall in turn are not mistaken for a lost network', async () => {
+  const { watched, room, usesOnly, readEpoch } = await openRoom(1);
+  for (const sid of [1, 2, 3]) await watched.stall(sid, 3_000);
+  await room.run(1_000);
+  expect([usesOnly('webrtc'), readEpoch()]).toEqual([true, 1]);
+});
+
+test.for([1, 3])('WebRTC returns within seconds after a Freeze of server %i', async (sid) => {
+  const { watched, room, usesOnly } = await openRoom(1);
+  await watched.fault(2, `freeze ${sid}`);
+  await room.run(6_000);
+  expect(usesOnly('webrtc')).toBe(false);
+  await watched.fault(2, `thaw ${sid}`);
+  expect(await room.until(() => usesOnly('webrtc'), 14_000)).toBe(true);
+});
+
+test.for([2_000, 3_500, 5_000])('a remote leader survives a gap of %i ms', async (gapMs) => {
+  const { room, browser, readEpoch } = await openRoom(1, { isLeaderRemote: true });
+  room.network.interrupt(browser, gapMs);
+  await room.run(15_000);
+  expect(readEpoch()).toBe(1);
+});
+
+test.for([
+  { isLeaderRemote: false, timeoutMs: 5_000 },
+  { isLeaderRemote: true, timeoutMs: 8_000 },
+])('a silent leader is replaced after $timeoutMs ms', async ({ isLeaderRemote, timeoutMs }) => {
+  const { watched, room, readEpoch } = await openRoom(1, { isLeaderRemote });
+  watched.page(2).tab.clock.freeze();
+  // It was last heard up to one keep-alive interval ago.
+  await room.run(timeoutMs - 500);
+  expect(watched.page(1).tab.isServing).toBe(true);
+  await room.run(1_500);
+  expect(readEpoch()).toBe(2);
+});
