@@ -16,6 +16,10 @@ const DECAY = 0.93;
 const HALF_LIFE_MS = 5_000;
 /** A gap of two keep-alive intervals indicates a busy machine. */
 const BUSY_PAUSE_MS = 1_000;
+/** A link counts as late at least this long before its deadline. */
+export const WARNING_MS = 1_000;
+/** A punctual tab counts as late after this long, even if its link has more time. Pages and commands need to know. */
+const LATE_MS = 4_000;
 
 /**
  * Tracks the longest keep-alive gap among this browser's tabs. They share a machine, so a delay in one predicts delays
@@ -70,11 +74,21 @@ export class AdaptiveTimeout {
 
   /** How long the current silence may last in all. */
   limitMs(nowMs: number, shared: KeepAliveGapTracker | null = null): number {
+    return Math.max(this.#leastMs(), this.#adaptedMs(nowMs, shared));
+  }
+
+  /** After how much silence the link counts as late. */
+  lateMs(nowMs: number, shared: KeepAliveGapTracker | null): number {
+    const punctualMs = Math.min(LATE_MS, this.#leastMs() - WARNING_MS);
+    return Math.max(punctualMs, this.#adaptedMs(nowMs, shared) - WARNING_MS);
+  }
+
+  #adaptedMs(nowMs: number, shared: KeepAliveGapTracker | null): number {
     const pauseMs = Math.max(
       this.#longestPauseMs,
       this.#sharedPauseMs,
       shared?.pauseMs(nowMs) ?? 0,
     );
-    return Math.max(this.#leastMs(), Math.min(PAUSE_COUNT * pauseMs, MAX_TIMEOUT_MS));
+    return Math.min(PAUSE_COUNT * pauseMs, MAX_TIMEOUT_MS);
   }
 }

@@ -14,7 +14,7 @@ import {
   type PeerLinkHandler,
   type RefusedLink,
 } from './peerLink.ts';
-import { AdaptiveTimeout, type KeepAliveGapTracker } from './adaptiveTimeout.ts';
+import { AdaptiveTimeout, type KeepAliveGapTracker, WARNING_MS } from './adaptiveTimeout.ts';
 import { MutualSilence, UNHEARD_MS } from './mutualSilence.ts';
 import { PendingPipe } from './pendingPipe.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
@@ -23,8 +23,6 @@ import { WaitingDials } from './waitingDials.ts';
 
 /** How long a dial waits for a link. */
 const DIAL_TIMEOUT_MS = 3_000;
-/** A link is reported as silent this long before its deadline. */
-const WARNING_MS = 1_000;
 /** How long a page that has stalled gets to read the keep-alives that arrived meanwhile. */
 const RESUME_GRACE_MS = 2_000;
 /**
@@ -88,7 +86,7 @@ export class LinkPair {
     this.#waiting = new WaitingDials(world.clock, DIAL_TIMEOUT_MS);
     this.#connector = new Connector(opens, world, {
       active: () => this.#active,
-      isHeard: () => this.#leftMs(world.clock.now()) > WARNING_MS,
+      isHeard: () => this.#active !== null && !this.#isLate(world.clock.now()),
       isBusy: () => this.#sharedLateness()?.isBusy(world.clock.now()) ?? false,
       make: (kind, id) => this.#make(kind, id),
       use: (link, relay) => this.#use(link, relay),
@@ -156,11 +154,10 @@ export class LinkPair {
       }
       this.#world.signal({ kind: 'unheard', link: active.id });
     }
-    const leftMs = this.#leftMs(nowMs);
-    if (leftMs === 0) {
+    if (this.#leftMs(nowMs) === 0) {
       this.#world.signal({ kind: 'end', link: active.id });
       this.#lose(`nothing was heard for ${(silentMs / 1000).toFixed(1)} s`);
-    } else if (leftMs <= WARNING_MS && !active.silent) {
+    } else if (this.#isLate(nowMs) && !active.silent) {
       active.silent = true;
       this.#world.changed('silent', active.link.kind, 'its keep-alives are overdue');
     }
@@ -228,8 +225,12 @@ export class LinkPair {
 
   /** Time until the deadline of the link in use. */
   #leftMs(nowMs: number): number {
-    if (this.#active === null) return 0;
     return Math.max(this.heardMs + this.#limitMs(nowMs), this.#forgivenUntilMs, nowMs) - nowMs;
+  }
+
+  #isLate(nowMs: number): boolean {
+    const lateMs = this.#timeout.lateMs(nowMs, this.#sharedLateness());
+    return nowMs >= Math.max(this.heardMs + lateMs, this.#forgivenUntilMs - WARNING_MS);
   }
 
   /** Whether WebRTC is in use between two servers of one browser. */

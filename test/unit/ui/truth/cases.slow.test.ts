@@ -629,7 +629,7 @@ test('a failover says that the newest log won', async () => {
   );
 });
 
-test('a silent link between servers is given up after 5 s at the earliest', async () => {
+test('a silent link between browsers is given up after 8 s at the earliest', async () => {
   const room = await openRoom(3, true);
   // A new link has a longer timeout.
   await room.room.run(30_000);
@@ -644,12 +644,12 @@ test('a silent link between servers is given up after 5 s at the earliest', asyn
     tick.call(this, text, nowMs);
     if (via !== null && this.via === null) silences.push(nowMs - heardMs);
   });
-  await room.stall(2, 6_000);
+  await room.stall(2, 9_000);
   spy.mockRestore();
   expect(silences).toHaveLength(2);
-  expect(Math.min(...silences)).toBeGreaterThanOrEqual(5_000);
+  expect(Math.min(...silences)).toBeGreaterThanOrEqual(8_000);
   expect(room.page(1).timeline.explained.map(({ record }) => record.event)).toContainEqual(
-    expect.objectContaining({ reason: expect.stringMatching(/^nothing was heard for 5\.\d s$/) }),
+    expect.objectContaining({ reason: expect.stringMatching(/^nothing was heard for 8\.\d s$/) }),
   );
 });
 
