@@ -629,7 +629,7 @@ test('a failover says that the newest log won', async () => {
   );
 });
 
-test('a silent link between browsers is given up after 8 s at the earliest', async () => {
+test('a silent link is given up after 5 s within a browser, and 8 s between browsers', async () => {
   const room = await openRoom(3, true);
   // A new link has a longer timeout.
   await room.room.run(30_000);
@@ -646,10 +646,9 @@ test('a silent link between browsers is given up after 8 s at the earliest', asy
   });
   await room.stall(2, 9_000);
   spy.mockRestore();
-  expect(silences).toHaveLength(2);
-  expect(Math.min(...silences)).toBeGreaterThanOrEqual(8_000);
+  expect(silences.map((silenceMs) => Math.floor(silenceMs / 1_000))).toEqual([5, 8]);
   expect(room.page(1).timeline.explained.map(({ record }) => record.event)).toContainEqual(
-    expect.objectContaining({ reason: expect.stringMatching(/^nothing was heard for 8\.\d s$/) }),
+    expect.objectContaining({ reason: expect.stringMatching(/^nothing was heard for 5\.\d s$/) }),
   );
 });
 

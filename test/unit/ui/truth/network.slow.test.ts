@@ -60,13 +60,16 @@ test('tabs that stall in turn are not mistaken for a lost network', async () => 
   expect([usesOnly('webrtc'), readEpoch()]).toEqual([true, 1]);
 });
 
-test.for([1, 3])('WebRTC returns within seconds after a Freeze of server %i', async (sid) => {
+test('a Freeze is not mistaken for a lost network, so WebRTC is tried first', async () => {
   const { watched, room, usesOnly } = await openRoom(1);
-  await watched.fault(2, `freeze ${sid}`);
-  await room.run(6_000);
-  expect(usesOnly('webrtc')).toBe(false);
-  await watched.fault(2, `thaw ${sid}`);
-  expect(await room.until(() => usesOnly('webrtc'), 14_000)).toBe(true);
+  await watched.fault(2, 'freeze 1');
+  await room.run(4_400);
+  expect(usesOnly('webrtc')).toBe(true);
+  await room.run(2_000);
+  expect(watched.page(2).read().picture.link(2, 1)).toMatchObject({
+    state: 'connecting',
+    via: 'webrtc',
+  });
 });
 
 test.for([2_000, 3_500, 5_000])('a remote leader survives a gap of %i ms', async (gapMs) => {
