@@ -125,6 +125,7 @@ const PUBLIC_MODULES = {
   ],
   'events/state': [
     'ballotBox',
+    'ensembleFacts',
     'ensemblePicture',
     'news',
     'recordedFaults',

@@ -6,6 +6,7 @@ import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
 import { serverList } from '../text/sentence.ts';
 import { zxidText } from '../text/zxidText.ts';
+import { readRequestId } from '../txns/requestFacts.ts';
 import type { Evidence } from './replay.ts';
 import {
   type EntryOf,
@@ -17,9 +18,6 @@ import {
 } from './stepBuilder.ts';
 import { plural } from './stepText.ts';
 
-/** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
-const REQUEST_ID_BYTES = 12;
-
 const METHODS = {
   forward: 'Learner.request',
   propose: 'Leader.propose',
@@ -29,7 +27,7 @@ const METHODS = {
 } as const;
 
 const requestIdOf = ({ record }: EntryOf<'sent'>): string | undefined =>
-  record.event.data?.subarray(0, REQUEST_ID_BYTES).join();
+  readRequestId(record.event);
 
 const sentOfKind = (entries: readonly Entry[], kind: string): readonly EntryOf<'sent'>[] =>
   select(entries, 'sent').filter(({ row }) => row?.type === 'message' && row.kind === kind);

@@ -93,6 +93,25 @@ export function concludeElection(
   };
 }
 
+/** Why the winner beat the runner-up, or null if there was none. */
+export function victoryText(
+  { winner, runnerUp, decidedBy }: Election,
+  voters: readonly number[],
+): string | null {
+  if (runnerUp === null || decidedBy === null) return null;
+  switch (decidedBy) {
+    case 'peerEpoch':
+      return `It had seen a later epoch than server ${runnerUp.leader}.`;
+    case 'zxid':
+      return `Its log was newer than server ${runnerUp.leader}’s.`;
+    case 'leader':
+      // A voter with a higher id may have started too late to take part.
+      return winner.zxid === 0n && voters.every((sid) => sid <= winner.leader)
+        ? 'The logs were all empty, so the highest id won.'
+        : `Its log was as new as server ${runnerUp.leader}’s, and its id is higher.`;
+  }
+}
+
 function isVoteFor(change: Explanation | null, candidate: VoteView): boolean {
   const event = change?.record.event;
   return event?.type === 'voteChanged' && bestFirst(event.vote, candidate) === 0;

@@ -1,6 +1,7 @@
 /** Decodes a REQUEST that a learner forwards to the leader: its session, its operation and its znodes. Pure. */
 
 import type { TxnFacts } from './txnFacts.ts';
+import type { PacketEvent } from '../../core/ports/probe.ts';
 import { JuteError, JuteReader } from '../../core/wire/jute.ts';
 import { decodeForwardedRequest, type ForwardedRequest } from '../../core/wire/learnerPayloads.ts';
 import { readMultiRequest } from '../../core/wire/multiRecords.ts';
@@ -17,6 +18,12 @@ const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
   OpCode.setACL,
   OpCode.sync,
 ]);
+
+/** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
+const REQUEST_ID_BYTES = 12;
+
+export const readRequestId = ({ data }: PacketEvent): string | undefined =>
+  data?.subarray(0, REQUEST_ID_BYTES).join();
 
 /** Null if the data was truncated or is not a request. */
 export const requestFacts = (data: Uint8Array): TxnFacts | null =>

@@ -4,6 +4,7 @@
  */
 
 import { untrack } from 'svelte';
+import { SvelteMap } from 'svelte/reactivity';
 import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
 import type { Membership } from '../../events/membership.ts';
 import type { Explanation } from '../../events/text/reasons.ts';
@@ -26,8 +27,10 @@ import {
 import type { Scene, SnapshotServer } from '../snapshot/servers.ts';
 import { findJoinMs } from './joinTime.ts';
 import { LivePause } from './livePause.ts';
+import type { MessageScope } from './messageScope.ts';
 import { Playhead } from './playhead.svelte.ts';
 import { Replays } from './replays.svelte.ts';
+import { RowSelection } from './rowSelection.ts';
 
 /** A stream of probe events. */
 export interface EventSource {
@@ -119,6 +122,11 @@ export class ClusterState {
   hasLoadFailed = $state(false);
   /** The row selected in the message sequence. The cluster view highlights it. */
   selectedRow: TimelineRow | null = $state.raw(null);
+  readonly selection: RowSelection = new RowSelection(this);
+  /** Limits the message sequence to one row of the Events tab. */
+  messageScope: (MessageScope & { readonly label: string }) | null = $state.raw(null);
+  /** The demo's workers and phones, by their session ids as text. */
+  readonly clientNames = new SvelteMap<string, string>();
   /** Null draws everything. */
   focus: Focus | null = $state.raw(null);
   /** Draws one line for each pair of servers instead of its connections, for readers who are new to ZooKeeper. */

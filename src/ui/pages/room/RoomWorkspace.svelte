@@ -232,7 +232,9 @@
   />
 {/snippet}
 {#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
-{#snippet events(isActive: boolean)}<EventList {cluster} {isActive} />{/snippet}
+{#snippet events(isActive: boolean)}
+  <EventList {cluster} {isActive} onmessages={() => showTab('messages')} />
+{/snippet}
 {#snippet commandLine()}
   {@render liveNote()}
   <ConsolePanel server={server.clients} />

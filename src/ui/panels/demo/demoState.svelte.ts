@@ -23,6 +23,7 @@ import { nameDemoWrite } from './writeNames.ts';
 const SETTLE_MS = 1_000;
 /** The log shows only recent writes. */
 const MAX_QUEUED_NAME_COUNT = 200;
+const MAX_CLIENT_NAME_COUNT = 1_000;
 
 export interface DemoRoom {
   readonly server: TabServer;
@@ -285,6 +286,11 @@ export class DemoState {
     for (const { path, name } of snapshot?.queue ?? []) this.#queuedNames.set(path, name);
     for (const path of [...this.#queuedNames.keys()].slice(0, -MAX_QUEUED_NAME_COUNT))
       this.#queuedNames.delete(path);
+    const { clientNames } = this.#cluster;
+    for (const { session, name } of snapshot?.online ?? [])
+      clientNames.set(sessionIdToString(session), name);
+    for (const id of [...clientNames.keys()].slice(0, -MAX_CLIENT_NAME_COUNT))
+      clientNames.delete(id);
     const online = snapshot?.online.filter(({ isPhone }) => !isPhone) ?? [];
     const gone = this.workers.filter(
       (worker) =>

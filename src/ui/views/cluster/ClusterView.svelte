@@ -132,8 +132,7 @@
   }
 
   function selectMessage(row: MessageRow): void {
-    cluster.selectedRow = row;
-    if (row.sentMs !== null) cluster.playhead.show(row.sentMs);
+    cluster.selection.select(row, row.sentMs);
   }
 
   function actionOf(server: ServerView, isRunning: boolean): View.SeatAction | null {

@@ -1,27 +1,38 @@
-<!-- The Events tab: what has happened up to the shown moment, newest last. Each event opens its evidence. -->
+<!-- The Events tab: what has happened up to the shown moment, newest last. A room groups its events, unless Steps or Details is on. -->
 <script lang="ts">
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
-  import { untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import type { Explanation } from '../../../events/text/reasons.ts';
   import { subjectOf } from '../../../events/state/serverFacts.ts';
   import { serverList } from '../../../events/text/sentence.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
+  import { Throttle } from '../../base/scheduling/throttle.ts';
+  import type { MessageScope } from '../../state/messageScope.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { listKeys } from '../../base/util/listKeys.ts';
-  import { preciseTimeOfDay, virtualTimeText } from '../../base/util/timeText.ts';
+  import { preciseTimeOfDay, timeOfDay, virtualTimeText } from '../../base/util/timeText.ts';
   import CommonQuestions from './CommonQuestions.svelte';
   import EventRow from './EventRow.svelte';
+  import GroupRow from './GroupRow.svelte';
+  import { type EventGroup, isMain } from './groups/eventGroup.ts';
+  import { groupEvents } from './groups/groupEvents.ts';
   import { findUnrecordedServers } from './unrecordedServers.ts';
 
   interface Props {
     cluster: ClusterState;
     /** False while another tab is in front. */
     isActive?: boolean;
+    /** Brings the Messages tab to the front. */
+    onmessages?: () => void;
   }
 
-  const { cluster, isActive = true }: Props = $props();
+  const { cluster, isActive = true, onmessages }: Props = $props();
+
+  type Row = Explanation | EventGroup;
 
   const MAX_ROW_COUNT = 100;
+  const ACTIVE_PAUSE_MS = 100;
+  const INACTIVE_PAUSE_MS = 1_000;
   const ALL = 'all';
   /** Within this distance of the end, the list keeps scrolling to new events. */
   const FOLLOW_PIXELS = 40;
@@ -29,25 +40,35 @@
   /** A sid, or `ALL`. */
   let filter = $state(ALL);
   let showsSteps = $state(false);
-  /** What changed who leads or serves, the departures that led to it, and warnings. */
-  const isMain = ({ weight, record: { event } }: Explanation): boolean =>
-    weight === 'turn' ||
-    event.type === 'warning' ||
-    (event.type === 'presence' && ['closed', 'crashed'].includes(event.state));
+  const isGrouped = $derived(cluster.playhead.hasPresent && !showsSteps && !cluster.details);
+  let groups: readonly EventGroup[] = $state.raw([]);
+  let groupedUntilMs = Infinity;
+  const regroup = new Throttle(() => {
+    // A replay moves the playhead, which would remove the row that started it.
+    if (cluster.replays.request === null) groupedUntilMs = cluster.playhead.viewMs;
+    groups = isGrouped ? groupEvents(cluster.timeline, groupedUntilMs, cluster) : [];
+  });
+  const isGroup = (row: Row): row is EventGroup => 'lines' in row;
   const isWanted = (each: Explanation): boolean =>
     (cluster.details || isMain(each) || (showsSteps && each.weight === 'step')) &&
     (filter === ALL || [each.sid, subjectOf(each.record)].includes(Number(filter)));
-  const matching = $derived(cluster.explanations.filter(isWanted));
-  let opened: readonly Explanation[] = $state.raw([]);
-  let focused: Explanation | null = $state.raw(null);
-  /** The newest events, after any older ones that the user has opened or focused. */
+  const matching: readonly Row[] = $derived(
+    isGrouped
+      ? groups.filter(({ sids }) => filter === ALL || sids.includes(Number(filter)))
+      : cluster.explanations.filter(isWanted),
+  );
+  let opened: readonly Row[] = $state.raw([]);
+  let focused: Row | null = $state.raw(null);
+  /** The newest rows, after any older ones that the user has opened or focused. */
   const shown = $derived.by(() => {
     const newest = matching.slice(-MAX_ROW_COUNT);
-    const ids = new Set(newest.map(({ id }) => id));
-    const lastId = Math.max(...ids);
     const held = new Map([...opened, ...(focused ? [focused] : [])].map((each) => [each.id, each]));
-    const older = [...held.values()].filter(
-      (each) => !ids.has(each.id) && each.id < lastId && isWanted(each),
+    if (isGrouped)
+      return [...matching.slice(0, -MAX_ROW_COUNT).filter(({ id }) => held.has(id)), ...newest];
+    const ids = new Set(newest.map(({ id }) => Number(id)));
+    const lastId = Math.max(...ids);
+    const older = [...held.values()].flatMap((each) =>
+      !isGroup(each) && !ids.has(each.id) && each.id < lastId && isWanted(each) ? [each] : [],
     );
     return [...older.toSorted((one, other) => one.id - other.id), ...newest];
   });
@@ -66,7 +87,7 @@
   let isReading = $state(false);
   let lastScrollTop = 0;
 
-  function setOpen(reason: Explanation, isOpen: boolean): void {
+  function setOpen(reason: Row, isOpen: boolean): void {
     const others = opened.filter(({ id }) => id !== reason.id);
     opened = isOpen ? [...others, reason] : others;
     isReading = isOpen || (isReading && others.length > 0);
@@ -97,6 +118,19 @@
       scrollToNewest();
   });
 
+  $effect(() => {
+    if (!isGrouped) return;
+    void [cluster.version, cluster.playhead.viewMs, cluster.replays.request];
+    regroup.request(isActive ? ACTIVE_PAUSE_MS : INACTIVE_PAUSE_MS);
+  });
+
+  $effect(() => {
+    void [isGrouped, isActive];
+    untrack(() => regroup.run());
+  });
+
+  onDestroy(() => regroup.cancel());
+
   const summaries = (): readonly HTMLElement[] => [...log.querySelectorAll('summary')];
 
   const onkeydown = listKeys({
@@ -113,6 +147,12 @@
     return preciseTimeOfDay(timeline.wallTimeOf(record));
   }
 
+  function showMessages(scope: MessageScope, label: string): void {
+    cluster.selection.close();
+    cluster.messageScope = { ...scope, label };
+    onmessages?.();
+  }
+
   function jumpTo(reason: Explanation): void {
     const entry = cluster.timeline.explained.findLast(({ why }) => why === reason);
     if (entry !== undefined) cluster.playhead.show(entry.atMs);
@@ -126,7 +166,7 @@
       <option value={String(sid)}>{isSelf ? `Server ${sid} (this tab)` : `Server ${sid}`}</option>
     {/each}
   </select>
-  <label class="check" title="Also list votes, epochs and synchronization">
+  <label class="check" title="List each step, such as votes, epochs and synchronization">
     <input
       type="checkbox"
       bind:checked={() => showsSteps || cluster.details, (isOn) => (showsSteps = isOn)}
@@ -162,16 +202,32 @@
       <p class="note muted small">To see earlier events, go back on the timeline.</p>
     {/if}
     <ol data-testid="reasons">
-      {#each shown as reason (reason.id)}
-        <EventRow
-          {reason}
-          time={timeOf(reason)}
-          tabindex={reason.id === tabStopId ? 0 : -1}
-          {onkeydown}
-          onfocus={() => (focused = reason)}
-          onopenchange={(isOpen) => setOpen(reason, isOpen)}
-          onjump={() => jumpTo(reason)}
-        />
+      {#each shown as row (row.id)}
+        {const tabindex = $derived(row.id === tabStopId ? 0 : -1)}
+        {const handlers = {
+          onkeydown,
+          onfocus: () => (focused = row),
+          onopenchange: (isOpen: boolean) => setOpen(row, isOpen),
+        }}
+        {#if isGroup(row)}
+          <GroupRow
+            group={row}
+            time={timeOfDay(cluster.timeline.wallTimeOf(row.record) + (row.sinceRecordMs ?? 0))}
+            {tabindex}
+            {...handlers}
+            onjump={() => cluster.playhead.show(row.atMs)}
+            onreplay={(subject) => cluster.replays.open(subject)}
+            onmessages={showMessages}
+          />
+        {:else}
+          <EventRow
+            reason={row}
+            time={timeOf(row)}
+            {tabindex}
+            {...handlers}
+            onjump={() => jumpTo(row)}
+          />
+        {/if}
       {/each}
     </ol>
     {#if shown.length === 0}

@@ -1,22 +1,29 @@
-<!-- One event in the Events tab: its time and sentence, which expand to its evidence. -->
+<!-- One row of the Events tab: its time and sentence, which expand to its evidence. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Explanation } from '../../../events/text/reasons.ts';
   import Evidence from './Evidence.svelte';
 
   interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {
-    reason: Explanation;
+    reason: Explanation | null;
+    /** Replaces the sentence, in a row that stands for several events. */
+    heading?: Snippet;
+    actions?: Snippet;
+    /** Shown above the evidence. */
+    children?: Snippet;
     time: string;
     /** Shows the moment of this event. */
     onjump: () => void;
     onopenchange: (isOpen: boolean) => void;
   }
 
-  const { reason, time, onjump, onopenchange, ...summaryProps }: Props = $props();
+  const { reason, heading, actions, children, time, onjump, onopenchange, ...summaryProps }: Props =
+    $props();
 
   /** A new leader, a departure, a fault or a change of the voters. Each server's reactions to them are not. */
   const isTurningPoint = $derived.by(() => {
+    if (reason === null) return false;
     const { event } = reason.record;
     if (event.type === 'presence') return event.state === 'closed' || event.state === 'crashed';
     return reason.weight === 'turn' && !['state', 'serving', 'upToDate'].includes(event.type);
@@ -33,22 +40,24 @@
   });
 </script>
 
-<li bind:this={item}>
+<li bind:this={item} class={{ group: heading }}>
   <details bind:open={isOpen} data-testid="reason">
     <summary
-      class={['pick', { turning: isTurningPoint, detail: reason.weight === 'detail' }]}
+      class={['pick', !heading && { turning: isTurningPoint, detail: reason?.weight === 'detail' }]}
       {...summaryProps}
     >
       <time class="muted" translate="no">{time}</time>
-      <span>{reason.sentence}</span>
+      {#if heading}{@render heading()}{:else}<span>{reason?.sentence}</span>{/if}
     </summary>
     {#if isOpen}
       <div class="body">
-        <Evidence {reason} />
+        {@render children?.()}
+        {#if reason !== null}<Evidence {reason} />{/if}
         <button class="link" onclick={onjump}>Show this moment</button>
       </div>
     {/if}
   </details>
+  {@render actions?.()}
 </li>
 
 <style>
@@ -68,6 +77,16 @@
     overflow-wrap: anywhere;
     text-wrap: pretty;
     outline-offset: -2px;
+  }
+
+  .group {
+    --time-width: 3.25rem;
+
+    position: relative;
+  }
+
+  .group:not(:last-child) {
+    border-bottom: 1px solid var(--border);
   }
 
   summary::-webkit-details-marker {

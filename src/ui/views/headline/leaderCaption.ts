@@ -2,7 +2,7 @@
 
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
 import { formatQuorum } from '../../../events/membership.ts';
-import type { Election } from '../../../events/text/candidates.ts';
+import { type Election, victoryText } from '../../../events/text/candidates.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { zxidText } from '../../../events/text/zxidText.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
@@ -96,24 +96,6 @@ function isUnchangedSince(
     followers.every((voter) => hasVoted(voter) && voter.facts.cause?.kind !== 'joined') &&
     joining.every((voter) => hasVoted(voter) && (voter.picture?.finalizeWait ?? null) !== null)
   );
-}
-
-function victoryText(
-  { winner, runnerUp, decidedBy }: Election,
-  voters: readonly number[],
-): string | null {
-  if (runnerUp === null || decidedBy === null) return null;
-  switch (decidedBy) {
-    case 'peerEpoch':
-      return `It had seen a later epoch than server ${runnerUp.leader}.`;
-    case 'zxid':
-      return `Its log was newer than server ${runnerUp.leader}’s.`;
-    case 'leader':
-      // A voter with a higher id may have started too late to take part.
-      return winner.zxid === 0n && voters.every((sid) => sid <= winner.leader)
-        ? 'The logs were all empty, so the highest id won.'
-        : `Its log was as new as server ${runnerUp.leader}’s, and its id is higher.`;
-  }
 }
 
 function explainElection(

@@ -82,13 +82,11 @@
 <style>
   section {
     display: grid;
-    flex: none;
+    align-content: start;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--space-1);
-    max-height: 45%;
     padding: 0.625rem var(--space-3);
     overflow-y: auto;
-    border-top: 1px solid var(--border);
     outline-offset: -2px;
     overflow-wrap: anywhere;
   }

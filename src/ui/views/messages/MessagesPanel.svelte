@@ -1,9 +1,12 @@
 <!-- The Messages tab: the message sequence with its filters and exports, and the details of the selected row. -->
 <script lang="ts">
   import ListFilter from '@lucide/svelte/icons/list-filter';
+  import X from '@lucide/svelte/icons/x';
   import { onDestroy, untrack } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
   import IconButton from '../../base/design/IconButton.svelte';
+  import EmptyState from '../../base/design/EmptyState.svelte';
+  import ListDetail from '../../base/design/ListDetail.svelte';
   import Menu from '../../base/design/Menu.svelte';
   import Popover from '../../base/design/Popover.svelte';
   import type { LongWork } from '../../base/scheduling/longWork.ts';
@@ -14,6 +17,7 @@
   import { saveFile } from '../../base/util/saveFile.ts';
   import { MAX_SVG_ROW_COUNT, rowsAsJsonLines, rowsAsSvg } from './exportSequence.ts';
   import MessageDetail from './MessageDetail.svelte';
+  import { isPartial } from './sequenceFilter.ts';
   import SequenceList from './SequenceList.svelte';
   import SequenceOptions from './SequenceOptions.svelte';
   import { SequenceState } from './sequenceState.svelte.ts';
@@ -32,6 +36,7 @@
   const sequence = $derived(new SequenceState(cluster));
   const work = new WorkState();
   const refresh = new Throttle(() => sequence.refresh());
+  let panel: HTMLElement;
   let colorProbe: HTMLElement;
   /** The result of the last export. */
   let outcome = $state('');
@@ -84,30 +89,49 @@
     untrack(() => refresh.run());
   });
 
+  // The button that set the scope is in another panel, which has just left the screen.
+  $effect(() => {
+    if (cluster.messageScope !== null)
+      panel.querySelector<HTMLElement>('[role=listbox]')?.focus({ preventScroll: true });
+  });
+
   onDestroy(() => {
     refresh.cancel();
     work.cancel();
   });
 </script>
 
-<section aria-label="Message sequence" data-testid="sequence">
+{#snippet list()}
   <div class="toolbar">
-    <input
-      class="path"
-      bind:value={sequence.path}
-      placeholder="Filter by znode"
-      aria-label="Filter by znode"
-      spellcheck="false"
-      data-testid="sequence-path"
-    />
-    <input
-      class="session"
-      bind:value={sequence.session}
-      placeholder="Session id"
-      aria-label="Filter by session id"
-      spellcheck="false"
-      data-testid="sequence-session"
-    />
+    {#if cluster.messageScope !== null}
+      <p class="scope grow small" data-testid="sequence-scope">
+        <b class="grow truncate" title={cluster.messageScope.label}>{cluster.messageScope.label}</b>
+        <IconButton
+          icon={X}
+          label="Clear this filter"
+          class="ghost small"
+          onclick={() => (cluster.messageScope = null)}
+        />
+      </p>
+    {:else}
+      <input
+        class="path"
+        bind:value={sequence.query}
+        placeholder="Znode, zxid or kind"
+        title="For example /app, 0x100000002, vote or DIFF"
+        aria-label="Filter by znode, zxid or kind of message"
+        spellcheck="false"
+        data-testid="sequence-path"
+      />
+      <input
+        class="session"
+        bind:value={sequence.session}
+        placeholder="Session id"
+        aria-label="Filter by session id"
+        spellcheck="false"
+        data-testid="sequence-session"
+      />
+    {/if}
     <Popover label="More filters" align="end" width="19rem">
       {#snippet trigger(props)}
         <IconButton icon={ListFilter} label="More filters" {...props} />
@@ -123,13 +147,21 @@
     />
   </div>
   {#key sequence}<SequenceList {sequence} {isActive} />{/key}
+{/snippet}
+{#snippet detail(isBeside: boolean)}
   {#if cluster.selectedRow !== null}
     <MessageDetail
       row={cluster.selectedRow}
       timeline={cluster.timeline}
-      onclose={() => (cluster.selectedRow = null)}
+      onclose={() => cluster.selection.close()}
     />
+  {:else if isBeside}
+    <EmptyState title="Select a message">Its meaning, fields and bytes appear here.</EmptyState>
   {/if}
+{/snippet}
+
+<section bind:this={panel} aria-label="Message sequence" data-testid="sequence">
+  <ListDetail label="Resize the list and its detail" besidePercent={56} {list} {detail} />
   <footer class="small muted">
     <WorkBar {work} />
     <p role="status">{outcome}</p>
@@ -138,7 +170,9 @@
         To stay fast, the servers did not report {formatCount(cluster.missedCount)} events.
       </p>
     {/if}
-    <p class="key">Dashed: not seen to arrive, or not seen to be sent</p>
+    {#if cluster.messageScope === null || sequence.rows.some(isPartial)}
+      <p class="key">Dashed: not seen to arrive, or not seen to be sent</p>
+    {/if}
     <div class="row">
       <span data-testid="sequence-count">
         {formatCount(sequence.count)} of {formatCount(sequence.totalCount)} rows
@@ -166,12 +200,26 @@
 
 <style>
   section {
+    --min-list-height: 52cqh;
+
     display: flex;
     flex: 1;
     flex-direction: column;
     min-width: 0;
     min-height: 0;
     overflow-y: auto;
+  }
+
+  .toolbar {
+    padding-block: 0.375rem;
+  }
+
+  .scope {
+    display: flex;
+    align-items: center;
+    padding-left: 0.625rem;
+    border-radius: var(--radius);
+    background: var(--accent-soft);
   }
 
   .path {

@@ -5,6 +5,7 @@
   import { listKeys } from '../../base/util/listKeys.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { VirtualList } from '../../base/util/virtualList.svelte.ts';
+  import { isPartial } from './sequenceFilter.ts';
   import { Lanes, SequenceLayout } from './sequenceLayout.ts';
   import SequenceRow from './SequenceRow.svelte';
   import type { SequenceState } from './sequenceState.svelte.ts';
@@ -79,6 +80,14 @@
     if (currentIndex === null) isFollowing = true;
     else if (isDrawn && height > 0 && sequence.remPerMs >= 0) untrack(() => reveal(currentIndex));
   });
+
+  // An election, a join or a write is read from its start. A run of writes opens at its newest.
+  $effect(() => {
+    const scope = sequence.cluster.messageScope;
+    const isFromStart = scope !== null && !('zxids' in scope && scope.zxids.length > 1);
+    isFollowing = !isFromStart;
+    if (isFromStart) untrack(() => list.scrollTo(0));
+  });
 </script>
 
 <div class="heads" aria-hidden="true">
@@ -130,11 +139,7 @@
           aria-setsize={sequence.count}
           aria-posinset={index + 1}
         >
-          <SequenceRow
-            {row}
-            {lanes}
-            isPartial={row.type === 'message' && (row.sent === null || row.received === null)}
-          />
+          <SequenceRow {row} {lanes} isPartial={isPartial(row)} />
         </div>
       {/each}
     </div>

@@ -1,14 +1,16 @@
-/** Filters the rows of the sequence by kind, server, session and znode. Pure. */
+/** Filters the rows of the sequence by kind, server, session, znode and zxid. Pure. */
 
-import type { MessageKind } from '../../../events/timeline/messages.ts';
-import type { MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
+import { findMessageEvent } from '../../../events/text/messageLabels.ts';
+import { type MessageKind, packetName } from '../../../events/timeline/messages.ts';
+import type { MessageScope } from '../../state/messageScope.ts';
+import type { MarkRow, MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../events/timeline/timeline.ts';
 import { decodeProposalFacts, type TxnFacts } from '../../../events/txns/txnFacts.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import { QuietSessions } from '../../../events/txns/quietSessions.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { peekRequest, requestFacts } from '../../../events/txns/requestFacts.ts';
+import { peekRequest, readRequestId, requestFacts } from '../../../events/txns/requestFacts.ts';
 
 export interface SequenceFilter {
   readonly kinds: ReadonlySet<MessageKind>;
@@ -21,8 +23,11 @@ export interface SequenceFilter {
   readonly sids: ReadonlySet<number>;
   /** The start of the session's id, in hex. */
   readonly session: string;
-  /** A part of the path. */
-  readonly path: string;
+  /** A part of a path, a zxid, or a kind of message such as `vote` or `DIFF`. */
+  readonly query: string;
+  /** Watchers without a lane. The other servers' events about them are left out too. */
+  readonly hiddenWatchers?: ReadonlySet<number>;
+  readonly scope?: MessageScope | null;
 }
 
 /** Makes a read-only set. Changes replace it, so that Svelte notices them. */
@@ -32,27 +37,87 @@ export const toggled = <Value>(set: ReadonlySet<Value>, value: Value): ReadonlyS
   setOf(set.has(value) ? [...set].filter((each) => each !== value) : [...set, value]);
 
 export function filterRows(timeline: Timeline, filter: SequenceFilter): readonly TimelineRow[] {
-  const byTxn = filter.session !== '' || filter.path !== '';
-  const rows =
-    filter.quietSessions || filter.session !== '' ? timeline.rows : withoutQuietSessions(timeline);
-  return rows.filter((row) => {
-    if (row.type === 'mark') {
-      return (
-        filter.marks &&
-        (filter.details || !row.isDetail) &&
-        (row.sid === 0 || filter.sids.has(row.sid)) &&
-        (!byTxn || markFits(row.record.event, filter))
-      );
-    }
-    if (!filter.kinds.has(row.kind)) return false;
-    if (!filter.sids.has(row.from) || !filter.sids.has(row.to)) return false;
-    return !byTxn || factsFit(factsOf(timeline, row), filter);
+  const { session, query, scope } = filter;
+  const isNamed = matchQuery(timeline, query);
+  const isInScope = scope ? matchScope(timeline, scope) : () => true;
+  const isQuiet =
+    filter.quietSessions || session !== '' ? () => false : matchQuietSessions(timeline);
+  return timeline.rows.filter((row) => {
+    if (!hasLanes(row, filter) || !isInScope(row)) return false;
+    if (row.type === 'mark' && (!filter.marks || (row.isDetail && !filter.details))) return false;
+    // What the user asks for by name is shown even if it is hidden by default.
+    if (isNamed(row)) return txnFits(timeline, row, session, '');
+    if (row.type === 'message' && !filter.kinds.has(row.kind)) return false;
+    return !isQuiet(row) && txnFits(timeline, row, session, query);
   });
+}
+
+/** Whether only one end of a message was reported. */
+export const isPartial = (row: TimelineRow): boolean =>
+  row.type === 'message' && (row.sent === null || row.received === null);
+
+type RowTest = (row: TimelineRow) => boolean;
+
+function hasLanes(row: TimelineRow, { sids, hiddenWatchers }: SequenceFilter): boolean {
+  if (row.type === 'message') return sids.has(row.from) && sids.has(row.to);
+  return (row.sid === 0 || sids.has(row.sid)) && hiddenWatchers?.has(findSubject(row)) !== true;
+}
+
+/** The other server that an event is about, or else its own. */
+function findSubject({ record: { event }, sid }: MarkRow): number {
+  if ('learner' in event) return Number(event.learner);
+  return 'peer' in event ? Number(event.peer) : sid;
+}
+
+/** Matches the rows that the query names by their zxid or their kind. */
+function matchQuery(timeline: Timeline, query: string): RowTest {
+  if (/^0x[\da-f]+$/i.test(query)) {
+    const zxid = BigInt(query);
+    const isOfTxn = matchTxns(timeline, new Set([zxid]));
+    return (row) => {
+      if (row.type === 'mark' || row.kind === 'request' || row.kind === 'ping') return isOfTxn(row);
+      const event = findMessageEvent(row);
+      return (event?.topic === 'packet' ? event.zxid : event?.vote.zxid) === zxid;
+    };
+  }
+  if (query === '') return () => false;
+  const words = [query.toLowerCase(), query.toLowerCase().replace(/s$/, '')];
+  return (row) => {
+    if (row.type === 'mark') return false;
+    const event = findMessageEvent(row);
+    return (
+      words.includes(row.kind) ||
+      (event?.topic === 'packet' && words.includes(packetName(event).toLowerCase()))
+    );
+  };
+}
+
+function matchScope(timeline: Timeline, scope: MessageScope): RowTest {
+  if ('zxids' in scope) return matchTxns(timeline, new Set(scope.zxids));
+  const { fromMs, untilMs, sid } = scope;
+  return (row) =>
+    row.atMs >= fromMs &&
+    row.atMs <= untilMs &&
+    (sid === undefined ||
+      (row.type === 'mark' ? [row.sid, findSubject(row)] : [row.from, row.to]).includes(sid));
+}
+
+/** Matches the rows of these transactions, including the forwarded requests, which have no zxid yet. */
+function matchTxns({ rows }: Timeline, zxids: ReadonlySet<bigint | null>): RowTest {
+  const idOf = (row: TimelineRow, packetType: number): string | undefined => {
+    const event = row.type === 'message' ? findMessageEvent(row) : null;
+    return event?.topic === 'packet' && event.packetType === packetType
+      ? readRequestId(event)
+      : undefined;
+  };
+  const isOwn: RowTest = (row) => zxids.has(findTxn(row));
+  const ids = new Set(rows.filter(isOwn).flatMap((row) => idOf(row, PacketType.PROPOSAL) ?? []));
+  return (row) => isOwn(row) || ids.has(idOf(row, PacketType.REQUEST) ?? '');
 }
 
 const ABOUT_ONE_TXN: ReadonlySet<MessageKind> = new Set(['proposal', 'ack', 'commit']);
 
-function withoutQuietSessions(timeline: Timeline): readonly TimelineRow[] {
+function matchQuietSessions(timeline: Timeline): RowTest {
   const { labels, rows } = timeline;
   const quiet = new QuietSessions(
     labels,
@@ -69,11 +134,11 @@ function withoutQuietSessions(timeline: Timeline): readonly TimelineRow[] {
       .filter((zxid) => !hidden.has(zxid))
       .map((zxid) => `${timeline.txn(zxid)?.sessionId} ${labels.find(zxid)?.session}`),
   );
-  return rows.filter((row) => {
-    if (isRevalidation(row)) return false;
+  return (row) => {
+    if (isRevalidation(row)) return true;
     const request = findSessionRequest(row);
-    return request === null ? !hidden.has(findTxn(row)) : shownRequests.has(request);
-  });
+    return request === null ? hidden.has(findTxn(row)) : !shownRequests.has(request);
+  };
 }
 
 /** A learner asks the leader whether the session of a reconnecting client is still valid. */
@@ -118,7 +183,10 @@ function factsOf(timeline: Timeline, row: MessageRow): TxnFacts | null {
   }
 }
 
-function factsFit(facts: TxnFacts | null, { session, path }: SequenceFilter): boolean {
+function txnFits(timeline: Timeline, row: TimelineRow, session: string, path: string): boolean {
+  if (session === '' && path === '') return true;
+  if (row.type === 'mark') return path === '' && markFits(row.record.event, session);
+  const facts = factsOf(timeline, row);
   if (facts === null) return false;
   return (
     sessionFits(facts.sessionId, session) &&
@@ -131,8 +199,8 @@ function sessionFits(id: bigint, wanted: string): boolean {
   return hex.startsWith(wanted.toLowerCase().replace(/^0x/, ''));
 }
 
-function markFits(event: object, { session, path }: SequenceFilter): boolean {
-  return path === '' && 'sessionId' in event && typeof event.sessionId === 'bigint'
+function markFits(event: object, session: string): boolean {
+  return 'sessionId' in event && typeof event.sessionId === 'bigint'
     ? sessionFits(event.sessionId, session)
     : false;
 }

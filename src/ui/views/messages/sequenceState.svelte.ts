@@ -16,7 +16,7 @@ export class SequenceState {
   sids: readonly number[] = $state.raw([]);
 
   session = $state('');
-  path = $state('');
+  query = $state('');
   /** Whether events inside the servers are shown. */
   showsEvents = $state(true);
   showsMinorEvents = $state(false);
@@ -27,21 +27,32 @@ export class SequenceState {
   /** The servers that the user has switched from their default. */
   #toggledSids: ReadonlySet<number> = $state.raw(setOf<number>([]));
   #allRows: readonly TimelineRow[] = $state.raw([]);
+  /** The watchers of other tabs, which start out hidden. */
+  #watchers: readonly number[] = $state.raw([]);
+  #showsAllSids = $state(false);
 
-  readonly shownSids = $derived(
-    this.sids.filter((sid, index) => {
-      const isShownByDefault = index < MAX_LANE_COUNT || sid === this.cluster.timeline.self;
-      return isShownByDefault !== this.#toggledSids.has(sid);
-    }),
-  );
-  readonly filter: SequenceFilter = $derived({
-    kinds: setOf(MESSAGE_KINDS.filter((kind) => !this.hiddenKinds.has(kind))),
-    marks: this.showsEvents,
-    details: this.showsMinorEvents,
-    quietSessions: this.showsSessions,
-    sids: setOf(this.shownSids),
-    session: this.session.trim(),
-    path: this.path.trim(),
+  readonly shownSids = $derived.by(() => {
+    const usual = this.sids
+      .filter((sid) => !this.#watchers.includes(sid))
+      .filter((sid, index) => index < MAX_LANE_COUNT || sid === this.cluster.timeline.self);
+    return this.sids.filter(
+      (sid) => (this.#showsAllSids || usual.includes(sid)) !== this.#toggledSids.has(sid),
+    );
+  });
+  readonly filter: SequenceFilter = $derived.by(() => {
+    const scope = this.cluster.messageScope;
+    return {
+      kinds: setOf(MESSAGE_KINDS.filter((kind) => !this.hiddenKinds.has(kind))),
+      marks: this.showsEvents,
+      details: this.showsMinorEvents,
+      quietSessions: this.showsSessions,
+      sids: setOf(this.shownSids),
+      hiddenWatchers: setOf(this.#watchers.filter((sid) => !this.shownSids.includes(sid))),
+      // The scope takes the place of the two fields.
+      session: scope === null ? this.session.trim() : '',
+      query: scope === null ? this.query.trim() : '',
+      scope,
+    };
   });
 
   /** The lab simulates ahead of its timeline. Those rows must not give away what happens next. */
@@ -67,11 +78,8 @@ export class SequenceState {
 
   /** Selects a row and moves the whole page to its moment. */
   select(index: number): void {
-    const { cluster } = this;
     const row = this.rows[index];
-    if (row === undefined) return;
-    (cluster.timeControls ?? cluster.playhead).show(row.atMs);
-    cluster.selectedRow = row;
+    if (row !== undefined) this.cluster.selection.select(row);
   }
 
   /** Reads the timeline again. */
@@ -79,6 +87,10 @@ export class SequenceState {
     const { timeline } = this.cluster;
     const sids = timeline.sids.filter((sid) => sid > 0);
     if (sids.join() !== this.sids.join()) this.sids = sids;
+    const watchers = sids.filter(
+      (sid) => sid !== timeline.self && timeline.seats.isWatcher(sid, Infinity),
+    );
+    if (watchers.join() !== this.#watchers.join()) this.#watchers = watchers;
     this.rows = filterRows(timeline, this.filter);
     this.#allRows = timeline.rows.slice();
   }
@@ -86,12 +98,14 @@ export class SequenceState {
   /** Removes every filter. */
   showAll(): void {
     this.session = '';
-    this.path = '';
+    this.query = '';
+    this.cluster.messageScope = null;
     this.showsEvents = true;
     this.showsMinorEvents = true;
     this.showsSessions = true;
     this.hiddenKinds = setOf([]);
-    for (const sid of this.sids) if (!this.shownSids.includes(sid)) this.toggleSid(sid);
+    this.#showsAllSids = true;
+    this.#toggledSids = setOf([]);
   }
 
   toggleKind(kind: MessageKind): void {

@@ -58,7 +58,7 @@ function packetsAbout(
     quietSessions,
     sids,
     session: '',
-    path,
+    query: path,
   };
   return filterRows(timeline, filter).flatMap((row) =>
     row.type === 'message' && row.sent?.event.topic === 'packet' ? [row.sent.event.packetType] : [],
@@ -119,7 +119,7 @@ test('the messages that open a session appear only on request', () => {
       marks: false,
       details: false,
       sids: new Set([1, 3]),
-      path: '',
+      query: '',
       quietSessions,
       session,
     };

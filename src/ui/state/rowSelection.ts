@@ -1,0 +1,44 @@
+/** Selecting a message moves the page to its moment, and closing it returns to the moment before. */
+
+import type { TimelineRow } from '../../events/timeline/rows.ts';
+import type { Playhead } from './playhead.svelte.ts';
+
+interface Page {
+  selectedRow: TimelineRow | null;
+  readonly playhead: Playhead;
+  readonly timeControls: Pick<Playhead, 'show'> | null;
+}
+
+export class RowSelection {
+  readonly #page: Page;
+  /** Null is the live moment. */
+  #returnMs: number | null = null;
+  #shownMs: number | null = null;
+
+  constructor(page: Page) {
+    this.#page = page;
+  }
+
+  /** False once the user has chosen another moment, which closing must not undo. */
+  get #isAtSelection(): boolean {
+    const { selectedRow, playhead } = this.#page;
+    return selectedRow !== null && playhead.momentMs === this.#shownMs;
+  }
+
+  select(row: TimelineRow, atMs: number | null = row.atMs): void {
+    const { playhead, timeControls } = this.#page;
+    if (!this.#isAtSelection) this.#returnMs = playhead.momentMs;
+    if (atMs !== null) (timeControls ?? playhead).show(atMs);
+    this.#shownMs = playhead.momentMs;
+    this.#page.selectedRow = row;
+  }
+
+  close(): void {
+    const { playhead, timeControls } = this.#page;
+    if (this.#isAtSelection) {
+      if (this.#returnMs === null) playhead.live();
+      else (timeControls ?? playhead).show(this.#returnMs);
+    }
+    this.#page.selectedRow = null;
+  }
+}

@@ -1,0 +1,92 @@
+/** One row of a room's Events tab: a thing that happened, with the events that it consists of. Pure. */
+
+import type { ProbeRecord } from '../../../../core/ports/probe.ts';
+import type { ReplaySubject } from '../../../../events/replay/replay.ts';
+import type { Explanation } from '../../../../events/text/reasons.ts';
+import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import type { MessageScope } from '../../../state/messageScope.ts';
+
+/** A text, and the other views that can show what it describes. */
+export interface EventLine {
+  readonly text: string;
+  readonly replay?: ReplaySubject | undefined;
+  readonly messages?: MessageScope | undefined;
+}
+
+export interface EventGroup extends EventLine {
+  /** Stays the same while the group grows. */
+  readonly id: string;
+  readonly kind: 'election' | 'recovery' | 'fault' | 'write' | 'guests' | 'other';
+  readonly atMs: number;
+  /** The event that gives the time of day. It is an earlier one if the group's own have been evicted. */
+  readonly record: ProbeRecord;
+  readonly sinceRecordMs?: number;
+  /** The cause or the outcome, whichever `text` does not give. */
+  readonly detail: string;
+  /** Null if it was not recorded. */
+  readonly deciding: Explanation | null;
+  readonly sids: readonly number[];
+  readonly lines: readonly EventLine[];
+}
+
+export type Explained = Entry & { readonly why: Explanation };
+
+export const isExplained = (entry: Entry): entry is Explained => entry.why !== null;
+
+/** What changed who leads or serves, the departures that led to it, and warnings. */
+export const isMain = ({ weight, record: { event } }: Explanation): boolean =>
+  weight === 'turn' ||
+  event.type === 'warning' ||
+  (event.type === 'presence' && ['closed', 'crashed'].includes(event.state));
+
+/** The servers that take part in an event. A tab that only reports a fault or a departure does not. */
+export function listInvolved({ record: { sid, event }, why }: Explained): readonly number[] {
+  if (event.type === 'presence') return [Number(event.peer)];
+  if (event.type === 'deed' && event.parsed !== undefined) {
+    const { parsed } = event;
+    if ('servers' in parsed) return parsed.servers;
+    if ('members' in parsed) return parsed.members;
+    if ('between' in parsed) return parsed.between;
+    if ('way' in parsed) return [parsed.way.from, parsed.way.to];
+    if ('server' in parsed) return [parsed.server];
+    return [...why.membership.allVoters, ...('groups' in parsed ? parsed.groups.flat() : [])];
+  }
+  const facts = event.type === 'state' ? event.cause : event;
+  return [
+    sid,
+    ...('supporters' in facts ? facts.supporters : []),
+    ...('learner' in facts ? [facts.learner] : []),
+    ...('leader' in facts && facts.leader !== undefined ? [facts.leader] : []),
+  ].map(Number);
+}
+
+const MAX_LINE_COUNT = 60;
+
+/** The parts of a group that follow from its entries. */
+export function summarize(
+  deciding: Explained,
+  entries: readonly Explained[] = [deciding],
+): Omit<EventGroup, 'kind' | 'text'> {
+  const listed = entries.filter(
+    ({ why, record }) => isMain(why) || ['voteChanged', 'syncChosen'].includes(record.event.type),
+  );
+  return {
+    // Ids follow the order of arrival, so a late report does not change the lowest.
+    id: `event ${entries.reduce((lowest, { why }) => Math.min(lowest, why.id), Infinity)}`,
+    atMs: deciding.atMs,
+    record: deciding.record,
+    detail: '',
+    deciding: deciding.why,
+    sids: [...new Set(entries.flatMap(listInvolved))],
+    lines: entries.length > 1 ? toLines(listed) : [],
+  };
+}
+
+export const toLines = (entries: readonly Explained[]): readonly EventLine[] =>
+  entries.slice(-MAX_LINE_COUNT).map(({ why }) => ({ text: why.sentence }));
+
+/** Sets the first sentence of a text apart as a heading. */
+export function splitHeading(sentences: string): Pick<EventGroup, 'text' | 'detail'> {
+  const [, text = sentences, rest = ''] = /^(.*?)[.:](?: (.*))?$/s.exec(sentences) ?? [];
+  return { text, detail: rest.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()) };
+}

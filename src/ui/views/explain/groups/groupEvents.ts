@@ -1,0 +1,148 @@
+/** Turns a room's events into one row for each thing that happened. Pure. */
+
+import { leaderIn } from '../../../../events/text/candidates.ts';
+import { describeMarkRow } from '../../../../events/text/messageLabels.ts';
+import { counted, idList } from '../../../../events/text/sentence.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
+import { findLandmarks } from '../../../../events/timeline/landmarks.ts';
+import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import {
+  type EventGroup,
+  type Explained,
+  isExplained,
+  isMain,
+  splitHeading,
+  summarize,
+  toLines,
+} from './eventGroup.ts';
+import { groupRoleEvents, isRoleEvent } from './roleGroups.ts';
+import { type Names, WriteGroups } from './writeGroups.ts';
+
+const byTime = (one: EventGroup, other: EventGroup): number => one.atMs - other.atMs;
+
+/** The rows up to `shownMs`, oldest first. */
+export function groupEvents(
+  timeline: Timeline,
+  shownMs: number,
+  names: Names,
+): readonly EventGroup[] {
+  const untilMs = shownMs + MIN_EVENT_GAP_MS / 2;
+  const notable = timeline.notable.slice(0, findIndexAtTime(timeline.notable, untilMs));
+  const writes = new WriteGroups(timeline, notable, untilMs, names);
+  const main = [
+    ...groupRoleEvents(notable),
+    ...listSingleEvents(notable, timeline.self, names),
+    ...writes.listExpiries(),
+  ].sort(byTime);
+  const others = [...main, ...groupGuests(timeline, untilMs, main)].sort(byTime);
+  return [...others, ...writes.listRuns(others)].sort(byTime);
+}
+
+/** Faults, departures, changes of the voters and warnings. */
+function listSingleEvents(
+  notable: readonly Entry[],
+  self: number,
+  names: Names,
+): readonly EventGroup[] {
+  const entries = notable.filter(isExplained).filter(({ record }) => record.event.topic !== 'txn');
+  const landmarks = new Map(findLandmarks(entries, self).map((each) => [each.atMs, each]));
+  const versions = new Set<bigint>();
+  let leader: number | null = null;
+  return entries.flatMap((entry): EventGroup[] => {
+    const { why, record, atMs } = entry;
+    const { event } = record;
+    leader = event.type === 'state' && why.sid === leader ? null : (leaderIn(why) ?? leader);
+    const landmark = landmarks.get(atMs);
+    if (isRoleEvent(event) || (!isMain(why) && landmark === undefined)) return [];
+    const group = { ...summarize(entry), ...splitHeading(nameClient(entry, names)) };
+    switch (event.type) {
+      case 'deed':
+        return [{ ...group, kind: landmark?.isFault === true ? 'fault' : 'recovery' }];
+      case 'presence': {
+        if (Number(event.peer) !== leader || !isMain(why)) return [{ ...group, kind: 'fault' }];
+        leader = null;
+        const text =
+          event.state === 'closed'
+            ? `Server ${event.peer}, the leader, was closed`
+            : `Server ${event.peer}, the leader, crashed`;
+        return [{ ...group, kind: 'fault', text }];
+      }
+      case 'membership': {
+        const { version, voters } = event.active;
+        // Every server reports the change.
+        if (versions.has(version)) return [];
+        versions.add(version);
+        return [
+          {
+            ...group,
+            kind: 'other',
+            text: `The voters changed to ${idList(voters)}`,
+            detail: `They had been ${idList(why.membership.voters)}.`,
+            sids: [...why.membership.voters, ...voters.map(Number)],
+            lines: toLines([entry]),
+          },
+        ];
+      }
+      case 'stopped':
+        // The fault or the departure that asked for it has a row.
+        return event.cause === 'told' ? [] : [{ ...group, kind: 'fault' }];
+      default:
+        return [{ ...group, kind: event.topic === 'storage' ? 'fault' : 'other' }];
+    }
+  });
+}
+
+/** The event's sentence. A fault for a worker of the demo gets that worker's name in place of its session id. */
+function nameClient({ record, why }: Explained, { clientNames }: Names): string {
+  const { event } = record;
+  if (event.type !== 'deed' || !event.parsed || !('client' in event.parsed)) return why.sentence;
+  const client = clientNames.get(event.parsed.client) ?? event.parsed.client;
+  const named = { ...record, event: { ...event, parsed: { ...event.parsed, client } } };
+  return describeMarkRow(named)?.text ?? why.sentence;
+}
+
+/** One row for the watchers that came or left between two of `others`. */
+function groupGuests(
+  { explained, seats, self }: Timeline,
+  untilMs: number,
+  others: readonly EventGroup[],
+): readonly EventGroup[] {
+  if (!seats.hasHadWatchers) return [];
+  const present = new Set<number>();
+  const runs = new Map<number, { first: Explained; entries: Explained[]; cameCount: number }>();
+  for (const entry of explained) {
+    const { atMs, record } = entry;
+    const { event } = record;
+    if (atMs > untilMs) break;
+    if (!isExplained(entry) || (event.type !== 'learnerRegistered' && event.type !== 'presence'))
+      continue;
+    const isRegistration = event.type === 'learnerRegistered';
+    const hasCome = isRegistration || event.state === 'here';
+    if (!hasCome && !isMain(entry.why)) continue;
+    const sid = Number(isRegistration ? event.learner : event.peer);
+    if (sid === self || !seats.isWatcher(sid, atMs) || (hasCome && present.has(sid))) continue;
+    if (hasCome) present.add(sid);
+    else present.delete(sid);
+    // It came under an earlier leader, whose events this tab lacks.
+    if (isRegistration && event.acceptedEpoch > 0n) continue;
+    const key = findIndexAtTime(others, atMs);
+    const run = runs.get(key) ?? { first: entry, entries: [], cameCount: 0 };
+    runs.set(key, run);
+    run.entries.push(entry);
+    run.cameCount += Number(hasCome);
+  }
+  return [...runs.values()].map(({ first, entries, cameCount }) => ({
+    ...summarize(first, entries),
+    kind: 'guests',
+    text: guestsText(cameCount, entries.length - cameCount),
+    lines: toLines(entries),
+  }));
+}
+
+function guestsText(cameCount: number, leftCount: number): string {
+  if (cameCount === 0) return `${counted(leftCount, 'watch-only guest')} left`;
+  return leftCount === 0
+    ? `${counted(cameCount, 'guest')} came to watch`
+    : `${counted(cameCount, 'guest')} came to watch, and ${leftCount} left`;
+}

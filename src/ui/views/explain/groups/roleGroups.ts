@@ -1,0 +1,107 @@
+/** Assigns the servers' protocol events to the elections and joins that they belong to. Pure. */
+
+import type { ProbeEvent } from '../../../../core/ports/probe.ts';
+import type { Epoch } from '../../../../core/wire/ids.ts';
+import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+  startsLooking,
+} from '../../../../events/timeline/elections.ts';
+import {
+  type EventGroup,
+  type Explained,
+  isExplained,
+  splitHeading,
+  summarize,
+} from './eventGroup.ts';
+import { describeElection, describeJoin, describeSearch } from './roleTexts.ts';
+
+/** Whether the event is a step by which a server takes or loses a role. */
+export const isRoleEvent = (event: ProbeEvent): boolean =>
+  event.topic === 'election' ||
+  event.topic === 'zab' ||
+  event.type === 'state' ||
+  (event.type === 'serving' && event.readOnly === undefined);
+
+function listAt<Key>(lists: Map<Key, Explained[]>, key: Key): Explained[] {
+  const list = lists.get(key) ?? [];
+  lists.set(key, list);
+  return list;
+}
+
+export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[] {
+  const elections = findElectionSpans(notable);
+  const joins = new Map(findJoinSpans(notable).map((span) => [span.untilMs, span]));
+  /** Each server's events since it was last in sync. Only their end shows whether they were an election or a join. */
+  const searches = new Map<number, Explained[]>();
+  const lastGroups = new Map<number, Explained[]>();
+  const byEpoch = new Map<Epoch, Explained[]>();
+  const byJoinEnd = new Map<number, Explained[]>();
+  const losses: Explained[] = [];
+  let leader: bigint | null = null;
+
+  const isInElection = ({ atMs }: Entry): boolean =>
+    elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
+
+  /** A leader that steps down, or a learner that loses a leader which goes on serving, is news in itself. */
+  function isLoss(entry: Entry): boolean {
+    const { event } = entry.record;
+    if (event.type !== 'state') return false;
+    const { cause } = event;
+    if (cause.kind !== 'leaderLost') return cause.kind === 'steppedDown';
+    return cause.wasJoining !== true && cause.leader === leader && !isInElection(entry);
+  }
+
+  function endSearch(sid: number, group: Explained[]): void {
+    for (const entry of searches.get(sid) ?? []) group.push(entry);
+    searches.delete(sid);
+    lastGroups.set(sid, group);
+  }
+
+  for (const entry of notable) {
+    const { atMs, record } = entry;
+    const { event } = record;
+    if (!isExplained(entry) || entry.why.weight === 'detail' || !isRoleEvent(event)) continue;
+    const sid = Number('learner' in event ? event.learner : record.sid);
+    if (isLoss(entry)) losses.push(entry);
+    else if (event.type === 'serving' && event.serving) lastGroups.get(sid)?.push(entry);
+    else listAt(searches, sid).push(entry);
+
+    if (event.type === 'established') {
+      leader = record.sid;
+      for (const each of [sid, ...event.supporters])
+        endSearch(Number(each), listAt(byEpoch, event.epoch));
+    } else if (event.type === 'upToDate') {
+      leader = event.leader;
+      endSearch(sid, joins.has(atMs) ? listAt(byJoinEnd, atMs) : listAt(byEpoch, event.epoch));
+    }
+  }
+
+  const unfinished = elections.find(({ untilMs }) => untilMs === null);
+  const looking = [...searches.values()].filter((entries) =>
+    entries.some(({ record }) => startsLooking(record.event)),
+  );
+  const voting = looking.filter((entries) =>
+    entries.some(({ atMs }) => atMs >= (unfinished?.fromMs ?? Infinity)),
+  );
+  // The others have a row for their loss, or are about to follow the winner.
+  const starting = looking.filter((entries) => !voting.includes(entries) && entries.some(isStart));
+  return [
+    ...losses.map((entry): EventGroup => ({
+      ...summarize(entry),
+      ...splitHeading(entry.why.sentence),
+      kind: 'fault',
+    })),
+    ...[...byEpoch.values()].map((entries) => describeElection(inOrder(entries), elections)),
+    ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
+    ...starting.map((entries) => describeSearch(entries)),
+    describeSearch(inOrder(voting.flat()), unfinished),
+  ].filter((group) => group !== null);
+}
+
+const isStart = ({ record: { event } }: Entry): boolean =>
+  event.type === 'state' && event.cause.kind === 'started';
+
+const inOrder = (entries: readonly Explained[]): readonly Explained[] =>
+  entries.toSorted((one, other) => one.atMs - other.atMs);

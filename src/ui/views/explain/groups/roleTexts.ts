@@ -1,0 +1,143 @@
+/** The rows of an election, a join and an unfinished search for a leader. Pure. */
+
+import type { StateCause } from '../../../../core/ports/probe.ts';
+import { formatQuorum } from '../../../../events/membership.ts';
+import { isSlowed, slowedSuffix } from '../../../../events/slowMotion.ts';
+import { EnsembleFacts } from '../../../../events/state/ensembleFacts.ts';
+import { methodOf, type SyncChosen } from '../../../../events/state/serverFacts.ts';
+import { leaderIn, victoryText } from '../../../../events/text/candidates.ts';
+import { counted, serverListTitle } from '../../../../events/text/sentence.ts';
+import {
+  type ElectionSpan,
+  type JoinSpan,
+  startsLooking,
+} from '../../../../events/timeline/elections.ts';
+import { type EventGroup, type Explained, summarize } from './eventGroup.ts';
+
+const findLast = (entries: readonly Explained[], type: string): Explained | undefined =>
+  entries.findLast(({ record }) => record.event.type === type);
+
+const listCauses = (entries: readonly Explained[]): readonly StateCause[] =>
+  entries.flatMap(({ record: { event } }) => (event.type === 'state' ? [event.cause] : []));
+
+const secondsText = (durationMs: number): string =>
+  durationMs < 100 ? 'under 0.1 s' : `${Number((durationMs / 1_000).toFixed(1))} s`;
+
+const joinSentences = (...sentences: readonly (string | null)[]): string =>
+  sentences.filter((sentence) => sentence !== null).join(' ');
+
+/** `entries` led to one epoch. */
+export function describeElection(
+  entries: readonly Explained[],
+  spans: readonly ElectionSpan[],
+): EventGroup | null {
+  const end = findLast(entries, 'established') ?? findLast(entries, 'upToDate');
+  if (end === undefined || !('epoch' in end.record.event)) return null;
+  const { epoch } = end.record.event;
+  const leader = Number(leaderIn(end));
+  const span = spans.find(({ untilMs }) => untilMs === end.atMs);
+  const facts = new EnsembleFacts();
+  for (const { why } of entries) facts.read(why, why.membership);
+  const { election, cause } = facts.of(leader);
+  const group = {
+    ...summarize(end, entries),
+    kind: 'election',
+    messages: {
+      fromMs: span?.fromMs ?? entries[0]?.atMs ?? end.atMs,
+      untilMs: entries.at(-1)?.atMs ?? end.atMs,
+    },
+  } as const;
+  if (span === undefined) {
+    return {
+      ...group,
+      text: `Server ${leader} became the leader`,
+      detail:
+        cause?.kind === 'reconfigured'
+          ? `The change of voters made it the leader of epoch ${epoch}, without an election.`
+          : `It began epoch ${epoch}. This tab has only a part of that election’s events.`,
+    };
+  }
+  const losses = listCauses(entries.filter(({ atMs }) => atMs >= span.fromMs))
+    .filter((each) => each.kind === 'leaderLost')
+    .filter((each) => each.wasJoining !== true && Number(each.leader) !== leader);
+  const [loss] = losses;
+  // With fewer, the span includes the wait for another server, which is not the election's time.
+  const isFailover = losses.length >= end.why.membership.quorumSize;
+  const slowed = slowedSuffix(entries.some(({ record }) => isSlowed(record.event)));
+  return {
+    ...group,
+    text: isFailover
+      ? `Server ${leader} took over in ${secondsText(end.atMs - span.fromMs)}${slowed}`
+      : `Server ${leader} was elected`,
+    detail: joinSentences(
+      loss === undefined
+        ? `It became the leader of epoch ${epoch}.`
+        : loss.timeoutMs === undefined
+          ? `It became the leader of epoch ${epoch}, in place of server ${loss.leader}.`
+          : `It became the leader of epoch ${epoch}, after ${secondsText(loss.timeoutMs)} of silence from server ${loss.leader}.`,
+      election && victoryText(election, end.why.membership.voters),
+    ),
+    deciding: election?.reasons[0] ?? end.why,
+    replay: { kind: 'election', fromMs: span.fromMs },
+  };
+}
+
+export function describeJoin(
+  entries: readonly Explained[],
+  { sid, fromMs, untilMs, isReturn }: JoinSpan,
+): EventGroup | null {
+  const end = findLast(entries, 'upToDate');
+  if (end === undefined) return null;
+  const chosen = findLast(entries, 'syncChosen');
+  const sync = chosen?.record.event.type === 'syncChosen' ? chosen.record.event : null;
+  const leader = Number(leaderIn(end));
+  return {
+    ...summarize(end, entries),
+    kind: 'recovery',
+    text: !isReturn
+      ? `Server ${sid} joined`
+      : sync === null
+        ? `Server ${sid} caught up`
+        : `Server ${sid} caught up by ${methodOf(sync)}`,
+    detail: sync === null ? `Server ${leader} was the leader.` : syncText(sync, leader),
+    deciding: (chosen ?? end).why,
+    replay: { kind: 'join', sid, fromMs },
+    messages: { fromMs, untilMs, sid },
+  };
+}
+
+function syncText({ sync, proposalCount }: SyncChosen, leader: number): string {
+  const missing = counted(proposalCount, 'missing transaction');
+  switch (sync) {
+    case 'DIFF':
+      return proposalCount === 0
+        ? 'It had missed nothing.'
+        : `Server ${leader} sent it ${missing}.`;
+    case 'SNAP':
+      return `Server ${leader} sent it a snapshot of the whole tree.`;
+    case 'TRUNC':
+      return 'It dropped transactions that the leader lacks.';
+    case 'TRUNC+DIFF':
+      return `It dropped transactions that the leader lacks, and received ${missing}.`;
+  }
+}
+
+/** Without `span`, the other servers have a leader. */
+export function describeSearch(
+  entries: readonly Explained[],
+  span?: ElectionSpan,
+): EventGroup | null {
+  const starts = entries.filter(({ record }) => startsLooking(record.event));
+  const last = starts.at(-1);
+  if (last === undefined) return null;
+  const sids = [...new Set(starts.map(({ why }) => why.sid))];
+  return {
+    ...summarize(last, entries),
+    kind: 'election',
+    text: `${serverListTitle(sids)} began looking for a leader`,
+    ...(span && {
+      detail: `A leader needs the votes of ${formatQuorum(last.why.membership)}.`,
+      replay: { kind: 'election', fromMs: span.fromMs },
+    }),
+  };
+}
