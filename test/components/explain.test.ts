@@ -54,13 +54,28 @@ async function showEvents(): Promise<FakeStage> {
   return fake;
 }
 
-test('the list opens with its main lines, and has the votes one click away', async () => {
+test('an election is one row, which opens to its sentences and one source', async () => {
   show(EventList, { cluster: (await afterElection()).cluster });
-  const log = page.getByRole('log');
-  await expect.element(log).toHaveTextContent('won the election');
-  await expect.element(log).not.toHaveTextContent('switched its vote');
-  await page.getByTestId('steps').click();
-  await expect.element(log).toHaveTextContent('switched its vote');
+  const row = page.getByTestId('reason');
+  await expect.element(row).toHaveTextContent(/Server 3 was elected.*the highest id won/);
+  await expect.element(row).not.toHaveTextContent('won the election');
+  await row.click();
+  await expect.element(row).toHaveTextContent('won the election');
+  await expect.element(row.getByTestId('source')).toHaveTextContent('FastLeaderElection');
+  expect(rows()).toHaveLength(1);
+});
+
+test('a warning keeps its row, which only its own server’s filter shows', async () => {
+  const fake = await afterElection();
+  show(EventList, { cluster: fake.cluster });
+  await fake.addEvents([
+    at(60_000, { topic: 'peer', type: 'warning', message: 'its disk is slow' }),
+  ]);
+  await expect
+    .element(page.getByRole('log'))
+    .toHaveTextContent('Server 1 warned Its disk is slow.');
+  await page.getByTestId('whose').selectOptions('2');
+  await expect.element(page.getByTestId('reason')).toHaveTextContent('Server 3 was elected');
 });
 
 test('the headline and the list say so when nothing has happened yet', async () => {

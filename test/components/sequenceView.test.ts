@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
+import { sid } from '../../src/core/wire/ids.ts';
 import { describeMarkRow } from '../../src/events/text/messageLabels.ts';
 import MessagesPanel from '../../src/ui/views/messages/MessagesPanel.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
@@ -66,4 +67,49 @@ test('“Show all” removes the filters', async () => {
   await page.getByTestId('sequence-path').fill('/nothing');
   await page.getByRole('button', { name: 'Show all' }).click();
   await expect.element(page.getByTestId('sequence-count')).toHaveTextContent(/^(\d+) of \1 rows/);
+});
+
+test('closing the detail returns to the earlier moment, unless the user has chosen another', async () => {
+  const { playhead, timeline } = (await showElection('29rem', '400rem')).cluster;
+  const select = () => page.getByText('LEADERINFO').first().click();
+  const close = () => page.getByRole('button', { name: 'Close' }).click();
+  await select();
+  await userEvent.keyboard('{ArrowDown}');
+  await close();
+  expect(playhead.isLive).toBe(true);
+
+  const pastMs = timeline.rows[3]?.atMs ?? NaN;
+  await select();
+  playhead.show(pastMs);
+  await close();
+  expect(playhead.atMs).toBe(pastMs);
+  await select();
+  await close();
+  expect(playhead.atMs).toBe(pastMs);
+});
+
+test('a wide panel has the detail beside the list', async () => {
+  await showElection('54rem', '20rem');
+  await page.getByRole('option').last().click();
+  const boxOf = (id: string) => page.getByTestId(id).element().getBoundingClientRect();
+  expect(boxOf('message-detail').left).toBeGreaterThanOrEqual(boxOf('sequence-rows').right);
+});
+
+test('a watcher has no lane until “Show all”', async () => {
+  const { cluster, host } = await showElection('29rem', '20rem');
+  const status = { state: null, serving: false, zxid: null, loggedZxid: null, epoch: null };
+  const seat = {
+    ...status,
+    kind: 'observer',
+    presence: 'here',
+    disk: 'none',
+    isWatcher: true,
+  } as const;
+  const event = { topic: 'room', type: 'seat', peer: sid(2), seat } as const;
+  const records = [{ sid: sid(1), timeMs: 60_000, wallTimeMs: 0, sequence: 0, event }];
+  cluster.addEvents({ sid: sid(1), records, missedCount: 0 });
+  const countLanes = () => host.querySelectorAll('.heads span').length;
+  await expect.poll(countLanes, TIMEOUT).toBe(2);
+  await page.getByRole('button', { name: 'Show all' }).click();
+  await expect.poll(countLanes).toBe(3);
 });

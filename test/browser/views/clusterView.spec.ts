@@ -244,7 +244,9 @@ test.describe('after the leader’s tab has closed', () => {
       );
       await expect(tab.getByTestId('quiz')).toBeHidden();
       await tab.getByTestId('tab-events').click();
-      await expect(tab.getByTestId('reasons')).toContainText(`Server ${next} won the election`);
+      await expect(tab.getByTestId('reasons')).toContainText(
+        new RegExp(`Server ${next} (took over|won the election)`),
+      );
       await expect(tab.getByTestId('members').getByTestId('member')).toHaveCount(3);
     }
   });
@@ -274,7 +276,7 @@ test.describe('after a leader has lost its followers', () => {
     await leader.getByTestId('tab-events').click();
     const reason = leader
       .getByTestId('reason')
-      .filter({ hasText: `Server ${sid} stepped down. It was in sync with 1 of 3 voters` })
+      .filter({ hasText: `Server ${sid} stepped down It was in sync with 1 of 3 voters` })
       .first();
     await reason.locator('summary').click();
     await expect(reason.getByTestId('source')).toBeVisible();

@@ -13,6 +13,11 @@
   }
 
   const { group, onreplay, onmessages, ...row }: Props = $props();
+
+  /** A busy run replaces its lines, which must not happen under the pointer or the focus. */
+  let heldLines: readonly EventLine[] | null = $state.raw(null);
+  const hold = (): void => void (heldLines ??= group.lines);
+  const release = (): void => void (heldLines = null);
 </script>
 
 {#snippet links({ text, replay, messages }: EventLine)}
@@ -31,15 +36,25 @@
     <span class={['heading', group.kind]}>
       <!-- The buttons lie over this space, because a summary must not contain any. -->
       <i class={{ replay: group.replay, messages: group.messages }}></i>
-      <b>{group.text}</b>
+      <b translate={group.kind === 'write' ? 'no' : undefined}>{group.text}</b>
       <span class="detail muted">{group.detail}</span>
     </span>
   {/snippet}
   {#snippet actions()}<div class="actions">{@render links(group)}</div>{/snippet}
   {#if group.lines.length > 0}
-    <div class="lines">
-      {#each group.lines as line, index (line.replay?.kind === 'write' ? line.replay.zxid : index)}
-        <p><span class="grow">{line.text}</span> {@render links(line)}</p>
+    <div
+      class="lines"
+      role="group"
+      onpointerenter={hold}
+      onfocusin={hold}
+      onpointerleave={({ currentTarget }) => currentTarget.matches(':focus-within') || release()}
+      onfocusout={release}
+    >
+      {#each heldLines ?? group.lines as line, index (line.replay?.kind === 'write' ? line.replay.zxid : index)}
+        <p>
+          <span class="grow" translate={line.messages ? 'no' : undefined}>{line.text}</span>
+          {@render links(line)}
+        </p>
       {/each}
     </div>
   {/if}
@@ -123,6 +138,7 @@
     gap: 0.125rem;
     padding-left: var(--space-3);
     border-left: 2px solid var(--border);
+    font-size: var(--text-xs);
     overflow-wrap: anywhere;
   }
 

@@ -89,6 +89,11 @@
     untrack(() => refresh.run());
   });
 
+  // A later visit, such as from a replay, is about other messages.
+  $effect(() => {
+    if (!isActive) cluster.messageScope = null;
+  });
+
   // The button that set the scope is in another panel, which has just left the screen.
   $effect(() => {
     if (cluster.messageScope !== null)

@@ -77,7 +77,7 @@
   });
 
   $effect(() => {
-    if (currentIndex === null) isFollowing = true;
+    if (currentIndex === null) isFollowing = untrack(() => sequence.cluster.messageScope === null);
     else if (isDrawn && height > 0 && sequence.remPerMs >= 0) untrack(() => reveal(currentIndex));
   });
 

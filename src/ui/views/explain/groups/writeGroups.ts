@@ -28,7 +28,7 @@ export interface Names {
 interface Run {
   readonly writes: Commit[];
   readonly isDemo: boolean;
-  /** The transactions between `writes` that were left out under load. Some may be those of sessions. */
+  /** The transactions right after `writes` that were not recorded, as under load. Some may be those of sessions. */
   skippedCount: number;
 }
 
@@ -100,7 +100,13 @@ export class WriteGroups {
   /** One row for the writes between two of `others`, which are sorted by time. The demo's get their own, or they would bury the user's. */
   listRuns(others: readonly EventGroup[]): readonly EventGroup[] {
     const runs = new Map<number, Run>();
+    let lastRun: Run | undefined;
     for (const [index, commit] of this.#commits.entries()) {
+      const previous = this.#commits[index - 1];
+      if (lastRun && previous && epochOf(previous.zxid) === epochOf(commit.zxid))
+        lastRun.skippedCount += Number(commit.zxid - previous.zxid) - 1;
+      // What was skipped after a session's transaction is more likely of other sessions.
+      lastRun = undefined;
       const label = this.#labelOf(commit);
       if (label?.session && (label.path === null || this.#isExpiry(commit))) continue;
       // The change of voters has a row of its own.
@@ -109,9 +115,7 @@ export class WriteGroups {
       const key = 2 * findIndexAtTime(others, commit.atMs) + Number(isDemo);
       const run = runs.get(key) ?? { writes: [], isDemo, skippedCount: 0 };
       runs.set(key, run);
-      const { zxid: previous } = this.#commits[index - 1] ?? commit;
-      if (run.writes.length > 0 && epochOf(previous) === epochOf(commit.zxid))
-        run.skippedCount += Number(commit.zxid - previous) - 1;
+      lastRun = run;
       run.writes.push(commit);
     }
     return [...runs.values()].flatMap((run) => this.#describe(run) ?? []);
@@ -143,7 +147,12 @@ export class WriteGroups {
     return {
       ...group,
       text: this.#titleOf(run),
-      detail: `Latest: ${line.text}. ${this.#outcomeOf(last)}`,
+      detail:
+        run.skippedCount > 0
+          ? `This tab has a sample of them, up to ${line.text}.`
+          : committed === undefined
+            ? `Last proposed: ${line.text}`
+            : `Last committed: ${line.text}`,
       replay: line.replay,
       messages: line.messages && { zxids: writes.map(({ zxid }) => zxid) },
       lines: writes.slice(-LISTED_WRITE_COUNT).map((commit) => this.#lineOf(commit)),

@@ -1,9 +1,16 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import {
+  describeMarkRow,
+  formatMessageLabel,
+} from '../../../../../src/events/text/messageLabels.ts';
 import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
 import { Membership } from '../../../../../src/events/membership.ts';
 import { MESSAGE_KINDS } from '../../../../../src/events/timeline/messages.ts';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
-import { filterRows } from '../../../../../src/ui/views/messages/sequenceFilter.ts';
+import {
+  filterRows,
+  type SequenceFilter,
+} from '../../../../../src/ui/views/messages/sequenceFilter.ts';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../../../src/core/wire/ids.ts';
 import { toBytes } from '../../../../../src/core/wire/jute.ts';
 import { encodeForwardedRequest } from '../../../../../src/core/wire/learnerPayloads.ts';
@@ -161,4 +168,53 @@ test('REVALIDATE appears only with the other session traffic', () => {
   const records = [sent(PacketType.REVALIDATE, zxidOf(0), null, 1)];
   expect(packetsAbout('', records)).toEqual([]);
   expect(packetsAbout('', records, true)).toEqual([PacketType.REVALIDATE]);
+});
+
+describe('in a run with two writes', () => {
+  const timeline = playRun(['@400 client Bob 1', '@500 create Bob /a x', '@600 create Bob /b x'], {
+    untilMs: 3_000,
+  });
+  const list = (filter: Partial<SequenceFilter>) =>
+    filterRows(timeline, {
+      kinds: new Set(MESSAGE_KINDS.filter((kind) => kind !== 'ping')),
+      marks: false,
+      details: false,
+      quietSessions: false,
+      sids: new Set([1, 3]),
+      session: '',
+      query: '',
+      ...filter,
+    }).map((row) =>
+      row.type === 'message' ? formatMessageLabel(row) : describeMarkRow(row.record)?.text,
+    );
+
+  test('a zxid finds the messages of one write, with its request', () => {
+    const expected = [
+      'ACK 0x100000002',
+      'COMMIT 0x100000002',
+      'PROPOSAL 0x100000002',
+      'REQUEST create /a',
+    ];
+    expect(list({ query: '0x100000002' }).sort()).toEqual(expected);
+    expect(list({ scope: { zxids: [zxidOf(2)] } }).sort()).toEqual(expected);
+    // A session's transaction, which is hidden by default.
+    expect(list({ query: '0x100000001' })).toHaveLength(4);
+  });
+
+  test.each([
+    ['votes', /^(Vote for|Leader is)/],
+    ['diff', /^DIFF/],
+    ['PING', /^PING/],
+  ])('“%s” finds that kind of message', (query, label) => {
+    const labels = list({ query });
+    expect(labels).not.toEqual([]);
+    for (const each of labels) expect(each).toMatch(label);
+  });
+
+  test('the leader’s events about a hidden watcher are hidden too', () => {
+    expect(list({ marks: true }).join()).toContain('Server 2 connected');
+    expect(list({ marks: true, hiddenWatchers: new Set([2]) }).join()).not.toContain(
+      'Server 2 connected',
+    );
+  });
 });

@@ -1,0 +1,139 @@
+/** The rows of a room's Events tab, in simulated rooms. */
+
+import { expect, test } from 'vitest';
+import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
+import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
+import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
+import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';
+import type { Names } from '../../../../../src/ui/views/explain/groups/writeGroups.ts';
+import { openRoom } from '../../truth/stories.ts';
+import type { WatchedRoom } from '../../truth/watchedRoom.ts';
+
+const EPHEMERAL = { mode: 1 } as const;
+
+/** Server 2 leads, and the room has three rows. */
+const open = () => openRoom({ isSlow: false, frameMs: 1_000 });
+
+const rowsOf = (room: WatchedRoom, sid = 1, names: Partial<Names> = {}, atMs = Infinity) =>
+  groupEvents(room.page(sid).timeline, atMs, { nameWrite: null, clientNames: new Map(), ...names });
+
+const textsOf = (...args: Parameters<typeof rowsOf>) =>
+  rowsOf(...args).map(({ text }) => text.replace(/ in (under )?[\d.]+ s$/, ''));
+
+const connect = (room: WatchedRoom) =>
+  new ZooKeeper(room.page(1).tab.seated.clientWorld, {
+    addresses: ['tab-1'],
+    sessionTimeoutMs: 4_000,
+  });
+
+test('a failover with four watchers is two rows, and a reopened tab lists no earlier write', async () => {
+  const room = await open();
+  const guests = [1, 2, 3, 4].map(() => room.openWatcher());
+  await room.room.run(3_000);
+  room.close(2);
+  await room.room.run(3_000);
+  await room.write(1, 'missed');
+  await room.open(2);
+  for (const guest of guests) guest.close();
+  await room.room.run(1_000);
+  expect(textsOf(room)).toEqual([
+    'Server 2 was elected',
+    'Server 3 joined',
+    'create /hello',
+    '4 guests came to watch',
+    'Server 2, the leader, was closed',
+    'Server 3 took over',
+    'create /missed',
+    'Server 2 caught up by DIFF',
+    '4 watch-only guests left',
+  ]);
+  const rows = rowsOf(room);
+  expect(new Set(rows.map(({ id }) => id)).size).toBe(rows.length);
+  expect(rows[4]?.sids).toEqual([2]);
+  expect(rows[5]?.detail).toMatch(/epoch 2, in place of server 2\..*its id is higher/);
+  expect(rows[5]?.deciding?.source).toBe('FastLeaderElection.totalOrderPredicate');
+  expect(textsOf(room, 1, {}, rows[4]?.atMs)).toHaveLength(5);
+  const { timeline } = room.page(1);
+  expect(
+    rows.slice(5, 8).map(({ replay }) => replay && buildReplay(timeline, replay).title),
+  ).toEqual([
+    'How server 3 became the leader',
+    'The path of “create /missed”',
+    'How server 2 caught up',
+  ]);
+  expect(rowsOf(room, 2).filter(({ kind }) => kind === 'write')).toEqual([]);
+});
+
+test.each([
+  [
+    ['partition 1 | 2 3', 'heal'],
+    [
+      'You cut server 1 off from servers 2 and 3',
+      'Server 1 lost its leader, server 2',
+      'The network was healed',
+      'Server 1 caught up by DIFF',
+    ],
+  ],
+  [
+    ['stop 3', 'crash 1'],
+    [
+      'You shut down server 3',
+      'You crashed server 1',
+      'Server 2 stepped down',
+      'Server 2 began looking for a leader',
+    ],
+  ],
+  [['demote 3'], ['The voters changed to 1 and 2']],
+])('%j has one row for each thing that happened', async (faults, expected) => {
+  const room = await open();
+  for (const fault of faults) {
+    await room.fault(1, fault);
+    await room.room.run(13_000);
+  }
+  expect(textsOf(room).slice(3)).toEqual(expected);
+});
+
+test('a run of writes is one row, which keeps its id and admits a sample', async () => {
+  const room = await open();
+  const id = rowsOf(room).at(-1)?.id;
+  await room.write(1, 'hello/a');
+  expect(rowsOf(room).slice(2)).toMatchObject([
+    {
+      id,
+      text: '2 writes under /hello',
+      lines: [{ text: 'create /hello' }, { text: 'create /hello/a' }],
+    },
+  ]);
+  const client = connect(room);
+  for (let count = 0; count < 400; count++) void client.setData('/hello', 'x');
+  await room.room.run(5_000);
+  await room.write(1, 'last');
+  expect(rowsOf(room).slice(2)).toMatchObject([{ id, text: 'About 403 writes' }]);
+});
+
+test('an expired znode has one row, and the demo’s workers appear by name', async () => {
+  const room = await open();
+  const client = connect(room);
+  for (const path of ['/job', '/lock'])
+    void client.create(path, '', path === '/lock' ? EPHEMERAL : {});
+  await room.room.run(1_000);
+  const session = sessionIdToString(client.sessionId);
+  await room.fault(1, `cut ${session}`);
+  await room.room.run(8_000);
+  expect(textsOf(room).slice(2)).toEqual([
+    '3 writes',
+    `You cut ${session} off from all servers`,
+    '/lock expired',
+  ]);
+  expect(rowsOf(room).at(-1)?.replay?.kind).toBe('write');
+  const names: Names = {
+    clientNames: new Map([[session, 'Ada']]),
+    nameWrite: ({ path }) => (path === '/hello' ? null : { text: 'job', isMinor: false }),
+  };
+  expect(textsOf(room, 1, names).slice(2)).toEqual([
+    'create /hello',
+    '2 demo writes (Ada)',
+    'You cut Ada off from all servers',
+    'Ada’s session expired',
+  ]);
+});
