@@ -1,10 +1,7 @@
 /** Uses Web Locks, where available, to track which sids are in use in this browser and which of its tabs are alive. */
 
-import type { SeatLock } from '../../../room/membership/seats/claimSeat.ts';
+import { LOCK_WAIT_MS, type SeatLock } from '../../../room/membership/seats/claimSeat.ts';
 import type { TabId } from '../../../room/membership/signalling/messages.ts';
-
-/** How long to wait for a reloading page to release its lock. That takes 22-36 ms (measured); the rest is margin. */
-const RELEASE_TIMEOUT_MS = 1_000;
 
 export const hasLocks = (): boolean => 'locks' in navigator && navigator.locks !== undefined;
 
@@ -51,7 +48,7 @@ function tabLockName(room: string, tab: TabId): string {
 function acquire(name: string, shouldWait: boolean): Promise<SeatLock | null> {
   return new Promise((resolve, reject) => {
     const options: LockOptions = shouldWait
-      ? { signal: AbortSignal.timeout(RELEASE_TIMEOUT_MS) }
+      ? { signal: AbortSignal.timeout(LOCK_WAIT_MS) }
       : { ifAvailable: true };
     navigator.locks
       .request(name, options, (lock) => {

@@ -15,7 +15,7 @@ import {
 import { refusalText } from './refusals.ts';
 import type { Roster } from './roster.ts';
 import { preventsReuse } from './olderVersions.ts';
-import { findLeader } from './rosterView.ts';
+import { findLeader, occupantOf } from './rosterView.ts';
 import { listReusable, mayReuse } from './seatReuse.ts';
 import {
   findKnownObstacle,
@@ -45,7 +45,7 @@ export interface SeatLock {
 
 export interface SeatWorld {
   /**
-   * Locks the sid. Returns null if another tab of this browser holds the lock. With `shouldWait`, it waits briefly for
+   * Locks the sid. Returns null if another tab of this browser holds the lock. With `shouldWait`, it waits {@link LOCK_WAIT_MS} for
    * an unloading page to release it.
    */
   lock(sid: number, shouldWait: boolean): Promise<SeatLock | null>;
@@ -71,6 +71,9 @@ export type ClaimResult =
  */
 export type Obstacle = DenyReason | 'ungranted' | 'otherData' | 'olderVersion';
 
+/** A reloading page usually releases its lock within 40 ms, but can take seconds on a busy machine. */
+export const LOCK_WAIT_MS = 1_000;
+const MAX_LOCK_WAIT_MS = 10_000;
 /** Timeout for a grant. The tab then lets go of the seat, and tries again later. */
 const GRANT_TIMEOUT_MS = 10_000;
 /** Maximum passes over the candidates. Contested seats may become free as rival tabs settle on others. */
@@ -165,16 +168,24 @@ class Claimer {
     const { ledger, view } = this.#roster;
     const obstacle = findKnownObstacle(view, ledger.record, sid, application);
     if (obstacle !== null) return obstacle;
-    const lock = await this.#world.lock(
-      sid,
-      application === 'takeover' || sid === this.#request.lastSid,
-    );
+    const lock = await (application === 'takeover' || sid === this.#request.lastSid
+      ? this.#waitForLock(sid)
+      : this.#world.lock(sid, false));
     if (lock === null) return 'held';
     const result = await this.#take(sid, application, lock);
     if (typeof result !== 'string') return result;
     this.#roster.setSeat({ kind: 'none' });
     lock.release();
     return result;
+  }
+
+  /** A page that is unloading holds its lock, but answers nobody. A tab that answers for the seat will not release it. */
+  async #waitForLock(sid: number): Promise<SeatLock | null> {
+    for (let waitedMs = 0; waitedMs < MAX_LOCK_WAIT_MS; waitedMs += LOCK_WAIT_MS) {
+      const lock = await this.#world.lock(sid, true);
+      if (lock !== null || occupantOf(this.#roster.view, sid) !== null) return lock;
+    }
+    return null;
   }
 
   async #take(

@@ -80,6 +80,8 @@ class TestClock implements Clock {
 /** One browser's storage and locks; its tabs share them. */
 export class TestBrowser {
   readonly locks = new Map<number, string>();
+  /** Stands for the second that a tab waits for a lock. */
+  onLockWait = (): void => {};
   readonly disks = new Map<number, DiskMeta>();
   readonly seatDisks: SeatDisks = {
     read: async (sid) => {
@@ -227,9 +229,10 @@ export class TestTab {
     this.seating = new Seating(
       this.roster,
       {
-        lock: async (sid) => {
+        lock: async (sid, shouldWait) => {
           await Promise.resolve();
           if (!browser.hasLocks) return { real: false, release: () => {} };
+          if (shouldWait && browser.locks.has(sid)) browser.onLockWait();
           if (browser.locks.has(sid)) return null;
           browser.locks.set(sid, this.signalling.tab);
           return { real: true, release: () => void browser.locks.delete(sid) };

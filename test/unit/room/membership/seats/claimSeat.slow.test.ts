@@ -117,9 +117,32 @@ describe('claiming a seat', () => {
     const browser = new TestBrowser(3);
     await seat(room, room.open(browser));
     const second = room.open(browser);
+    let waitCount = 0;
+    browser.onLockWait = () => void waitCount++;
     expect(await seat(room, second, { sid: 1 })).toBeNull();
     expect(reason(second)).toContain('Server 1 is running in another tab');
+    expect(waitCount).toBe(1);
   });
+
+  it.each([
+    [{ sid: 1 }, 10, 1],
+    [{ lastSid: 1 }, 10, 1],
+    [{ sid: 1 }, 11, null],
+    [{ lastSid: 1 }, 11, 2],
+  ])(
+    'with %o, and a lock that an unloading page holds for %i s, takes seat %s',
+    async (request, seconds, sid) => {
+      const room = new TestRoom(3, 5);
+      const browser = new TestBrowser(3);
+      const old = room.open(browser);
+      await seat(room, old);
+      old.close();
+      browser.locks.set(1, 'unloading');
+      let waitCount = 0;
+      browser.onLockWait = () => void (++waitCount === seconds && browser.locks.delete(1));
+      expect(await seat(room, room.open(browser), request)).toBe(sid);
+    },
+  );
 
   it('says so when two links disagree on the number of servers', async () => {
     const room = new TestRoom(3, 6);
