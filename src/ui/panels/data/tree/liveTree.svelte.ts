@@ -2,7 +2,7 @@
 
 import { SvelteMap, SvelteSet } from 'svelte/reactivity';
 import type { WatchedEvent, ZooKeeper } from '../../../../client/zooKeeper.ts';
-import { parentPath } from '../../../../core/tree/paths.ts';
+import { childPath, parentPath } from '../../../../core/tree/paths.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { AddWatchMode, EventType } from '../../../../core/wire/watchTypes.ts';
 import { frameBudget } from '../../../base/scheduling/frameBudget.ts';
@@ -93,8 +93,8 @@ export class LiveTree {
         this.#collect(event),
       );
       this.#isWatching = true;
-      this.#firstZxid ??= this.#client.lastZxid;
     }
+    const { lastZxid } = this.#client;
     // No events arrive while disconnected, so anything may have changed.
     this.#listWatches.reset();
     for (const path of [...this.#children.keys()]) {
@@ -102,6 +102,22 @@ export class LiveTree {
     }
     for (const path of [...this.#expanded]) await this.#readChildrenIfAllowed(path);
     this.refreshPreviews();
+    if (this.#firstZxid === null && (await isSmallTree(this.#client))) await this.#unfoldBelow('/');
+    this.#firstZxid ??= lastZxid;
+  }
+
+  /** A small tree opens expanded, so that a reopened tab shows that the data has survived. */
+  async #unfoldBelow(parent: string): Promise<void> {
+    const unfold = async (path: string): Promise<void> => {
+      const preview = await this.previews.read(path);
+      if (!preview?.stat?.numChildren || isBookkeeping(path, preview) || this.#collapsed.has(path))
+        return;
+      this.#expanded.add(path);
+      await this.#readChildrenIfAllowed(path);
+      await this.#unfoldBelow(path);
+    };
+    const names = this.#children.get(parent) ?? [];
+    await Promise.all(names.map((name) => unfold(childPath(parent, name))));
   }
 
   async toggle(path: string): Promise<void> {

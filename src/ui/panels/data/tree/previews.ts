@@ -66,7 +66,7 @@ export class Previews {
     const paths = [...this.#outdated];
     this.#outdated.clear();
     const problem = await readProblemOf(async () => {
-      const previews = await Promise.all(paths.map((path) => this.#read(path)));
+      const previews = await Promise.all(paths.map((path) => this.read(path)));
       for (const [index, path] of paths.entries()) {
         const preview = previews[index] ?? null;
         if (preview === null || !this.#visible.has(path)) continue;
@@ -82,7 +82,7 @@ export class Previews {
   }
 
   /** Null if the znode was just deleted. */
-  async #read(path: string): Promise<Preview | null> {
+  async read(path: string): Promise<Preview | null> {
     try {
       const stat = await this.#client.exists(path);
       if (stat === null) return null;
