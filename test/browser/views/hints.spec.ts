@@ -128,7 +128,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await expect(hint(page)).toHaveCount(0);
   await expect(page.getByTestId('who-am-i')).toContainText('is now');
   await expect(page.getByTestId('still-live').first()).toBeInViewport();
-  await page.getByTestId('past').getByRole('button', { name: 'Back to live' }).click();
+  await page.getByRole('button', { name: 'Back to live' }).click();
   await expect(page.getByTestId('still-live')).toHaveCount(0);
 
   await hint(page).getByRole('button', { name: 'Skip this step' }).press('Enter');

@@ -31,7 +31,7 @@
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';
   import HintCard from './HintCard.svelte';
-  import PastCard from './PastCard.svelte';
+  import PastLabel from './PastLabel.svelte';
   import { prefetchRoomCode } from './prefetchRoomCode.svelte.ts';
   import RoomDiagram from './RoomDiagram.svelte';
   import RoomNotice from './RoomNotice.svelte';
@@ -200,11 +200,6 @@
 
 <svelte:document bind:visibilityState />
 
-{#snippet past()}
-  {#if room.isPastShown && cluster.replays.request === null}
-    <PastCard onlive={() => cluster.playhead.live()} />
-  {/if}
-{/snippet}
 {#snippet liveNote()}
   {#if room.isPastShown}
     <div class="live-note">
@@ -285,6 +280,7 @@
   bind:activeTab
 >
   {#snippet headline()}
+    {#if room.isPastShown && cluster.replays.request === null}<PastLabel />{/if}
     <Headline
       {cluster}
       hasCountdown={demo.state?.marks.some(
@@ -294,16 +290,13 @@
       menuItems={catchUps.menuItems}
     />
   {/snippet}
-  {#snippet notices(isGuideBeside: boolean)}
-    {#if !isGuideBeside}{@render past()}{/if}
+  {#snippet notices()}
     <RoomNotice {room} {signallingUrl} {isFirstVisit} />
     {#if cluster.hasLoadFailed}<LoadError />{/if}
   {/snippet}
   {#snippet guide(isBeside: boolean)}
-    <!-- Below the diagram, it would hide the logs of a paused election. -->
-    {#if isBeside}{@render past()}{/if}
     <!-- The demo has suggestions of its own. -->
-    {#if !demo.exists && (isBeside ? hint !== null || (hints.isOn && !room.isPastShown) : hint !== null && !isSlowedStep)}
+    {#if !demo.exists && (isBeside ? hint !== null || (hints.isOn && cluster.replays.request === null) : hint !== null && !isSlowedStep)}
       <HintCard
         {hint}
         {hints}

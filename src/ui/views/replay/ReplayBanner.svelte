@@ -10,7 +10,7 @@
   const { player, label = 'Replay' }: Props = $props();
 </script>
 
-<div data-testid="replay">
+<div class="past-frame" data-testid="replay">
   <p class="grow"><strong>{label}</strong> {player.replay.summary}</p>
   <button title="Escape" onclick={() => player.close()} data-testid="back-to-live">
     {player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay'}
@@ -28,17 +28,6 @@
     color: var(--looking);
   }
 
-  /* A frame around the whole panel. */
-  div::after {
-    position: absolute;
-    z-index: 3;
-    inset: 0;
-    border: 2px solid;
-    border-radius: calc(var(--radius-lg) - 1px);
-    content: '';
-    pointer-events: none;
-  }
-
   strong {
     margin-right: var(--space-1);
   }
@@ -50,10 +39,6 @@
   @container (width < 29rem) {
     div {
       font-size: var(--text-sm);
-    }
-
-    div::after {
-      content: none;
     }
   }
 </style>

@@ -30,7 +30,7 @@ export interface TimeRange {
 /** A room, whose right end is the present. */
 export class LiveControls implements TimeControls {
   readonly #cluster: ClusterState;
-  /** How far a slowed election has been played since the live view was paused. */
+  /** How far the user has played or stepped forward since the live view was paused. */
   #resumedMs: number | null = null;
 
   constructor(cluster: ClusterState) {
@@ -75,7 +75,10 @@ export class LiveControls implements TimeControls {
   }
 
   step(way: 'next' | 'back', by: 'event' | 'decision'): void {
-    this.#cluster.playhead.step(way, by);
+    const { playhead } = this.#cluster;
+    const isResuming = way === 'next' && this.#isResuming;
+    playhead.step(way, by);
+    this.#resumedMs = isResuming ? playhead.momentMs : null;
   }
 
   toggle(): void {

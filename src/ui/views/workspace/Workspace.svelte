@@ -23,7 +23,7 @@
     cluster: ClusterState;
     headline: Snippet;
     /** Shown below the diagram, in space that they take from the logs. */
-    notices?: Snippet<[isGuideBeside: boolean]>;
+    notices?: Snippet;
     /** For the element that contains both the headline and the notices. */
     statusAttributes?: Readonly<Record<`data-${string}`, string>>;
     /** What the headline is talking about, which stays in view in a small window. */
@@ -200,7 +200,7 @@
       <div bind:offsetHeight={headlinePixels}>{@render headline()}</div>
       <div class={['rest', { linked: hasPanelLink, last: subject === 'logs' && isScrolling }]}>
         <NoticeLines>
-          {@render notices?.(isGuideBeside)}
+          {@render notices?.()}
           {#if loader.hasFailed}<LoadError />{/if}
           {#if !isGuideBeside}{@render guide?.(false)}{/if}
         </NoticeLines>
