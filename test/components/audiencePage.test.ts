@@ -26,7 +26,7 @@ function closeSockets(code: number, reason: string): void {
 }
 
 test.each([
-  ['is unreachable', 1006, '', 'stopped sharing, or is out of reach. Check this phone’s network.'],
+  ['is unreachable', 1006, '', 'This phone cannot reach the speaker. Check its network'],
   ['is full', 1013, 'this room is full', 'it says: this room is full. This page keeps trying'],
 ])('a phone says so when the room server %s', async (_what, code, reason, text) => {
   closeSockets(code, reason);

@@ -62,6 +62,6 @@ test('the notice does not mention it once the room server has answered', () => {
 
 test('a guest on the host’s network is told about sharing, not about proxies', () => {
   const text = showNotice('192.168.1.20', '192.168.1.20:8080');
-  expect(text).toContain('The host has stopped sharing');
+  expect(text).toContain('This tab cannot reach the host');
   expect(text).not.toContain('proxy');
 });

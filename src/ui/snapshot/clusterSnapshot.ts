@@ -30,7 +30,7 @@ import { canElect, type Reaches } from './reach.ts';
 import { assessHealth, type Circumstances, type RoomHealth } from './roomHealth.ts';
 import { readReports, type Reports, type RoomInput } from './roomReports.ts';
 import { describeServers, isUp, type Scene, type SnapshotServer } from './servers.ts';
-import { classify, type Situation } from './situation.ts';
+import { classify, findUnreachedLeader, type Situation } from './situation.ts';
 import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/slowMotion.ts';
 
 type LeaderWait = Timeout & { readonly sid: number };
@@ -46,7 +46,9 @@ export interface ClusterSnapshot {
   readonly reaches: Reaches;
   /** The leader that can commit writes. One that is cut off does not count, even before it has noticed. */
   readonly leader: SnapshotServer | null;
-  /** There is such a leader, or the running voters can elect one. */
+  /** A leader that this tab does not hear, although it can commit for all that this tab knows. */
+  readonly unreachedLeader: SnapshotServer | null;
+  /** There is a leader of either kind, or the running voters can elect one. */
   readonly hasQuorum: boolean;
   readonly situation: Situation;
   readonly phase: Phase;
@@ -155,12 +157,14 @@ export function buildSnapshot(
   const voting = voters.filter(
     (one) => isUp(one) && picture.seats.get(one.sid)?.zxid !== SUSPECT_ZXID,
   );
-  const hasQuorum = leader !== null || canElect(voting, sources);
+  const unreachedLeader = findUnreachedLeader(situation, voters, sources);
+  const hasQuorum = (leader ?? unreachedLeader) !== null || canElect(voting, sources);
   const facts = { servers, membership, reaches, leader, hasQuorum, situation, picture };
   const isSlowed = live?.isSlowed ?? timeline.seats.isSlowed(atMs);
   const wait = live !== null || isSlowed ? findLeaderWait(facts, timeline) : null;
   return {
     ...facts,
+    unreachedLeader,
     isSlowed,
     stalledLeader: (live?.nowMs ?? atMs) >= findStalledMs(wait, isSlowed) ? wait : null,
     scene,

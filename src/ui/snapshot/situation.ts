@@ -115,6 +115,28 @@ export function classify(voters: readonly Voter[], cluster: Cluster): Situation 
   return isQuorum(unknown, cluster) ? { kind: 'starting', starting: [] } : { kind: 'noQuorum', up };
 }
 
+/**
+ * The leader that only this tab may have lost: a follower that this tab hears still serves and has its link, and no known
+ * fault or departure rules out a quorum. `serving` alone would not do, since a partitioned voter reports it until a timeout.
+ */
+export function findUnreachedLeader(
+  situation: Situation,
+  voters: readonly Voter[],
+  cluster: Cluster,
+): Voter | null {
+  if (situation.kind !== 'leaderAway' || situation.leader.condition !== 'unreachable') return null;
+  const { leader, followers } = situation;
+  const { picture, reaches, membership } = cluster;
+  const isWitness = ({ sid, isSelf, serving, isLastKnown }: Voter): boolean =>
+    !isSelf && serving && !isLastKnown && (picture.link(sid, leader.sid)?.state ?? 'up') === 'up';
+  const possible = voters.filter((one) => isUp(one) || one.condition === 'unreachable');
+  const assumed = { sid: leader.sid, state: 'LEADING', serving: true } as const;
+  const rules = { reaches, isQuorum: (sids: readonly number[]) => membership.isQuorum(sids) };
+  return followers.some(isWitness) && canCommit(assumed, possible.map(toRunning), rules)
+    ? leader
+    : null;
+}
+
 /** Nothing is known about a server that this page does not hear. */
 function toRunning(voter: Voter): RunningServer {
   const { sid, state, isSynced, epoch, facts } = voter;

@@ -90,8 +90,8 @@
         {#if getSettingsProblem() !== null}
           {getSettingsProblem()}
         {:else if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
-          The speaker has stopped sharing, or is out of reach. Check this phone’s network. This page
-          keeps trying.
+          This phone cannot reach the speaker. Check its network, and that they still share the
+          room. This page keeps trying.
           {#if isQuickTunnelHost(location.hostname)}
             If they share the room again, you need their new link.
           {/if}

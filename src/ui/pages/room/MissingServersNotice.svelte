@@ -32,7 +32,7 @@
   /** Replaces the promise that the room resumes: the host's next tunnel has another address. */
   const endedTunnelText = $derived(
     cause === 'noRoomServer' && isQuickTunnelHost(location.hostname)
-      ? 'The host has stopped sharing, or is out of reach. This tab keeps trying, but if they share the room again, you need their new link.'
+      ? 'This tab cannot reach the host. It keeps trying, but if they have stopped sharing and share the room again, you need their new link.'
       : null,
   );
   /** The other causes begin their text with what is wrong, and waiting alone would not help. */
@@ -90,7 +90,8 @@
   {:else if endedTunnelText !== null}
     {endedTunnelText}
   {:else}
-    {#if cause === 'noRoomServer'}The host has stopped sharing, or is out of reach.{/if}
+    {#if cause === 'noRoomServer'}This tab cannot reach the host. Check your network, and that they
+      still share the room.{/if}
     The room resumes by itself when this tab can reach enough of its servers again.
   {/if}
   {#snippet actions()}

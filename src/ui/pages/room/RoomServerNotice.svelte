@@ -31,11 +31,11 @@
 
 <Notice {ondismiss} data-testid="room-server-away">
   {#if isLanGuest && isUnreachable}
-    <strong>The host has stopped sharing, or is out of reach.</strong>
-    Check your Wi-Fi, or ask them to share the room again. This tab keeps trying.
+    <strong>This tab cannot reach the host.</strong>
+    Check your Wi-Fi, and that they still share the room. This tab keeps trying.
   {:else if isUnreachable && isQuickTunnelHost(pageHost)}
-    <strong>The host has stopped sharing, or is out of reach.</strong>
-    This tab keeps trying, but if they share the room again, you need their new link.
+    <strong>This tab cannot reach the host.</strong>
+    It keeps trying, but if they have stopped sharing and share the room again, you need their new link.
   {:else}
     <strong>
       {isForeignFrame()

@@ -4,7 +4,9 @@ import type { Sid } from '../../../core/wire/ids.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import { idList, serverList } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot, RoomFacts } from '../../snapshot/clusterSnapshot.ts';
+import { canElect } from '../../snapshot/reach.ts';
 import type { RoomHealth } from '../../snapshot/roomHealth.ts';
+import { sidsOf } from '../../snapshot/servers.ts';
 import type { Caption } from './caption.ts';
 import { describeOutcome } from './outcomeCaption.ts';
 
@@ -26,7 +28,8 @@ const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'sev
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
 /** Null while the room serves, or may still recover by itself. */
-export function describeAdvice({ room, situation }: ClusterSnapshot): Advice | null {
+export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
+  const { room, situation, servers } = snapshot;
   if (!room?.advice) return null;
   const { advice: health, status, circumstances } = room;
   const { mayControl = true, isOneWindow = false } = circumstances;
@@ -42,6 +45,13 @@ export function describeAdvice({ room, situation }: ClusterSnapshot): Advice | n
   if (status.readOnly === true && status.epoch !== 0n) {
     const why = `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`;
     return { ...message, topic: 'noQuorum', title: 'No quorum. This server is read-only.', why };
+  }
+  const unreachable = servers.filter(({ condition }) => condition === 'unreachable');
+  if (problem.kind === 'lostData' && canElect(unreachable, snapshot)) {
+    const voters = sidsOf(unreachable.filter(({ kind }) => kind === 'participant'));
+    const title = `This tab cannot reach ${serverList(voters)}.`;
+    const detail = 'It cannot tell whether they have a quorum.';
+    return { ...message, topic: 'noQuorum', tone: undefined, title, detail };
   }
   // Its card says Leader until it notices.
   const title =

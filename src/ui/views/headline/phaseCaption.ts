@@ -14,7 +14,8 @@ export const NETWORK_CHANGE = {
 } as const;
 
 /** Says that this tab does not know the room, since any description of it would be a guess. */
-export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot): Caption | null {
+export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
+  const { scene, phase, servers, room, unreachedLeader } = snapshot;
   if (phase.kind === 'offline') {
     return {
       topic: 'offline',
@@ -24,6 +25,16 @@ export function describeUnknown({ scene, phase, servers, room }: ClusterSnapshot
           : 'This tab hears no server of another browser.',
       detail: 'It cannot tell whether the others have a quorum.',
       why: 'A server cannot tell a failure of its own network from a failure of all the others. Either way it has no quorum, so it stops serving clients. It reconnects by itself.',
+    };
+  }
+  if (unreachedLeader !== null && room?.health.kind !== 'stopped') {
+    const { sid } = unreachedLeader;
+    return {
+      topic: 'blocked',
+      sids: [sid],
+      title: `This tab cannot reach server ${sid}.`,
+      detail: 'Another server still follows it as the leader.',
+      why: 'A server serves clients only while it has its own connection to the leader, but the others can go on without it. This tab reconnects by itself, for which it needs the room server.',
     };
   }
   return scene === 'room' && servers.some(({ condition }) => condition === 'unknown')
