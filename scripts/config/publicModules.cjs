@@ -143,6 +143,7 @@ const PUBLIC_MODULES = {
     'outlineCodec',
     'ownBytes',
     'slowMotion',
+    'statusCodec',
     'thinning',
   ],
   'events/txns': [

@@ -45,6 +45,7 @@ import {
 } from '../core/wire/fieldCodec.ts';
 import { withCauseCode } from './olderEvents.ts';
 import { outlineField, txnSummariesField } from './outlineCodec.ts';
+import { departureField, lastRoleField, lastSentField, logEndField } from './statusCodec.ts';
 
 /** A topic's events without the `topic` field. A plain `Omit` would merge the members of the union into one type. */
 type Events<Topic extends ProbeTopic> = EachWithoutTopic<Extract<ProbeEvent, { topic: Topic }>>;
@@ -101,6 +102,10 @@ const seat = shape<SeatView>({
   epoch: nullable(epochField),
   sessions: maybe(sessions),
   outline: maybe(outlineField),
+  lastSent: maybe(lastSentField),
+  logEnd: maybe(logEndField),
+  lastRole: maybe(lastRoleField),
+  departure: maybe(departureField),
   leader: maybe(whole),
 });
 
@@ -308,6 +313,7 @@ const TOPICS: { readonly [Topic in ProbeTopic]: Field<Events<Topic>> } = {
       peer: sidField,
       state: oneOf('here', 'closed', 'crashed', 'silent', 'cutOff'),
       byHand: maybe(oneOf('start', 'stop', 'crash', 'powerOff', 'freeze', 'thaw')),
+      tab: maybe(text),
     },
     deed: {
       command: text,

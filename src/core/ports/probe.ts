@@ -524,6 +524,8 @@ export type RoomEvent = { readonly topic: 'room' } & (
       readonly state: 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
       /** In the lab and in films: the command that caused it. */
       readonly byHand?: PresenceVerb;
+      /** In a room: the id of the tab that came or left, by which several reports of that are recognized as one. */
+      readonly tab?: string;
     }
   /** A command that a person or a test gave. In a room: a fault or its end, as the command with that effect. */
   | {
@@ -570,4 +572,13 @@ export interface SeatView extends KnownStatus {
   /** Where the seat's data is: nowhere yet, in this browser, or in another one (or deleted). */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
+  /** Only for a voter that this tab does not hear. If it left before this tab opened, another tab has passed these on. */
+  readonly lastRole?: LastRole | undefined;
+  readonly departure?: 'closed' | 'crashed' | undefined;
+}
+
+/** The last role of a server that is no longer running. */
+export interface LastRole {
+  readonly state: ServerState;
+  readonly epoch: Epoch | null;
 }

@@ -22,6 +22,20 @@ export interface ServerSessions {
   readonly pages?: readonly { readonly id: SessionId; readonly tab: number }[] | undefined;
 }
 
+/** What is known of the end of a server's log. The transactions between the two zxids may or may not be in it. */
+export interface LogEnd {
+  /** The log has everything up to here; 0 if nothing is known. After a SNAP, this can be the start of an epoch. */
+  readonly hasUpTo: Zxid;
+  /** The log has nothing after this; null if that is not known. Only this shows that the server lacks a transaction. */
+  readonly lacksAfter: Zxid | null;
+}
+
+/** The last zxid that a leader sent a voter that is not connected to it, or the start of its epoch if it sent none. */
+export interface LastSent {
+  readonly voter: number;
+  readonly zxid: Zxid;
+}
+
 export interface ReportedStatus {
   readonly state: ServerState;
   /** Whether it answers clients as part of a quorum. */
@@ -44,6 +58,10 @@ export interface ReportedStatus {
   readonly sessions?: ServerSessions | undefined;
   /** Only in a room. */
   readonly outline?: ServerOutline | undefined;
+  /** Only in a room, from a leader that lacks some voters. */
+  readonly lastSent?: readonly LastSent[] | undefined;
+  /** Only in a room, while the server is stopped or frozen. A tab also fills it in for a voter that it does not hear. */
+  readonly logEnd?: LogEnd | undefined;
 }
 
 /** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
@@ -59,6 +77,8 @@ const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   epoch: 'urgent',
   sessions: 'paced',
   outline: 'paced',
+  lastSent: 'paced',
+  logEnd: 'urgent',
 };
 
 export const NOT_STARTED: ReportedStatus = {

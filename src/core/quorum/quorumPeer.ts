@@ -21,6 +21,7 @@ import { ownVote, voteView, type Vote } from '../election/vote.ts';
 import type { ServerInside } from '../ports/inside.ts';
 import type { StateCause, StopCause, ZabState } from '../ports/probe.ts';
 import type { ServerState } from '../wire/serverStates.ts';
+import type { LastSent } from '../ports/serverStatus.ts';
 import type { World } from '../ports/world.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { ServerOptions } from '../server/serverOptions.ts';
@@ -319,6 +320,12 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     // With `leaderServes=no`, a leader runs without accepting clients.
     if (role instanceof Leader && role.server.isRunning()) return role.server;
     return this.cnxnFactory?.server ?? null;
+  }
+
+  /** Empty unless this server leads. */
+  listLastSent(): readonly LastSent[] {
+    const role = this.#lifecycle.kind === 'inRole' ? this.#lifecycle.role : null;
+    return role instanceof Leader ? role.listLastSent() : [];
   }
 
   get tally(): TallyView {

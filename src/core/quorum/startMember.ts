@@ -25,7 +25,7 @@ export function startMember(
   { sid, verifier }: MemberIdentity,
   world: World,
   options: PeerOptions,
-): MonitoredPeer & Pick<QuorumPeer, 'learnConfig'> {
+): MonitoredPeer & Pick<QuorumPeer, 'learnConfig' | 'listLastSent'> {
   const cnxnFactory = newCnxnFactory(config, world, options);
   const peer = new QuorumPeer(config, sid, verifier, world, cnxnFactory, options.configStore);
   peer.start();

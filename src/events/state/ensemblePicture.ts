@@ -4,6 +4,7 @@
  */
 
 import type {
+  LastRole,
   PacketEvent,
   ProbeRecord,
   RoomEvent,
@@ -14,9 +15,8 @@ import type { ActiveFault } from '../../core/ports/command.ts';
 import { getLinkDelayMs } from '../../faults/faultState.ts';
 import type { OpenConnection } from '../../core/ports/serverOutline.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import type { ServerState } from '../../core/wire/serverStates.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
-import { type Epoch, epochOf, type Zxid } from '../../core/wire/ids.ts';
+import { epochOf, type Zxid } from '../../core/wire/ids.ts';
 import { ballotBoxAfter } from './ballotBox.ts';
 import { Membership } from '../membership.ts';
 import { MembershipTracker } from './membershipTracker.ts';
@@ -50,12 +50,6 @@ export interface LinkPicture {
   /** True if the link is relayed through the room server. `via` is then null. */
   readonly relayed?: boolean;
   readonly reason: string;
-}
-
-/** The last role of a server that is no longer running. */
-export interface LastRole {
-  readonly state: ServerState;
-  readonly epoch: Epoch | null;
 }
 
 /** A slowed or held direction of a link in the lab. */

@@ -22,6 +22,8 @@ import { zxidText } from './zxidText.ts';
 
 /** A tab takes longer than this to open, so a server that is heard this soon after a departure was there before it. */
 const SAME_MOMENT_MS = 500;
+/** More than the past that one tab passes to another has of one server. */
+const MAX_PRESENCE_COUNT = 100;
 
 export interface ExplanationFact {
   readonly label: string;
@@ -62,8 +64,8 @@ type Presence = Extract<RoomEvent, { type: 'presence' }>;
 export class Explainer {
   /** The last vote and the last packet that each server received from each other one. */
   #lastReceived = new Map<string, ProbeRecord>();
-  /** The last known presence of each server. All tabs see the same, so only the first report gets a sentence. */
-  #presence = new Map<Sid, 'here' | 'closed' | 'crashed'>();
+  /** Each server's latest arrivals and departures. All tabs see the same, so only the first report gets a sentence. */
+  #presence = new Map<Sid, readonly Presence[]>();
   /** The `viewer peer` pairs that have lost contact. Both the loss and the recovery get a sentence. */
   #lostPeers = new Set<string>();
   /** When each server was last known to be present, and when it was seen to leave. */
@@ -135,16 +137,23 @@ export class Explainer {
     return isExpiry ? this.#expiries.join(all, event) : all;
   }
 
-  #isKnown({ peer, state }: Presence, viewer: Sid): boolean {
+  #isKnown(event: Presence, viewer: Sid): boolean {
+    const { peer, state, tab } = event;
     const pair = `${viewer} ${peer}`;
     if (state === 'silent' || state === 'cutOff') {
       this.#lostPeers.add(pair);
       return false;
     }
     const wasLost = this.#lostPeers.delete(pair);
-    const isKnown = this.#presence.get(peer) === state;
-    this.#presence.set(peer, state);
-    return isKnown && !wasLost;
+    const known = this.#presence.get(peer) ?? [];
+    const last = known.at(-1);
+    // A reopened tab reads one tab's whole past after another's, so the last report is not enough. Older versions name no tab.
+    const isKnown =
+      tab === undefined || last?.tab === undefined
+        ? last?.state === state
+        : known.some((one) => one.tab === tab && (one.state === 'here') === (state === 'here'));
+    if (!isKnown) this.#presence.set(peer, [...known, event].slice(-MAX_PRESENCE_COUNT));
+    return isKnown && !(wasLost && (state === 'here' || tab === undefined));
   }
 
   #notePresence({ peer, state }: Presence, timeMs: number): void {

@@ -193,7 +193,7 @@ export function findCell(
 ): LogCell | null {
   const [from, to] = rangeOf(column);
   const present = sliceRuns(log.runs, from, to);
-  if (present.length === 0 && !log.isComplete && to < (log.runs[0]?.first ?? log.end)) {
+  if (present.length === 0 && !log.isComplete && to < (log.runs[0]?.first ?? log.hasUpTo)) {
     // A log of a later epoch has everything that was committed before.
     const witness = logs.find(
       ({ runs, committed }) => to <= committed && findRun(runs, to) !== undefined,
@@ -203,11 +203,9 @@ export function findCell(
   }
   const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
   const last = runs.at(-1);
-  if (last === undefined) {
-    const mayHaveIt =
-      log.mayBeLonger === true && logs.some((other) => isCommitted(other, to, logs));
-    return mayHaveIt ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
-  }
+  if (present.length === 0 && mayHave(log, from, to, logs))
+    return { state: 'unknown', count: 0, writtenMs: Infinity };
+  if (last === undefined) return null;
   const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
   if (present.length === 0) return { ...cell, state: 'removed' };
   if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };
@@ -216,6 +214,13 @@ export function findCell(
     last.last <= earlier && findRun(own, last.last) !== undefined;
   return { ...cell, state: !log.isServing && logs.some(isUnseen) ? 'earlier' : 'logged' };
 }
+
+/** Whether another server has a transaction in that range which `log` is known neither to have nor to lack. */
+const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[]): boolean =>
+  log.lacksAfter !== log.hasUpTo &&
+  logs.some(
+    ({ runs }) => sliceRuns(sliceRuns(runs, from, to), log.hasUpTo + 1n, log.lacksAfter).length > 0,
+  );
 
 /**
  * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing

@@ -18,6 +18,8 @@ export type Runs = readonly Run[];
 
 export const NO_ZXID = zxid(0n);
 
+export const maxZxid = (one: Zxid, other: Zxid): Zxid => (one > other ? one : other);
+
 export const lastZxid = (runs: Runs): Zxid => runs.at(-1)?.last ?? NO_ZXID;
 
 export const firstOfEpoch = (of: Zxid): Zxid => makeZxid(epochOf(of), 1n);

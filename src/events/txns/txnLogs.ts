@@ -8,6 +8,7 @@
  */
 
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
+import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { RoomReports } from '../state/ensemblePicture.ts';
 import { EpochStarts } from './epochStarts.ts';
@@ -16,6 +17,7 @@ import {
   firstOfEpoch,
   isTxnZxid,
   lastZxid,
+  maxZxid,
   NO_ZXID,
   type Runs,
   sliceRuns,
@@ -33,9 +35,7 @@ interface History {
   readonly isComplete: boolean;
 }
 
-export interface ServerLog extends History {
-  /** The zxid at which its disk ends. After a SNAP, that can be the start of an epoch instead of a transaction. */
-  readonly end: Zxid;
+export interface ServerLog extends History, LogEnd {
   /** Everything up to here was on its disk before this page knew of it, and may have been committed unseen. */
   readonly earlier: Zxid;
   /** The server knows that everything up to here is committed. */
@@ -45,14 +45,13 @@ export interface ServerLog extends History {
   /** The transactions that it lost most recently, by TRUNC, SNAP or a disk failure. */
   readonly removed: Runs;
   readonly isServing: boolean;
-  /** It may have grown unseen, because this moment is before the page joined. */
-  readonly mayBeLonger?: boolean;
 }
 
 const UNKNOWN_LOG: ServerLog = {
   runs: [],
   isComplete: false,
-  end: NO_ZXID,
+  hasUpTo: NO_ZXID,
+  lacksAfter: null,
   earlier: NO_ZXID,
   committed: NO_ZXID,
   snapshot: NO_ZXID,
@@ -66,10 +65,8 @@ export class TxnLogs {
   #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
 
   readonly #starts: EpochStarts;
-  /** The servers that have reported their last zxid. The writes before that report were not sent to this page. */
-  #reported = new Set<number>();
-  /** The servers whose writes this page has followed. A report without an outline may be an old announcement. */
-  #followed = new Set<number>();
+  /** Of the time before a page joined its room, it gets the elections but not the writes. */
+  #hasJoined = false;
   /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
   #withEvents = new Set<number>();
 
@@ -79,11 +76,11 @@ export class TxnLogs {
 
   /** By server id. Servers of which nothing is known are missing. */
   get logs(): ReadonlyMap<number, ServerLog> {
-    if (!this.#starts.hasReports) return this.#logs;
+    // Outside a room, the events are all that there is.
     return new Map(
       [...this.#logs].map(([server, log]) => [
         server,
-        { ...this.#complete(log), mayBeLonger: log.isServing && !this.#reported.has(server) },
+        this.#starts.hasReports ? this.#complete(log) : endHere(log),
       ]),
     );
   }
@@ -92,8 +89,7 @@ export class TxnLogs {
     const copy = new TxnLogs(this.#starts);
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
-    copy.#reported = new Set(this.#reported);
-    copy.#followed = new Set(this.#followed);
+    copy.#hasJoined = this.#hasJoined;
     copy.#withEvents = new Set(this.#withEvents);
     return copy;
   }
@@ -104,14 +100,15 @@ export class TxnLogs {
     const set = (next: ServerLog): void => this.#set(server, next, event.type === 'flushed');
     switch (event.type) {
       case 'flushed':
-        this.#followed.add(server);
-        return set(this.#extend(log, event.zxid, timeMs));
+        return set(endHere(this.#extend(log, event.zxid, timeMs)));
       case 'committed':
       case 'applied':
         return log.isServing ? set(commit(log, event.zxid)) : undefined;
       case 'roundStarted':
         // A server first votes for itself, with the last transaction on its disk.
-        return set(event.vote.leader === sid ? this.#extend(log, event.vote.zxid, timeMs) : log);
+        return set(
+          event.vote.leader === sid ? endHere(this.#extend(log, event.vote.zxid, timeMs)) : log,
+        );
       case 'syncChosen':
         if (log.isServing && this.#starts.hasReports)
           return set(commit(this.#extend(log, event.leaderZxid, timeMs), event.leaderZxid));
@@ -120,10 +117,9 @@ export class TxnLogs {
         return set(this.#extend(log, event.leaderZxid, timeMs));
       case 'loaded': {
         const loaded = this.#reload(log, event.zxid, timeMs);
-        // If the server crashed before this page joined, the page does not know what it had committed.
-        const grewUnseen =
-          this.#starts.hasReports && !this.#followed.has(server) && loaded.end > log.end;
-        return set(grewUnseen ? { ...loaded, earlier: loaded.end } : loaded);
+        // The page does not know whether the transactions that it has missed were committed.
+        const grewUnseen = this.#starts.hasReports && loaded.hasUpTo > log.hasUpTo;
+        return set(grewUnseen ? { ...loaded, earlier: loaded.hasUpTo } : loaded);
       }
       case 'truncated':
         return set(this.#reload(log, event.zxid, timeMs));
@@ -164,7 +160,8 @@ export class TxnLogs {
       const known = this.#logs.get(server) ?? UNKNOWN_LOG;
       // A server reports zxid 0 while it loads its disk.
       if (state !== null && loggedZxid !== null && (serving || loggedZxid !== NO_ZXID)) {
-        const isCut = serving && known.end > loggedZxid && epochOf(known.end) < (epoch ?? 0n);
+        const isCut =
+          serving && known.hasUpTo > loggedZxid && epochOf(known.hasUpTo) < (epoch ?? 0n);
         const log =
           isCut || loggedZxid < 0n
             ? this.#reload(this.#complete(known), isCut ? loggedZxid : NO_ZXID, nowMs)
@@ -174,14 +171,32 @@ export class TxnLogs {
         this.#setReported(server, { ...log, snapshot }, seat);
       }
       if (!serving || lastKnown.has(server)) this.#update(server, stop);
+      if (lastKnown.has(server)) this.#readLogEnd(server, seat, nowMs);
+      else if (seat.isLoading !== true) this.#update(server, endHere);
     }
+  }
+
+  /** For a server that this page does not hear. Its last report or event does not show where its log ends now. */
+  #readLogEnd(server: number, { logEnd = UNKNOWN_LOG, disk }: SeatView, timeMs: number): void {
+    const { hasUpTo, lacksAfter } = logEnd;
+    const known = this.#logs.get(server);
+    if (known === undefined && (disk === 'none' || (hasUpTo === NO_ZXID && lacksAfter === null)))
+      return;
+    const log = known ?? UNKNOWN_LOG;
+    if (lacksAfter === NO_ZXID) return this.#set(server, this.#reload(log, NO_ZXID, timeMs), true);
+    const isOutdated = findRun(log.removed, hasUpTo) !== undefined;
+    const next = this.#extend({ ...log, lacksAfter }, isOutdated ? NO_ZXID : hasUpTo, timeMs);
+    const grewUnseen = next.hasUpTo > log.hasUpTo;
+    this.#logs.set(server, grewUnseen ? { ...next, earlier: next.hasUpTo } : next);
   }
 
   /** `isWitnessed`: this page would know if the log's last transactions had been committed. */
   #set(server: number, log: ServerLog, isWitnessed: boolean): void {
     const known = this.#logs.get(server) ?? UNKNOWN_LOG;
-    const isFirstSight = known.end === NO_ZXID && !known.isComplete && !isWitnessed;
-    this.#logs.set(server, isFirstSight ? { ...log, earlier: log.end } : log);
+    const isFirstSight = known.hasUpTo === NO_ZXID && !known.isComplete && !isWitnessed;
+    const next = isFirstSight ? { ...log, earlier: log.hasUpTo } : log;
+    const growsUnseen = log.isServing && !this.#hasJoined;
+    this.#logs.set(server, growsUnseen ? { ...next, lacksAfter: null } : next);
   }
 
   #setReported(server: number, log: ServerLog, seat: SeatView): void {
@@ -189,14 +204,12 @@ export class TxnLogs {
     const isServing = serving && presence !== 'closed' && presence !== 'crashed';
     const committed = (isServing ? seat.zxid : outline?.committedZxid) ?? null;
     const next = committed === null ? log : (isServing ? serve : commit)(log, committed);
-    this.#reported.add(server);
-    if (outline !== undefined) this.#followed.add(server);
     this.#set(server, next, committed !== null);
   }
 
   /** Follows the reported starts of epochs back from the log's end. Where they stop, what the events showed remains. */
   #complete(log: ServerLog): ServerLog {
-    let epoch = epochOf(log.end);
+    let epoch = epochOf(log.hasUpTo);
     const runsOf = (): Runs => log.runs.filter(({ first }) => epochOf(first) === epoch);
     let last = this.#starts.lastBefore(epoch);
     let runs = runsOf();
@@ -220,9 +233,16 @@ export class TxnLogs {
     if (log !== undefined) this.#logs.set(server, change(log));
   }
 
-  /** A seat can lag behind its server's own events, so it must not bring back what the server has just removed. */
   #readSeat(server: number, seat: SeatView | null, timeMs: number): void {
+    this.#hasJoined = true;
     if (seat === null) return void this.#logs.delete(server);
+    this.#readReport(server, seat, timeMs);
+    if (seat.state === null || seat.logEnd !== undefined) this.#readLogEnd(server, seat, timeMs);
+    else if (seat.isLoading !== true) this.#update(server, endHere);
+  }
+
+  /** A seat can lag behind its server's own events, so it must not bring back what the server has just removed. */
+  #readReport(server: number, seat: SeatView, timeMs: number): void {
     if (!seat.serving && !this.#withEvents.has(server)) this.#update(server, stop);
     const known = this.#logs.get(server);
     const { loggedZxid, serving, presence } = seat;
@@ -233,7 +253,9 @@ export class TxnLogs {
   }
 
   #extend(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
-    return this.#extendRuns(to > log.end ? { ...log, end: to } : log, to, writtenMs);
+    const hasUpTo = maxZxid(log.hasUpTo, to);
+    const lacksAfter = log.lacksAfter === null ? null : maxZxid(log.lacksAfter, hasUpTo);
+    return this.#extendRuns({ ...log, hasUpTo, lacksAfter }, to, writtenMs);
   }
 
   /** The first transaction of an epoch follows the history with which the epoch started. */
@@ -265,7 +287,8 @@ export class TxnLogs {
     const kept: ServerLog = {
       runs: sliceRuns(log.runs, 0n, to),
       isComplete: log.isComplete || to === NO_ZXID,
-      end: to,
+      hasUpTo: to,
+      lacksAfter: to,
       earlier: log.earlier < to ? log.earlier : to,
       committed: log.committed < to ? log.committed : to,
       snapshot: log.snapshot < to ? log.snapshot : to,
@@ -289,7 +312,9 @@ export class TxnLogs {
     const lost = subtractRuns(comparable, runs);
     const removed = lost.length > 0 ? lost : log.removed;
     const committed = lost.length > 0 ? NO_ZXID : log.committed;
-    return withoutRegained({ ...log, runs, isComplete, committed, end: to, snapshot: to, removed });
+    return withoutRegained(
+      endHere({ ...log, runs, isComplete, committed, hasUpTo: to, snapshot: to, removed }),
+    );
   }
 
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {
@@ -305,6 +330,13 @@ export class TxnLogs {
     }
   }
 }
+
+/** Whether the server is known to lack that transaction. */
+export const lacksTxn = ({ lacksAfter }: LogEnd, txn: bigint): boolean =>
+  lacksAfter !== null && txn > lacksAfter;
+
+/** The server itself has just shown where its log ends. */
+const endHere = (log: ServerLog): ServerLog => ({ ...log, lacksAfter: log.hasUpTo });
 
 const commit = (log: ServerLog, to: Zxid): ServerLog =>
   to > log.committed ? { ...log, committed: to } : log;

@@ -8,13 +8,14 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import type { Probe, ProbeEvent } from '../../core/ports/probe.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { compareStatus } from '../../core/ports/serverStatus.ts';
+import { compareStatus, type LogEnd } from '../../core/ports/serverStatus.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { PeerOptions, PeerStatus, RunningPeer } from '../../core/quorum/runningPeer.ts';
 import { startMember } from '../../core/quorum/startMember.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { SLOW_VOTE_MS } from '../../events/slowMotion.ts';
 import { isHeartbeat } from '../../events/thinning.ts';
+import { maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import type { ServerParts } from '../../faults/serverInstance.ts';
 import { roomConfig } from '../membership/roomConfig.ts';
@@ -49,6 +50,7 @@ interface RunContext {
   readonly writePolicy: WritePolicy;
   readonly handler: ServerHandler;
   isSlowed(): boolean;
+  isFrozen(): boolean;
   /** Called when the server has stopped, on request or by itself. */
   exited(reason: string): void;
   /** Called when the disk can be opened again. */
@@ -149,9 +151,11 @@ export class HostedRun implements ServerParts {
   }
 
   async close(): Promise<void> {
+    const logEnd = this.#findLogEnd();
     this.#isClosed = true;
     this.#peer = null;
     this.batches.flush();
+    if (this.#lastStatus !== null) this.#context.handler.status({ ...this.#lastStatus, logEnd });
     await this.#platform.close();
     this.#context.released();
   }
@@ -208,17 +212,30 @@ export class HostedRun implements ServerParts {
     });
   }
 
+  /** For a server that writes no more. A flush that it has started may still reach the disk, and so may a leader's snapshot. */
+  #findLogEnd(): LogEnd | undefined {
+    if (this.#peer?.db.initialized !== true) return undefined;
+    const { lastDurableZxid, lastAppendedZxid } = this.#peer.db;
+    const { state, serving } = this.#peer.status();
+    const isSynchronizing = !serving && (state === 'FOLLOWING' || state === 'OBSERVING');
+    const hasUpTo = maxZxid(lastDurableZxid, NO_ZXID);
+    return { hasUpTo, lacksAfter: isSynchronizing ? null : maxZxid(hasUpTo, lastAppendedZxid) };
+  }
+
   /** Does nothing if the status is unchanged. */
   reportStatus(): void {
     if (this.#peer === null) return;
     const own = toOwnStatus(this.#peer.status());
     const outline = this.#outline.describe(this.#peer.db, own);
+    const lastSent = this.#peer.listLastSent();
     const status = {
       ...own,
       ...(this.#isLoading && { isLoading: true }),
       roleChangedMs: this.#roleChangedMs,
       sessions: this.#census.count(),
       outline,
+      ...(lastSent.length > 0 && { lastSent }),
+      ...(this.#context.isFrozen() && { logEnd: this.#findLogEnd() }),
     };
     if (this.#lastStatus !== null && compareStatus(this.#lastStatus, status) === 'same') return;
     this.#lastStatus = status;

@@ -95,7 +95,9 @@ export class HostedServer implements MemberServer {
   }
 
   setCondition(condition: ServerCondition): Promise<void> {
+    const wasFrozen = this.host.condition.isFrozen;
     this.host.setCondition(condition);
+    if (wasFrozen !== condition.isFrozen) this.run?.reportStatus();
     return Promise.resolve();
   }
 
@@ -136,6 +138,7 @@ export class HostedServer implements MemberServer {
       writePolicy: createViewerPolicy(() => this.#editors),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,
+      isFrozen: () => this.host.condition.isFrozen,
       exited: (reason) => {
         const isCurrent = (): boolean => this.host.instance?.parts === run;
         if (!isCurrent()) return;

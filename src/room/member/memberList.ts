@@ -8,7 +8,7 @@ import type { Member } from '../membership/admin.ts';
 import { seatSid } from '../membership/signalling/messages.ts';
 import type { RosterEntry as RosterMember } from '../membership/seats/roster.ts';
 import { findNextVoters } from '../membership/seats/rosterView.ts';
-import { readStatus } from '../membership/signalling/serverReport.ts';
+import { readLogEnd, readStatus } from '../membership/signalling/serverReport.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { RoomSession } from '../session/roomSession.ts';
 import type { RoomRight } from '../membership/invites/roomLink.ts';
@@ -46,6 +46,14 @@ export class MemberList {
         : this.#other(sid, here.get(sid) ?? null, overdue.includes(sid))),
       isNextVoter: next?.includes(sid),
     }));
+  }
+
+  /** The same for the voters alone, which is cheap enough for every change in a large room. */
+  voters(own: KnownStatus): readonly Member[] {
+    const here = this.#listPresent();
+    return this.#session.roster.voters.sids.map((sid) =>
+      sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null, false),
+    );
   }
 
   /**
@@ -115,6 +123,8 @@ export class MemberList {
       links,
       sessions = report?.sessions,
     } = member === null || report === null ? {} : this.#session.links.extrasOf(member.tab);
+    // Only signalling would say that the server runs again.
+    const logEnd = member?.reach.size === 0 ? undefined : member?.state.logEnd;
     return {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
@@ -125,6 +135,7 @@ export class MemberList {
       presence: this.#presence(sid, member),
       ...readStatus(report && { ...report, sessions }),
       ...(isOverdue && { isOverdue: true }),
+      ...(logEnd && { logEnd: readLogEnd(logEnd) }),
       outline,
       links,
       leader: report?.leader,

@@ -2,7 +2,13 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { compareStatus, NOT_STARTED, pickStatus } from '../../core/ports/serverStatus.ts';
+import {
+  compareStatus,
+  type KnownStatus,
+  type LogEnd,
+  NOT_STARTED,
+  pickStatus,
+} from '../../core/ports/serverStatus.ts';
 import type { World } from '../../core/ports/world.ts';
 import { sid as sidOf, type Zxid, zxid as zxidOf } from '../../core/wire/ids.ts';
 import { HEALTHY, type ServerCondition } from '../../faults/serverCondition.ts';
@@ -23,6 +29,7 @@ import { type Pipe, type PipeHandler, unreachablePipe } from '../transport/pipe.
 import type { PipeHeader } from '../transport/pipeMux.ts';
 import { PipeNetwork } from '../transport/pipeNetwork.ts';
 import type { EventLog } from './eventLog.ts';
+import { LastReports } from './lastReports.ts';
 import { connectControl } from './memberControl.ts';
 import { MemberList } from './memberList.ts';
 import type { MemberServer, SeatPlatform } from './memberPlatform.ts';
@@ -32,6 +39,7 @@ import { ServerRun } from './serverRun.ts';
 /** Minimum interval between change notifications. Short enough to look immediate, and limits rendering under load. */
 const CHANGE_INTERVAL_MS = 50;
 const NOT_RUNNING: OwnStatus = { ...NOT_STARTED, leader: null };
+const EMPTY_LOG: LogEnd = { hasUpTo: zxidOf(0n), lacksAfter: zxidOf(0n) };
 
 const acceptsClients = ({ serving, readOnly }: OwnStatus): boolean => serving || readOnly === true;
 
@@ -62,6 +70,7 @@ export class SeatedMember {
   readonly #platform: SeatPlatform;
   readonly #faults: SeatFaults;
   readonly #members: MemberList;
+  readonly #lastReports = new LastReports();
   readonly #changeListeners = new Set<() => void>();
   #status = NOT_RUNNING;
   /** Its last zxid, from when it was found to be ahead of a restored room until its next start. */
@@ -108,6 +117,14 @@ export class SeatedMember {
       close: (to) => links.closeEvents(to),
       watch: (topics, perSecondCount) => events.subscriptions.setRoomTopics(topics, perSecondCount),
     });
+    sharing.lastReports = {
+      toJson: () => this.#lastReports.toJson(),
+      adopt: (json, from) => {
+        this.#lastReports.adopt(json, from);
+        this.changed();
+      },
+    };
+    sharing.listen((batch) => this.#lastReports.readEvents(batch));
     events.shareWith((records, missedCount) => sharing.own(records, missedCount));
     return sharing;
   }
@@ -128,8 +145,11 @@ export class SeatedMember {
 
   /** See `Admin.members`. */
   members(): readonly Member[] {
-    const state = this.run.running ? this.#status.state : null;
-    return this.#members.members(pickStatus({ ...this.#status, state }));
+    return this.#members.members(this.#knownStatus).map((one) => this.#lastReports.complete(one));
+  }
+
+  get #knownStatus(): KnownStatus {
+    return pickStatus({ ...this.#status, state: this.run.running ? this.#status.state : null });
   }
 
   /** Null unless this server has writes that the rest of the room has lost. It cannot start while they are `kept`. */
@@ -157,10 +177,12 @@ export class SeatedMember {
     await this.run.stopAndWait();
   }
 
-  /** See {@link ServerRun.whileStopped}. `work` must replace the server's files. */
-  replaceFiles(work: () => Promise<void>, thenStart: boolean): Promise<void> {
+  /** See {@link ServerRun.whileStopped}. `work` must replace the server's files. `logEnd` is that of the new ones, if it is known. */
+  replaceFiles(work: () => Promise<void>, thenStart: boolean, logEnd?: LogEnd): Promise<void> {
     return this.run.whileStopped(async () => {
       await work();
+      this.#status = { ...this.#status, logEnd };
+      if (!this.#hasLeft) this.parts.session.setReport(null, logEnd);
       await this.releaseNewerData();
       this.#newerZxid = null;
     }, thenStart);
@@ -169,7 +191,7 @@ export class SeatedMember {
   wipe(thenStart: boolean): Promise<void> {
     if (this.#hasLeft) return Promise.reject(new Error('It has left the room.'));
     return this.control.wipeGuard.announce(() =>
-      this.replaceFiles(() => this.#platform.wipe(), thenStart),
+      this.replaceFiles(() => this.#platform.wipe(), thenStart, EMPTY_LOG),
     );
   }
 
@@ -204,7 +226,12 @@ export class SeatedMember {
     const { sid, superCredentials } = this;
     this.#newerZxid = null;
     this.#wasDiskFull = this.#isDiskFull;
-    this.#status = { ...this.#status, isLoading: true, roleChangedMs: events.nowMs };
+    this.#status = {
+      ...this.#status,
+      logEnd: undefined,
+      isLoading: true,
+      roleChangedMs: events.nowMs,
+    };
     const readOnlyMode = link.readOnlyMode === true;
     this.#platform.start({ sid, members: this.#formatMembers(), superCredentials, readOnlyMode });
     // Report now. The first state change comes only after the election, too late to show that the server is running.
@@ -245,14 +272,14 @@ export class SeatedMember {
         if (!pipe.closed) pipe.attach(this.parts.server.open(header, pipe.linkHandler));
       }
     }
-    if (isUrgent) this.parts.session.setReport(this.#report());
+    if (isUrgent) this.parts.session.setReport(this.#report(), status.logEnd);
     this.changed();
   }
 
   serverStopped(failure: string | null): void {
-    const { epoch, zxid, loggedZxid } = this.#status;
-    this.#status = { ...NOT_RUNNING, epoch, zxid, loggedZxid };
-    this.parts.session.setReport(null);
+    const { epoch, zxid, loggedZxid, logEnd } = this.#status;
+    this.#status = { ...NOT_RUNNING, epoch, zxid, loggedZxid, logEnd };
+    this.parts.session.setReport(null, logEnd);
     const reason = failure ?? 'This server was told to stop.';
     this.run.ended(reason);
     if (this.#restartsAfterFailure) {
@@ -287,6 +314,8 @@ export class SeatedMember {
 
   /** Notifies the listeners of {@link onChange}. */
   changed(): void {
+    const { reachesServer } = this.parts.session;
+    this.#lastReports.update(this.#members.voters(this.#knownStatus), reachesServer);
     if (this.#changePending) return;
     this.#changePending = true;
     this.parts.clock.after(CHANGE_INTERVAL_MS, () => {

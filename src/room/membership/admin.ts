@@ -6,7 +6,7 @@
 import type { ServerInside } from '../../core/ports/inside.ts';
 import type { MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
-import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import type { ProbeRecord, ProbeTopic, SeatView } from '../../core/ports/probe.ts';
 import type { KnownStatus, ReportedStatus } from '../../core/ports/serverStatus.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Sid, Zxid } from '../../core/wire/ids.ts';
@@ -28,7 +28,7 @@ export interface TabServerStatus extends Omit<ReportedStatus, 'loggedZxid'> {
 }
 
 /** A server of the room as this tab knows it. */
-export interface Member extends KnownStatus {
+export interface Member extends KnownStatus, Pick<SeatView, 'lastRole' | 'departure'> {
   readonly sid: Sid;
   readonly kind: 'participant' | 'observer';
   readonly isSelf: boolean;

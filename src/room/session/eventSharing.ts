@@ -72,6 +72,8 @@ interface PeerStream {
 export class EventSharing implements RoomEvents {
   /** Its history is exchanged with each new tab. */
   faultEvents: Pick<FaultEvents, 'history' | 'nowMs' | 'adopt'> | null = null;
+  /** So are the last reports of the absent voters. */
+  lastReports: { toJson(): unknown; adopt(json: unknown, from: number): void } | null = null;
   readonly #world: SharingWorld;
   readonly #tabs = new Map<TabId, PeerStream>();
   /** The last tab to leave each seat. One that was only cut off comes back, and both streams then resume, so that no event arrives twice. */
@@ -191,7 +193,8 @@ export class EventSharing implements RoomEvents {
     if (!isCount(after) || !isCount(most) || typeof answer !== 'boolean' || !Array.isArray(want)) {
       throw new InvalidJsonError('invalid subscription');
     }
-    const { faults, nowMs } = message;
+    const { faults, nowMs, lastReports } = message;
+    if (lastReports !== undefined) this.lastReports?.adopt(lastReports, listener.sid);
     if (Array.isArray(faults) && typeof nowMs === 'number') {
       this.faultEvents?.adopt(faults.map(recordFromJson), nowMs);
     }
@@ -265,13 +268,15 @@ export class EventSharing implements RoomEvents {
       answer,
       packing: PACKING,
     };
-    this.#world.send(
-      tab,
-      JSON.stringify({ ...subscription, ...(listener.lastHeard === 0 && this.#pastFaults()) }),
-    );
+    // Older versions ignore these fields.
+    const past = listener.lastHeard === 0 && {
+      ...this.#pastFaults(),
+      lastReports: this.lastReports?.toJson(),
+    };
+    this.#world.send(tab, JSON.stringify({ ...subscription, ...past }));
   }
 
-  /** The newest faults that fit into one message. Older versions ignore these fields. */
+  /** The newest faults that fit into one message. */
   #pastFaults(): object {
     if (this.faultEvents === null) return {};
     const { history, nowMs } = this.faultEvents;

@@ -7,6 +7,7 @@
  */
 
 import type { LinkLossCause } from '../../core/ports/probe.ts';
+import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
 import { NEWCOMER_WAIT_MS } from '../membership/seats/claims.ts';
 import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/seats/claimSeat.ts';
@@ -29,7 +30,7 @@ import { VotingRight } from '../membership/invites/votingRight.ts';
 import { newId, Signalling } from '../membership/signalling/signalling.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { SharedFaults } from '../control/sharedFaults.ts';
-import { withoutSessionIds } from '../membership/signalling/serverReport.ts';
+import { reportLogEnd, withoutSessionIds } from '../membership/signalling/serverReport.ts';
 import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
@@ -260,11 +261,14 @@ export class RoomSession {
 
   /**
    * Broadcasts a change of our server's state. The steps of an election wait for the next tick, since a message to
-   * every tab for each of them would slow it down.
+   * every tab for each of them would slow it down. A frozen server has no ticks, so its `logEnd` never waits.
    */
-  setReport(full: ServerReport | null): void {
+  setReport(full: ServerReport | null, logEnd?: LogEnd): void {
     const report = withoutSessionIds(full);
-    this.#isReportPending = this.roster.report !== null && report?.serving === false;
+    const { own } = this.roster;
+    const isRunning = own.report !== null && (logEnd ?? own.logEnd) === undefined;
+    own.logEnd = logEnd && reportLogEnd(logEnd);
+    this.#isReportPending = isRunning && report?.serving === false;
     if (this.#isReportPending) this.roster.noteReport(report);
     else this.roster.setReport(report);
     this.seating.review();
@@ -376,7 +380,13 @@ export class RoomSession {
     this.#handler.tabGone(member.tab);
     this.#handler.changed();
     if (sid === null) return;
-    this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state: how });
+    this.#handler.event({
+      topic: 'room',
+      type: 'presence',
+      peer: sidOf(sid),
+      state: how,
+      tab: member.tab,
+    });
   }
 
   #linkChanged(
@@ -398,7 +408,13 @@ export class RoomSession {
       this.#handler.linkUp(tab, sid);
       // A link that moves to another transport says nothing new about the tab.
       if (!wasUp)
-        this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state: 'here' });
+        this.#handler.event({
+          topic: 'room',
+          type: 'presence',
+          peer: sidOf(sid),
+          state: 'here',
+          tab,
+        });
     } else if (state === 'silent') {
       this.roster.setSilent(tab, true);
       this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state });

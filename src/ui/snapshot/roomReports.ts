@@ -72,6 +72,8 @@ export const toSeatView = (member: Member): SeatView => ({
   disk: member.disk,
   presence: presenceOf(member),
   leader: member.leader,
+  ...(member.lastRole && { lastRole: member.lastRole }),
+  ...(member.departure && { departure: member.departure }),
   ...pickStatus(member),
 });
 

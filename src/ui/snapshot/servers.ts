@@ -71,6 +71,7 @@ function confirmFacts(server: ServerView, { picture }: Sources): ServerFacts {
   const wasElectedAgain = (server.epoch ?? 0n) > (facts.election?.epoch ?? Infinity);
   return {
     ...facts,
+    departure: facts.departure ?? picture.seats.get(server.sid)?.departure ?? null,
     ...(isOfEarlierRole && NO_PROGRESS),
     ...(wasElectedAgain && { election: null }),
     ...(reported !== undefined && reported !== facts.leader && { ...NEW_STATE, leader: reported }),

@@ -247,7 +247,7 @@ test('a reopened tab offers to reopen a server that closed before it, and says t
   await showViews(reopened);
   await expect(card(reopened, closed)).toContainText('Closed');
   const byReleasedName = card(reopened, closed).getByRole('link', { name: 'Open in a new tab' });
-  await expect(byReleasedName).toHaveText('Open in a new tab');
+  await expect(byReleasedName).toHaveText('Reopen');
   await reopened.getByRole('tab', { name: 'Events' }).click();
   await expect(reopened.getByTestId('unrecorded')).toContainText(String(closed));
 });

@@ -17,7 +17,8 @@ const nth = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
 const logUpTo = (counter: number): ServerLog => ({
   runs: [{ first: nth(1), last: nth(counter), writtenMs: 0 }],
   isComplete: true,
-  end: nth(counter),
+  hasUpTo: nth(counter),
+  lacksAfter: nth(counter),
   earlier: nth(0),
   committed: nth(counter),
   snapshot: nth(0),

@@ -14,6 +14,7 @@ import { SyncedLearnerTracker } from '../../election/syncedLearnerTracker.ts';
 import type { Vote } from '../../election/vote.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Probe, StateCause } from '../../ports/probe.ts';
+import type { LastSent } from '../../ports/serverStatus.ts';
 import type { Request } from '../../server/request.ts';
 import { BufferStats } from '../../server/serverStats.ts';
 import type { MonitorValue } from '../../server/zooKeeperServer.ts';
@@ -75,6 +76,8 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   readonly #learners = new Set<LearnerHandler>();
   readonly #forwardingFollowers = new Set<LearnerHandler>();
   readonly #observingLearners = new Set<LearnerHandler>();
+  /** The last proposal that each member had been sent when its connection closed. */
+  readonly #lastSent = new Map<Sid, Zxid>();
   #phase: Phase = { kind: 'establishing' };
   #newLeaderZxid: Zxid = asZxid(0n);
   #broadcast: Broadcast | null = null;
@@ -432,9 +435,20 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
 
   learnerClosed(handler: LearnerHandler): void {
     this.#learners.delete(handler);
-    this.#forwardingFollowers.delete(handler);
-    this.#observingLearners.delete(handler);
+    const wasSentTo =
+      this.#forwardingFollowers.delete(handler) || this.#observingLearners.delete(handler);
+    if (wasSentTo && this.#peer.quorumVerifier().allMembers.has(handler.sid))
+      this.#lastSent.set(handler.sid, this.lastProposed);
     this.#establishment.learnerClosed(handler);
+  }
+
+  /** Lists the voters that get no proposals now. Their logs cannot go beyond these zxids. */
+  listLastSent(): readonly LastSent[] {
+    if (this.#phase.kind !== 'broadcast') return [];
+    const learners = [...this.#forwardingFollowers, ...this.#observingLearners];
+    return [...this.#peer.quorumVerifier().votingMembers.keys()]
+      .filter((sid) => sid !== this.sid && !learners.some((learner) => learner.sid === sid))
+      .map((sid) => ({ voter: Number(sid), zxid: this.#lastSent.get(sid) ?? this.#newLeaderZxid }));
   }
 
   get server(): LeaderZooKeeperServer {

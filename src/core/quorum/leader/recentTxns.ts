@@ -42,5 +42,9 @@ function summarize({ zxid, bytes }: CommittedProposal): TxnSummary {
 const findFirstWrite = (txns: readonly SubTxn[]): SubTxn | undefined =>
   txns.find(({ type }) => type === OpCode.error) ?? txns.find(({ type }) => type !== OpCode.check);
 
-const findPath = (txn: Txn): string | null =>
-  'path' in txn && txn.path.length <= MAX_PATH_LENGTH ? txn.path : null;
+/** The end of a session has the path of the first ephemeral znode that it deletes. */
+function findPath(txn: Txn): string | null {
+  const deleted = txn.type === OpCode.closeSession ? txn.paths2Delete?.[0] : undefined;
+  const path = 'path' in txn ? txn.path : deleted;
+  return path !== undefined && path.length <= MAX_PATH_LENGTH ? path : null;
+}

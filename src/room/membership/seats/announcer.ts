@@ -18,6 +18,7 @@ import type { VotingRight } from '../invites/votingRight.ts';
 
 export class Announcer {
   report: ServerReport | null = null;
+  logEnd: MemberState['logEnd'];
   /** See {@link MemberState.startRank}. */
   startRank: number | undefined;
   readonly #view: () => RosterView;
@@ -60,6 +61,7 @@ export class Announcer {
       membership,
       seat: this.#seat,
       report: this.report,
+      logEnd: this.logEnd,
       proof: this.#proof,
       boundVoters: voters.filter((sid) => sid in storedBindings),
       canReconfigure: true,
@@ -103,7 +105,7 @@ export class Announcer {
     const kept = filterBindings(bindings, (_sid, { isReusable }) => isReusable !== true);
     const before = this.#announced;
     this.#announced = {
-      forAll: JSON.stringify([{ ...rest, report: null, boundObservers: null }, kept]),
+      forAll: JSON.stringify([{ ...rest, report: null, logEnd: null, boundObservers: null }, kept]),
       forGrants: JSON.stringify([bindings, isStale]),
     };
     if (this.#announced.forAll !== before.forAll) this.broadcast();

@@ -57,12 +57,20 @@ export const isSeated = (seat: Seat): seat is Extract<Seat, { kind: 'holding' }>
 /** Asks for a grant of the seat: only if it is unused, in place of any disk, or in place of an absent observer's. */
 export type Application = 'unused' | 'takeover' | 'reuse';
 
+/** A `LogEnd`, with zxids as in {@link ServerReport}. */
+export interface LogEndReport {
+  readonly hasUpTo: string;
+  readonly lacksAfter: string | null;
+}
+
 export interface MemberState {
   /** The initial number of voters according to the tab's invite link. */
   readonly servers: number;
   readonly seat: Seat;
   /** Null while the tab's server is stopped. */
   readonly report: ServerReport | null;
+  /** Only while the tab's server is stopped or frozen, and so sends no report. Version 1.7.0 and older do not send it. */
+  readonly logEnd?: LogEndReport | undefined;
   /** Proves that this tab may hold a voting seat. See `VotingRight`. */
   readonly proof?: string | undefined;
   /**
@@ -115,6 +123,7 @@ export interface ServerReport {
   readonly isLoading?: boolean | undefined;
   readonly roleChangedMs?: number | undefined;
   readonly sessions?: SessionsReport | undefined;
+  readonly lastSent?: readonly { readonly voter: number; readonly zxid: string }[] | undefined;
 }
 
 /** `ServerSessions`, with its ids in the same format as `zxid`. */
@@ -243,6 +252,7 @@ const reportField = shape<ServerReport>({
   isLoading: maybe(flag),
   roleChangedMs: maybe(number),
   sessions: maybe(sessionsField),
+  lastSent: maybe(listOf(shape({ voter: seatNumber, zxid: hexField }), 255)),
 });
 
 export const membershipField = shape<RoomMembership>({
@@ -284,6 +294,7 @@ const stateField = shape<MemberState>({
     holding: { sid: seatNumber, diskId: idField, generation: nonNegative },
   }),
   report: nullable(reportField),
+  logEnd: maybe(shape<LogEndReport>({ hasUpTo: hexField, lacksAfter: nullable(hexField) })),
   proof: maybe(idField),
   boundVoters: maybe(listOf(seatNumber, Infinity)),
   canReconfigure: maybe(flag),

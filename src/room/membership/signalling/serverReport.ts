@@ -2,6 +2,7 @@
 
 import type {
   KnownStatus,
+  LogEnd,
   ServerSessions,
   ReportedStatus,
 } from '../../../core/ports/serverStatus.ts';
@@ -14,7 +15,7 @@ import {
   type Zxid,
   zxid,
 } from '../../../core/wire/ids.ts';
-import type { ServerReport, SessionsReport } from './messages.ts';
+import type { LogEndReport, ServerReport, SessionsReport } from './messages.ts';
 
 /** The status of a member's own server. */
 export type OwnStatus = Omit<PeerStatus, 'sid' | 'servers'>;
@@ -34,8 +35,9 @@ export const buildServerReport = (status: OwnStatus, clientCount: number): Serve
     isLoading: status.isLoading,
     roleChangedMs: status.roleChangedMs,
     sessions: status.sessions && reportSessions(status.sessions),
+    lastSent: status.lastSent?.map((sent) => ({ ...sent, zxid: hexOf(sent.zxid) })),
     nextVoters: status.nextVoters?.map(Number),
-  }) satisfies Record<Exclude<keyof OwnStatus, 'outline'> | keyof ServerReport, unknown>;
+  }) satisfies Record<Exclude<keyof OwnStatus, 'outline' | 'logEnd'> | keyof ServerReport, unknown>;
 
 /** `report` is null while the server is stopped or absent. */
 export const readStatus = (report: ServerReport | null): KnownStatus =>
@@ -47,10 +49,21 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     isLoading: report?.isLoading,
     roleChangedMs: report?.roleChangedMs,
     sessions: report?.sessions && readSessions(report.sessions),
+    lastSent: report?.lastSent?.map((sent) => ({ ...sent, zxid: zxid(readLong(sent.zxid)) })),
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(readLong(report.epoch)),
-  }) satisfies Record<Exclude<keyof ReportedStatus, 'outline'>, unknown>;
+  }) satisfies Record<Exclude<keyof ReportedStatus, 'outline' | 'logEnd'>, unknown>;
+
+export const reportLogEnd = ({ hasUpTo, lacksAfter }: LogEnd): LogEndReport => ({
+  hasUpTo: hexOf(hasUpTo),
+  lacksAfter: lacksAfter === null ? null : hexOf(lacksAfter),
+});
+
+export const readLogEnd = ({ hasUpTo, lacksAfter }: LogEndReport): LogEnd => ({
+  hasUpTo: zxid(readLong(hasUpTo)),
+  lacksAfter: zxidOf(lacksAfter ?? undefined),
+});
 
 /**
  * Whether `report` is of an earlier role than `known`. Reports travel by signalling and in keep-alives, and either can be

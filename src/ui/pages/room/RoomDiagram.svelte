@@ -43,10 +43,10 @@
   const mayAddServer = $derived(
     mayOpenSeats && room.faults.length === 0 && !room.members.some(isSeatFree),
   );
-  /** Seats whose tab this one saw close are left out: their cards offer to reopen them. */
+  /** Seats whose tab was seen to close are left out: their cards offer to reopen them. */
   const unusedSids = $derived(
     room.members
-      .filter((member) => isSeatFree(member) && member.presence === 'absent')
+      .filter((member) => isSeatFree(member) && member.presence === 'absent' && !member.departure)
       .map(({ sid }) => Number(sid))
       .filter((sid) => frames.stateOf(sid) === null),
   );
@@ -64,14 +64,18 @@
     if (frame !== null) return null;
     if (room.isOneWindow) {
       return {
-        label: 'Run it here',
+        label: view.disk === 'here' ? 'Reopen' : 'Run it here',
         isPrimary,
         testid: 'open-frame',
         onselect: () => frames.open(sid),
       };
     }
-    const label = view.presence === 'absent' ? 'Open in a new tab' : 'Reopen';
-    return { label, isPrimary, testid: 'open-tab', href: formatOwnTabLink(server.shareUrl, sid) };
+    const link = { isPrimary, testid: 'open-tab', href: formatOwnTabLink(server.shareUrl, sid) };
+    if (view.presence !== 'absent') return { ...link, label: 'Reopen' };
+    // Released programs find either link by the name "Open in a new tab".
+    return view.disk === 'here'
+      ? { ...link, label: 'Reopen', name: 'Reopen in a new tab' }
+      : { ...link, label: 'Open in a new tab' };
   }
 
   function menuItemsOf(view: ServerView): readonly MenuItem[] {

@@ -30,6 +30,7 @@
     class={[classes, { button: !isLink }]}
     href={action.href}
     {title}
+    aria-label={action.name}
     target="_blank"
     rel="noopener"
     draggable="false"

@@ -64,13 +64,6 @@
   const isActionWide = $derived(
     action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
   );
-  /** A wide button replaces the badge, which would make a closed server look like an unused seat. */
-  const shownTag = $derived(
-    tag ??
-      (isActionWide && server.presence === 'absent' && server.disk === 'here'
-        ? status.label
-        : null),
-  );
   const epochText = $derived(
     status.role === null || server.epoch === null ? '' : `epoch ${server.epoch}`,
   );
@@ -136,10 +129,10 @@
     </button>
     {#if hasEpochInTitle}<span class="epoch">{epochText}</span>{/if}
     <!-- Beside the badge, there is room for either the epoch or the ring. -->
-    {#if isCard && needsEpoch && timeout !== undefined}{@render ring()}{:else if isCard && (server.isSelf || shownTag !== null)}<span
+    {#if isCard && needsEpoch && timeout !== undefined}{@render ring()}{:else if isCard && (server.isSelf || tag !== null)}<span
         class={['tag', { accent: server.isSelf }]}
       >
-        {server.isSelf ? 'this tab' : shownTag}
+        {server.isSelf ? 'this tab' : tag}
       </span>{/if}
     {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
   </div>

@@ -133,12 +133,13 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
 }
 
 function absenceOf(
-  { sid, presence, disk }: SnapshotServer,
+  { sid, presence, disk, facts }: SnapshotServer,
   faults: readonly ShownFault[],
 ): Absence {
   if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
   if (presence !== 'absent') return presence;
-  // A tab that opened later has not seen the server leave, but its data shows that it has run.
+  // A tab that opened later has not seen the server leave. Another tab may have, or its data shows that it has run.
+  if (disk !== 'none' && facts.departure !== null) return facts.departure;
   if (disk === 'here') return 'closed';
   return disk === 'elsewhere' ? 'elsewhere' : 'absent';
 }
@@ -167,7 +168,9 @@ function formerRole(
   context: StatusContext,
 ): Pick<CardText, 'line' | 'tileLine'> {
   const current = state ?? lastState;
-  const last = current === null ? context.picture.lastRoles.get(sid) : { state: current, epoch };
+  const { lastRoles, seats } = context.picture;
+  const last =
+    current === null ? (lastRoles.get(sid) ?? seats.get(sid)?.lastRole) : { state: current, epoch };
   if (last === undefined) return { line: '' };
   const line = FORMER_ROLES[last.state];
   if (last.state !== 'LEADING') return { line };

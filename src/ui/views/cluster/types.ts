@@ -9,6 +9,8 @@ import type { MenuItem } from '../../base/design/menuItems.ts';
 /** The button on a server that is not running: a link that opens a new tab, or a callback. */
 export type SeatAction = {
   readonly label: string;
+  /** The accessible name, if it says more than the label. */
+  readonly name?: string;
   readonly isPrimary?: boolean;
   readonly testid?: string;
 } & ({ readonly href: string } | { readonly onselect: () => void });

@@ -4,7 +4,7 @@ import { epochOf } from '../../../core/wire/ids.ts';
 import type { News } from '../../../events/state/news.ts';
 import { pathText } from '../../../events/text/pathText.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
-import { lastZxid } from '../../../events/txns/logRuns.ts';
+import { lacksTxn } from '../../../events/txns/txnLogs.ts';
 import { AUDIENCE_PATH } from '../../../room/audience/question.ts';
 import { DEMO_PATH } from '../../../room/demo/layout.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
@@ -194,8 +194,10 @@ function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot):
   const write = snapshot.labels.findEffect(zxid);
   if (write === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
   // A server that left after the write is the later news.
-  const hasMissed = ({ sid, condition }: SnapshotServer): boolean =>
-    condition === 'down' && lastZxid(snapshot.txnLogs.logs.get(sid)?.runs ?? []) < zxid;
+  const hasMissed = ({ sid, condition, disk }: SnapshotServer): boolean => {
+    const log = snapshot.txnLogs.logs.get(sid);
+    return condition === 'down' && (log === undefined ? disk === 'none' : lacksTxn(log, zxid));
+  };
   if (!missing.every(hasMissed) || snapshot.membership.voterCount === 1) return null;
   const absent = sidsOf(missing);
   return {

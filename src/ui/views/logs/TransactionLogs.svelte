@@ -245,7 +245,7 @@
           {showsSessions ? 'Fold sessions' : 'Unfold sessions'}
         </button>
       {/if}
-    {:else if cluster.isBeforeJoining || logs.some(({ end, isComplete }) => !isComplete && epochOf(end) > 1n)}
+    {:else if cluster.isBeforeJoining || logs.some(({ hasUpTo, isComplete }) => !isComplete && epochOf(hasUpTo) > 1n)}
       <p class="small muted">Not known: this tab joined later</p>
     {:else}
       <p class="small muted">No transactions yet</p>

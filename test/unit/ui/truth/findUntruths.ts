@@ -2,6 +2,7 @@
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
+import { checkLogClaims } from './logClaims.ts';
 import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
@@ -9,7 +10,14 @@ const MAX_SHIFT_MS = 100;
 
 export function findUntruths(room: WatchedRoom, viewer: number): string[] {
   const screen = room.page(viewer).read();
-  return [checkHeadline, checkCards, checkLogs, checkConnections, checkEvents]
+  return [
+    checkHeadline,
+    checkCards,
+    checkLogs,
+    () => checkLogClaims(screen, room),
+    checkConnections,
+    checkEvents,
+  ]
     .flatMap((check) => [...check(screen, room, viewer)])
     .map((untruth) => `tab ${viewer}: ${untruth}`);
 }

@@ -7,6 +7,7 @@ import { METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
+import { checkLogClaims } from './logClaims.ts';
 import { recordAlarms } from './stories.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -137,6 +138,23 @@ async function followAdvice(room: WatchedRoom, viewer: number): Promise<boolean>
   }
 }
 
+/** A tab that has just opened knows least. Its claims about the logs of stopped servers must hold from its first screen on. */
+async function checkReloadedTab(room: WatchedRoom, random: SimRandom): Promise<void> {
+  const viewer = random.pick([...room.pages.keys()]);
+  const stopped = [...room.closed, ...room.pages.keys()].filter(
+    (sid) => sid !== viewer && room.peer(sid) === null,
+  );
+  const untruths = new Set<string>();
+  room.close(viewer);
+  await room.open(viewer, {
+    getsPast: random.chance(0.7),
+    onscreen: (screen) => {
+      for (const untruth of checkLogClaims(screen, room, stopped)) untruths.add(untruth);
+    },
+  });
+  expect([...untruths], room.steps.join(', ')).toEqual([]);
+}
+
 const countVoters = (seed: number) => (seed % 8 === 0 ? 5 : 3);
 
 export const listSeeds = (voterCount: 3 | 5): number[] =>
@@ -194,6 +212,8 @@ export async function checkRandomUser(seed: number): Promise<void> {
       ).toBe(true);
     await check();
   }
+  await check();
+  await checkReloadedTab(room, random);
   await check();
   expect(room.frames.frameCount).toBeGreaterThan(1_000);
 }

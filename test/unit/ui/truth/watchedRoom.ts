@@ -10,10 +10,19 @@ import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import { SimRoom } from '../../../sim/rooms/room.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { FrameChecker } from './frameChecker.ts';
-import { SimPage } from './simPage.ts';
+import { type Screen, SimPage } from './simPage.ts';
 
 /** Longer than `syncLimit` and the election after it. */
 const SETTLE_MS = 18_000;
+
+interface OpenOptions {
+  isGuest?: boolean;
+  browser?: SimBrowser;
+  /** See {@link SimPage}. */
+  getsPast?: boolean;
+  /** Gets each screen of its first seconds. */
+  onscreen?: (screen: Screen) => void;
+}
 
 export class WatchedRoom {
   readonly room: SimRoom;
@@ -50,6 +59,10 @@ export class WatchedRoom {
   peer(sid: number) {
     const server = this.pages.get(sid)?.tab.server;
     return server?.host.condition.isFrozen === false ? (server.run?.peer ?? null) : null;
+  }
+
+  diskOf(sid: number) {
+    return this.#browsers.get(sid)?.disks.get(sid);
   }
 
   isVoter(sid: number): boolean {
@@ -107,9 +120,12 @@ export class WatchedRoom {
     return this.room.tabs.find(({ isLeader }) => isLeader);
   }
 
-  async open(sid: number, { isGuest = false, getsPast = true } = {}): Promise<SimPage> {
+  async open(sid: number, options: OpenOptions = {}): Promise<SimPage> {
+    const { isGuest = false, getsPast = true, onscreen = () => {} } = options;
     this.steps.push(`open ${sid}`);
-    const browser = (this.#browsers.get(sid) ?? this.room.browsers[Number(isGuest)]) as SimBrowser;
+    const browser = (this.#browsers.get(sid) ??
+      options.browser ??
+      this.room.browsers[Number(isGuest)]) as SimBrowser;
     const tab = this.room.open(
       browser,
       { observer: sid > this.room.link.servers },
@@ -121,7 +137,9 @@ export class WatchedRoom {
     this.#browsers.set(tab.seated.sid, browser);
     this.pages.set(tab.seated.sid, page);
     this.frames.watch(page);
+    page.listeners.add(onscreen);
     await this.room.run(2_000);
+    page.listeners.delete(onscreen);
     return page;
   }
 

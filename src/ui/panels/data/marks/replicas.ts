@@ -1,18 +1,19 @@
 /** Which voters have a znode's current version, according to their transaction logs. Pure. */
 
+import type { LogEnd } from '../../../../core/ports/serverStatus.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { serverList, serverListTitle } from '../../../../events/text/sentence.ts';
 import { NO_ZXID } from '../../../../events/txns/logRuns.ts';
+import { lacksTxn } from '../../../../events/txns/txnLogs.ts';
 import { isInSync, type RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { isUp, sidsOf } from '../../../snapshot/servers.ts';
 
-export interface Replica {
+/** In Zab, a log has every committed transaction up to its end. */
+export interface Replica extends LogEnd {
   readonly sid: number;
-  /** The end of its log. In Zab, a log has every committed transaction up to its end. */
-  readonly endZxid: bigint;
   /** It gets every committed write, so it lacks one only for a moment. */
   readonly isInSync: boolean;
-  /** False if `endZxid` is only the last that this tab has heard. */
+  /** False if `hasUpTo` is only the last that this tab has heard. */
   readonly isHeard: boolean;
 }
 
@@ -26,21 +27,21 @@ export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
     const { sid, isLastKnown } = server;
     const log = logs.get(sid);
     if (log === undefined || !snapshot.membership.isVoter(sid)) return [];
-    if (log.mayBeLonger === true || (log.end === NO_ZXID && !log.isComplete)) return [];
+    const { hasUpTo, lacksAfter } = log;
     const isHeard = isUp(server) && !isLastKnown;
-    return { sid, endZxid: log.end, isInSync: isInSync(server, snapshot), isHeard };
+    return { sid, hasUpTo, lacksAfter, isInSync: isInSync(server, snapshot), isHeard };
   });
 }
 
 const listLacking = (replicas: readonly Replica[], { mzxid }: Version): readonly Replica[] =>
-  replicas.filter((replica) => !replica.isInSync && replica.endZxid < mzxid);
+  replicas.filter((replica) => !replica.isInSync && lacksTxn(replica, mzxid));
 
 /** The mark of a row, if a voter that is away or catching up lacks this version. */
 export function describeLag(replicas: readonly Replica[], version: Version): string | undefined {
   const lacking = listLacking(replicas, version);
   if (lacking.length === 0) return undefined;
   const servers = serverList(sidsOf(lacking));
-  return lacking.every(({ endZxid }) => endZxid < version.czxid)
+  return lacking.every((replica) => lacksTxn(replica, version.czxid))
     ? `missing on ${servers}`
     : `outdated on ${servers}`;
 }
@@ -48,7 +49,7 @@ export function describeLag(replicas: readonly Replica[], version: Version): str
 /** Null for a znode that no transaction has written, such as a new room's root. */
 export function describeReplicas(replicas: readonly Replica[], version: Version): string | null {
   if (version.mzxid <= NO_ZXID || replicas.length === 0) return null;
-  const having = replicas.filter(({ endZxid }) => endZxid >= version.mzxid);
+  const having = replicas.filter(({ hasUpTo }) => hasUpTo >= version.mzxid);
   const lacking = listLacking(replicas, version);
   const say = (
     group: readonly Replica[],

@@ -1,0 +1,139 @@
+/**
+ * What this tab knows of the voters that it does not hear now: their last role, and where their logs end. It is passed on
+ * to tabs that open later. It is for display only, and no decision about seats or data may read it.
+ */
+
+import type { LastRole, SeatView } from '../../core/ports/probe.ts';
+import type { LogEnd } from '../../core/ports/serverStatus.ts';
+import { listOf, maybe, readOrNull, shape, whole } from '../../core/wire/fieldCodec.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
+import { departureField, lastRoleField, logEndField } from '../../events/statusCodec.ts';
+import { isTxnZxid, maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
+import type { EventBatch, Member } from '../membership/admin.ts';
+
+interface LastReport extends Pick<SeatView, 'lastRole' | 'departure'> {
+  readonly sid: number;
+  readonly logEnd: LogEnd;
+}
+
+const MAX_VOTER_COUNT = 16;
+
+const reportsField = listOf(
+  shape<LastReport>({
+    sid: whole,
+    logEnd: logEndField,
+    lastRole: maybe(lastRoleField),
+    departure: maybe(departureField),
+  }),
+  MAX_VOTER_COUNT,
+);
+
+const isAway = ({ presence }: Member): boolean =>
+  presence === 'absent' || presence === 'closed' || presence === 'crashed';
+
+/** It runs, and its keep-alives arrive. */
+const isHeard = ({ isSelf, state, link, logEnd }: Member): boolean =>
+  state !== null && logEnd === undefined && (isSelf || link?.state === 'up');
+
+const tighter = (one: Zxid | null, other: Zxid | null): Zxid | null =>
+  one === null || (other !== null && other < one) ? other : one;
+
+export class LastReports {
+  #reports = new Map<number, LastReport>();
+  #voters: readonly Member[] = [];
+
+  /** Call with every change of the members, so that no short return goes unnoticed. */
+  update(voters: readonly Member[], hasRoomServer: boolean): void {
+    const leader = findCurrentLeader(voters);
+    const seesAllTabs = hasRoomServer && !voters.some(({ lacksSignalling }) => lacksSignalling);
+    const reports = voters.map((voter): LastReport => {
+      const sid = Number(voter.sid);
+      const known = this.#reports.get(sid);
+      const hasStayedAway = isAway(voter) && (seesAllTabs || voter.disk === 'here');
+      const kept = hasStayedAway ? (known?.logEnd.lacksAfter ?? null) : null;
+      const logEnd = {
+        hasUpTo: voter.logEnd?.hasUpTo ?? findLogged(voter, known),
+        lacksAfter: voter.logEnd?.lacksAfter ?? boundByLeader(sid, leader, kept),
+      };
+      const lastRole = voter.state === null ? known?.lastRole : readRole(voter);
+      return { sid, logEnd, lastRole, departure: findDeparture(voter, known) };
+    });
+    this.#voters = voters;
+    this.#reports = new Map(reports.map((report) => [report.sid, report]));
+  }
+
+  /** A tab can close after a write, and before the keep-alive that would have reported it. */
+  readEvents({ sid, records }: EventBatch): void {
+    const known = this.#reports.get(Number(sid));
+    const event = records.findLast((record) => record.event.type === 'flushed')?.event;
+    if (known === undefined || event?.type !== 'flushed') return;
+    const hasUpTo = maxZxid(known.logEnd.hasUpTo, event.zxid);
+    this.#reports.set(known.sid, { ...known, logEnd: { ...known.logEnd, hasUpTo } });
+  }
+
+  /** Adds what is known of a voter that this tab does not hear. */
+  complete(member: Member): Member {
+    const report = this.#reports.get(Number(member.sid));
+    return report === undefined || isHeard(member)
+      ? member
+      : { ...member, ...report, sid: member.sid };
+  }
+
+  /** The reports of the voters that do not run, for a tab that opens later. */
+  toJson(): unknown {
+    const stopped = this.#voters.filter(({ state }) => state === null);
+    return reportsField.write(stopped.flatMap(({ sid }) => this.#reports.get(Number(sid)) ?? []));
+  }
+
+  /** Takes another voter's reports of the servers that this tab has never met. What it has seen itself is newer. */
+  adopt(json: unknown, from: number): void {
+    const find = (sid: number): Member | undefined =>
+      this.#voters.find((voter) => Number(voter.sid) === sid);
+    if (find(from) === undefined) return;
+    for (const report of readOrNull(reportsField, json) ?? []) {
+      const known = this.#reports.get(report.sid);
+      if (known === undefined || find(report.sid)?.presence !== 'absent') continue;
+      const { hasUpTo, lacksAfter } = report.logEnd;
+      if (hasUpTo < known.logEnd.hasUpTo) continue;
+      this.#reports.set(report.sid, {
+        sid: report.sid,
+        logEnd: { hasUpTo, lacksAfter: tighter(lacksAfter, known.logEnd.lacksAfter) },
+        lastRole: report.lastRole ?? known.lastRole,
+        departure: report.departure ?? known.departure,
+      });
+    }
+  }
+}
+
+/** A leader that has been replaced does not know what its successor has sent. */
+const findCurrentLeader = (voters: readonly Member[]): Member | undefined =>
+  voters.find(
+    (one) =>
+      one.state === 'LEADING' &&
+      one.serving &&
+      isHeard(one) &&
+      voters.every(({ epoch }) => (epoch ?? 0n) <= (one.epoch ?? 0n)),
+  );
+
+/** `kept` is the earlier bound, if this tab has seen that the voter stayed away since. */
+function boundByLeader(sid: number, leader: Member | undefined, kept: Zxid | null): Zxid | null {
+  if (leader === undefined) return kept;
+  const sent = leader.lastSent?.find(({ voter }) => voter === sid)?.zxid ?? null;
+  return sent === null || isTxnZxid(sent) ? sent : tighter(kept, sent);
+}
+
+function findLogged({ loggedZxid, isLoading, epoch }: Member, known: LastReport | undefined): Zxid {
+  const before = known?.logEnd.hasUpTo ?? NO_ZXID;
+  if (loggedZxid === null || isLoading === true) return before;
+  // A log only grows while its server serves in one epoch.
+  return maxZxid(loggedZxid, known?.lastRole?.epoch === epoch ? before : NO_ZXID);
+}
+
+/** The steps of an election are reported late, so only a role in which it serves is certain. */
+const readRole = ({ state, serving, epoch }: Member): LastRole | undefined =>
+  serving && state !== null ? { state, epoch } : undefined;
+
+function findDeparture({ presence }: Member, known?: LastReport): LastReport['departure'] {
+  if (presence === 'closed' || presence === 'crashed') return presence;
+  return presence === 'absent' ? known?.departure : undefined;
+}
