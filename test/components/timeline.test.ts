@@ -89,6 +89,20 @@ test('new events do not change a paused room, and Play returns to live', async (
   expect(fake.cluster.playhead.isLive).toBe(true);
 });
 
+test.each([
+  ['next', true],
+  ['previous', false],
+])('after Pause and the %s step, Play returns to live at once: %s', async (way, isLive) => {
+  const fake = await showRoom();
+  await play.click();
+  await fake.addEvents([recordAt(fake.nowMs + 5, STOPPED, 3)]);
+  await fake.addEvents([recordAt(fake.nowMs + 900, STOPPED, 2)]);
+  await page.getByTestId(`${way}-decision`).click();
+  expect(fake.cluster.playhead.isLive).toBe(false);
+  await play.click();
+  expect(fake.cluster.playhead.isLive).toBe(isLive);
+});
+
 test('Pause keeps the picture on screen, although a newer event is waiting to be drawn', async () => {
   const fake = await showRoom();
   // Defers the drawing, as a busy machine does.

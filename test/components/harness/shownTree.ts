@@ -18,6 +18,8 @@ export async function showTree(isServing = true) {
   await writer.create('/app', 'data');
   await writer.create('/app/part', 'a part');
   const client = server.client();
+  // `/app` starts collapsed, as in a large tree.
+  vi.spyOn(client, 'getAllChildrenNumber').mockResolvedValueOnce(Infinity);
   const endings = new SessionEndings();
   const sessions = {
     owners: new SessionOwners(),

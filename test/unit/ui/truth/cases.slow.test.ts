@@ -49,7 +49,7 @@ test('a reopened tab shows an earlier write as committed, now and at the moment 
   room.close(3);
   const { timeline } = await room.open(2);
   await room.settle();
-  expect(readHello(room, 2)).toEqual(['committed', 'committed', 'unknown']);
+  expect(readHello(room, 2)).toEqual(['committed', 'committed', 'committed']);
   const loaded = timeline.entries.find(
     ({ record }) => record.sid === 2n && record.event.type === 'loaded',
   );
