@@ -79,6 +79,9 @@ test.describe('on a single server', () => {
 
   test('the list of reasons is a single Tab stop, and the arrow keys move through it', async () => {
     const page = server();
+    await page.evaluate(
+      async () => void (await window.tabkeeper?.client.setData('/', 'a second row')),
+    );
     await expect(page.getByTestId('reason').nth(1)).toBeAttached();
     const sentences = page.getByTestId('reason').locator('summary');
     const focused = sentences.and(page.locator(':focus'));
