@@ -4,6 +4,7 @@
  * sent. Pure.
  */
 
+import { groupBy } from './causes/grouping.ts';
 import type { ServerClock } from './incident.ts';
 import type { ServerLane, FactWithFile } from './lanes.ts';
 
@@ -15,6 +16,8 @@ const FASTEST_MS = 500;
 const LINE_DELAY_MS = 300;
 /** All servers log a new session within this time of each other, even on busy machines. */
 const SHARED_MS = 1_500;
+/** Each clock is compared with at most this many others, since comparing all pairs of many logs takes too long. */
+const MAX_REFERENCE_COUNT = 16;
 
 /** Bounds on how far one clock is ahead of another. */
 interface Limits {
@@ -38,15 +41,23 @@ export function estimateClocks(
   chosen: Readonly<Record<number, number>>,
 ): ReadonlyMap<number, ServerClock> {
   const clocks = new Map<number, ServerClock>();
-  const marks = new Map(lanes.map((lane) => [lane.server, marksOf(lane, lanes)]));
-  const [first] = lanes;
-  if (first !== undefined) {
-    clocks.set(first.server, { offsetMs: 0, uncertaintyMs: 0, source: 'reference' });
-  }
-  while (clocks.size < lanes.length) {
-    const next = nearest(lanes, marks, clocks);
+  // If two servers share an id, lines that name it are ambiguous.
+  const unique = groupBy(lanes, ({ myid }) => myid).filter((own) => own.length === 1);
+  const marks = new Map(unique.map(([lane]) => [lane.server, marksOf(lane)]));
+  let waiting = lanes.map(({ server }, at): Estimate => ({
+    server,
+    widthMs: Infinity,
+    clock:
+      at === 0
+        ? { offsetMs: 0, uncertaintyMs: 0, source: 'reference' }
+        : { offsetMs: 0, uncertaintyMs: null, source: 'assumed' },
+  }));
+  while (waiting.length > 0 && clocks.size < MAX_REFERENCE_COUNT) {
+    const next = waiting.reduce((best, each) => (each.widthMs < best.widthMs ? each : best));
     clocks.set(next.server, next.clock);
+    waiting = waiting.filter((each) => each !== next).map((each) => refine(each, next, marks));
   }
+  for (const { server, clock } of waiting) clocks.set(server, clock);
   for (const [server, offsetMs] of Object.entries(chosen)) {
     if (clocks.has(Number(server))) {
       clocks.set(Number(server), { offsetMs, uncertaintyMs: null, source: 'chosen' });
@@ -55,39 +66,33 @@ export function estimateClocks(
   return clocks;
 }
 
-/**
- * Picks the next server to align: the one with the tightest bounds relative to an aligned clock.
- */
-function nearest(
-  lanes: readonly ServerLane[],
+/** A server's clock, from the tightest bounds found so far. */
+interface Estimate {
+  readonly server: number;
+  readonly clock: ServerClock;
+  readonly widthMs: number;
+}
+
+function refine(
+  own: Estimate,
+  known: Estimate,
   marks: ReadonlyMap<number, readonly Mark[]>,
-  clocks: ReadonlyMap<number, ServerClock>,
-): { readonly server: number; readonly clock: ServerClock } {
-  let best: { server: number; clock: ServerClock } | null = null;
-  let smallestMs = Infinity;
-  for (const { server } of lanes) {
-    if (clocks.has(server)) continue;
-    best ??= { server, clock: { offsetMs: 0, uncertaintyMs: null, source: 'assumed' } };
-    for (const [known, { offsetMs, uncertaintyMs }] of clocks) {
-      const limits = limitsBetween(marks.get(known) ?? [], marks.get(server) ?? []);
-      if (limits === null || limits.toMs - limits.fromMs >= smallestMs) continue;
-      smallestMs = limits.toMs - limits.fromMs;
-      // Assume that the clocks agree unless the bounds exclude an offset of zero.
-      const isEqual = limits.fromMs <= 0 && limits.toMs >= 0;
-      const aheadMs = isEqual ? 0 : (limits.fromMs + limits.toMs) / 2;
-      const ownMs = Math.max(limits.toMs - aheadMs, aheadMs - limits.fromMs);
-      best = {
-        server,
-        clock: {
-          offsetMs: Math.round(offsetMs - aheadMs),
-          uncertaintyMs: Math.round((uncertaintyMs ?? 0) + ownMs),
-          source: 'estimated',
-        },
-      };
-    }
-  }
-  if (best === null) throw new Error('every server has its clock');
-  return best;
+): Estimate {
+  const limits = limitsBetween(marks.get(known.server) ?? [], marks.get(own.server) ?? []);
+  if (limits === null || limits.toMs - limits.fromMs >= own.widthMs) return own;
+  // Assume that the clocks agree unless the bounds exclude an offset of zero.
+  const isEqual = limits.fromMs <= 0 && limits.toMs >= 0;
+  const aheadMs = isEqual ? 0 : (limits.fromMs + limits.toMs) / 2;
+  const ownMs = Math.max(limits.toMs - aheadMs, aheadMs - limits.fromMs);
+  return {
+    server: own.server,
+    widthMs: limits.toMs - limits.fromMs,
+    clock: {
+      offsetMs: Math.round(known.clock.offsetMs - aheadMs),
+      uncertaintyMs: Math.round((known.clock.uncertaintyMs ?? 0) + ownMs),
+      source: 'estimated',
+    },
+  };
 }
 
 /** Bounds how far the clock of `other` is ahead of `known`. Returns null if they share no event. */
@@ -141,9 +146,7 @@ function firstTimes(marks: readonly Mark[], wanted: Mark['end']): ReadonlyMap<st
   return times;
 }
 
-function marksOf({ facts, myid }: ServerLane, lanes: readonly ServerLane[]): readonly Mark[] {
-  // If two servers share an id, lines that name it are ambiguous.
-  if (lanes.filter((lane) => lane.myid === myid).length > 1) return [];
+function marksOf({ facts, myid }: ServerLane): readonly Mark[] {
   // Ignore messages sent before the log's first election, since they may be retransmissions.
   const fromMs = facts.find(({ event }) => event.type === 'electionStarted')?.timeMs ?? Infinity;
   const marks = facts.flatMap((fact) => {

@@ -15,6 +15,8 @@ export interface LogFact {
   readonly event: LogEvent;
   /** Null for entries below the WARN level. */
   readonly warning: Warning | null;
+  /** See `LogEntry.original`. */
+  readonly original?: string;
   /** The number of entries represented: this one, plus similar earlier ones that were dropped. */
   readonly count: number;
 }
@@ -80,6 +82,7 @@ export class FactStore {
       thread: truncateForDisplay(entry.thread),
       event,
       warning,
+      ...(entry.original !== undefined && { original: truncateForDisplay(entry.original) }),
       count: 1,
     };
     if (type === 'unrecognized' && warning !== null) this.#addUnrecognized(fact, warning);
@@ -96,6 +99,12 @@ export class FactStore {
     listIn(groups, warningGroupKey(warning), MAX_FACTS_PER_GROUP).add({ ...fact, warning });
   }
 }
+
+/** The warning in the words of its own log, which are the only ones that a report may quote. */
+export const quoteWarning = ({ warning, original }: LogFact): Warning | null =>
+  warning === null || original === undefined
+    ? warning
+    : { ...warning, message: original, exception: null };
 
 /** Returns a key shared by warnings that differ only in numbers, addresses and paths. */
 export function warningGroupKey({ level, message, exception }: Warning): string {

@@ -21,18 +21,12 @@ import type {
   LoggedBatch,
   LoggedRecord,
 } from './incident.ts';
-import { type ServerLanes, groupIntoLanes, type LogPart } from './lanes.ts';
+import { groupIntoLanes, type LogPart } from './lanes.ts';
 import { type LargeIds, replaceLargeIds } from './largeIds.ts';
 import type { LogSource } from './logReader.ts';
 import { inferDateShifts } from './missingDates.ts';
 import { findDynamicVersion, type OwnedSupportFile } from './supportFiles.ts';
-import {
-  type Owner,
-  findLogOwner,
-  findSupportFileOwner,
-  summarizeServerLane,
-  mergeSpans,
-} from './servers.ts';
+import { type Owner, FileOwners, summarizeServerLane, mergeSpans } from './servers.ts';
 import type { LoggedId } from './textLayout.ts';
 import { MINUTE_MS } from './timestamps.ts';
 import { TransactionLogs } from './transactionLogs.ts';
@@ -93,6 +87,7 @@ export class IncidentHost implements IncidentAnalyzer {
           ],
     );
     const found = groupIntoLanes(logs, this.#largeIds);
+    const owners = new FileOwners(found.lanes);
     const supportFiles = this.#parts.flatMap(({ read, path }, file): readonly OwnedSupportFile[] =>
       read.parsed === null
         ? []
@@ -102,7 +97,7 @@ export class IncidentHost implements IncidentAnalyzer {
               path,
               parsed: read.parsed,
               dynamicVersion: findDynamicVersion(path),
-              owner: findSupportFileOwner(path, corrections.servers[file] ?? null, found.lanes),
+              owner: owners.ofSupportFile(path, corrections.servers[file] ?? null),
             },
           ],
     );
@@ -120,15 +115,14 @@ export class IncidentHost implements IncidentAnalyzer {
     );
     const finding = findCauses(merged);
     const initial = merged.members?.initial;
+    const logsByFile = new Map(logs.map((log) => [log.file, log]));
+    const supportOwners = new Map(supportFiles.map(({ file, owner }) => [file, owner]));
     return Promise.resolve({
-      files: this.#parts.map((part, file) =>
-        fileOf(
-          part,
-          ownerOf(file, logs, supportFiles, found),
-          logs.find((log) => log.file === file),
-          corrections,
-        ),
-      ),
+      files: this.#parts.map((part, file) => {
+        const log = logsByFile.get(file);
+        const owner = log === undefined ? (supportOwners.get(file) ?? NO_OWNER) : owners.ofLog(log);
+        return fileOf(part, { ...owner, isRepeated: found.repeated.has(file) }, log, corrections);
+      }),
       servers,
       voterCount: initial?.voterCount ?? voterCount,
       ...(initial && { members: { voters: initial.voters, observers: initial.observers ?? [] } }),
@@ -223,20 +217,6 @@ function dateProblem(source: LogSource | null): string | null {
 
 interface FoundOwner extends Owner {
   readonly isRepeated: boolean;
-}
-
-function ownerOf(
-  file: number,
-  logs: readonly LogPart[],
-  supportFiles: readonly OwnedSupportFile[],
-  { lanes, repeated }: ServerLanes,
-): FoundOwner {
-  const log = logs.find((each) => each.file === file);
-  const owner =
-    log === undefined
-      ? supportFiles.find((each) => each.file === file)?.owner
-      : findLogOwner(log, lanes);
-  return { ...(owner ?? NO_OWNER), isRepeated: repeated.has(file) };
 }
 
 function fileOf(

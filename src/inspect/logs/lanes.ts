@@ -3,6 +3,8 @@
  * Two servers with the same id stay separate. Pure.
  */
 
+import { groupBy } from './causes/grouping.ts';
+import { SpanIndex } from './causes/timeSearch.ts';
 import type { LogFact } from './factStore.ts';
 import type { LargeIds } from './largeIds.ts';
 import type { LogEvent } from './logEvent.ts';
@@ -53,61 +55,82 @@ const STARTED_TOGETHER_MS = 60_000;
  * Matches rotation suffixes, as in `zookeeper.log.3.gz`, `zookeeper.log.2026-12-22` and
  * `zookeeper-2026-12-22.log`.
  */
-const ROTATION = /(?:[._-]\d{4}-?\d\d-?\d\d(?:[._T-]\d+)*|\.\d{1,3}|\.gz)(?=\.log$|\.gz$|$)/g;
+const ROTATION =
+  /(?:[._-]\d{4}-?\d\d-?\d\d(?:[._T-]\d+)*|\.\d{1,3}|(?<=\.log)\.\d+|\.gz)(?=\.log$|\.gz$|$)/g;
 /** Number of entries compared to detect a duplicate log. */
 const COMPARED_COUNT = 200;
 /** The fraction that must match. Different servers also log some identical entries at the same time. */
 const SAME_FRACTION = 0.8;
 
+/** A log is compared with at most this many others of the same id and time, so that thousands of files stay cheap. */
+const MAX_NEIGHBOUR_COUNT = 32;
+
+interface OpenLane {
+  readonly parts: LogPart[];
+  /** The parts that may overlap the next one. */
+  recent: readonly LogPart[];
+  /** A server's address may change but its port rarely does, and servers on one machine use different ports. */
+  electionPort: string | null;
+}
+
 export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): ServerLanes {
   const repeated = new Map<number, number>();
-  const groups = new Map<string, { myid: number | null; lanes: LogPart[][] }>();
-  const outputs = new Map(
-    parts.flatMap((part) => {
-      const log = findLogOfOutput(part, parts);
-      return log === undefined ? [] : [[part, log] as const];
-    }),
+  const outputs = findLogsOfOutputs(parts);
+  const myids = new Map(groupBy(parts, stemOf).flatMap(assignMyids));
+  const groups = groupBy(
+    parts.filter((each) => !outputs.has(each)).sort(byTime),
+    (part) => myids.get(part) ?? stemOf(part),
+  ).map((own) => ({ myid: myids.get(own[0]) ?? null, lanes: splitByServer(own, repeated) }));
+  addOutputs(
+    outputs,
+    groups.flatMap((group) => group.lanes),
+    repeated,
   );
-  for (const part of parts.filter((each) => !outputs.has(each)).sort(byTime)) {
-    const myid = myidOf(part, parts);
-    const key = myid === null ? `of ${stemOf(part)}` : `${myid}`;
-    const group = groups.get(key) ?? { myid, lanes: [] };
-    groups.set(key, group);
-    const same = group.lanes.flat().find((other) => isDuplicate(part, other));
-    if (same !== undefined) {
-      repeated.set(part.file, same.file);
-      continue;
-    }
-    const lane = group.lanes.find((others) => others.every((other) => canBeOneServer(part, other)));
-    if (lane === undefined) group.lanes.push([part]);
-    else lane.push(part);
-  }
-  const all = [...groups.values()].flatMap((group) => group.lanes);
-  for (const [output, log] of outputs) {
-    const file = repeated.get(log.file) ?? log.file;
-    const lane = all.find((others) => others.some((other) => other.file === file));
-    const news = withoutKnownFacts(output, lane ?? []);
-    if (news.source.facts.length === 0) repeated.set(output.file, file);
-    else lane?.push(news);
-    lane?.sort(byTime);
-  }
-  const named = [...groups.values()].sort(
-    (one, other) => (one.myid ?? Infinity) - (other.myid ?? Infinity),
-  );
+  const named = groups.sort((one, other) => (one.myid ?? Infinity) - (other.myid ?? Infinity));
   let free = highestSid(parts, ({ type }) => type === 'vote');
+  const highestMentioned = highestSid(parts, () => true);
   const lanes = named.flatMap(({ myid, lanes: own }) => {
     // Do not give a log without an id the number of a server that any log mentions.
-    if (myid === null)
-      free = Math.max(
-        free,
-        highestSid(parts, () => true),
-      );
+    if (myid === null) free = Math.max(free, highestMentioned);
     return own.map((each, at) =>
       laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1, largeIds),
     );
   });
   return { lanes: lanes.sort((one, other) => one.server - other.server), repeated };
 }
+
+/** `parts` have one id and are sorted by time. Duplicates go to `repeated`. */
+function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>): LogPart[][] {
+  const lanes: OpenLane[] = [];
+  let recent: readonly LogPart[] = [];
+  for (const part of parts) {
+    const same = recent.find((other) => isDuplicate(part, other));
+    if (same !== undefined) {
+      repeated.set(part.file, same.file);
+      continue;
+    }
+    const port = electionPortOf(part);
+    const fits = ({ electionPort, recent: others }: OpenLane): boolean =>
+      (port ?? electionPort) === (electionPort ?? port) &&
+      others.every((other) => canBeOneServer(part, other));
+    const lane = lanes.slice(-MAX_NEIGHBOUR_COUNT).find(fits) ?? {
+      parts: [],
+      recent: [],
+      electionPort: null,
+    };
+    if (lane.parts.length === 0) lanes.push(lane);
+    lane.parts.push(part);
+    lane.electionPort ??= port;
+    lane.recent = withRecent(lane.recent, part);
+    recent = withRecent(recent, part);
+  }
+  return lanes.map((lane) => lane.parts);
+}
+
+const withRecent = (earlier: readonly LogPart[], part: LogPart): readonly LogPart[] =>
+  [...earlier, part]
+    .filter(({ source }) => source.lastMs >= part.source.firstMs - STARTED_TOGETHER_MS)
+    .slice(-MAX_NEIGHBOUR_COUNT);
 
 function laneOf(
   parts: readonly LogPart[],
@@ -135,59 +158,80 @@ function laneOf(
   };
 }
 
-/**
- * Returns the log's server id. A rotated file without one takes the id of another file of the same
- * log.
- */
-function myidOf(part: LogPart, all: readonly LogPart[]): number | null {
-  if (part.chosenMyid !== null) return part.chosenMyid;
-  if (part.source.myid === 0 && !Number.isNaN(standaloneStartMs(part)))
-    return findLaterMyid(part, all) ?? 0;
-  if (part.source.myid !== null) return part.source.myid;
-  const stem = stemOf(part);
-  const piece = all.find(
-    (other) => stemOf(other) === stem && (other.chosenMyid ?? other.source.myid) !== null,
+/** The server id of each file of one rotated log. A file without one takes the id of another. */
+function assignMyids(files: readonly LogPart[]): readonly (readonly [LogPart, number | null])[] {
+  const [shared = null] = files.flatMap(
+    ({ chosenMyid, source }) => chosenMyid ?? source.myid ?? [],
   );
-  return piece?.chosenMyid ?? piece?.source.myid ?? null;
-}
-
-/** A standalone server without a myid calls itself 0. A later file of its log may have the id that it was given. */
-function findLaterMyid(part: LogPart, all: readonly LogPart[]): number | undefined {
-  const later = all.filter(
-    (other) => stemOf(other) === stemOf(part) && other.source.firstMs >= part.source.lastMs,
+  const lastStarts = new Map(
+    files.toSorted(byTime).map(({ source }) => [source.myid, source.firstMs]),
   );
-  const myids = new Set(
-    later.flatMap(({ source: { myid } }) => (myid === null || myid === 0 ? [] : myid)),
-  );
-  return myids.size === 1 ? [...myids][0] : undefined;
+  return files.map((part) => {
+    const { chosenMyid, source } = part;
+    if (chosenMyid !== null || source.myid !== 0 || Number.isNaN(standaloneStartMs(part)))
+      return [part, chosenMyid ?? source.myid ?? shared];
+    // A standalone server without a myid calls itself 0. A later file may have the id that it was given.
+    const [later = 0, other] = [...lastStarts].flatMap(([myid, firstMs]) =>
+      myid !== null && myid !== 0 && firstMs >= source.lastMs ? myid : [],
+    );
+    return [part, other === undefined ? later : 0];
+  });
 }
 
 /** zkServer.sh saves the console output as `zookeeper.out`, or under the name of the log, in the log's folder. */
-function findLogOfOutput(output: LogPart, all: readonly LogPart[]): LogPart | undefined {
-  const [, folder, name] = /^(.*\/)?(zookeeper[^/]*)\.out $/.exec(stemOf(output)) ?? [];
-  if (name === undefined || output.chosenMyid !== null) return undefined;
-  const logs = all.filter((other) => {
-    const [, otherFolder, otherName] = /^(.*\/)?(zookeeper[^/]*)\.log $/.exec(stemOf(other)) ?? [];
-    const isNamed = otherName !== undefined && (name === 'zookeeper' || name === otherName);
-    const [myid, otherMyid] = [output.source.myid, other.source.myid];
-    return isNamed && otherFolder === folder && (myid ?? otherMyid) === (otherMyid ?? myid);
+function findLogsOfOutputs(parts: readonly LogPart[]): ReadonlyMap<LogPart, LogPart> {
+  const named = parts.flatMap((part) => {
+    const [, folder, name, type] = /^(.*\/)?(zookeeper[^/]*)\.(out|log) $/.exec(stemOf(part)) ?? [];
+    return name === undefined ? [] : { part, folder, name, type, myid: part.source.myid };
   });
-  return new Set(logs.map(stemOf)).size === 1 ? logs[0] : undefined;
+  const outputs = new Map<LogPart, LogPart>();
+  for (const files of groupBy(named, ({ folder }) => folder)) {
+    const logs = groupBy(
+      files.filter(({ type }) => type === 'log'),
+      ({ name, myid }) => `${name} ${myid}`,
+    ).map(([first]) => first);
+    const byName = new Map(groupBy(logs, ({ name }) => name).map((own) => [own[0].name, own]));
+    for (const { part, name, type, myid } of files) {
+      if (type !== 'out' || part.chosenMyid !== null) continue;
+      const [log, ...others] = (name === 'zookeeper' ? logs : (byName.get(name) ?? [])).filter(
+        (each) => (myid ?? each.myid) === (each.myid ?? myid),
+      );
+      if (log !== undefined && others.every((each) => each.name === log.name))
+        outputs.set(part, log.part);
+    }
+  }
+  return outputs;
 }
 
-/** What the console output adds to the log, such as an uncaught error or an earlier period. */
-function withoutKnownFacts(output: LogPart, logs: readonly LogPart[]): LogPart {
-  const known = new Set(logs.flatMap(({ source }) => source.facts.map(markOf)));
-  const { facts, silences } = output.source;
-  const isUncovered = ({ fromMs, toMs }: Silence): boolean =>
-    logs.every(({ source }) => toMs <= source.firstMs || fromMs >= source.lastMs);
-  const source = {
-    ...output.source,
-    facts: facts.filter((fact) => !known.has(markOf(fact))),
-    // The console may have a higher threshold than the log.
-    silences: silences.filter(isUncovered),
-  };
-  return { ...output, source };
+/** Adds to each lane what its console output has beyond the log, such as an uncaught error or an earlier period. */
+function addOutputs(
+  outputs: ReadonlyMap<LogPart, LogPart>,
+  lanes: readonly LogPart[][],
+  repeated: Map<number, number>,
+): void {
+  const byFile = new Map(lanes.flatMap((lane) => lane.map(({ file }) => [file, lane] as const)));
+  const pairs = [...outputs].map(([output, { file }]) => ({
+    output,
+    file: repeated.get(file) ?? file,
+  }));
+  for (const own of groupBy(pairs, ({ file }) => byFile.get(file))) {
+    const lane = byFile.get(own[0].file) ?? [];
+    const known = new Set(lane.flatMap(({ source }) => source.facts.map(markOf)));
+    const covered = new SpanIndex(
+      lane.map(({ source }) => ({ fromMs: source.firstMs, toMs: source.lastMs })),
+    );
+    for (const { output, file } of own) {
+      const facts = output.source.facts.filter((fact) => !known.has(markOf(fact)));
+      for (const fact of facts) known.add(markOf(fact));
+      // The console may have a higher threshold than the log.
+      const silences = output.source.silences.filter(
+        ({ fromMs, toMs }) => !covered.overlaps(fromMs + 1, toMs - 1),
+      );
+      if (facts.length === 0) repeated.set(output.file, file);
+      else lane.push({ ...output, source: { ...output.source, facts, silences } });
+    }
+    lane.sort(byTime);
+  }
 }
 
 /** Returns a key shared by all rotated files of one log. */
@@ -197,14 +241,8 @@ const stemOf = ({ path, source }: LogPart): string =>
 const byTime = (one: LogPart, other: LogPart): number =>
   one.source.firstMs - other.source.firstMs || one.file - other.file;
 
-/**
- * Whether two logs can come from the same server. Election ports are compared rather than
- * addresses: a server's address may change but its port rarely does, and servers on one machine use
- * different ports.
- */
+/** Whether the times of two logs allow that they come from the same server. */
 function canBeOneServer(one: LogPart, other: LogPart): boolean {
-  const [port, otherPort] = [electionPortOf(one), electionPortOf(other)];
-  if (port !== null && otherPort !== null && port !== otherPort) return false;
   // Without dates, the logs of two days look as if they were written at the same time.
   if (one.source.missingDate === 'date' || other.source.missingDate === 'date') return true;
   // The log of an idle standalone server is too short for the overlap to tell.

@@ -28,6 +28,8 @@ export interface LogEntry {
   readonly logger: string;
   /** The message, without the thread and logger names. */
   readonly message: string;
+  /** The message as it is in the file, if `message` and `trace` are a translation. */
+  readonly original?: string | undefined;
   /** The continuation lines, excluding stack frames. */
   readonly trace: readonly string[];
 }
@@ -161,6 +163,7 @@ export class EntryJoiner {
       thread: translated?.thread ?? record.thread,
       logger: record.logger,
       message: translated?.message ?? message,
+      original: translated === null ? undefined : message,
       trace: translated?.exception === undefined ? [] : [translated.exception],
     });
     return true;
@@ -186,6 +189,7 @@ export class EntryJoiner {
       level: 'error',
       thread: uncaught[1] ?? '',
       message: content,
+      original: undefined,
       trace: [content.slice(uncaught[0].length)],
     });
   }

@@ -228,7 +228,12 @@ class SourceReader {
     this.#traits.add(entry);
     if (this.#traits.lacksClientPort(entry)) {
       // ZooKeeper logs no warning, so this adds the one of `tabkeeper server`.
-      this.#facts.add({ ...entry, level: 'warn', message: 'No client port is open' });
+      this.#facts.add({
+        ...entry,
+        level: 'warn',
+        message: 'No client port is open',
+        original: entry.message,
+      });
     }
     this.#previous = entry;
   }

@@ -78,14 +78,11 @@ export interface DatedSpan {
 export function inferDateShifts(logs: readonly DatedSpan[]): readonly number[] {
   const dated = logs.filter(({ missingDate }) => missingDate === 'none');
   const year = new Date(latest(dated)?.lastMs ?? Date.UTC(PLACEHOLDER_YEAR, 0)).getUTCFullYear();
+  const yearReference = latest(dated) ?? logs.find((each) => each.missingDate === 'year');
   const known = logs.map((log) => {
     if (log.missingDate === 'none') return 0;
     if (log.missingDate === 'date') return shiftToFileName(log);
-    return shiftToYear(
-      log,
-      year,
-      latest(dated) ?? logs.find((each) => each.missingDate === 'year'),
-    );
+    return shiftToYear(log, year, yearReference);
   });
   const placed = logs.flatMap((log, at) => {
     const shiftMs = known[at] ?? null;

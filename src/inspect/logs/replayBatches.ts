@@ -148,7 +148,8 @@ class ServerReplay {
     const place = toLineLocation(fact);
     if (fact.event.type === 'started') this.#start(atMs, place);
     this.#inferMembership(fact.event, atMs, place);
-    for (const event of this.#eventsOf(fact.event, fact.thread)) this.#emit(event, atMs, place);
+    for (const event of this.#eventsOf(withOwnReason(fact), fact.thread))
+      this.#emit(event, atMs, place);
     this.#lastMs = atMs;
   }
 
@@ -583,6 +584,15 @@ const logged = (weight: LogImportance, text: string): ProbeEvent => ({
   weight,
   text,
 });
+
+/** Tabkeeper's reason for a lost connection, in place of the Java exception that it was translated to. */
+function withOwnReason({ event, original }: FactWithFile): LogEvent {
+  const isLoss =
+    event.type === 'notReached' || event.type === 'leaderLost' || event.type === 'learnerLost';
+  return isLoss && original !== undefined
+    ? { ...event, reason: original.replace(/^.*?: /, '') }
+    : event;
+}
 
 const notServing = (reason: string): ProbeEvent => ({
   topic: 'peer',

@@ -19,6 +19,7 @@ const ROUTINE: readonly RegExp[] = [
   /^Unable to register log4j JMX control/,
   /^Using DIGEST-MD5 for quorum authorization/,
   /^zookeeper\.ssl\.\S+ not specified/,
+  /^skipACL is set, reconfig operation will skip ACL checks/,
   /^Got EOF exception while reading the digest/,
   // The same from `tabkeeper server`, after the name of its zoo.cfg.
   /: the ensemble cannot tolerate a failure; /,
@@ -54,7 +55,7 @@ const ROUTINE: readonly RegExp[] = [
   /^Interrupted while waiting for message on queue/,
   /^Ignoring unexpected exception\s+java\.lang\.InterruptedException/,
   new RegExp(
-    `^(?:Exception when using channel|Exception while shutting down acceptor|Exception while sending packets in LearnerHandler|Unexpected exception at LearnerHandler|Closing connection to leader, exception during packet send)${CLOSED}`,
+    `^(?:Exception when using channel|Failed to send last message|Exception while shutting down acceptor|Exception while sending packets in LearnerHandler|Unexpected exception at LearnerHandler|Closing connection to leader, exception during packet send)${CLOSED}`,
   ),
 
   // Clients that disconnect without closing their session, and old clients.

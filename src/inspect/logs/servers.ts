@@ -45,44 +45,60 @@ export interface Owner {
   readonly reason: string;
 }
 
-export function findLogOwner(part: LogPart, lanes: readonly ServerLane[]): Owner {
-  const lane = lanes.find(({ parts }) => parts.some(({ file }) => file === part.file));
-  if (lane === undefined) return { server: null, reason: 'it only repeats another file' };
-  const { chosenMyid, source } = part;
-  if (chosenMyid !== null) return { server: lane.server, reason: 'you said so' };
-  if (source.myid !== null)
-    return { server: lane.server, reason: `its lines name myid ${lane.largeMyid ?? source.myid}` };
-  const reason =
-    lane.myid === null ? 'its lines name no server' : 'another part of this log names it';
-  return { server: lane.server, reason };
-}
+/** Decides which server each file belongs to. */
+export class FileOwners {
+  readonly #lanes: readonly ServerLane[];
+  readonly #byFile = new Map<number, ServerLane>();
+  /** In these two, null stands for several servers. */
+  readonly #byStem = new Map<string, number | null>();
+  readonly #byFolder = new Map<string, number | null>();
 
-/**
- * Assigns a file such as `server.1.cfg` to the server whose log has the same name or folder. A
- * `chosenMyid` from the user takes precedence.
- */
-export function findSupportFileOwner(
-  path: string,
-  chosenMyid: number | null,
-  lanes: readonly ServerLane[],
-): Owner {
-  if (chosenMyid !== null) {
-    const chosen = lanes.find(({ myid }) => myid === chosenMyid);
-    return { server: chosen?.server ?? null, reason: 'you said so' };
+  constructor(lanes: readonly ServerLane[]) {
+    this.#lanes = lanes;
+    for (const lane of lanes) {
+      const claim = (servers: Map<string, number | null>, key: string): unknown =>
+        servers.set(
+          key,
+          !servers.has(key) || servers.get(key) === lane.server ? lane.server : null,
+        );
+      for (const { file, path } of lane.parts) {
+        this.#byFile.set(file, lane);
+        claim(this.#byStem, stem(path));
+        claim(this.#byFolder, folder(path));
+      }
+    }
   }
-  const named = lanes.filter(({ parts }) => parts.some((part) => stem(part.path) === stem(path)));
-  const [one] = named;
-  if (one !== undefined && named.length === 1) {
-    return { server: one.server, reason: 'it has the name of this server’s log' };
+
+  ofLog({ file, chosenMyid, source }: LogPart): Owner {
+    const lane = this.#byFile.get(file);
+    if (lane === undefined) return { server: null, reason: 'it only repeats another file' };
+    if (chosenMyid !== null) return { server: lane.server, reason: 'you said so' };
+    if (source.myid !== null)
+      return {
+        server: lane.server,
+        reason: `its lines name myid ${lane.largeMyid ?? source.myid}`,
+      };
+    const reason =
+      lane.myid === null ? 'its lines name no server' : 'another part of this log names it';
+    return { server: lane.server, reason };
   }
-  const beside = lanes.filter(({ parts }) =>
-    parts.some((part) => folder(part.path) === folder(path)),
-  );
-  const [only] = beside;
-  if (only !== undefined && beside.length === 1) {
-    return { server: only.server, reason: 'it is in the folder of this server’s log' };
+
+  /**
+   * Assigns a file such as `server.1.cfg` to the server whose log has the same name or folder. A
+   * `chosenMyid` from the user takes precedence.
+   */
+  ofSupportFile(path: string, chosenMyid: number | null): Owner {
+    if (chosenMyid !== null) {
+      const chosen = this.#lanes.find(({ myid }) => myid === chosenMyid);
+      return { server: chosen?.server ?? null, reason: 'you said so' };
+    }
+    const named = this.#byStem.get(stem(path)) ?? null;
+    if (named !== null) return { server: named, reason: 'it has the name of this server’s log' };
+    const beside = this.#byFolder.get(folder(path)) ?? null;
+    if (beside !== null)
+      return { server: beside, reason: 'it is in the folder of this server’s log' };
+    return { server: null, reason: 'nothing shows which server it belongs to' };
   }
-  return { server: null, reason: 'nothing shows which server it belongs to' };
 }
 
 const folder = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);

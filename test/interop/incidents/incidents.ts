@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { Link } from './link.ts';
 import { Staging, type StagingOptions } from './staging.ts';
+import { promote } from './workload.ts';
 
 interface Incident extends StagingOptions {
   readonly play: (staging: Staging) => Promise<void>;
@@ -42,6 +43,28 @@ async function startTogether(staging: Staging): Promise<void> {
   await staging.wait(15);
 }
 
+/** Server 4 observes. Nothing happens until the connections of the start have settled, or they would excuse what follows. */
+const observed = (act: Incident['play'], options: StagingOptions = {}): Incident => ({
+  ...options,
+  hasObserver: true,
+  async play(staging) {
+    await staging.start(2, 3, 1, 4);
+    await staging.wait(25);
+    await act(staging);
+    await staging.wait(8);
+  },
+});
+
+async function restartInTurn(staging: Staging): Promise<void> {
+  for (const number of [4, 1, 2, 3]) {
+    await staging.note(`server ${number} is restarted`, () => staging.machine(number).stop());
+    await staging.wait(2);
+    staging.machine(number).start();
+    await staging.serving(1, 2, 3, 4);
+    await staging.wait(3);
+  }
+}
+
 /** Each is staged with both products, as `apache-killed-leader` and `tabkeeper-killed-leader`. */
 const BRIEF_INCIDENTS: Readonly<Record<string, Incident>> = {
   'killed-leader': signalled('SIGKILL', 3),
@@ -53,6 +76,23 @@ const BRIEF_INCIDENTS: Readonly<Record<string, Incident>> = {
   'wrong-address': { misplaced: [1, 2, 3], play: startTogether },
   'wrong-password': { wrongPasswordAt: 1, play: startTogether },
   shutdown: signalled('SIGTERM', 1, 2, 3),
+  idle: observed((staging) => staging.serving(1, 2, 3, 4)),
+  reconfiguration: observed(
+    async (staging) => {
+      await staging.note('server 4 becomes a voter', () =>
+        promote(4, staging.machine(3).clientAddress),
+      );
+      await staging.wait(3);
+      await staging.serving(1, 2, 3, 4);
+    },
+    { isReconfigurable: true },
+  ),
+  'rolling-restart': observed(restartInTurn),
+  'killed-observed-leader': observed(async (staging) => {
+    await staging.note('server 3 gets SIGKILL', () => staging.machine(3).signal('SIGKILL'));
+    await staging.wait(3);
+    await staging.serving(1, 2, 4);
+  }),
 };
 
 const incidents: Readonly<Record<string, Incident>> = {

@@ -1,5 +1,5 @@
 /**
- * Three real ZooKeeper servers, a small load, and a record of every fault. The logs have the format of a plain
+ * Three real ZooKeeper voters, a small load, and a record of every fault. The logs have the format of a plain
  * installation.
  */
 
@@ -32,7 +32,7 @@ const QUORUM_SASL = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].ma
 );
 /** What a machine's own name resolves to on Debian. */
 const OWN_HOST = '127.0.1.1';
-const SERVER_COUNT = 3;
+const VOTER_COUNT = 3;
 const PORTS_PER_SERVER = 3;
 
 interface Place {
@@ -50,6 +50,10 @@ export interface StagingOptions {
   readonly misplaced?: readonly number[];
   /** Servers authenticate to each other, and this one has another password. */
   readonly wrongPasswordAt?: number;
+  /** Adds server 4, an observer. */
+  readonly hasObserver?: boolean;
+  /** Lets any client reconfigure the ensemble. */
+  readonly isReconfigurable?: boolean;
   /** Default: `apache`. */
   readonly kind?: Kind;
   /** Default: 3.8.0. */
@@ -84,6 +88,8 @@ export class Staging {
     thirdIs = 3,
     misplaced = [],
     wrongPasswordAt,
+    hasObserver = false,
+    isReconfigurable = false,
     kind = 'apache',
     version = '3.8.0',
     jetty,
@@ -91,7 +97,9 @@ export class Staging {
     const block = await reservePorts();
     const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-incident-'));
     const library = buildFaultyDisk(folder);
-    const places = Array.from({ length: SERVER_COUNT }, (_, i) => placeAt(block.ports, i));
+    const places = Array.from({ length: VOTER_COUNT + Number(hasObserver) }, (_, i) =>
+      placeAt(block.ports, i),
+    );
     const detours = cuttable === undefined ? null : await Detours.open(places, cuttable);
     const machines = places.map((own, i) => {
       const sid = i === 2 ? thirdIs : i + 1;
@@ -99,7 +107,9 @@ export class Staging {
         // A machine with a wrong number listens on its own address all the same.
         const seen = k + 1 === sid ? own : (detours?.seen(i + 1, k + 1) ?? place);
         const host = k + 1 === sid && misplaced.includes(sid) ? OWN_HOST : HOST;
-        return `server.${k + 1}=${host}:${seen.quorumPort}:${seen.electionPort}`;
+        const role = k < VOTER_COUNT ? '' : ':observer';
+        const clients = isReconfigurable ? `;${HOST}:${place.clientPort}` : '';
+        return `server.${k + 1}=${host}:${seen.quorumPort}:${seen.electionPort}${role}${clients}`;
       });
       const machineFolder = join(folder, `server.${i + 1}`);
       mkdirSync(machineFolder);
@@ -116,6 +126,7 @@ export class Staging {
             `clientPort=${own.clientPort}`,
             `clientPortAddress=${HOST}`,
             ...servers,
+            ...(isReconfigurable ? ['reconfigEnabled=true', 'skipACL=yes'] : []),
             ...(hasSasl ? QUORUM_SASL : []),
           ],
           jvmFlags: hasSasl ? writeJaas(machineFolder, password) : [],

@@ -17,6 +17,22 @@ export interface ApplicationOptions {
   readonly juteMaxBufferBytes?: number;
 }
 
+/** Turns the observer with this id into a voter. */
+export async function promote(sid: number, address: string): Promise<void> {
+  const client = new ZooKeeper(world, { addresses: [address] });
+  const { data } = await client.getData('/zookeeper/config');
+  const lines = new TextDecoder().decode(data ?? undefined).split('\n');
+  const line = lines.find((each) => each.startsWith(`server.${sid}=`));
+  if (line === undefined) throw new Error(`server ${sid} is not a member`);
+  await client.reconfigure({
+    joiningServers: line.replace('observer', 'participant'),
+    leavingServers: null,
+    newMembers: null,
+    curConfigId: -1n,
+  });
+  await client.close();
+}
+
 export class Application {
   readonly #name: string;
   readonly #addresses: readonly string[];

@@ -121,8 +121,9 @@ export function findCauses(log: MergedLog): Finding {
   const ofServers = (): Cause[] => found.filter(({ kind }) => SERVER_KINDS.includes(kind));
   found.push(
     ...diagnoseRestartLoops(log, ofServers()),
-    ...diagnoseStoppedServers(log, ofServers()),
+    ...diagnoseStoppedServers(log, new Maintenance(log, outages, []), ofServers()),
   );
+  // The stops that are now reported account for their own lost connections.
   const maintenance = new Maintenance(log, outages, found);
   found.push(...diagnoseUnreachablePeers(log, outages, maintenance, ofServers()));
   found.push(...diagnoseMissingQuorums(log, outages, ofServers()));

@@ -44,9 +44,9 @@ export function diagnoseKnownFailures(
     )
     .sort((one, other) => one.atMs - other.atMs);
   const outages = new Map(
-    log.lanes.map((lane) => [
-      lane,
-      new SpanIndex(availability.outages.filter((each) => each.lane === lane)),
+    groupBy(availability.outages, ({ lane }) => lane).map((own) => [
+      own[0].lane,
+      new SpanIndex(own),
     ]),
   );
   // Each server has its own reason for not starting.
@@ -147,7 +147,8 @@ export function causeFromTable(
   };
 }
 
-function describe({ event, fact: { warning, text } }: Occurrence): string {
+function describe({ event, fact: { warning, text, original } }: Occurrence): string {
+  if (original !== undefined) return original;
   if (warning === null) return 'reason' in event ? event.reason : text;
   return warning.exception === null ? warning.message : `${warning.message} (${warning.exception})`;
 }

@@ -4,12 +4,12 @@
  * the same. Pure.
  */
 
-import { FAILURES } from '../failures.ts';
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
-import type { LogEventType } from '../logEvent.ts';
-import { groupBy } from './grouping.ts';
+import type { LogEventType, MemberRole } from '../logEvent.ts';
+import { findLastContacts } from './contacts.ts';
+import { groupBy, splitIntoBursts } from './grouping.ts';
 import { isTimeout, type MergedLog, type Occurrence, type OccurrenceOf } from './mergedLog.ts';
 import { isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
@@ -37,7 +37,7 @@ const LOSSES: ReadonlySet<LogEventType> = new Set([
 ]);
 
 /** Whether the server is not a member at `atMs`, or is removed soon after, as when an operator stops it first. */
-export const isRetired = (myid: number | null, atMs: number, log: MergedLog): boolean =>
+const isRetired = (myid: number | null, atMs: number, log: MergedLog): boolean =>
   log.isOutsider(myid, atMs) || log.isOutsider(myid, atMs + MAX_RESTART_MS);
 
 /** The line with which a log ends if its server was stopped on request. */
@@ -50,35 +50,13 @@ export function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence |
 export const isShutDown = (log: MergedLog): boolean =>
   log.lanes.every((lane) => findLastShutdown(lane, log) !== null);
 
-/** The last time at which a log shows this server in contact with another one. */
-export function findLastContactMs(myid: number, log: MergedLog): number {
-  const isContact = ({ lane, event, atMs }: Occurrence): boolean => {
-    const isOwn = lane.myid === myid;
-    switch (event.type) {
-      case 'vote':
-        return !isOwn && Number(event.peer) === myid;
-      case 'learnerCame':
-        return isOwn || Number(event.learner) === myid;
-      case 'upToDate':
-        return isOwn || log.leaderOf(lane, atMs) === myid;
-      case 'established':
-        return isOwn;
-      // A handshake that fails has reached the server, and is a cause of its own.
-      case 'failure':
-        return (
-          isOwn && (event.id === 'quorumAuthentication' || FAILURES[event.id].kind === 'failedTls')
-        );
-      default:
-        return false;
-    }
-  };
-  return log.all.findLast(isContact)?.atMs ?? -Infinity;
-}
-
 export class Maintenance {
   /** The servers whose end is reported as a cause, or is part of a logged shutdown of all. */
   readonly #stopped: ReadonlySet<ServerLane>;
   readonly #log: MergedLog;
+  readonly #contacts: ReadonlyMap<number | null, number>;
+  /** The role with which each learner last joined a leader. */
+  readonly #roles: ReadonlyMap<number, MemberRole | undefined>;
   /** When each server was restarting, by `myid`. */
   readonly #restarts: ReadonlyMap<number, SpanIndex>;
   readonly #reconfigs: SpanIndex;
@@ -92,11 +70,15 @@ export class Maintenance {
 
   constructor(log: MergedLog, outages: readonly Outage[], causes: readonly Cause[]) {
     this.#log = log;
+    this.#contacts = findLastContacts(log);
+    this.#roles = new Map(
+      log.of('learnerCame').map(({ event }) => [Number(event.learner), event.role]),
+    );
     const reported = causes.flatMap(({ kind, servers }) =>
       kind === 'stoppedServer' || kind === 'overlappingRestarts' ? servers : [],
     );
     this.#stopped = new Set(
-      log.lanes.filter(({ server }) => isShutDown(log) || reported.includes(server)),
+      isShutDown(log) ? log.lanes : log.lanes.filter(({ server }) => reported.includes(server)),
     );
     this.#reconfigs = new SpanIndex(
       RECONFIG_EVENTS.flatMap((type): readonly Occurrence[] => log.of(type)).map(({ atMs }) => ({
@@ -109,7 +91,9 @@ export class Maintenance {
     this.#normalStarts = new Map(
       groupBy(normal, ({ lane }) => lane).map((own) => [own[0].lane, new SpanIndex(own)]),
     );
-    const restarts = [...loggedRestarts(starts, log), ...inferredRestarts(log)];
+    // A start excuses failed connections to its server only if that server is reached afterwards.
+    const reached = starts.filter(({ lane, fromMs }) => this.lastContactMs(lane.myid) >= fromMs);
+    const restarts = [...loggedRestarts(reached, log), ...inferredRestarts(log)];
     this.#restarts = new Map(
       groupBy(restarts, ({ myid }) => myid).map((own) => [own[0].myid, new SpanIndex(own)]),
     );
@@ -124,11 +108,18 @@ export class Maintenance {
     }
   }
 
+  /** The last time at which a log shows this server in contact with another one. */
+  lastContactMs(myid: number | null): number {
+    return this.#contacts.get(myid) ?? -Infinity;
+  }
+
   /** Whether a start, a stop or a reconfiguration accounts for this lost or failed connection. */
   explains(loss: Occurrence): boolean {
     const { event, lane, atMs, fact } = loss;
     // This entry represents dropped entries too, and those were never checked.
     if (fact.count > 1) return false;
+    if (event.type === 'learnerLate')
+      return isRetired(this.#log.lateLearnerOf({ ...loss, event }), atMs, this.#log);
     const peer = this.#log.peerOf(loss);
     if (this.#isFromReconfig(loss, peer)) return true;
     switch (event.type) {
@@ -154,6 +145,32 @@ export class Maintenance {
     }
   }
 
+  /** Whether a diagnosis may blame the peer for this loss. If not, and nothing explains it, it is only listed. */
+  blamesPeer(loss: Occurrence): boolean {
+    return !this.explains(loss) && !this.#isInconclusive(loss);
+  }
+
+  /** Whether the entry would look the same if its peer, whose log is missing, were running now. */
+  #isInconclusive(loss: Occurrence): boolean {
+    const log = this.#log;
+    const { lane, event, atMs } = loss;
+    const peer = log.peerOf(loss);
+    if (peer === null || log.laneOf(peer) !== null || !this.#contacts.has(peer)) return false;
+    // A voter that restarts contacts no observer, and only the leader logs the return of an observer.
+    if (log.of('state', lane).at(-1)?.event.state === 'OBSERVING')
+      return event.type !== 'notReached' || CLOSED_PORT.test(event.reason);
+    if (event.type !== 'linkBroken') return false;
+    if (this.#roles.get(peer) === 'observer') return true;
+    // A leader and its learner also have a quorum connection, which a stop would close too.
+    const leader = log.leaderOf(lane, atMs);
+    if (leader !== peer && leader !== lane.myid) return false;
+    const ends: readonly Occurrence[] = log.of(
+      leader === peer ? 'leaderLost' : 'learnerLost',
+      lane,
+    );
+    return firstBetween(ends, atMs - log.syncLimitMs) === undefined;
+  }
+
   /** Whether the ensemble is being shut down, and so many servers have stopped that this one has no quorum. */
   isLastToStop(lane: ServerLane, atMs: number): boolean {
     const log = this.#log;
@@ -174,7 +191,10 @@ export class Maintenance {
     const isClosed =
       event.type === 'notReached' ? CLOSED_PORT.test(event.reason) : !isTimeout(loss);
     if (!isClosed) return false;
-    if (this.#reconfigs.overlaps(atMs)) return true;
+    // A peer that closes its connections for a reconfiguration logs that too. One that has died does not.
+    const own = peer === null ? null : this.#log.laneOf(peer);
+    if (this.#reconfigs.overlaps(atMs))
+      return own === null || this.#log.endOf(own) >= atMs - MARGIN_MS;
     // Not every layout says which learner was lost.
     return (
       peer === null &&
@@ -185,6 +205,15 @@ export class Maintenance {
           this.#log.endOf(lane) <= atMs + MARGIN_MS &&
           this.#log.endOf(lane) >= atMs - MAX_RESTART_MS,
       )
+    );
+  }
+
+  /** A server can also die just after its start. */
+  #runsAfter(myid: number, atMs: number): boolean {
+    const lane = this.#log.laneOf(myid);
+    return (
+      this.lastContactMs(myid) >= atMs ||
+      (lane !== null && this.#log.endOf(lane) > atMs + MARGIN_MS)
     );
   }
 
@@ -200,7 +229,7 @@ export class Maintenance {
     const isMeant = (myid: number | null): boolean =>
       peer === null ? myid !== lane.myid : myid === peer;
     const wasRestarting = [...this.#restarts].some(
-      ([myid, spans]) => isMeant(myid) && spans.overlaps(atMs),
+      ([myid, spans]) => isMeant(myid) && spans.overlaps(atMs) && this.#runsAfter(myid, atMs),
     );
     if (wasRestarting) return true;
     // The end of a log is weak evidence of a shutdown, so also require a closed port.
@@ -218,6 +247,7 @@ export class Maintenance {
     const log = this.#log;
     if (!this.#stopped.has(lane)) return false;
     if (atMs < log.endMs - SHUTDOWN_MS || log.endOf(lane) > atMs + MARGIN_MS) return false;
+    if ((findLastShutdown(lane, log)?.atMs ?? Infinity) <= atMs) return true;
     return (this.#lastLossMs.get(pairKey(lane, witness.myid)) ?? -Infinity) < atMs - MARGIN_MS;
   }
 
@@ -233,13 +263,9 @@ interface Restart extends Span {
   readonly myid: number;
 }
 
-/** A start excuses failed connections to its server only if that server is reached afterwards. */
 function loggedRestarts(starts: readonly Outage[], log: MergedLog): readonly Restart[] {
-  const contactMs = new Map(
-    log.lanes.map(({ myid }) => [myid, myid === null ? -Infinity : findLastContactMs(myid, log)]),
-  );
   return starts.flatMap(({ lane, fromMs, toMs, end }) => {
-    if (lane.myid === null || (contactMs.get(lane.myid) ?? -Infinity) < fromMs) return [];
+    if (lane.myid === null) return [];
     const last = findLastAtOrBefore(log.entriesOf(lane), fromMs - MARGIN_MS - 1);
     return {
       myid: lane.myid,
@@ -251,18 +277,32 @@ function loggedRestarts(starts: readonly Outage[], log: MergedLog): readonly Res
 
 /**
  * Infers the restarts of servers that have no log. A running process keeps its election port open,
- * so a server that closes it and later votes has restarted.
+ * so a server that closes it and later votes or joins has restarted.
  */
 function inferredRestarts(log: MergedLog): readonly Restart[] {
-  const votes = new Map(
-    groupBy(log.of('vote'), ({ event }) => event.peer).map((own) => [own[0].event.peer, own]),
-  );
-  return [...log.of('linkBroken'), ...log.of('notReached')].flatMap(({ event, atMs }) => {
-    const myid = Number(event.peer);
-    if (log.laneOf(myid) !== null || !CLOSED_PORT.test(event.reason)) return [];
-    const back = firstBetween(votes.get(event.peer) ?? [], atMs, atMs + MAX_RESTART_MS);
-    return back === undefined
+  const returns = new Map(groupBy(log.all, findReturner).map((own) => [findReturner(own[0]), own]));
+  // A leader also loses learners that keep running, so a loss that repeats is not taken for a restart.
+  const learners = groupBy(log.of('learnerLost'), (each) => log.peerOf(each))
+    .flatMap((own) => splitIntoBursts(own, MAX_RESTART_MS))
+    .flatMap((burst) => (burst.length === 1 ? burst : []));
+  return [...log.of('linkBroken'), ...log.of('notReached'), ...learners].flatMap((loss) => {
+    const { event, atMs } = loss;
+    const myid = log.peerOf(loss);
+    if (myid === null || log.laneOf(myid) !== null || !CLOSED_PORT.test(event.reason)) return [];
+    const back = firstBetween(returns.get(myid) ?? [], atMs, atMs + MAX_RESTART_MS);
+    return back === undefined || (event.type === 'learnerLost' && !mayBeNewProcess(back))
       ? []
       : { myid, fromMs: atMs - MARGIN_MS, toMs: back.atMs + SETTLE_MS };
   });
 }
+
+function findReturner({ event }: Occurrence): number | null {
+  if (event.type === 'vote') return Number(event.peer);
+  return event.type === 'learnerCame' ? Number(event.learner) : null;
+}
+
+/** A new process votes in round 1. An observer's rounds are not logged. */
+const mayBeNewProcess = ({ event }: Occurrence): boolean =>
+  event.type === 'vote'
+    ? event.round === 1n
+    : event.type === 'learnerCame' && event.role === 'observer';

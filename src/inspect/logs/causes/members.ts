@@ -14,11 +14,13 @@ const SAME_LINES = 'Give every server the same server.N lines, and restart them 
 export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
   const byMyid = new Map<number, Occurrence[]>();
   for (const lane of log.lanes) {
-    const first = log.all.find((each) => each.lane === lane);
+    const [first] = log.entriesOf(lane);
     if (lane.myid === null || first === undefined) continue;
     // A standalone server does not use its id.
     if (log.of('started', lane).at(-1)?.event.isStandalone === true) continue;
-    byMyid.set(lane.myid, [...(byMyid.get(lane.myid) ?? []), first]);
+    const firsts = byMyid.get(lane.myid) ?? [];
+    byMyid.set(lane.myid, firsts);
+    firsts.push(first);
   }
   const met = log.of('sameId');
   const doubled = [...byMyid].filter(([, firsts]) => firsts.length > 1);

@@ -58,6 +58,8 @@ export class MergedLog {
   readonly #voterCount: number;
   readonly #clocks: ReadonlyMap<number, ServerClock>;
   readonly #byLane: ReadonlyMap<ServerLane, readonly Occurrence[]>;
+  readonly #lanesByMyid: ReadonlyMap<number | null, readonly ServerLane[]>;
+  readonly #silencesByLane: ReadonlyMap<ServerLane, readonly AlignedSilence[]>;
   /** Entries that only a leader logs. */
   readonly #byLeaders: readonly Occurrence[];
   readonly #ends = new Map<ServerLane, number>();
@@ -108,6 +110,12 @@ export class MergedLog {
         toMs: silence.toMs + offsetOf(lane),
         place: toLineLocation(silence),
       })),
+    );
+    this.#lanesByMyid = new Map(
+      groupBy(lanes, ({ myid }) => myid).map((own) => [own[0].myid, own]),
+    );
+    this.#silencesByLane = new Map(
+      groupBy(this.silences, ({ lane }) => lane).map((own) => [own[0].lane, own]),
     );
     for (const lane of lanes) {
       const lastMs = Math.max(...lane.parts.map(({ source }) => source.lastMs));
@@ -167,7 +175,7 @@ export class MergedLog {
   }
 
   silencesOf(lane: ServerLane): readonly AlignedSilence[] {
-    return this.silences.filter((silence) => silence.lane === lane);
+    return this.#silencesByLane.get(lane) ?? [];
   }
 
   /** The recognized entries of one server, in order of time. */
@@ -285,7 +293,7 @@ export class MergedLog {
 
   /** Whether another server has the same id, which makes lines that name the id ambiguous. */
   hasDuplicateId({ myid }: ServerLane): boolean {
-    return this.lanes.filter((lane) => lane.myid === myid).length > 1;
+    return (this.#lanesByMyid.get(myid)?.length ?? 0) > 1;
   }
 
   /** The id as the logs have it. */
@@ -294,7 +302,7 @@ export class MergedLog {
   }
 
   laneOf(myid: number): ServerLane | null {
-    return this.lanes.find((lane) => lane.myid === myid) ?? null;
+    return this.#lanesByMyid.get(myid)?.[0] ?? null;
   }
 }
 

@@ -51,12 +51,13 @@ export function diagnoseUnreachablePeers(
     const { warning } = each.fact;
     const id = findFailure(`${warning?.message ?? ''}\n${warning?.exception ?? each.event.reason}`);
     const aftermath = aftermaths.get(log.laneOf(Number(each.event.peer)));
-    return id === null || maintenance.explains(each) || aftermath?.overlaps(each.atMs) === true
+    return id === null || !maintenance.blamesPeer(each) || aftermath?.overlaps(each.atMs) === true
       ? []
       : [{ ...each, id }];
   });
   return groupBy(failed, ({ id }) => id).map((group) => {
-    const cause = causeFromTable(group[0].id, group, log, group[0].event.reason);
+    const [{ id, fact, event }] = group;
+    const cause = causeFromTable(id, group, log, fact.original ?? event.reason);
     const during = (outage: Outage): readonly Occurrence[] =>
       between(group, outage.fromMs, outage.toMs).filter(({ lane }) => lane === outage.lane);
     const early = outages.filter((each) => isStartUp(each) && !isLongOutage(each));

@@ -10,7 +10,7 @@ import {
   formatClueSeconds,
   formatLaneNames,
 } from './clues.ts';
-import { sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
+import { groupBy, sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
 import { findLastShutdown } from './maintenance.ts';
 import type { Outage } from './outages.ts';
@@ -44,11 +44,15 @@ export function diagnoseOverlappingRestarts(
   log: MergedLog,
   outages: readonly Outage[],
 ): readonly Cause[] {
-  const absences = log.lanes.flatMap((lane) => absencesOf(lane, log));
+  const byPeer = new Map(
+    groupBy(log.all, (each) => log.peerOf(each)).map((own) => [log.peerOf(own[0]), own]),
+  );
+  byPeer.delete(null);
+  const absences = log.lanes.flatMap((lane) => absencesOf(lane, byPeer.get(lane.myid) ?? [], log));
   const causes: Cause[] = [];
-  const outagesByLane = log.lanes.map((lane) => ({
-    lane,
-    spans: new SpanIndex(outages.filter((outage) => outage.lane === lane)),
+  const outagesByLane = groupBy(outages, ({ lane }) => lane).map((own) => ({
+    lane: own[0].lane,
+    spans: new SpanIndex(own),
   }));
   // A server counts once, even if several of its own absences overlap, as in a crash loop.
   const lastToEnd = new Map<ServerLane, Absence>();
@@ -136,14 +140,22 @@ function causeOf(
 const hasKnownStop = ({ noticed, shutDown }: Absence): boolean =>
   noticed !== null || shutDown !== null;
 
-function absencesOf(lane: ServerLane, log: MergedLog): readonly Absence[] {
+/** `failures` are the lost and failed connections to this server. */
+function absencesOf(
+  lane: ServerLane,
+  failures: readonly Occurrence[],
+  log: MergedLog,
+): readonly Absence[] {
   const own = log.entriesOf(lane);
   const silences = listSilencesByEnd(lane, log);
-  const losses = lossesOf(lane, log);
+  // A connection that times out may have been cut, and a failed attempt does not show when the server stopped.
+  const losses = failures.filter(
+    (each) => each.lane !== lane && !isTimeout(each) && each.event.type !== 'notReached',
+  );
   const returns = own.filter(({ event }) => event.type === 'upToDate' || event.type === 'state');
-  const refusals = log
-    .of('notReached')
-    .filter(({ event }) => Number(event.peer) === lane.myid && REFUSED.test(event.reason));
+  const refusals = failures.filter(
+    ({ event }) => event.type === 'notReached' && REFUSED.test(event.reason),
+  );
   const restarts = own.flatMap((start, at): readonly Absence[] => {
     const last = own[at - 1];
     if (start.event.type !== 'started' || last === undefined) return [];
@@ -168,21 +180,11 @@ function absencesOf(lane: ServerLane, log: MergedLog): readonly Absence[] {
   ];
 }
 
-/** The entries in which other servers see their connection to this one close. */
-const lossesOf = (lane: ServerLane, log: MergedLog): readonly Occurrence[] =>
-  log.all.filter((each) => isGone(each, lane, log));
-
 const firstLoss = (
   losses: readonly Occurrence[],
   fromMs: number,
   beforeMs: number,
 ): Occurrence | null => firstBetween(losses, fromMs - NOTICE_MARGIN_MS, beforeMs - 1) ?? null;
-
-function isGone(each: Occurrence, lane: ServerLane, log: MergedLog): boolean {
-  // A connection that times out may have been cut, and a failed attempt does not show when the server stopped.
-  if (each.lane === lane || isTimeout(each) || each.event.type === 'notReached') return false;
-  return lane.myid !== null && log.peerOf(each) === lane.myid;
-}
 
 /** Reports servers that restart repeatedly for a reason other than the `known` causes. */
 export function diagnoseRestartLoops(log: MergedLog, known: readonly Cause[]): readonly Cause[] {

@@ -8,13 +8,7 @@ import type { Cause, CauseKind } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import { capitalized, createGeneralClue, createLineClue, formatMyids } from './clues.ts';
 import { computeTimeSpan, groupBy } from './grouping.ts';
-import {
-  findLastContactMs,
-  findLastShutdown,
-  isRetired,
-  isShutDown,
-  SHUTDOWN_MS,
-} from './maintenance.ts';
+import { findLastShutdown, isShutDown, type Maintenance, SHUTDOWN_MS } from './maintenance.ts';
 import { isTimeout, type MergedLog, type Occurrence } from './mergedLog.ts';
 import { between } from './timeSearch.ts';
 import { indexEffectPeriods } from './unexplained.ts';
@@ -42,8 +36,12 @@ const EXIT_REMEDY =
 
 export const CANNOT_TELL_STOP = 'These logs cannot tell a failure from a planned stop.';
 
-export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]): readonly Cause[] {
-  const lost = findLostServers(log);
+export function diagnoseStoppedServers(
+  log: MergedLog,
+  maintenance: Maintenance,
+  known: readonly Cause[],
+): readonly Cause[] {
+  const lost = findLostServers(log, maintenance);
   const last = lost.filter(
     ({ noticed }) => noticed.atMs >= log.endMs - SHUTDOWN_MS && !isSilence(noticed),
   );
@@ -58,7 +56,7 @@ export function diagnoseStoppedServers(log: MergedLog, known: readonly Cause[]):
   });
 }
 
-function findLostServers(log: MergedLog): readonly LostServer[] {
+function findLostServers(log: MergedLog, maintenance: Maintenance): readonly LostServer[] {
   const losses = log.all.flatMap((noticed) => {
     const myid = findLostPeer(noticed, log);
     return myid === null || myid === noticed.lane.myid
@@ -66,11 +64,14 @@ function findLostServers(log: MergedLog): readonly LostServer[] {
       : { myid, lane: log.laneOf(myid), noticed };
   });
   return groupBy(losses, ({ myid }) => myid).flatMap((own) => {
-    const contactMs = findLastContactMs(own[0].myid, log);
+    const contactMs = maintenance.lastContactMs(own[0].myid);
     // A proxy with no server behind it closes connections too.
     if (own[0].lane === null && contactMs === -Infinity) return [];
-    const lost = own.find((each) => each.noticed.atMs > contactMs && !mayStillRun(each, log));
-    return lost === undefined || isRetired(lost.myid, lost.noticed.atMs, log) ? [] : lost;
+    const isFinal = (each: LostServer): boolean =>
+      each.noticed.atMs > contactMs &&
+      maintenance.blamesPeer(each.noticed) &&
+      !mayStillRun(each, log);
+    return own.find(isFinal) ?? [];
   });
 }
 

@@ -1,6 +1,6 @@
 /** Finds the signs of trouble that neither a cause nor normal operation accounts for. Pure. */
 
-import { warningGroupKey } from '../factStore.ts';
+import { quoteWarning, warningGroupKey } from '../factStore.ts';
 import type { Cause, UnexplainedLines } from '../incident.ts';
 import type { LogEventType } from '../logEvent.ts';
 import { isHarmlessFlush } from './disks.ts';
@@ -63,9 +63,10 @@ export const indexEffectPeriods = (causes: readonly Cause[], log: MergedLog): Sp
   );
 
 export function groupWarnings(entries: readonly Occurrence[]): readonly UnexplainedLines[] {
-  const warnings = entries.flatMap((each) =>
-    each.fact.warning === null ? [] : [{ ...each, warning: each.fact.warning }],
-  );
+  const warnings = entries.flatMap((each) => {
+    const warning = quoteWarning(each.fact);
+    return warning === null ? [] : [{ ...each, warning }];
+  });
   return groupBy(warnings, ({ warning }) => warningGroupKey(warning))
     .map((group) => ({
       ...group[0].warning,

@@ -47,6 +47,7 @@ describe.each(['apache', 'tabkeeper'])('idle %s servers whose logs end soon afte
 
   describe.each([
     ['killed-leader', 'stoppedServer', [3], killed],
+    ['killed-observed-leader', 'stoppedServer', [3], killed],
     ['killed-follower', 'stoppedServer', [1], killed],
     ['stopped-leader', 'stoppedServer', [3], stopped],
     ['stopped-follower', 'stoppedServer', [1], stopped],

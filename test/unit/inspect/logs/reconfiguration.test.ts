@@ -85,6 +85,36 @@ describe('a leader that removes itself and is then stopped', () => {
   });
 });
 
+describe('one log with a closed election connection', () => {
+  const closes = (peer: number, own: number): string =>
+    `03:10:00.000 WARN Connection broken for id ${peer}, my id = ${own} | java.io.EOFException: null`;
+  const causesOf = async (myid: number, lines: Lines) =>
+    (await new IncidentHost().read([file('zk.log', serverLog(myid, lines))], () => {})).finding
+      .causes;
+  const voteOfOne =
+    '03:05:00.000 INFO Notification: my state:FOLLOWING; n.sid:1, n.state:LOOKING, n.leader:1, n.round:0x1, n.peerEpoch:0x0, n.zxid:0x0';
+
+  it('names another follower, unless that one opens a session later', async () => {
+    const lines = [...TWO, voteOfOne, closes(1, 2)];
+    expect(await causesOf(2, lines)).toMatchObject([{ kind: 'stoppedServer' }]);
+    expect(await causesOf(2, [...lines, LATER])).toEqual([]);
+  });
+
+  it('does not name an observer, whose return only the leader logs', async () => {
+    const joined = '03:05:00.000 INFO Follower sid: 4 : info : zk4:2888:3888:observer';
+    expect(await causesOf(2, [...TWO, joined, closes(4, 2)])).toEqual([]);
+  });
+});
+
+it('a reconfiguration does not excuse a server that dies just after it', async () => {
+  const { finding } = await read(
+    [...ONE, ...activates('03:10:00')],
+    [...TWO, ...activates('03:10:00'), LATER],
+    [...THREE, ...activates('03:10:00'), losesLearner('03:10:03.000', 1), LATER],
+  );
+  expect(finding.causes).toMatchObject([{ kind: 'stoppedServer', servers: [1] }]);
+});
+
 describe('a follower that stops after a change that the logs do not describe', () => {
   const logs = [
     [...ONE, ...activates('03:10:00')],

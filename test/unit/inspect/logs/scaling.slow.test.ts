@@ -1,4 +1,4 @@
-/** The work of finding causes grows with the length of the logs, not with its square. */
+/** The work of finding causes grows with the length and the number of the logs, not with its square. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +6,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { findCauses } from '../../../../src/inspect/logs/causes/finding.ts';
 import { MergedLog } from '../../../../src/inspect/logs/causes/mergedLog.ts';
+import { estimateClocks } from '../../../../src/inspect/logs/clocks.ts';
+import { FileOwners } from '../../../../src/inspect/logs/servers.ts';
 import { groupIntoLanes } from '../../../../src/inspect/logs/lanes.ts';
 import { LogReader, type LogSource } from '../../../../src/inspect/logs/logReader.ts';
 
@@ -72,3 +74,35 @@ test.each(readdirSync(RECORDINGS))(
     }
   },
 );
+
+test.each<[string, (at: number) => string, (at: number) => number | null]>([
+  ['rotated files', (at) => `zookeeper.log.${at}`, (at) => 1 + (at % 3)],
+  ['rotated files without an id', (at) => `zookeeper.log.${at}`, () => null],
+  ['console outputs', (at) => `${at >> 1}/zookeeper.${at % 2 === 0 ? 'log' : 'out'}`, () => 1],
+  ['unrelated files', (at) => `server${at}.log`, () => null],
+])('ten times as many %s are about ten times the work', (_name, pathOf, myidOf) => {
+  const [sample] = readSources('tabkeeper-idle');
+  if (sample === undefined) throw new Error('The recording is empty');
+  const work = (length: number): number => {
+    let count = 0;
+    const counting = <Each extends object>(each: Each): Each =>
+      new Proxy(each, { get: (target, key) => (count++, Reflect.get(target, key)) });
+    const parts = Array.from({ length }, (_, file) => {
+      const shiftMs = file * DAY_MS;
+      const source = {
+        ...sample,
+        myid: myidOf(file),
+        facts: sample.facts.map((fact) => ({ ...fact, timeMs: fact.timeMs + shiftMs })),
+        firstMs: sample.firstMs + shiftMs,
+        lastMs: sample.lastMs + shiftMs,
+      };
+      return counting({ file, path: pathOf(file), source, chosenMyid: null });
+    });
+    const lanes = groupIntoLanes(parts, new Map()).lanes.map(counting);
+    const owners = new FileOwners(lanes);
+    for (const part of parts) expect(owners.ofLog(part).server).not.toBeNull();
+    estimateClocks(lanes, {});
+    return count;
+  };
+  expect(work(600) / work(60)).toBeLessThan(13);
+});
