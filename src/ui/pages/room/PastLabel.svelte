@@ -1,33 +1,27 @@
-<!-- Marks the cluster's panel as an earlier moment. It takes no space, so no card moves. -->
+<!-- Labels the diagram as an earlier moment. It lies over a corner, so that no card moves. -->
 <script lang="ts">
   import History from '@lucide/svelte/icons/history';
+  import { pageSize } from '../../base/util/pageSize.svelte.ts';
 </script>
 
-<div class="past-frame">
-  <strong role="status" data-testid="past"><History />You are viewing the past</strong>
-</div>
+<strong role="status" data-testid="past">
+  <History />{pageSize.isNarrow ? 'Past' : 'Viewing the past'}
+</strong>
 
 <style>
   strong {
     position: absolute;
     z-index: 3;
     top: 0;
-    left: 50%;
+    left: 0;
     display: flex;
     gap: var(--space-1);
     align-items: center;
-    padding: 0 var(--space-3);
-    border-radius: 0 0 0.5rem 0.5rem;
+    padding: 0.125rem var(--space-3) 0.125rem var(--space-2);
+    border-radius: 0 1rem 1rem 0;
     background: var(--looking);
     color: var(--surface);
-    font-size: var(--text-xs);
-    line-height: 1rem;
-    white-space: nowrap;
-    translate: -50%;
-  }
-
-  strong :global(svg) {
-    width: 1em;
-    height: 1em;
+    font-size: var(--text-sm);
+    pointer-events: none;
   }
 </style>

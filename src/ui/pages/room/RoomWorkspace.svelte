@@ -280,7 +280,7 @@
   bind:activeTab
 >
   {#snippet headline()}
-    {#if room.isPastShown && cluster.replays.request === null}<PastLabel />{/if}
+    {#if room.isPastShown && cluster.replays.request === null}<div class="past-frame"></div>{/if}
     <Headline
       {cluster}
       hasCountdown={demo.state?.marks.some(
@@ -309,6 +309,7 @@
     {/if}
   {/snippet}
   {#snippet diagram()}
+    {#if room.isPastShown}<PastLabel />{/if}
     <RoomDiagram {room} {cluster} {sessions} workers={demo.state?.marks}>
       {#if isOnProjector}
         {const label = $derived(wantsPanel ? 'Hide the side panel' : 'Show the side panel')}
