@@ -1,6 +1,7 @@
 /** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { SUSPECT_ZXID } from '../../core/wire/ids.ts';
 import type { MessageEnd, MessageKind } from './messages.ts';
 import type { MessageRow } from './rows.ts';
 import { SLOW_VOTE_MS } from '../slowMotion.ts';
@@ -78,9 +79,12 @@ export class MessagePairs {
     // with the old receipt would move all that the receiver did since then to after the reopening.
     const isOfPredecessor = (sent: ProbeRecord, received: ProbeRecord): boolean => {
       const start = this.#starts.get(sent.sid)?.findLast(({ timeMs }) => timeMs <= sent.timeMs);
-      if (start?.event.type !== 'loaded' || start.event.snapshot === null) return false;
-      if (timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
-      // After a quick reload, the gap is small enough to be clock skew. But a packet cannot arrive on a connection that
+      if (start?.event.type !== 'loaded') return false;
+      const hasRunBefore = start.event.snapshot !== null;
+      // A wiped server has no snapshot either, but does not trust its empty disk.
+      if (!hasRunBefore && start.event.zxid !== SUSPECT_ZXID) return false;
+      if (hasRunBefore && timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
+      // After a quick reload or a wipe, the gap could be clock skew. But a packet cannot arrive on a connection that
       // the leader had dropped before it was sent.
       return (
         kind !== 'vote' &&

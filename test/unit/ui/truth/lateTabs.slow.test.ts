@@ -166,3 +166,11 @@ test('a follower that still serves is no sign of a quorum if a known partition r
   expect(room.page(1).tab.isServing).toBe(true);
   expect(room.page(4).read().caption.title).toBe('No quorum.');
 });
+
+test('a tab that reopens with a wiped disk does not take its predecessor’s messages for its own', async () => {
+  const room = await openRoom({ isSlow: false });
+  await room.fault(1, 'wipe 3');
+  await room.settle();
+  await reload(room, 3);
+  expect(findUntruths(room, 3)).toEqual([]);
+});
