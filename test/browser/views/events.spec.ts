@@ -1,16 +1,14 @@
 /** A room's Events tab answers a question in a few clicks, on a laptop's screen. */
 
-import { openRoom, splitByLeader, write } from '../harness/ensemble.ts';
+import { openAtFollower, write } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('a write leads to its messages, and a failover to its replay', async ({ context, appUrl }) => {
-  const { leader, others } = await splitByLeader((await openRoom(context, appUrl)).pages);
-  const [page] = others;
-  if (page === undefined) throw new Error('The room has no follower');
+  const { leader, page } = await openAtFollower(context, appUrl);
   await page.setViewportSize({ width: 1366, height: 650 });
-  await page.bringToFront();
   await page.getByTestId('tab-events').click();
   const rows = page.getByTestId('reasons').getByRole('listitem');
+  await expect(rows.first()).toContainText('was elected');
 
   await write(page, '/order', 'x');
   await rows.filter({ hasText: 'create /order' }).getByRole('button', { name: 'Messages' }).click();
