@@ -69,8 +69,8 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
   // Several observers share one row.
   for (const row of rows.filter(({ sid }) => sid !== null)) {
     const peer = room.peer(row.sid ?? 0);
-    // Only the voters forward the zxids of one observer to another.
-    const isUnheard = voters.length === 0 && row.sid !== viewer;
+    // Only the voters forward the zxids of one observer to another, and a frozen voter sends nothing.
+    const isUnheard = voters.every((sid) => isFrozen(room, sid)) && row.sid !== viewer;
     if (row.isStale !== (peer === null || isFrozen(room, viewer)) && !(row.isStale && isUnheard))
       yield `${row.name} has isStale ${row.isStale}`;
     if (peer === null || row.isStale) continue;
