@@ -1,6 +1,6 @@
 /** What a room does and says when a machine loses its network, or some packets. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { WatchedRoom } from './watchedRoom.ts';
 
 /** Server 2 leads, and the links are old enough to have their shortest timeouts. */
@@ -62,14 +62,13 @@ test('tabs that stall in turn are not mistaken for a lost network', async () => 
 
 test('a Freeze is not mistaken for a lost network, so WebRTC is tried first', async () => {
   const { watched, room, usesOnly } = await openRoom(1);
+  const makeLink = vi.spyOn(room.network, 'makeLink');
   await watched.fault(2, 'freeze 1');
   await room.run(4_400);
   expect(usesOnly('webrtc')).toBe(true);
   await room.run(2_000);
-  expect(watched.page(2).read().picture.link(2, 1)).toMatchObject({
-    state: 'connecting',
-    via: 'webrtc',
-  });
+  const attempts = makeLink.mock.calls.map(([, kind]) => kind);
+  expect(attempts).toEqual(['webrtc', 'webrtc']);
 });
 
 test.for([2_000, 3_500, 5_000])('a remote leader survives a gap of %i ms', async (gapMs) => {
