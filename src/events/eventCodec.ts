@@ -96,6 +96,7 @@ const seat = shape<SeatView>({
   readOnly: maybe(flag),
   hasDiverged: maybe(flag),
   isLoading: maybe(flag),
+  syncedBytes: maybe(number),
   roleChangedMs: maybe(number),
   zxid: nullable(zxidField),
   loggedZxid: nullable(zxidField),

@@ -10,6 +10,7 @@ import { startPage } from './base/shell/startPage.ts';
 import { watchStorage } from './base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from './base/util/pageUrl.ts';
 import { loadPart } from './base/util/loadPart.ts';
+import { loadWorker } from './base/shell/loadWorker.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
 
@@ -23,10 +24,14 @@ const importRoom = () => import('./roomEntry.ts');
 const loadRoom = () => loadPart('the room', importRoom);
 
 const makeWorker = (): Worker =>
-  new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), {
-    type: 'module',
-    name: 'the ZooKeeper server',
-  });
+  loadWorker(
+    () =>
+      new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), {
+        type: 'module',
+        name: 'the ZooKeeper server',
+      }),
+    'the ZooKeeper server',
+  );
 
 /** Starts the server's Worker early. Its code is the largest part of a room, so it loads together with the page's. */
 function startWorkerEarly(): () => Worker {

@@ -50,6 +50,8 @@ export interface ReportedStatus {
   readonly loggedZxid: Zxid;
   /** The last epoch in which the server took part (`currentEpoch`). */
   readonly epoch: Epoch;
+  /** While it synchronizes: how much it has received from its leader. Other tabs are not told. */
+  readonly syncedBytes?: number | undefined;
   /** Only in a room. True until the server has read its disk. Its zxids and its epoch mean nothing yet. */
   readonly isLoading?: boolean | undefined;
   /** Only in a room. When `state` or `serving` last changed, by the clock of the server's events. A page uses it to tell which of the two is newer. */
@@ -75,6 +77,7 @@ const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   zxid: 'paced',
   loggedZxid: 'paced',
   epoch: 'urgent',
+  syncedBytes: 'paced',
   sessions: 'paced',
   outline: 'paced',
   lastSent: 'paced',

@@ -462,6 +462,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   status(): PeerStatus {
     const { next } = this.configs;
     const isLearning = this.#serving && this.serverState() !== 'LEADING';
+    const { syncedBytes = 0 } = this.#lifecycle.kind === 'inRole' ? this.#lifecycle.role : {};
     return {
       sid: this.sid,
       state: this.serverState(),
@@ -470,6 +471,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       zxid: this.db.initialized ? this.db.tree.lastProcessedZxid : asZxid(0n),
       loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving: this.#serving,
+      ...(syncedBytes > 0 ? { syncedBytes } : {}),
       ...(this.#readOnlyMode.isActive ? { readOnly: true } : {}),
       ...(isLearning && this.db.initialized && this.db.tree.hasDiverged
         ? { hasDiverged: true }

@@ -56,6 +56,8 @@ export interface RolePeer {
 }
 
 export interface Role {
+  /** How much a learner has received in the synchronization that is in progress. */
+  readonly syncedBytes?: number;
   /** Called once, after construction. */
   start(): void;
   /**

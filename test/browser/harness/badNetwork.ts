@@ -6,8 +6,8 @@ import { test as base } from './servers.ts';
 
 export interface BadNetwork {
   readonly url: string;
-  /** Resolves when the first such file is requested. `cut` closes the connection in the middle of the file. */
-  spoil(files: RegExp, fate: 'stall' | 'fail' | 'cut'): Promise<void>;
+  /** Resolves when the first such file is requested. `cut` closes the connection in the middle of the file, and `portal` answers with HTML. */
+  spoil(files: RegExp, fate: 'stall' | 'fail' | 'cut' | 'portal'): Promise<void>;
   /** Stalled downloads continue. */
   heal(): void;
 }
@@ -32,6 +32,10 @@ export const test = base.extend<{ badNetwork: BadNetwork }>({
           .end();
       if (hit?.fate === 'stall') stalled.push(pass);
       else if (hit?.fate === 'fail') response.writeHead(502).end();
+      else if (hit?.fate === 'portal')
+        response
+          .writeHead(200, { 'content-type': 'text/html', 'cache-control': 'no-store' })
+          .end('<p>Sign in');
       else pass();
       hit?.onhit();
     });

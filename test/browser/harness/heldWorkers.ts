@@ -4,11 +4,12 @@
  */
 
 import { expect, type Page } from '@playwright/test';
+import { WORKER_LOADED } from '../../../src/ui/base/util/workerLoaded.ts';
 
 /** Lets only the first replies through from each new Worker whose script URL contains `name`. */
 export async function holdAnswers(page: Page, name: string, letThrough: number): Promise<void> {
   await page.evaluate(
-    ([part, passing]) => {
+    ([part, passing, loaded]) => {
       const RealWorker = globalThis.Worker;
       globalThis.Worker = class extends RealWorker {
         constructor(url: string | URL, options?: WorkerOptions) {
@@ -17,13 +18,14 @@ export async function holdAnswers(page: Page, name: string, letThrough: number):
           let left = passing;
           // Registered first, so it runs before the app's own listener.
           this.addEventListener('message', (event) => {
+            if (event.data === loaded) return;
             left -= 1;
             if (left < 0 && !('heldWorkersAreFree' in globalThis)) event.stopImmediatePropagation();
           });
         }
       };
     },
-    [name, letThrough] as const,
+    [name, letThrough, WORKER_LOADED] as const,
   );
 }
 

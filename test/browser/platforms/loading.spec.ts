@@ -68,6 +68,37 @@ for (const [kind, files, name] of ROOM_FILES) {
   });
 }
 
+for (const [kind, files] of ROOM_FILES.filter(([kind]) => kind.includes('style'))) {
+  test(`a room reports a sign-in portal’s page in place of ${kind}, and recovers`, async ({
+    page,
+    badNetwork,
+  }) => {
+    void badNetwork.spoil(files, 'portal');
+    await page.goto(badNetwork.url + newLink(1), { waitUntil: 'commit' });
+    await expect(failure(page)).toBeVisible();
+    badNetwork.heal();
+    await expectWorkingRoom(page);
+  });
+}
+
+for (const [kind, files] of [
+  ['script', /\/demo[-.].*\.js/],
+  ['Worker', /\/labWorker-/],
+] as const) {
+  test(`the front page shows three servers while the simulation’s ${kind} loads`, async ({
+    page,
+    badNetwork,
+  }) => {
+    const isStalled = badNetwork.spoil(files, 'stall');
+    await page.goto(badNetwork.url, { waitUntil: 'commit' });
+    await isStalled;
+    await expect(page.getByTestId('still-cluster')).toContainText('Server 3');
+    badNetwork.heal();
+    await expect(page.getByTestId('crash-leader')).toBeEnabled();
+    await expect(page.getByTestId('still-cluster')).toHaveCount(0);
+  });
+}
+
 test('a panel that failed while the host was away appears when it is back @gate', async ({
   page,
   badNetwork,
@@ -95,14 +126,17 @@ test('a panel that failed while the host was away appears when it is back @gate'
   expect((await page.evaluate(() => performance.timeOrigin)) !== openedAt).toBe(hasReloaded);
 });
 
-test('a change of the voters says that it waits for its code', async ({ page, badNetwork }) => {
+test('a change of the voters gives up if its code stalls, and can be repeated', async ({
+  page,
+  badNetwork,
+}) => {
   void badNetwork.spoil(/room-code|\/reconfigurer-/, 'stall');
   await page.goto(badNetwork.url + newLink(1));
   await serving(page);
-  const refusal = page.evaluate(() => globalThis.tabkeeper?.fault('promote 2').catch(String));
-  await expect(notice(page)).toContainText('the code that changes the voters');
+  const promote = () => page.evaluate(() => globalThis.tabkeeper?.fault('promote 2').catch(String));
+  expect(await promote()).toContain('failed to load the code that changes the voters');
   badNetwork.heal();
-  expect(await refusal).toContain('must be running');
+  expect(await promote()).toContain('must be running');
   await expect(notice(page)).toHaveCount(0);
 });
 

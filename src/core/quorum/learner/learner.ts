@@ -241,6 +241,10 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     return false;
   }
 
+  get syncedBytes(): number {
+    return this.#phase.kind === 'synchronizing' ? this.#phase.synchronization.receivedBytes : 0;
+  }
+
   #leavePhase(): void {
     if (this.#phase.kind === 'synchronizing') this.#phase.synchronization.abandon();
     this.#phase = { kind: 'ended' };

@@ -70,6 +70,7 @@ export class Synchronization {
   #extraTimeMs = 0;
   /** The configuration in NEWLEADER. */
   #leaderConfig: QuorumVerifier | null = null;
+  #receivedBytes = 0;
 
   constructor(
     peer: RolePeer,
@@ -85,6 +86,11 @@ export class Synchronization {
     this.#events = events;
   }
 
+  /** The size of the snapshot and the transactions so far. */
+  get receivedBytes(): number {
+    return this.#receivedBytes;
+  }
+
   /**
    * Aborts before UPTODATE. Memory may then contain unlogged transactions, so it is marked for
    * reload.
@@ -97,6 +103,7 @@ export class Synchronization {
 
   /** Throws {@link SyncError}. */
   packet(packet: QuorumPacket): void {
+    this.#receivedBytes += packet.data?.length ?? 0;
     const phase = this.#phase;
     switch (phase.kind) {
       case 'awaitingSync':
@@ -175,6 +182,7 @@ export class Synchronization {
     let rest = bytes;
     if (phase.tail === null) {
       const used = phase.loader.push(bytes);
+      this.#receivedBytes += used ?? bytes.length;
       if (used === null) return;
       phase.tail = new SnapshotTail();
       rest = bytes.subarray(used);

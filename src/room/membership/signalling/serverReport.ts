@@ -37,7 +37,10 @@ export const buildServerReport = (status: OwnStatus, clientCount: number): Serve
     sessions: status.sessions && reportSessions(status.sessions),
     lastSent: status.lastSent?.map((sent) => ({ ...sent, zxid: hexOf(sent.zxid) })),
     nextVoters: status.nextVoters?.map(Number),
-  }) satisfies Record<Exclude<keyof OwnStatus, 'outline' | 'logEnd'> | keyof ServerReport, unknown>;
+  }) satisfies Record<
+    Exclude<keyof OwnStatus, 'outline' | 'syncedBytes' | 'logEnd'> | keyof ServerReport,
+    unknown
+  >;
 
 /** `report` is null while the server is stopped or absent. */
 export const readStatus = (report: ServerReport | null): KnownStatus =>
@@ -53,7 +56,7 @@ export const readStatus = (report: ServerReport | null): KnownStatus =>
     zxid: zxidOf(report?.zxid),
     loggedZxid: zxidOf(report?.loggedZxid),
     epoch: report?.epoch === undefined ? null : epoch(readLong(report.epoch)),
-  }) satisfies Record<Exclude<keyof ReportedStatus, 'outline' | 'logEnd'>, unknown>;
+  }) satisfies Record<Exclude<keyof ReportedStatus, 'outline' | 'syncedBytes' | 'logEnd'>, unknown>;
 
 export const reportLogEnd = ({ hasUpTo, lacksAfter }: LogEnd): LogEndReport => ({
   hasUpTo: hexOf(hasUpTo),

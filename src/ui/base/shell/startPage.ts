@@ -2,11 +2,22 @@
 
 import { ignoreComposingKeys } from '../util/composing.ts';
 import { DownloadError, loadPart } from '../util/loadPart.ts';
-import { IS_ONE_FILE } from '../util/pageUrl.ts';
 import { checkForNewVersion } from './newVersion.ts';
-import { retryWorkerDownloads } from './retryingWorkers.ts';
 import { applyStoredTheme } from './theme.ts';
 import { keepTranslatedTextLive } from './translation.ts';
+
+/**
+ * Chromium reports a style sheet as loaded when a sign-in portal has answered with HTML. This turns that into an error
+ * before the link's own listeners run, so that both Vite's loader and ours retry.
+ */
+function failEmptyStyleSheet(event: Event): void {
+  const { target: link } = event;
+  if (!(link instanceof HTMLLinkElement) || link.rel !== 'stylesheet') return;
+  // The app's sheets use CORS. The rules of others, such as a translator's, may not be readable.
+  if (link.crossOrigin === null || (link.sheet?.cssRules.length ?? 0) > 0) return;
+  event.stopPropagation();
+  link.dispatchEvent(new Event('error'));
+}
 
 /** Inserts the style sheet where the HTML preloads it, so that the order of the sheets stays the same after a retry. */
 function applyStyleSheet(preload: HTMLLinkElement): Promise<unknown> {
@@ -45,7 +56,7 @@ export function startPage(show: (target: Element) => Promise<void>): void {
   globalThis.tabkeeperWatchdog?.entry.end();
   // Vite dispatches this for every `import()` that fails.
   addEventListener('vite:preloadError', () => void checkForNewVersion());
-  if (import.meta.env.PROD && !IS_ONE_FILE && 'Worker' in globalThis) retryWorkerDownloads();
+  document.addEventListener('load', failEmptyStyleSheet, true);
   keepTranslatedTextLive(document.body);
   applyPageStyles()
     .then(() => show(target))

@@ -1,10 +1,9 @@
 /** The loader of every part of the app that is downloaded on demand. It retries, and reports to the page's watchdog. */
 
-import type { Wait } from './watchdog.ts';
-
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 5_000;
 const ACTION_ATTEMPT_COUNT = 3;
+const ACTION_TIMEOUT_MS = 10_000;
 
 export class DownloadError extends Error {
   override readonly name = 'DownloadError';
@@ -15,8 +14,6 @@ const FAILED_IMPORT = /dynamically imported module|module script|MIME type|Unabl
 
 const isDownloadError = (error: unknown): boolean =>
   error instanceof DownloadError || (error instanceof Error && FAILED_IMPORT.test(error.message));
-
-const beginWait = (name: string): Wait | undefined => globalThis.tabkeeperWatchdog?.begin(name);
 
 interface LoadOptions {
   /** Called after each failed download, in place of the watchdog's notice. It can throw to give up. */
@@ -32,7 +29,7 @@ export async function loadPart<Part>(
   load: () => Promise<Part>,
   { onfailure }: LoadOptions = {},
 ): Promise<Part> {
-  const wait = beginWait(name);
+  const wait = globalThis.tabkeeperWatchdog?.begin(name);
   try {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -53,15 +50,22 @@ export async function loadPart<Part>(
   }
 }
 
-/** For the code behind a button. It gives up soon, because the action must not happen minutes after the press. */
+/**
+ * For the code behind a button. It gives up soon, because the action must not happen long after the press. A slow
+ * download continues, and the next press joins it.
+ */
 export async function loadForAction<Part>(name: string, load: () => Promise<Part>): Promise<Part> {
-  // Nothing is shown until it gives up, so the watchdog covers the retries too.
-  const wait = beginWait(name);
+  const failure = new Error(
+    `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
+  );
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const deadline = new Promise<never>((_resolve, reject) => {
+    timer = setTimeout(() => reject(failure), ACTION_TIMEOUT_MS);
+  });
   const onfailure = (failureCount: number): void => {
-    if (failureCount < ACTION_ATTEMPT_COUNT) return;
-    throw new DownloadError(
-      `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
-    );
+    if (failureCount >= ACTION_ATTEMPT_COUNT) throw failure;
   };
-  return loadPart(name, load, { onfailure }).finally(() => wait?.end());
+  return loadPart(name, () => Promise.race([deadline, load()]), { onfailure }).finally(() =>
+    clearTimeout(timer),
+  );
 }

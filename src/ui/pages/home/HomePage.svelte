@@ -1,7 +1,7 @@
 <!-- The front page: what Tabkeeper is, a live simulated cluster, and where to go next. -->
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
-  import type { Component } from 'svelte';
+  import type { Component, Snippet } from 'svelte';
   import type { LinkProblem } from '../../../room/membership/invites/linkProblems.ts';
   import type { VoterCount } from '../../../room/membership/invites/roomLink.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';
@@ -10,6 +10,7 @@
   import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
   import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
+  import StillCluster from './StillCluster.svelte';
 
   interface Props {
     /** What is wrong with the invite link that led here. */
@@ -50,11 +51,13 @@
   ];
 
   /** The simulator loads after the text has been painted. */
-  async function loadLiveCluster(): Promise<{ default: Component }> {
+  async function loadLiveCluster(): Promise<{ default: Component<{ pending: Snippet }> }> {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
     return import('./LiveCluster.svelte');
   }
 </script>
+
+{#snippet pending()}<StillCluster />{/snippet}
 
 <AppShell page={null}>
   <div class="home">
@@ -74,9 +77,9 @@
         <StartActions {onintent} {onopen} />
       </div>
       <section class="panel live" aria-label="A simulated cluster">
-        <Lazy name="the simulated cluster" load={loadLiveCluster}>
+        <Lazy name="the simulated cluster" load={loadLiveCluster} {pending}>
           {#snippet children({ default: LiveCluster })}
-            <LiveCluster />
+            <LiveCluster {pending} />
           {/snippet}
         </Lazy>
       </section>

@@ -4,7 +4,7 @@
   import Play from '@lucide/svelte/icons/play';
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import Zap from '@lucide/svelte/icons/zap';
-  import { onMount } from 'svelte';
+  import { onMount, type Snippet } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { findElectionSpans, findJoinSpans } from '../../../events/timeline/elections.ts';
   import IconButton from '../../base/design/IconButton.svelte';
@@ -14,15 +14,27 @@
   import { LabState } from '../lab/labState.svelte.ts';
   import { ReplayLoader } from '../../views/replay/replayLoader.svelte.ts';
   import { eachFrame } from '../../base/util/eachFrame.ts';
+  import { loadWorker } from '../../base/shell/loadWorker.ts';
   import { createDemoRun, ELECTED_MS } from './demoRun.ts';
 
-  const worker = new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
-    type: 'module',
-  });
+  interface Props {
+    /** Shown until the simulator's Worker has loaded, and reported its first events. */
+    pending: Snippet;
+  }
+
+  const { pending }: Props = $props();
+
+  const worker = loadWorker(
+    () =>
+      new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
+        type: 'module',
+      }),
+  );
   const lab = new LabState(worker, createDemoRun());
 
   const { cluster } = $derived(lab);
   const { playhead } = $derived(cluster);
+  const hasStarted = $derived(cluster.version >= 0 && cluster.timeline.explained.length > 0);
   const leader = $derived(cluster.servers.find(({ state }) => state === 'LEADING'));
   const crashed = $derived(cluster.servers.find(({ presence }) => presence === 'crashed'));
 
@@ -65,9 +77,11 @@
 </script>
 
 {#if replay !== null}<replay.views.ReplayBanner player={replay.player} label="Simulated" />{/if}
-<Headline {cluster} isCompact />
+{#if hasStarted}<Headline {cluster} isCompact />{/if}
 {#if loader.hasFailed}<LoadError />{/if}
-{#if replay !== null}
+{#if !hasStarted}
+  {@render pending()}
+{:else if replay !== null}
   <replay.views.ReplayDiagram player={replay.player} />
   <replay.views.ReplayControls player={replay.player} />
 {:else}

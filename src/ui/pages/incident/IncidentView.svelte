@@ -16,6 +16,7 @@
   import { sizeText } from '../../base/util/sizeText.ts';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
   import Workspace from '../../views/workspace/Workspace.svelte';
+  import { loadWorker } from '../../base/shell/loadWorker.ts';
   import Diagnosis from './Diagnosis.svelte';
   import IncidentFiles from './IncidentFiles.svelte';
   import { REPLAY_SPEEDS } from './incidentReplay.ts';
@@ -43,11 +44,13 @@
     cutOff: 'Cut off',
   };
 
-  const analysis = new IncidentState(
-    () =>
-      new Worker(new URL('../../../inspect/logs/incidentWorker.ts', import.meta.url), {
-        type: 'module',
-      }),
+  const analysis = new IncidentState(() =>
+    loadWorker(
+      () =>
+        new Worker(new URL('../../../inspect/logs/incidentWorker.ts', import.meta.url), {
+          type: 'module',
+        }),
+    ),
   );
   const result = $derived(analysis.result);
 

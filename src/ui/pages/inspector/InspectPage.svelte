@@ -10,12 +10,15 @@
   import TryInLabDialog from '../../panels/storage/TryInLabDialog.svelte';
   import { foundInDrop, foundInList } from '../../base/util/droppedFiles.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import { loadWorker } from '../../base/shell/loadWorker.ts';
   import DirectoryView from './DirectoryView.svelte';
   import { InspectState } from './inspectState.svelte.ts';
   import StartScreen from './StartScreen.svelte';
 
-  const inspect = new InspectState(
-    () => new Worker(new URL('./inspectWorker.ts', import.meta.url), { type: 'module' }),
+  const inspect = new InspectState(() =>
+    loadWorker(
+      () => new Worker(new URL('./inspectWorker.ts', import.meta.url), { type: 'module' }),
+    ),
   );
   const { directory } = inspect;
   const { film, incidentFiles, sample } = $derived(inspect);

@@ -2,9 +2,12 @@
 
 import { startPage } from '../../base/shell/startPage.ts';
 import { loadPart } from '../../base/util/loadPart.ts';
+import { loadWorker } from '../../base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
-  new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), { type: 'module' });
+  loadWorker(
+    () => new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), { type: 'module' }),
+  );
 
 startPage(async (target) => {
   const worker = startWorker();

@@ -3,11 +3,15 @@
 import { onDestroy } from 'svelte';
 import type { Run } from '../../../lab/runText.ts';
 import { LabState, type RunView } from '../lab/labState.svelte.ts';
+import { loadWorker } from '../../base/shell/loadWorker.ts';
 
 export function startLab(run: Run | null, view: RunView | null = null): LabState {
-  const worker = new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
-    type: 'module',
-  });
+  const worker = loadWorker(
+    () =>
+      new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
+        type: 'module',
+      }),
+  );
   onDestroy(() => worker.terminate());
   return new LabState(worker, run, view);
 }

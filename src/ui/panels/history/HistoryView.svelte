@@ -12,6 +12,7 @@
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { holderText, serverText } from '../../state/sessionHolders.ts';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
+  import { loadWorker } from '../../base/shell/loadWorker.ts';
   import ComparePanel from './ComparePanel.svelte';
   import HistoryBar from './HistoryBar.svelte';
   import { type HistoryStart, HistoryState } from './historyState.svelte.ts';
@@ -35,9 +36,10 @@
   let activeTab: string | undefined = $state(opensAt?.showsLog ? 'past-log' : undefined);
 
   // svelte-ignore state_referenced_locally (the page's server never changes)
-  const log = new HistoryState(
-    server,
-    () => new Worker(new URL('./historyWorker.ts', import.meta.url), { type: 'module' }),
+  const log = new HistoryState(server, () =>
+    loadWorker(
+      () => new Worker(new URL('./historyWorker.ts', import.meta.url), { type: 'module' }),
+    ),
   );
   const { history, report, committedCount } = $derived(log);
   const page = $derived(log.tree.page);

@@ -1,4 +1,6 @@
 /** Starts the Worker of `storageWorker.ts`. */
 
+import { loadWorker } from '../../base/shell/loadWorker.ts';
+
 export const makeStorageWorker = (): Worker =>
-  new Worker(new URL('./storageWorker.ts', import.meta.url), { type: 'module' });
+  loadWorker(() => new Worker(new URL('./storageWorker.ts', import.meta.url), { type: 'module' }));

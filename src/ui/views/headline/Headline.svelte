@@ -105,6 +105,7 @@
       <strong class={{ error: caption.tone === 'danger' }}>{caption.title}</strong>
       {isBrief && message === null ? '' : caption.detail}
     </span>
+    {#if caption.progress}<span data-testid="headline-progress">{caption.progress}</span>{/if}
     {#if hasWhy}
       <button
         bind:this={button}

@@ -35,6 +35,8 @@ export interface Caption extends HeadlineMessage {
   readonly leader?: number;
   /** The other servers that it is about. */
   readonly sids?: readonly number[];
+  /** A sentence that changes too often for a screen reader to announce it. */
+  readonly progress?: string;
   /** The explanation in plain words. Absent if there is nothing to explain. */
   readonly why?: string | undefined;
   /** The candidates of the election that is running, or that chose the leader. */

@@ -6,7 +6,7 @@ import type { Caption, HeadlineMessage } from './caption.ts';
 import { describeCluster } from './describeCluster.ts';
 import { describeOwnHalt, describeRemedy, describeTrouble } from './healthMessage.ts';
 import { describeOutcome } from './outcomeCaption.ts';
-import { describePhase, describeUnknown } from './phaseCaption.ts';
+import { describePhase, describeTransfer, describeUnknown } from './phaseCaption.ts';
 import { describeSlowStep } from './slowStepCaption.ts';
 
 export interface HeadlineOptions {
@@ -29,6 +29,7 @@ export function chooseHeadline(snapshot: ClusterSnapshot, options: HeadlineOptio
     describeTrouble(snapshot) ??
     describeSlowStep(snapshot) ??
     describeAction(snapshot) ??
+    describeTransfer(snapshot) ??
     fromPage(options.story) ??
     describeRemedy(snapshot) ??
     describePhase(snapshot) ??

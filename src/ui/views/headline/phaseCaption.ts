@@ -1,5 +1,6 @@
 /** What the headline of a live or slowed room says while the room changes: one sentence in the present tense. Pure. */
 
+import { sizeText } from '../../../core/base/sizeText.ts';
 import { compareCandidates } from '../../../events/text/candidates.ts';
 import { serverListTitle } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
@@ -7,6 +8,9 @@ import { endOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
+
+/** A smaller transfer is over before anybody could read about it. */
+const MIN_TRANSFER_BYTES = 64 * 1024;
 
 export const NETWORK_CHANGE = {
   detail: 'The tabs had to reconnect, probably because this computer’s network changed.',
@@ -44,6 +48,20 @@ export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
         detail: 'It knows only a part of what happened.',
       }
     : null;
+}
+
+/** A large tree can take a minute to reach this tab's server. */
+export function describeTransfer({ room, servers }: ClusterSnapshot): Caption | null {
+  const self = servers.find(({ isSelf }) => isSelf);
+  const sizeBytes = room?.status.syncedBytes ?? 0;
+  if (self?.condition !== 'running' || sizeBytes < MIN_TRANSFER_BYTES) return null;
+  return {
+    topic: 'joining',
+    sids: [self.sid],
+    title: `Server ${self.sid} is receiving the leader’s data.`,
+    progress: `${sizeText(sizeBytes)} has arrived so far.`,
+    why: 'A server must catch up with the leader before it serves clients. ZooKeeper’s leader does not announce how much it will send, so the total is unknown.',
+  };
 }
 
 export function describePhase(snapshot: ClusterSnapshot): Caption | null {

@@ -4,11 +4,15 @@ import type { Challenge } from '../../../../lab/challenges/challenge.ts';
 import type { ChallengeStatus, checkChallenge } from '../../../../lab/challenges/checkChallenge.ts';
 import type { Run } from '../../../../lab/runText.ts';
 import { OwnWorker } from '../../../base/scheduling/ownWorker.ts';
+import { loadWorker } from '../../../base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
-  new Worker(new URL('../../../../lab/challenges/challengeWorker.ts', import.meta.url), {
-    type: 'module',
-  });
+  loadWorker(
+    () =>
+      new Worker(new URL('../../../../lab/challenges/challengeWorker.ts', import.meta.url), {
+        type: 'module',
+      }),
+  );
 
 export class ChallengeChecker {
   /** The Worker could not be loaded, or threw. */

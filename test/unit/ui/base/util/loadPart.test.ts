@@ -36,3 +36,12 @@ test('an action gives up, and says what to do', async () => {
   expect(await outcome).toMatch(/failed to load the demo.*try again.*reload/);
   expect(vi.getTimerCount()).toBe(0);
 });
+
+test('an action does not happen if its code arrives after the deadline', async () => {
+  const act = vi.fn();
+  const stalled = new Promise((resolve) => setTimeout(resolve, 45_000));
+  const outcome = loadForAction('the catch-up', () => stalled).then(act, String);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(await outcome).toContain('failed to load the catch-up');
+  expect(act).not.toHaveBeenCalled();
+});
