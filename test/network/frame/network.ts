@@ -5,6 +5,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
 
 /** Identifies this run, so that its namespaces do not collide with those left by earlier runs. */
 const RUN = `tk${process.pid}`;
@@ -22,6 +23,8 @@ export class Host {
   /** The name of its namespace. */
   readonly name: string;
   address: string;
+  /** The namespace of the switch that it is plugged into. */
+  switchName = '';
 
   constructor(name: string, address: string) {
     this.name = name;
@@ -41,6 +44,35 @@ export class Host {
   /** Adds nftables rules, one per string. */
   filter(...rules: readonly string[]): void {
     for (const rule of rules) this.run('nft', rule);
+  }
+
+  /** Drops every packet in both directions for that long, without telling the sender. Returns how many it dropped. */
+  async dropPackets(durationMs: number): Promise<number> {
+    const nft = (rule: string): string => ip('netns', 'exec', this.switchName, 'nft', rule);
+    const rules = ['saddr', 'daddr'].map(
+      (end) => `ip ${end} ${this.address} counter name lost drop;`,
+    );
+    nft(
+      `table bridge gap { counter lost { }; chain pass { type filter hook forward priority 0; ${rules.join(' ')} }; }`,
+    );
+    await delay(durationMs);
+    const counter = nft('list counter bridge gap lost');
+    nft('delete table bridge gap');
+    return Number(/packets (\d+)/.exec(counter)?.[1]);
+  }
+
+  /** Limits what it sends to other hosts. Null lifts the limit. */
+  limitRate(kilobitsPerSecond: number | null): void {
+    const queue =
+      kilobitsPerSecond === null
+        ? 'pfifo'
+        : `tbf rate ${kilobitsPerSecond}kbit burst 16kb latency 200ms`;
+    this.run('tc', 'qdisc', 'replace', 'dev', 'lan', 'root', ...queue.split(' '));
+  }
+
+  /** As when it leaves the Wi-Fi. `TestNetwork.plug` brings it back. */
+  removeAddress(): void {
+    ip('-n', this.name, 'address', 'flush', 'dev', 'lan');
   }
 }
 
@@ -72,6 +104,12 @@ export class TestNetwork {
     this.#cable(host.name, 'lan', segment, number);
     ip('-n', host.name, 'route', 'add', 'default', 'via', `${segment.prefix}.1`);
     host.address = `${segment.prefix}.${number}`;
+    host.switchName = segment.name;
+  }
+
+  /** A second interface without a default route, like that of a virtual machine or a container. */
+  addInterface(host: Host, segment: Segment, number: number): void {
+    this.#cable(host.name, 'second', segment, number);
   }
 
   /**

@@ -14,7 +14,7 @@ export interface Stage {
   readonly folder: string;
   /** Starts the room server on its own host. */
   server(segment: Segment, ...options: readonly string[]): Promise<ServerHost>;
-  /** Opens a room with a browser on each of these hosts. */
+  /** Opens a room with a tab for each entry. The tabs of one host share a browser. */
   open(hosts: readonly Host[]): Promise<NetworkRoom>;
   /** Stops the process when the test ends. */
   keep(process: HostProcess): void;

@@ -1,5 +1,5 @@
 /**
- * A room of three browsers, one on each host, that write continuously while the test changes the
+ * A room of three tabs, with one browser on each host, that write continuously while the test changes the
  * network.
  */
 
@@ -43,8 +43,12 @@ export class NetworkRoom {
 
   /** Opens the room on all hosts at once. Resolves when every tab is ready. */
   static async open(url: string, hosts: readonly Host[]): Promise<NetworkRoom> {
-    const browsers = await Promise.all(hosts.map(launchOn));
-    const pages = await Promise.all(browsers.map((browser) => browser.newPage()));
+    const machines = [...new Set(hosts)];
+    const browsers = await Promise.all(machines.map(launchOn));
+    const profiles = await Promise.all(browsers.map((browser) => browser.newContext()));
+    const pages = await Promise.all(
+      hosts.flatMap((host) => profiles[machines.indexOf(host)]?.newPage() ?? []),
+    );
     const room = new NetworkRoom(browsers, pages);
     try {
       const link = url + newLink(3);
@@ -71,12 +75,22 @@ export class NetworkRoom {
     await servesWithout(leader, former);
   }
 
-  /** Waits until each tab is linked to the two others in this way: `webrtc`, or `relay` through the room server. */
-  async expectLinks(way: 'webrtc' | 'relay'): Promise<void> {
+  /** Waits until each tab is linked to the two others in this way. `relay` is through the room server. */
+  async expectLinks(way: 'webrtc' | 'broadcast' | 'relay'): Promise<void> {
     const ways = (): Promise<readonly (readonly string[])[]> =>
       Promise.all(this.pages.map((page) => page.evaluate(linkTransports)));
     const wanted = this.pages.map(() => [way, way]);
     await expect.poll(ways, { timeout: PATIENCE_MS }).toEqual(wanted);
+  }
+
+  /** Waits until no peer link has changed for that long. */
+  async waitForLinkAge(ageMs: number): Promise<void> {
+    const isOld = (leastMs: number): boolean =>
+      (globalThis.tabkeeper?.events ?? []).every(
+        ({ event, timeMs }) => event.type !== 'link' || Date.now() - timeMs >= leastMs,
+      );
+    for (const page of this.pages)
+      await page.waitForFunction(isOld, ageMs, { timeout: PATIENCE_MS, polling: 250 });
   }
 
   /** How many room events each tab has recorded. */
