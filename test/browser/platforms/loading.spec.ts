@@ -134,7 +134,7 @@ test('a change of the voters gives up if its code stalls, and can be repeated', 
   await page.goto(badNetwork.url + newLink(1));
   await serving(page);
   const promote = () => page.evaluate(() => globalThis.tabkeeper?.fault('promote 2').catch(String));
-  expect(await promote()).toContain('failed to load the code that changes the voters');
+  expect(await promote()).toContain('could not load a part of the app');
   badNetwork.heal();
   expect(await promote()).toContain('must be running');
   await expect(notice(page)).toHaveCount(0);
