@@ -19,6 +19,8 @@ export interface CommandContext {
   print(...lines: readonly string[]): void;
   /** For the lines that zkCli prints on its error stream. Not all of them are errors. */
   printStderr(line: string): void;
+  /** For our own remarks, which zkCli does not print. */
+  explain(line: string): void;
   readonly watcher: (event: WatchedEvent) => void;
   /** For progress and cancellation. */
   readonly work: LongWork;
@@ -34,6 +36,8 @@ export interface Command {
   readonly options: OptionSpec;
   /** Minimum number of words after the name. With fewer, the usage is printed. */
   readonly wordCount: number;
+  /** Further words are ignored, as in zkCli. */
+  readonly maxWordCount: number;
   /** A deprecated form with one more word. For commands with `-w`, that word means the same. */
   readonly deprecated: DeprecatedForm | null;
   run(context: CommandContext, args: Arguments): Promise<void>;
@@ -46,16 +50,25 @@ interface DeprecatedForm {
 
 interface CommandSpec extends OptionSpec {
   readonly wordCount: number;
+  readonly maxWordCount?: number;
   readonly deprecated?: DeprecatedForm;
   readonly optionHelp?: readonly string[];
 }
 
 export function command(
   usage: string,
-  { wordCount, deprecated, optionHelp = [], ...options }: CommandSpec,
+  { wordCount, maxWordCount = wordCount, deprecated, optionHelp = [], ...options }: CommandSpec,
   run: Command['run'],
 ): Command {
-  return { usage, optionHelp, options, wordCount, deprecated: deprecated ?? null, run };
+  return {
+    usage,
+    optionHelp,
+    options,
+    wordCount,
+    maxWordCount,
+    deprecated: deprecated ?? null,
+    run,
+  };
 }
 
 /** The first word as a path. @throws CommandError if it is not a valid one */

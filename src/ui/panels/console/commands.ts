@@ -23,7 +23,7 @@ import {
 import { type Arguments, CommandError, parseArguments } from './commandLine.ts';
 import { configCommand, reconfigCommand } from './configCommands.ts';
 import { dataLines, parseBase64 } from './dataFormats.ts';
-import { aclLines, codeText, statLines } from './printing.ts';
+import { aclLines, codeText, explainIgnored, statLines } from './printing.ts';
 import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './quotaCommands.ts';
 import { deleteAllCommand, printSubtree, setAclCommand } from './subtreeCommands.ts';
 
@@ -52,7 +52,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
     'addauth',
     command(
       'scheme auth',
-      { wordCount: 1 },
+      { wordCount: 1, maxWordCount: 2 },
       async ({ client }, { rest: [scheme = '', auth = null] }) => {
         // The server then closes the connection, which the console reports.
         await nullOn(ErrorCode.AuthFailed, client.addAuth(scheme, auth));
@@ -64,7 +64,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
     'create',
     command(
       '[-s] [-e] [-c] [-t ttl] path [data] [acl]',
-      { flags: 'sec', valued: 't', wordCount: 1 },
+      { flags: 'sec', valued: 't', wordCount: 1, maxWordCount: 3 },
       create,
     ),
   ],
@@ -95,6 +95,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
           ' -x   Output data in hexdump format',
         ],
         wordCount: 1,
+        maxWordCount: 2,
         deprecated: { form: 'get path [watch]', replacement: 'get [-s] [-w] path' },
       },
       get,
@@ -109,10 +110,14 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ],
   [
     'getEphemerals',
-    command('path', { wordCount: 0 }, async ({ client, print, work }, { rest: [path = '/'] }) => {
-      const paths = await client.getEphemerals(validatePath(path));
-      print(await listText(paths, work));
-    }),
+    command(
+      'path',
+      { wordCount: 0, maxWordCount: 1 },
+      async ({ client, print, work }, { rest: [path = '/'] }) => {
+        const paths = await client.getEphemerals(validatePath(path));
+        print(await listText(paths, work));
+      },
+    ),
   ],
   ['listquota', listQuotaCommand],
   [
@@ -122,6 +127,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       {
         flags: 'swR?',
         wordCount: 1,
+        maxWordCount: 2,
         deprecated: { form: 'ls path [watch]', replacement: 'ls [-w] path' },
       },
       ls,
@@ -158,6 +164,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       {
         flags: 'w',
         wordCount: 1,
+        maxWordCount: 2,
         deprecated: { form: 'stat path [watch]', replacement: 'stat [-w] path' },
       },
       stat,
@@ -186,6 +193,8 @@ export async function runCommand(
     throw new CommandError([`${name} ${found.usage}`, ...found.optionHelp].join('\n'));
   }
   await found.run(context, withoutDeprecatedForm(found, args, context));
+  const ignored = args.rest.slice(found.maxWordCount);
+  if (ignored.length > 0) context.explain(explainIgnored(ignored, name));
 }
 
 /** Translates a deprecated form. Scripts still use these, and zkCli still accepts them. */

@@ -15,7 +15,7 @@ import type { CommandContext, Reconfigure } from './command.ts';
 import { CommandError, wordsOf } from './commandLine.ts';
 import { COMMANDS, runCommand } from './commands.ts';
 import { findNearestName } from './nearestName.ts';
-import { errorText, explainError } from './printing.ts';
+import { errorText, explainError, explainIgnored } from './printing.ts';
 import {
   askServers,
   FOUR_LETTER_USAGE,
@@ -39,7 +39,7 @@ export interface ConsoleOutput {
   printStderr(line: string): void;
   /** The error of a failed command. */
   fail(line: string): void;
-  /** Our own explanation of that error, which zkCli does not print. */
+  /** Our own explanation of an error or of ignored arguments, which zkCli does not print. */
   explain?(line: string): void;
   /** Clears the output after `quit`. */
   quit(): void;
@@ -61,6 +61,10 @@ const OWN_USAGE = new Map([
   ['4lw', FOUR_LETTER_USAGE],
   ['help', ''],
 ]);
+/** Those of them that ignore further words. */
+const MAX_WORD_COUNTS = new Map(
+  Object.entries({ close: 0, connect: 1, history: 0, printwatches: 1, redo: 1 }),
+);
 /** Lines that `history` prints before the present one, as in zkCli. */
 const HISTORY_SHOWN = 10;
 const VERSION = 'ZooKeeper CLI version: 3.9.6-tabkeeper';
@@ -196,6 +200,8 @@ export class ConsoleSession {
       const output = untilCancelled(work, this.#output);
       return askServers(this.#world, this.#server(), fourLetterArguments, output);
     }
+    const ignored = words.slice(MAX_WORD_COUNTS.get(name) ?? words.length);
+    if (ignored.length > 0) this.#output.explain?.(explainIgnored(ignored, name));
     switch (name) {
       case 'help':
         return this.#printUsages();
@@ -233,6 +239,7 @@ export class ConsoleSession {
         for (const line of lines) output.print(line);
       },
       printStderr: output.printStderr,
+      explain: output.explain,
       watcher: this.#watcher,
       reconfigure: this.#world.reconfigure,
       work,
@@ -345,7 +352,7 @@ function untilAborted(signal: AbortSignal, task: Promise<void>): Promise<void> {
 function untilCancelled(
   { signal }: LongWork,
   output: ConsoleOutput,
-): Pick<ConsoleOutput, 'print' | 'printStderr' | 'fail'> {
+): Pick<Required<ConsoleOutput>, 'print' | 'printStderr' | 'fail' | 'explain'> {
   const limited =
     (print: (line: string) => void) =>
     (line: string): void => {
@@ -354,6 +361,7 @@ function untilCancelled(
   return {
     print: limited((line) => output.print(line)),
     printStderr: limited((line) => output.printStderr(line)),
+    explain: limited((line) => output.explain?.(line)),
     fail: limited((line) => output.fail(line)),
   };
 }

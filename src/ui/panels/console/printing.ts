@@ -145,3 +145,11 @@ export function codeText(error: KeeperError): string {
   if (name === undefined) return error.message;
   return `KeeperErrorCode = ${name}${error.path === null ? '' : ` for ${error.path}`}`;
 }
+
+/** zkCli drops extra arguments silently, which cuts a value off at its first space. */
+export function explainIgnored(words: readonly string[], command: string): string {
+  const ignored = `Ignored “${words.join(' ')}”, as zkCli does.`;
+  return command === 'set' || command === 'create'
+    ? `${ignored} Put quotes around a value with spaces: '{"a": true}'`
+    : ignored;
+}

@@ -335,6 +335,25 @@ it('a write over a hard quota fails with zkCli’s words', () => {
   expect(errorText(error)).toBe('Quota has exceeded : /q');
 });
 
+it.each([
+  ['set /a {"a": true}', ['true}']],
+  [`set /a '{"a": true}'`, []],
+  ['create /b x world:anyone:r', []],
+  ['create /b x world:anyone:r y z', ['y z']],
+  ['delete /a 7', ['7']],
+  ['get /a true', []],
+  ['getEphemerals /a', []],
+  ['addauth digest a:b', []],
+  ['deleteall /a /b', ['/b']],
+  ['printwatches on off', ['off']],
+])('says which arguments of %s it ignores', async (line, ignored) => {
+  const { run } = await consoleOf();
+  await run('create /a');
+  expect((await run(line)).flatMap((each) => /^\? Ignored “(.*)”/.exec(each)?.[1] ?? [])).toEqual(
+    ignored,
+  );
+});
+
 it('explains a version conflict in a second line', async () => {
   const { run } = await consoleOf();
   await run('create /a');
