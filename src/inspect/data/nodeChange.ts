@@ -14,6 +14,8 @@ import { isSameData } from './nodeVersions.ts';
 export type ChangeKind = 'created' | 'deleted' | 'replaced' | 'changed' | 'children';
 
 const SHOWN_CHARACTERS = 40;
+/** How much of the text before a difference is shown. */
+const CONTEXT_CHARACTERS = 16;
 /** The decoder's replacement character, which indicates invalid UTF-8. */
 const REPLACEMENT_CHARACTER = '\ufffd';
 
@@ -63,10 +65,44 @@ export function changeText(
 /** Formats data as quoted text, as `no data` if it is empty, or as a byte count if it is binary. */
 function dataText(data: Uint8Array | null): string {
   if (data === null || data.length === 0) return 'no data';
+  const line = toLine(data);
+  return line === null ? formatCount(data.length, 'byte') : quote(line, 0);
+}
+
+/** Null for binary data. */
+function toLine(data: Uint8Array): string | null {
   const text = decodeUtf8(data);
-  if (text.includes(REPLACEMENT_CHARACTER)) return formatCount(data.length, 'byte');
-  const line = text.replace(/\s+/g, ' ');
-  return line.length > SHOWN_CHARACTERS ? `“${line.slice(0, SHOWN_CHARACTERS)}…”` : `“${line}”`;
+  return text.includes(REPLACEMENT_CHARACTER) ? null : text.replace(/\s+/g, ' ');
+}
+
+function quote(line: string, from: number): string {
+  const to = from + SHOWN_CHARACTERS;
+  // Either cut can split a surrogate pair.
+  const part = line.slice(from, to).replace(/\p{Surrogate}/gu, '');
+  return `“${from > 0 ? '…' : ''}${part}${to < line.length ? '…' : ''}”`;
+}
+
+function findDifference<Item>(one: ArrayLike<Item>, other: ArrayLike<Item>): number {
+  let index = 0;
+  while (index < one.length && one[index] === other[index]) index++;
+  return index;
+}
+
+/** Shortens both values around their first difference, so that they never read the same. */
+function differenceText(path: string, before: Uint8Array | null, after: Uint8Array | null): string {
+  const change = (from: string, to: string): string => `changed ${path} from ${from} to ${to}`;
+  if (before === null && after?.length === 0) return change('null', 'empty data');
+  if (after === null && before?.length === 0) return change('empty data', 'null');
+  if (before === null || after === null) return change(dataText(before), dataText(after));
+  const [old, next] = [toLine(before), toLine(after)];
+  if (old === null && next === null && before.length === after.length) {
+    return `changed the ${dataText(after)} of ${path}, starting at offset ${findDifference(before, after)}`;
+  }
+  if (!old || !next) return change(dataText(before), dataText(after));
+  if (old === next) return `changed only the whitespace in ${path}`;
+  const lastStart = Math.max(old.length, next.length) - SHOWN_CHARACTERS;
+  const from = Math.max(0, Math.min(findDifference(old, next) - CONTEXT_CHARACTERS, lastStart));
+  return change(quote(old, from), quote(next, from));
 }
 
 const withData = (after: NodeState | null): string => `with ${dataText(after?.data ?? null)}`;
@@ -92,7 +128,7 @@ function ownChangeText(path: string, before: NodeState | null, after: NodeState 
     parts.push(
       isSameData(before.data, after.data)
         ? `set ${path} to ${dataText(after.data)}, which it already held (${version})`
-        : `changed ${path} from ${dataText(before.data)} to ${dataText(after.data)} (${version})`,
+        : `${differenceText(path, before.data, after.data)} (${version})`,
     );
   }
   if (before.stat.aversion !== after.stat.aversion) {

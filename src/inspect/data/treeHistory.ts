@@ -25,6 +25,7 @@ import {
   type ContiguousHistory,
 } from './contiguousHistory.ts';
 import { type TxnLogFinding, LogScanner } from './logInspection.ts';
+import { NearbyTxns } from './nearbyTxns.ts';
 import { type ChangeKind, changeKind } from './nodeChange.ts';
 import { type NodeReport, nodeReport } from './nodeReport.ts';
 import { buildNodeHistory, type NodeHistory } from './nodeHistory.ts';
@@ -95,6 +96,8 @@ export interface TreeViewRequest {
   /** Paths of collapsed znodes. The result lists only those that have no children. */
   readonly closed?: readonly string[];
   readonly selected: string;
+  /** Leaves the session transactions that changed no znode out of `around`. */
+  readonly foldsSessions?: boolean;
 }
 
 interface GrownLog {
@@ -113,8 +116,6 @@ export type HistoryProgress = (doneCount: number, totalCount: number) => void;
 
 /** Limits the number of rows highlighted on a page. */
 const MAX_MARKS = 500;
-/** The transactions listed around the selected one: enough to fill a tall window. */
-const AROUND_TXN_COUNT = 40;
 const PROGRESS_EVERY = 500;
 
 export class TreeHistory {
@@ -124,6 +125,7 @@ export class TreeHistory {
   readonly #txns: TxnIndex;
   readonly #versions: TreeVersions;
   readonly #children: ShownChildren;
+  readonly #nearby: NearbyTxns;
   #newest: ContiguousHistory['newest'];
   #compared: readonly ChangeRow[] = [];
 
@@ -136,6 +138,7 @@ export class TreeHistory {
     this.#txns = stretch.txns;
     this.#versions = new TreeVersions(stretch.tree, (moment) => this.#txns.payloadAt(moment - 1));
     this.#children = new ShownChildren(this.#versions);
+    this.#nearby = new NearbyTxns(this.#txns, this.#versions);
     this.#catchUp(progress);
   }
 
@@ -180,30 +183,24 @@ export class TreeHistory {
     return this.#floor.kind === 'snapshot' ? this.#floor.zxid : '0x0';
   }
 
-  /** Summarizes up to `count` transactions, starting with the one after moment `from`. */
-  txnSummaries(from: number, count: number): readonly TxnSummary[] {
-    const tales: TxnSummary[] = [];
-    const end = Math.min(from + count, this.#txns.length);
-    for (let index = Math.max(0, from); index < end; index++) {
-      const tale = this.#summarize(index + 1);
-      if (tale !== null) tales.push(tale);
-    }
-    return tales;
+  /** The moment at which a log file opens. */
+  findNewestWrite(file: string): number | null {
+    return this.#nearby.findNewestWrite(file);
   }
 
-  page({ moment, since, known, unknown, closed = [], selected }: TreeViewRequest): TreeHistoryView {
+  page(request: TreeViewRequest): TreeHistoryView {
+    const { moment, since, known, unknown, closed = [], selected, foldsSessions = false } = request;
     const changed =
       moment === 0 ? [] : this.#rows(this.#versions.changedAfter(moment - 1), moment - 1, moment);
     const now = this.#versions.nodeAt(moment, selected);
     const before = now === null && moment > 0 ? this.#versions.nodeAt(moment - 1, selected) : null;
     const shown = now ?? before;
-    const first = Math.min(moment - AROUND_TXN_COUNT / 2, this.#txns.length - AROUND_TXN_COUNT);
     return {
       moment,
       zxid: this.zxidAt(moment),
       nodeCount: this.#versions.nodeCountAt(moment),
       txn: this.#summarize(moment),
-      around: this.txnSummaries(Math.max(0, first), AROUND_TXN_COUNT),
+      around: this.#nearby.around(moment, foldsSessions).flatMap((at) => this.#summarize(at) ?? []),
       marks: changed.slice(0, MAX_MARKS),
       markCount: changed.length,
       children: [

@@ -79,6 +79,8 @@ test.describe('in a room of three', () => {
     await expect(files.filter({ hasText: 'currentEpoch' })).toContainText(/[1-9]/);
     await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
     const snapshots = files.and(page.locator('[data-kind="snapshot"]'));
+    const logs = files.and(page.locator('[data-kind="log"]'));
+    const logCount = await logs.count();
     const before = await snapshots.count();
     expect(before).toBeGreaterThan(0);
 
@@ -87,13 +89,16 @@ test.describe('in a room of three', () => {
     await expect(snapshots).toHaveCount(before + 1);
 
     await write(page, '/later', 'x');
-    const log = files.and(page.locator('[data-kind="log"]')).last();
-    const first = (await log.getAttribute('data-name'))?.replace('log.', '0x') ?? 'none';
-    await log.click();
-    const shown = page
-      .getByTestId('history-view')
-      .locator('[aria-current=step]', { hasText: first });
-    await expect(shown).toBeInViewport();
+    await write(page, '/latest', 'y');
+    await expect(logs).toHaveCount(logCount + 1);
+    const name = await logs.first().getAttribute('data-name');
+    await logs.first().click();
+    const nearby = page.getByRole('list', { name: 'Nearby transactions' });
+    await expect(nearby.locator('[aria-current=step]', { hasText: '/latest' })).toBeInViewport();
+    await expect(page.getByTestId('txn-location')).toContainText(`${name}, byte`);
+    await expect(nearby).not.toContainText('A session was opened');
+    await page.getByRole('dialog').getByRole('button', { name: 'Unfold sessions' }).click();
+    await expect(nearby).toContainText('A session was opened');
     await expect(page.getByTestId('history-follow')).toHaveAttribute('aria-pressed', 'false');
     await page.keyboard.press('Escape');
   });

@@ -64,7 +64,7 @@
 
   onMount(() => {
     if (path !== null) log.tree.pin(path);
-    void log.open(opensAt?.zxid);
+    void log.open(opensAt);
     return () => log.close();
   });
 </script>
@@ -73,7 +73,7 @@
   <button class="small" onclick={() => server.directory.start()}>Start the server</button>
 {/snippet}
 
-{#snippet retry()}<button onclick={() => void log.open(opensAt?.zxid)}>Try again</button>{/snippet}
+{#snippet retry()}<button onclick={() => void log.open(opensAt)}>Try again</button>{/snippet}
 
 {#snippet dataTab()}
   {#if history !== null && report !== null}
@@ -95,7 +95,7 @@
           <button
             class="pick small"
             aria-current={moment === page?.moment ? 'step' : undefined}
-            tabindex={moment === Math.max(1, page?.moment ?? 1) ? null : -1}
+            tabindex={moment === (page?.txn ?? page?.around[0])?.moment ? null : -1}
             onclick={() => void log.seek(moment)}
             {onkeydown}
           >
@@ -107,13 +107,12 @@
       {/each}
     </ol>
     {#if page?.txn}
-      {const { type, session, cxid, file, offset, sid } = $derived(page.txn)}
+      {const { type, session, cxid, sid } = $derived(page.txn)}
       <FactList
         facts={[
           ['type', type],
           ['session', session],
           ['cxid', String(cxid)],
-          ['location', `${file}, byte ${offset}`],
         ]}
       />
       {#if sid !== null}
@@ -183,6 +182,11 @@
     </HistoryBar>
     {#if page !== null}
       <TxnHeadline {page}>
+        {#if page.txn !== null}
+          <span class="tag accent" data-testid="txn-location">
+            <span class="mono" translate="no">{page.txn.file}</span>, byte {page.txn.offset}
+          </span>
+        {/if}
         {#if committedCount !== null && page.moment > committedCount}
           <span class="tag" data-testid="txn-uncommitted">on disk, not committed yet</span>
         {/if}
@@ -197,7 +201,15 @@
           { id: 'past-log', label: 'Log', content: logTab },
           { id: 'compare', label: 'Compare', content: compareTab, isLazy: true },
         ]}
-      />
+      >
+        {#snippet action()}
+          {#if activeTab === 'past-log'}
+            <button class="link small fold" onclick={() => void log.tree.toggleSessions()}>
+              {log.tree.foldsSessions ? 'Unfold sessions' : 'Fold sessions'}
+            </button>
+          {/if}
+        {/snippet}
+      </TabStrip>
     </div>
   {/if}
 </div>
@@ -213,6 +225,10 @@
 
   .panel {
     flex: 1;
+  }
+
+  .fold {
+    margin-right: var(--space-2);
   }
 
   .log {

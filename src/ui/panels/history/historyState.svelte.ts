@@ -18,6 +18,8 @@ const STEP_PERCENT = 50;
 /** Where the history opens, if not at its live end. */
 export interface HistoryStart {
   readonly zxid: string;
+  /** If the history has this log file, it opens at the file's newest write instead of `zxid`. */
+  readonly file: string;
   /** Shows the transactions instead of the tree. */
   readonly showsLog: boolean;
 }
@@ -43,8 +45,8 @@ export class HistoryState {
     this.#makeWorker = makeWorker;
   }
 
-  /** Reads the whole log and then follows it, or shows `zxid`. Closes the history that was open before. */
-  async open(zxid?: string): Promise<void> {
+  /** Reads the whole log and then follows it, or shows `start`. Closes the history that was open before. */
+  async open(start?: HistoryStart): Promise<void> {
     this.close();
     const worker = new OwnWorker<HistoryWorker>(this.#makeWorker);
     this.#worker = worker;
@@ -58,8 +60,8 @@ export class HistoryState {
         return worker.answer(worker.remote.open(databaseName, proxy(report)), signal);
       });
       await this.#useHistory(worker, report);
-      if (zxid === undefined) this.isLive = true;
-      else await this.seekZxid(zxid);
+      if (start === undefined) this.isLive = true;
+      else await this.#seekStart(start);
       await this.#followCommits();
       this.#cleanups = [
         pollDirectory(() => this.#refresh(worker), true),
@@ -96,6 +98,11 @@ export class HistoryState {
   async setLive(isLive: boolean): Promise<void> {
     this.isLive = isLive;
     if (isLive) await this.tree.show(this.#livePosition);
+  }
+
+  async #seekStart({ file, zxid }: HistoryStart): Promise<void> {
+    const write = (await this.history?.findNewestWrite(file)) ?? null;
+    await (write === null ? this.seekZxid(zxid) : this.seek(write));
   }
 
   get #livePosition(): number {

@@ -40,6 +40,8 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   selectedPath = $state('/');
   /** Whether each step selects the first znode that its transaction changed. */
   followsChanges = $state(true);
+  /** Whether the list of nearby transactions leaves out sessions. */
+  foldsSessions = $state(true);
   readonly changed = NOTHING_CHANGED;
   readonly #children = new SvelteMap<string, readonly string[]>();
   readonly #expanded = new SvelteSet<string>(['/']);
@@ -113,6 +115,11 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
     await this.#refresh();
   }
 
+  async toggleSessions(): Promise<void> {
+    this.foldsSessions = !this.foldsSessions;
+    await this.#refresh();
+  }
+
   /** Expands all ancestors of a znode and selects it. */
   async reveal(path: string): Promise<void> {
     this.#expandAncestors(path);
@@ -157,6 +164,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
       unknown: open.filter((path) => !this.#children.has(path)),
       closed: this.#visibleCollapsed.filter((path) => !this.#expanded.has(path)),
       selected: this.selectedPath,
+      foldsSessions: this.foldsSessions,
     });
     if (generation !== this.#generation) return;
     const isStep = this.page?.moment !== page.moment;

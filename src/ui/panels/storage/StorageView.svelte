@@ -118,7 +118,7 @@
                   class="link mono"
                   translate="no"
                   title="Open in History"
-                  onclick={() => onhistory({ zxid, showsLog: kind !== 'snapshot' })}
+                  onclick={() => onhistory({ zxid, file: name, showsLog: kind !== 'snapshot' })}
                 >
                   {name}
                 </button>{/if}

@@ -104,7 +104,7 @@ describe('each moment of the history', () => {
   });
 
   test('has a description that identifies the session', () => {
-    const tales = history.txnSummaries(0, 10);
+    const tales = pageAt(history, 0).around;
     expect(tales.map(({ sentence }) => sentence)).toEqual([
       'A client that first connected to server 2 created /color with “blue”.',
       'A client that first connected to server 2 created /worker with “anna”, ephemeral: it is deleted when the session ends.',
@@ -213,10 +213,18 @@ test('the history finds the right version of a node with many versions', () => {
 
 describe('the description of a transaction', () => {
   const said = (...txns: Txn[]): string =>
-    historyOf(written(...epochTxns(1, ...txns)))
-      .txnSummaries(txns.length - 1, 1)
-      .map(({ sentence }) => sentence)
-      .join();
+    pageAt(historyOf(written(...epochTxns(1, ...txns))), txns.length).txn?.sentence ?? '';
+
+  const [head, tail] = ['a'.repeat(60), 'z'.repeat(60)];
+  test.each([
+    [`${head}1${tail}`, `${head}2${tail}`, /from “…a{16}1z{23}…” to “…a{16}2z{23}…”/],
+    [head, `${head}!`, /from “…a{39}” to “…a{39}!”/],
+    [`${'😀'.repeat(30)}1`, `${'😀'.repeat(30)}2`, /from “…😀+1” to “…😀+2”/u],
+    ['a b', 'a\n b', /changed only the whitespace in \/a/],
+    ['\ufffd1', '\ufffd2', /changed the 4 bytes of \/a, starting at offset 3/],
+  ])('shows where two values differ (%#)', (before, after, expected) => {
+    expect(said(create('/a', before), setData('/a', after, 1))).toMatch(expected);
+  });
 
   test('covers opening and closing a session, including the deleted ephemeral znodes', () => {
     expect(said({ type: OpCode.createSession, timeOut: 30_000 })).toBe(
@@ -268,7 +276,7 @@ describe('the description of a transaction', () => {
       at(z(1, 1), create('/c')),
       at(z(1, 2), { type: OpCode.deleteContainer, path: '/c' }, 0n),
     ];
-    const [, tale] = historyOf(written(...txns)).txnSummaries(0, 2);
+    const tale = pageAt(historyOf(written(...txns)), 2).txn;
     expect(tale?.sentence).toContain('The leader removed /c');
     expect(tale?.sid).toBeNull();
   });
@@ -411,7 +419,7 @@ describe('the history of a directory starts', () => {
   test('with an incomplete tree, and says so, if the first transactions are missing', () => {
     const [, ...later] = colours;
     const world = written(...colours);
-    const [first] = historyOf(world).txnSummaries(1, 1);
+    const first = pageAt(historyOf(world), 2).txn;
     const whole = world.disk.durable('log.100000001') ?? new Uint8Array();
     const rest = new Uint8Array([...whole.slice(0, 16), ...whole.slice(first?.offset)]);
     const { floor, txnCount } = new TreeHistory(setOf([['log.100000002', rest]])).report();
@@ -481,4 +489,40 @@ test('the history covers every directory that Apache ZooKeeper wrote, and ends w
       expect.arrayContaining(children.filter((name) => name !== 'zookeeper')),
     );
   }
+});
+
+describe('among many sessions', () => {
+  const open: Txn = { type: OpCode.createSession, timeOut: 4_000 };
+  const close = (...paths2Delete: string[]): Txn => ({ type: OpCode.closeSession, paths2Delete });
+  const visits = Array.from({ length: 50 }, () => [open, close()]).flat();
+  const history = historyOf(
+    written(
+      ...epochTxns(
+        1,
+        open,
+        create('/lock', '', true),
+        close('/lock'),
+        ...visits,
+        create('/a'),
+        ...visits,
+      ),
+    ),
+  );
+  const listed = (moment: number, foldsSessions: boolean): readonly number[] =>
+    history
+      .page({ moment, since: 0, known: [], unknown: [], selected: '/', foldsSessions })
+      .around.map((txn) => txn.moment);
+
+  test('a log file opens at its newest write, or else at its end', () => {
+    expect(history.findNewestWrite('log.100000001')).toBe(104);
+    expect(history.findNewestWrite('snapshot.0')).toBeNull();
+    expect(historyOf(written(...epochTxns(1, ...visits))).findNewestWrite('log.100000001')).toBe(
+      100,
+    );
+  });
+
+  test('folding keeps the writes, the end of an ephemeral znode and the shown transaction', () => {
+    expect(listed(150, true)).toEqual([2, 3, 104, 150]);
+    expect(listed(204, false)).toEqual(Array.from({ length: 40 }, (_, at) => 165 + at));
+  });
 });
