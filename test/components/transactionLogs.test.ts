@@ -61,6 +61,23 @@ test('the logs show who lags and what is uncommitted, now and in the past, at a 
   await expect.poll(() => statesOf(1)).toEqual(['committed']);
 });
 
+test('each row ends with its last zxid, which is marked if it is only the last known one', async () => {
+  const { fake, host } = await showLogs('23.4375rem');
+  const readEnds = () =>
+    select('[data-testid=last-zxid]').map(({ textContent, title }) => `${textContent} ${title}`);
+  await fake.addEvents([seatAt(1, 1, 9, { zxid: nth(8) }), seatAt(1, 2, 8), seatAt(1, 3, 7)]);
+  await fake.addEvents([seatAt(2, 3, 7, { presence: 'closed', state: null, serving: false })]);
+  await expect
+    .poll(readEnds)
+    .toEqual([
+      expect.stringMatching(/^0x100000009 Last zxid/),
+      expect.stringMatching(/^0x100000008 Last zxid/),
+      expect.stringMatching(/^0x100000007.* Last known zxid/),
+    ]);
+  for (const end of select('[data-testid=last-zxid]'))
+    expect(end.getBoundingClientRect().right).toBeLessThan(host.getBoundingClientRect().right);
+});
+
 test('the live view explains a dashed cell that stays, until its write is committed', async () => {
   const { fake, host } = await showLogs();
   await fake.addEvents([seatAt(1, 1, 2, { zxid: nth(1) }), seatAt(1, 2, 1), seatAt(1, 3, 1)]);

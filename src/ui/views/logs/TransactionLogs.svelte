@@ -15,8 +15,9 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { type EpochGroup, groupByEpoch } from './epochGroups.ts';
+  import LastZxid, { DIGIT_REM } from './LastZxid.svelte';
   import LogCell from './LogCell.svelte';
-  import { chooseRows, findRowCell, type LogRow } from './logRows.ts';
+  import { chooseRows, describeRowEnd, findRowCell, type LogRow } from './logRows.ts';
   import LogLegend from './LogLegend.svelte';
 
   interface Props {
@@ -58,6 +59,9 @@
 
   const rows = $derived(excerpt?.rows ?? chooseRows(cluster.servers, cluster.txnLogs.logs));
   const logs = $derived(rows.flatMap(({ log }) => log ?? []));
+  /** A replay shows the votes themselves. */
+  const ends = $derived(excerpt === undefined ? rows.map(describeRowEnd) : []);
+  const endRem = $derived(DIGIT_REM * Math.max(0, ...ends.map((end) => end?.text.length ?? 0)));
   const highlighted = $derived(excerpt?.zxids ?? cluster.highlight.zxids ?? []);
 
   /** The change in flight. It and the proposals after it need both quorums. */
@@ -124,7 +128,7 @@
     );
 
   const allColumns = $derived.by(() => {
-    const availableWidth = width / pageSize.rem - NAME_REM;
+    const availableWidth = width / pageSize.rem - NAME_REM - endRem;
     const pinned = change === null ? highlighted : [...highlighted, change];
     const isSession = (zxid: Zxid): boolean => cluster.timeline.labels.isSession(zxid);
     const options = { availableWidth, widthOf, kindOf, isSession, pinned, showsSessions };
@@ -293,7 +297,8 @@
             {#if isJoint(last)}<span class="visually-hidden">needs both quorums</span>{/if}
           </th>
         {/each}
-        <td></td>
+        {#if columns.length > 0 && endRem > 0}<th scope="col" class="last">last zxid</th>{:else}<td
+          ></td>{/if}
       </tr>
     </thead>
     <tbody>
@@ -324,7 +329,9 @@
             </td>
           {/each}
           <td>
-            {#if columns.length === 0}<div class="slot"></div>{/if}
+            {#if columns.length === 0}<div class="slot"></div>{:else if ends[rowIndex]}<LastZxid
+                end={ends[rowIndex]}
+              />{/if}
           </td>
         </tr>
       {/each}
@@ -394,7 +401,12 @@
     text-align: center;
   }
 
-  tr > td:last-child {
+  .last {
+    font-size: 0.6875rem;
+    font-weight: 400;
+  }
+
+  tr > :last-child {
     padding: 0;
   }
 

@@ -1,5 +1,6 @@
 /** Chooses the rows of the transaction log view: one for each server, or one for many observers. Pure. */
 
+import { zxidText } from '../../../events/text/zxidText.ts';
 import { findCell, type LogCell, type LogColumn } from '../../../events/txns/logGrid.ts';
 import { lastZxid } from '../../../events/txns/logRuns.ts';
 import type { ServerView } from '../../../events/state/serverViews.ts';
@@ -29,6 +30,25 @@ export function findRowCell(
 ): LogCell | null {
   if (log !== null) return findCell(log, column, logs);
   return isUnknown === true ? { state: 'unknown', count: 0, writtenMs: Infinity } : null;
+}
+
+export interface RowEnd {
+  readonly text: string;
+  readonly title: string;
+  readonly isCurrent: boolean;
+}
+
+/** The server's last zxid, which may be that of a folded session. Null for a seat that has no disk. */
+export function describeRowEnd({ log, isUnknown, isStale }: LogRow): RowEnd | null {
+  if (log === null && isUnknown !== true) return null;
+  if (log === null || (log.end === 0n && !log.isComplete))
+    return { text: '?', title: 'The last zxid is not known', isCurrent: false };
+  const text = zxidText(log.end);
+  if (log.mayBeLonger === true)
+    return { text: `${text}?`, title: 'Last known zxid. The log may be longer', isCurrent: false };
+  return isStale
+    ? { text, title: 'Last known zxid', isCurrent: false }
+    : { text, title: 'Last zxid, which votes compare after the epoch', isCurrent: true };
 }
 
 export function chooseRows(
