@@ -113,6 +113,22 @@ test('a user previews which znodes a new ACL affects, then sets it on a whole su
   expect((await writer.getACL('/app/part')).acl?.[0]?.perms).toBe(0b11101);
 });
 
+test('an ACL that another client has set meanwhile is shown before it is replaced', async () => {
+  const { writer } = await showTree();
+  const readPerms = async () => (await writer.getACL('/app')).acl?.[0]?.perms;
+  await select('app');
+  await click('access');
+  await page.getByRole('checkbox', { name: 'Write' }).click();
+  await click('acl-preview');
+  await writer.setACL('/app', [{ perms: 0b10001, id: { scheme: 'world', id: 'anyone' } }]);
+  await click('acl-apply');
+  await expect.element(dialog).toHaveTextContent('was set to world:anyone:ra in the meantime');
+  expect(await readPerms()).toBe(0b10001);
+  await click('acl-preview');
+  await click('acl-apply');
+  await expect.poll(readPerms).toBe(0b11101);
+});
+
 test('a user limits a znode to one login, and then signs in with it', async () => {
   await showTree();
   await select('app');

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import DataEditor from '../../src/ui/panels/data/editor/DataEditor.svelte';
-import type { SelectedZnode } from '../../src/ui/panels/data/state/treeState.svelte.ts';
+import type { SelectedZnode } from '../../src/ui/panels/data/state/selection.svelte.ts';
 import { zxid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
 

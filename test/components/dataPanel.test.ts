@@ -285,28 +285,6 @@ test('deleting a znode selects its parent', async () => {
   await expect.element(deleted).not.toBeInTheDocument();
 });
 
-test('the heading names the znode whose data is on the page, even while another one loads', async () => {
-  const { client } = await showTree();
-  await znode('app').click();
-  await expect.element(field).toHaveValue('data');
-  const read = client.getData.bind(client);
-  let answer = (): void => undefined;
-  const answered = new Promise<void>((resolve) => {
-    answer = resolve;
-  });
-  client.getData = async (wanted, watch) => {
-    await answered;
-    return read(wanted, watch);
-  };
-  const root = page.getByTestId('znode').first();
-  await root.click();
-  await expect.element(root).toHaveAttribute('aria-selected', 'true');
-  await expect.element(path).toHaveTextContent(/^\/app$/);
-  answer();
-  await expect.element(path).toHaveTextContent(/^\/$/);
-  await expect.element(field).toHaveValue('');
-});
-
 test('a znode known to have no children cannot be expanded', async () => {
   const { writer } = await showTree();
   await znode('app').dblClick();

@@ -5,8 +5,8 @@ import { page, userEvent } from 'vitest/browser';
 import { drawn } from './harness/shown.svelte.ts';
 import { field, path, showTree, znode } from './harness/shownTree.ts';
 
-/** The size of the tab in a window of 1920 × 1080. */
-async function showTab(width = '40rem') {
+/** The size of the tab in a window of 1680 × 1050. */
+async function showTab(width = '36rem') {
   const shown = await showTree();
   const host = page.getByTestId('tree-view').element().parentElement;
   Object.assign(host?.style ?? {}, { height: '54rem', width });
@@ -46,7 +46,7 @@ test('the divider stays where the user has put it', async () => {
   expect(divider.getBoundingClientRect().top).toBe(top);
 });
 
-test.each(['40rem', '22rem'])(
+test.each(['36rem', '22rem'])(
   'at %s, hex has a column of text that follows edits',
   async (width) => {
     const { writer } = await showTab(width);

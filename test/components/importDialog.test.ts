@@ -98,3 +98,16 @@ test('an import that merges keeps the znodes that are not in the file, and needs
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect((await client.getChildren('/app')).children.toSorted()).toEqual(['added', 'extra']);
 });
+
+test('an import that replaces deletes no znode that was added after its preview', async () => {
+  const client = await showImport();
+  await choose('zkui.txt', '/other=a=b');
+  await page.getByTestId('import-replace').click();
+  await page.getByTestId('import-preview').click();
+  await expect.element(plan).toHaveTextContent('delete /app');
+  await client.create('/app/new');
+  await apply.click();
+  await expect.element(problem).toHaveTextContent('it has children');
+  await expect.element(plan).not.toBeInTheDocument();
+  expect(await client.exists('/app/new')).not.toBeNull();
+});

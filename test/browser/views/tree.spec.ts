@@ -48,6 +48,27 @@ test.describe('in a room of three', () => {
     expect(await read(second, '/color')).toBeNull();
   });
 
+  test('one button makes room for fifteen lines of JSON on a small laptop, and moves the divider back', async () => {
+    const { page } = room();
+    const size = page.viewportSize();
+    await page.setViewportSize({ width: 1366, height: 650 });
+    await createNode(page, '/list', JSON.stringify([...Array(13).keys()]));
+    const divider = page.getByRole('separator', { name: 'Resize the panels' });
+    await divider.press('ArrowLeft');
+    await page.getByRole('button', { name: 'Widen the panel' }).click();
+    await expect
+      .poll(() =>
+        page.getByTestId('data').evaluate((field) => field.scrollHeight - field.clientHeight),
+      )
+      .toBe(0);
+    await expect(page.getByTestId('save')).toBeInViewport({ ratio: 1 });
+    await expect(page.getByTestId('log-row').last()).toBeInViewport({ ratio: 1 });
+    await page.getByRole('button', { name: 'Narrow the panel' }).click();
+    await expect(divider).toHaveAttribute('aria-valuenow', '55');
+    await divider.press('ArrowRight');
+    if (size !== null) await page.setViewportSize(size);
+  });
+
   test('a watch set by a user fires once, and the page shows it', async () => {
     const { page: first, other: second } = room();
     await createNode(first, '/light', 'off');

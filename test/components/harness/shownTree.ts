@@ -52,7 +52,7 @@ export async function showTree(isServing = true) {
     hasStoredData: false,
     onhistory,
   });
-  host.style.cssText = 'display: flex; flex-direction: column; height: 36rem';
+  host.style.cssText = 'display: flex; flex-direction: column; height: 36rem; width: 36rem';
   if (isServing) await expect.element(znode('app')).toBeVisible();
   const renewSession = (next = server.client()): void => {
     pageClient = next;

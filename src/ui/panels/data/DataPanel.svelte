@@ -17,7 +17,6 @@
   import ListDetail from '../../base/design/ListDetail.svelte';
   import Menu from '../../base/design/Menu.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
-  import Notice from '../../base/design/Notice.svelte';
   import { WorkState } from '../../base/scheduling/work.svelte.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
@@ -31,10 +30,9 @@
   import ImportDialog from './dialogs/ImportDialog.svelte';
   import { NO_MARKS, type RoomMarks } from './marks/roomMarks.ts';
   import SearchResults from './search/SearchResults.svelte';
-  import StaleNotice from './notices/StaleNotice.svelte';
   import TreeNotices from './notices/TreeNotices.svelte';
+  import { SLOW_READ_MS } from './state/selection.svelte.ts';
   import { TreeState } from './state/treeState.svelte.ts';
-  import WatchList from './notices/WatchList.svelte';
   import ZnodePanel from './editor/ZnodePanel.svelte';
   import { ZnodeSearch } from './search/znodeSearch.svelte.ts';
 
@@ -108,6 +106,12 @@
     untrack(() => search.retry());
   });
 
+  const limit = $derived.by(() => {
+    if (isServerReadOnly) return 'readOnly';
+    if (hasServed && (!isServing || isCutOff(client.sessionId))) return 'stale';
+    return mayEdit ? null : 'viewer';
+  });
+
   /** The editor's height in rem, in a tall panel. The root is selected at first, and rarely has data. */
   const EDITOR_REM = { emptyRoot: 8.25, short: 12.5, long: 28 } as const;
   const MIN_TREE_PERCENT = 40;
@@ -170,7 +174,7 @@
 
   /** In a small window, the panel is below the diagram, and only its top may be in view. */
   async function showEditor(selection: Promise<void>): Promise<void> {
-    await selection;
+    await Promise.race([selection, new Promise((resolve) => setTimeout(resolve, SLOW_READ_MS))]);
     await tick();
     if (createForm) createForm.focus();
     else znodePanel?.scrollToEditor();
@@ -281,17 +285,6 @@
     </button>
     <Menu label="More actions" {items} testid="data-menu" />
   </div>
-  {#if isServerReadOnly}
-    <div class="notice-row">
-      <Notice data-testid="read-only">
-        <strong>Read-only.</strong> Without a leader, this data may be stale.
-      </Notice>
-    </div>
-  {:else if hasServed && (!isServing || isCutOff(client.sessionId))}
-    <StaleNotice {isServing} />
-  {:else if !mayEdit}
-    <p class="notice-row muted small">Viewers cannot edit in this room.</p>
-  {/if}
   <SearchResults {search} onchoose={(path) => void showEditor(tree.reveal(path))} />
   <TreeList
     bind:this={treeList}
@@ -306,15 +299,15 @@
     {sessions}
     {work}
     {isServing}
+    {limit}
     hasDialog={dialog !== null}
     {inForm}
     {onundo}
     ongoto={goTo}
   />
-  <WatchList watches={tree.watches} onchoose={goTo} />
 {/snippet}
 
-{#snippet selected()}
+{#snippet selected(isBeside: boolean)}
   {#if form !== null}
     {#key form}
       <CreateForm
@@ -330,6 +323,7 @@
   <ZnodePanel
     bind:this={znodePanel}
     hidden={form !== null}
+    {isBeside}
     replicas={marks.replicas}
     {tree}
     {members}
@@ -358,12 +352,8 @@
 {/if}
 
 <style>
-  .notice-row {
-    padding: 0 var(--space-3) var(--space-2);
-  }
-
   .data {
-    --min-tree-height: 3.75rem;
+    --min-tree-height: 1.875rem;
 
     position: relative;
     display: flex;

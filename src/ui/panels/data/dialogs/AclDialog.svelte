@@ -4,8 +4,9 @@
   import X from '@lucide/svelte/icons/x';
   import { onMount, untrack } from 'svelte';
   import { generateDigest } from '../../../../core/tree/passwordDigest.ts';
-  import { type ACL, Perms } from '../../../../core/wire/dataRecords.ts';
+  import { type ACL, Perms, type Stat } from '../../../../core/wire/dataRecords.ts';
   import { pathText } from '../../../../events/text/pathText.ts';
+  import { aclText } from '../../../../inspect/data/aclText.ts';
   import Dialog from '../../../base/design/Dialog.svelte';
   import ErrorText from '../../../base/design/ErrorText.svelte';
   import IconButton from '../../../base/design/IconButton.svelte';
@@ -34,6 +35,8 @@
   /** The plan is the list of paths that would get the ACL. */
   const dryRun = new DryRun<readonly string[]>();
   let entries: { scheme: string; id: string; perms: number }[] = $state([]);
+  /** The stat of the ACL that the user has seen. Null if this tab may not read it. */
+  let shown: Stat | null = null;
   let isRecursive = $state(false);
   let credential = $state('');
   let signedInUser: string | null = $state(null);
@@ -49,6 +52,7 @@
   const load = (): Promise<void> =>
     dryRun.prepare(async () => {
       const reply = await tree.client.getACL(path);
+      shown = reply.stat;
       entries = (reply.acl ?? []).map(({ perms, id }) => ({ ...id, perms }));
     });
 
@@ -68,13 +72,25 @@
       isRecursive ? listSubtree(tree.client, path, work) : [path],
     );
 
+  /** @throws Error that shows the ACL, if it is not the one that the user has seen */
+  async function confirmVersion(): Promise<number> {
+    const seen = shown;
+    const current = await tree.client.getACL(path);
+    shown = current.stat;
+    if (seen?.czxid === shown.czxid && seen.aversion === shown.aversion) return shown.aversion;
+    const text = (current.acl ?? []).map(aclText).join(' ');
+    throw new Error(`The ACL was set to ${text} in the meantime. Preview again to replace it.`);
+  }
+
   async function apply(): Promise<void> {
     const isDone = await dryRun.apply(
       'Setting ACLs',
       (paths) => paths.length,
-      (paths, work) => {
+      async (paths, work) => {
+        const version = await confirmVersion();
         tree.startWrite();
-        return setAcls(tree.client, paths, acl, work);
+        shown = await tree.client.setACL(path, acl, version);
+        await setAcls(tree.client, paths.slice(1), acl, work);
       },
     );
     void tree.refresh();

@@ -31,16 +31,19 @@
   } from '../../../views/znodes/contentViews.ts';
   import HexColumns from '../../../views/znodes/HexColumns.svelte';
   import { sameBytes } from '../subtree/subtreeFile.ts';
-  import type { SelectedZnode } from '../state/treeState.svelte.ts';
+  import type { SelectedZnode } from '../state/selection.svelte.ts';
+  import { watchSettledFocus } from './settledFocus.ts';
 
   interface Props {
     znode: SelectedZnode;
     /** Disables Save. The field stays enabled, since it would lose the focus. */
     disabled: boolean;
     mayEdit?: boolean;
+    /** Whether the field grows with its text while it has the focus. */
+    mayGrow?: boolean;
     /** By path. The editor is removed while an unreadable znode is selected. */
     drafts: Map<string, Draft>;
-    onsave: (data: Uint8Array) => Promise<boolean>;
+    onsave: (data: Uint8Array, znode: SelectedZnode) => Promise<boolean>;
     /** Called when a value is shown that needs more than a few lines. */
     onlongvalue?: () => void;
     /** Shown below the value. */
@@ -54,6 +57,7 @@
     znode,
     disabled,
     mayEdit = true,
+    mayGrow = false,
     drafts,
     onsave,
     onlongvalue,
@@ -69,6 +73,7 @@
   const LONG_VALUE = /^(?:.*\n){3}|^[^]{150}/;
   /** The field takes these from the tree. In a tall panel it grows further. */
   const MAX_ROW_COUNT = 3;
+  const MAX_GROWN_ROW_COUNT = 60;
   const ROW_LENGTH = 36;
   const VIEW_NAMES = { text: 'Text', json: 'JSON', hex: 'Hex', gzip: 'Gzip' } as const;
 
@@ -80,6 +85,7 @@
   /** The znode that the user asked to see in full. */
   let fullPath: string | null = $state(null);
   let conversionProblem: string | null = $state(null);
+  let hasFocus = $state(false);
   let isSaving = $state(false);
   /** Identifies the znode, version and view on screen. */
   let shownKey = '';
@@ -104,12 +110,18 @@
   const hasConflict = $derived(
     isDirty && znode.path === base.path && znode.stat.mzxid !== base.stat.mzxid,
   );
-  const rowCount = $derived(
-    Math.min(
-      MAX_ROW_COUNT,
-      Math.max(draft.split('\n', MAX_ROW_COUNT).length, Math.ceil(draft.length / ROW_LENGTH)),
-    ),
+  const canSave = $derived(
+    !disabled && !isSaving && !znode.isDeleted && isDirty && problem === null,
   );
+  const isGrown = $derived(mayGrow && hasFocus);
+  const rowCount = $derived.by(() => {
+    // Hex takes its height from the column beside it.
+    const max = isGrown && view !== 'hex' ? MAX_GROWN_ROW_COUNT : MAX_ROW_COUNT;
+    const count = draft
+      .split('\n', max)
+      .reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / ROW_LENGTH)), 0);
+    return Math.min(max, count);
+  });
   const viewItems = $derived(
     CONTENT_VIEWS.map((each) => ({
       label: VIEW_NAMES[each],
@@ -216,7 +228,8 @@
   }
 
   async function save(): Promise<void> {
-    const text = draft;
+    // Compression takes time, in which the selection or the version can change.
+    const [text, target] = [draft, znode];
     const written = await writeContent(view, text, data);
     if (!written.ok) {
       content = written;
@@ -224,8 +237,17 @@
     }
     lastSaved = { bytes: written.bytes, text };
     isSaving = true;
-    await onsave(written.bytes);
+    await onsave(written.bytes, target);
     isSaving = false;
+  }
+
+  function saveOnShortcut(event: KeyboardEvent): void {
+    const { key, code, ctrlKey, metaKey, altKey, shiftKey, repeat } = event;
+    // On a keyboard without Latin letters, shortcuts go by position.
+    const isS = /^[ -~]$/.test(key) ? key.toLowerCase() === 's' : code === 'KeyS';
+    if (!isS || !(ctrlKey || metaKey) || altKey || shiftKey) return;
+    event.preventDefault();
+    if (canSave && !repeat) void save();
   }
 </script>
 
@@ -238,7 +260,7 @@
 </div>
 <HexColumns hex={view === 'hex' ? draft : null}>
   <textarea
-    class="mono"
+    class={['mono', { grown: isGrown }]}
     rows={rowCount}
     translate="no"
     spellcheck="false"
@@ -246,12 +268,28 @@
     placeholder="No data"
     bind:value={draft}
     oninput={() => (conversionProblem = null)}
+    onkeydown={saveOnShortcut}
+    {@attach watchSettledFocus((isFocused) => (hasFocus = isFocused))}
     readonly={!mayEdit || !content.ok || isTruncated}
     aria-label="Data"
     aria-invalid={problem !== null}
     aria-describedby="{uid}-problem"
     data-testid="data"></textarea>
 </HexColumns>
+<div class="row">
+  <button
+    class={isDirty ? 'primary' : 'ghost'}
+    disabled={!canSave}
+    title="Ctrl+S or ⌘S"
+    aria-keyshortcuts="Control+S Meta+S"
+    onkeydown={saveOnShortcut}
+    onclick={save}
+    data-testid="save"
+  >
+    {#if isSaving}Saving…{:else if hasConflict}Save anyway{:else}Save{/if}
+  </button>
+  {@render actions?.()}
+</div>
 <div class="notes small">
   <p id="{uid}-problem" class="error" role="status" data-testid="data-problem">
     {conversionProblem ?? problem ?? ''}
@@ -278,17 +316,6 @@
       {note}
     </p>{/if}
 </div>
-<div class="row">
-  <button
-    class={isDirty ? 'primary' : 'ghost'}
-    disabled={disabled || isSaving || znode.isDeleted || !isDirty || problem !== null}
-    onclick={save}
-    data-testid="save"
-  >
-    {#if isSaving}Saving…{:else if hasConflict}Save anyway{:else}Save{/if}
-  </button>
-  {@render actions?.()}
-</div>
 
 <style>
   .head {
@@ -308,6 +335,10 @@
     resize: none;
   }
 
+  .grown {
+    flex-shrink: 1;
+  }
+
   textarea:read-only {
     border-style: dashed;
     color: var(--text-muted);
@@ -318,7 +349,9 @@
     overflow-wrap: anywhere;
   }
 
+  /* Drawn after the notes, but Tab reaches Save before Discard changes. */
   .row {
+    order: 1;
     gap: 0.375rem;
   }
 </style>

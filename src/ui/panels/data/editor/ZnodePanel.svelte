@@ -24,6 +24,8 @@
     replicas: readonly Replica[];
     /** It stays mounted, and keeps its drafts. */
     hidden: boolean;
+    /** It is beside the tree, not below it. */
+    isBeside: boolean;
     canWrite: boolean;
     mayEdit: boolean;
     /** Also true while the server is read-only. */
@@ -42,6 +44,7 @@
     sessions,
     replicas,
     hidden,
+    isBeside,
     canWrite,
     mayEdit,
     canRead,
@@ -63,6 +66,13 @@
   const owner = $derived(znode?.stat.ephemeralOwner ?? 0n);
   const isReadOnly = $derived(!canWrite || znode?.isDeleted === true);
   const isReadable = $derived(canRead && znode?.isDeleted !== true);
+  const isLastKnown = $derived(znode?.isLastKnown === true);
+  const note = $derived.by(() => {
+    if (znode === null || znode.isDeleted) return null;
+    return isLastKnown
+      ? 'Last known value, read-only until the server answers.'
+      : describeReplicas(replicas, znode.stat);
+  });
   const watchesData = $derived(tree.watches.has('data', path));
   const watchesChildren = $derived(tree.watches.has('children', path));
   /** Changes exactly when the ACL may have changed, so that writes to the data cost no extra read. */
@@ -85,6 +95,12 @@
   $effect(() => {
     if (path !== '') pane.scrollTop = 0;
   });
+
+  function describeAbsence(): string {
+    if (tree.isRefused) return 'Its ACL does not let this tab read the data.';
+    if (!canRead) return 'This tab has no copy of the data, and its server is not serving clients.';
+    return tree.problem === null ? 'Waiting for the server…' : 'The data could not be read.';
+  }
 
   export function scrollToEditor(): void {
     // After a slow read the user may be in another tab of the side panel, and scrolling would switch back.
@@ -125,20 +141,21 @@
   </button>
 {/snippet}
 
-<section bind:this={pane} class={{ isExpanded }} {hidden} aria-label="Selected znode">
+<section bind:this={pane} class={{ isExpanded, isBeside }} {hidden} aria-label="Selected znode">
   <div bind:this={editor} class="editor">
     {#if znode === null}
       {@render heading()}
-      <p class="muted grow">{tree.problem === null ? '' : 'The data could not be read.'}</p>
+      <p class="muted grow" data-testid="no-value">{describeAbsence()}</p>
       <div class="row">{@render actions()}</div>
     {:else}
       <DataEditor
         {znode}
-        disabled={!canWrite}
-        {mayEdit}
-        note={znode.isDeleted ? null : describeReplicas(replicas, znode.stat)}
+        disabled={!canWrite || isLastKnown}
+        mayEdit={mayEdit && !isLastKnown}
+        mayGrow={!isExpanded}
+        {note}
         {drafts}
-        onsave={(data) => tree.save(data)}
+        onsave={(data, target) => tree.save(data, target)}
         {onlongvalue}
         {heading}
         {actions}
@@ -194,6 +211,12 @@
     padding: 0 0.875rem 0.625rem;
   }
 
+  /* A growing field stops where it would push Save out of view. */
+  .editor:has(:global(.grown)) {
+    flex-shrink: 1;
+    min-height: 0;
+  }
+
   /* The stat and ACL take no height from the editor or the tree, and are reached by scrolling. */
   section:not(.isExpanded) .fold {
     height: 0;
@@ -203,6 +226,10 @@
     .editor {
       padding-top: 0.375rem;
     }
+  }
+
+  section.isBeside .editor {
+    padding: 0.8125rem 0.875rem 0.625rem var(--space-2);
   }
 
   .details {

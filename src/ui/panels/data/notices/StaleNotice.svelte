@@ -1,7 +1,7 @@
 <!-- Says how old the data is. Mounted while this tab does not get the committed writes. -->
 <script lang="ts">
-  import Notice from '../../../base/design/Notice.svelte';
   import { agoText } from '../../../base/util/timeText.ts';
+  import StatusItem from './StatusItem.svelte';
 
   const { isServing }: { isServing: boolean } = $props();
 
@@ -18,19 +18,11 @@
 </script>
 
 {#if ageMs > 0}
-  <div>
-    <!-- Not a live region, which would be read out every second. -->
-    <Notice role="note" data-testid="last-known">
-      <strong>Last known data, from {agoText(ageMs)}.</strong>
-      {isServing
-        ? 'This tab cannot reach a quorum, so it may be out of date.'
-        : 'This server is not serving clients, so it may be out of date.'}
-    </Notice>
-  </div>
+  <!-- Not a live region, which would be read out every second. -->
+  <StatusItem role="note" data-testid="last-known">
+    <strong>Last known data, from {agoText(ageMs)}.</strong>
+    {isServing
+      ? 'This tab cannot reach a quorum, so it may be out of date.'
+      : 'This server is not serving clients, so it may be out of date.'}
+  </StatusItem>
 {/if}
-
-<style>
-  div {
-    padding: 0 var(--space-3) var(--space-2);
-  }
-</style>

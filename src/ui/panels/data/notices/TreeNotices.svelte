@@ -1,4 +1,4 @@
-<!-- The notices below the data tree: an error, a long task's progress, a new or deleted znode, or an offer to undo. -->
+<!-- The notices below the data tree. Errors and a long task's progress are shown in full, and the others share one line. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { parentPath } from '../../../../core/tree/paths.ts';
@@ -9,6 +9,10 @@
   import { endingText } from '../../../state/sessionEndings.ts';
   import type { Creation } from '../state/creation.svelte.ts';
   import CreationNotice from './CreationNotice.svelte';
+  import StaleNotice from './StaleNotice.svelte';
+  import StatusItem from './StatusItem.svelte';
+  import StatusLine from './StatusLine.svelte';
+  import WatchList from './WatchList.svelte';
   import type { TreeState } from '../state/treeState.svelte.ts';
 
   interface Props {
@@ -16,6 +20,8 @@
     sessions: SessionSource;
     work: WorkState;
     isServing: boolean;
+    /** Why the data is not current, or cannot be edited. */
+    limit: 'readOnly' | 'stale' | 'viewer' | null;
     /** An open dialog shows errors itself. */
     hasDialog: boolean;
     /** The creation that the open form reports itself. */
@@ -24,11 +30,16 @@
     ongoto: (path: string) => void;
   }
 
-  const { tree, sessions, work, isServing, hasDialog, inForm, onundo, ongoto }: Props = $props();
+  const { tree, sessions, work, isServing, limit, hasDialog, inForm, onundo, ongoto }: Props =
+    $props();
 
-  /** The offer also ends when the user moves on to another znode. */
+  // The offer also ends when the user moves on to another znode.
   const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
+  $effect(() => {
+    if (tree.selectedPath !== offeredAt) tree.dismissedUndo = tree.undo;
+  });
 
+  const creations = $derived(tree.creations.filter((each) => each !== inForm));
   const deleted = $derived(tree.znode?.isDeleted === true ? tree.znode : null);
   const ending = $derived(
     deleted === null || deleted.stat.ephemeralOwner === 0n
@@ -44,32 +55,57 @@
       {tree.problem}
     </Notice>
   {/if}
-  {#each tree.creations.filter((each) => each !== inForm) as creation (creation)}
+  {#each creations.filter(({ isProblem }) => isProblem) as creation (creation)}
     <CreationNotice {creation} ondismiss={() => tree.dismiss(creation)} />
   {/each}
-  {#if deleted !== null}
-    <Notice data-testid="deleted">
-      {#if ending === undefined}
-        This znode was deleted.
-      {:else}
-        This ephemeral znode was deleted with its session. {endingText(ending)}
-      {/if}
-      {#snippet actions()}
-        <button class="link" onclick={() => ongoto(parentPath(tree.shownPath))}>
-          Go to parent
-        </button>
-      {/snippet}
-    </Notice>
-  {/if}
-  {#if tree.undo !== null && tree.undo !== tree.dismissedUndo && tree.selectedPath === offeredAt}
-    <Notice ondismiss={() => (tree.dismissedUndo = tree.undo)} data-testid="undo">
-      {tree.undo.description}
-      {#snippet actions()}
-        <button class="link" disabled={!isServing} onclick={onundo}>Undo</button>
-      {/snippet}
-    </Notice>
-  {/if}
 </div>
+<StatusLine>
+  {#snippet children(isOpen)}
+    {#if limit === 'readOnly'}
+      <StatusItem data-testid="read-only">
+        <strong>Read-only.</strong> Without a leader, this data may be stale.
+      </StatusItem>
+    {:else if limit === 'stale'}
+      <StaleNotice {isServing} />
+    {:else if limit === 'viewer'}
+      <StatusItem role="note">Viewers cannot edit in this room.</StatusItem>
+    {/if}
+    {#each creations.filter(({ isProblem }) => !isProblem) as creation (creation)}
+      <StatusItem
+        onexpire={creation.isSettled ? () => tree.dismiss(creation) : undefined}
+        data-testid="creation"
+      >
+        {creation.outcome.text}
+      </StatusItem>
+    {/each}
+    {#if deleted !== null}
+      <StatusItem data-testid="deleted">
+        {#if ending === undefined}
+          This znode was deleted.
+        {:else}
+          This ephemeral znode was deleted with its session. {endingText(ending)}
+        {/if}
+        {#snippet action()}
+          <button class="link" onclick={() => ongoto(parentPath(tree.shownPath))}>
+            Go to parent
+          </button>
+        {/snippet}
+      </StatusItem>
+    {/if}
+    {#if tree.undo !== null && tree.undo !== tree.dismissedUndo}
+      <StatusItem
+        onexpire={hasDialog ? undefined : () => (tree.dismissedUndo = tree.undo)}
+        data-testid="undo"
+      >
+        {tree.undo.description}
+        {#snippet action()}
+          <button class="link" disabled={!isServing} onclick={onundo}>Undo</button>
+        {/snippet}
+      </StatusItem>
+    {/if}
+    <WatchList watches={tree.watches} {isOpen} onchoose={ongoto} />
+  {/snippet}
+</StatusLine>
 
 <style>
   .stack {
@@ -78,9 +114,5 @@
 
   .stack:has(:global(*)) {
     padding: var(--space-1) var(--space-3);
-  }
-
-  .stack > :global([data-testid='undo']) {
-    padding-block: var(--space-1);
   }
 </style>

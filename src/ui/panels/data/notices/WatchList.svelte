@@ -7,15 +7,22 @@
   import IconButton from '../../../base/design/IconButton.svelte';
   import { timeOfDay } from '../../../base/util/timeText.ts';
   import type { OneShotWatches } from '../state/oneShotWatches.svelte.ts';
+  import StatusItem from './StatusItem.svelte';
 
   interface Props {
     watches: OneShotWatches;
+    /** Shows several rows. Otherwise it scrolls within one. */
+    isOpen: boolean;
     onchoose: (path: string) => void;
   }
 
-  const { watches, onchoose }: Props = $props();
+  const { watches, isOpen, onchoose }: Props = $props();
 
   const hasPast = $derived(watches.fired.length > 0 || watches.lostCount > 0);
+
+  function showNewest(lines: HTMLElement): void {
+    if (watches.fired.length > 0) lines.scrollTop = 0;
+  }
 </script>
 
 {#snippet link(path: string)}
@@ -24,31 +31,31 @@
   </button>
 {/snippet}
 
-<div class={['watches small', { hasAny: hasPast || watches.pending.length > 0 }]}>
-  <div class="lines grow">
-    {#if watches.lostCount > 0}
-      <p role="status" data-testid="ended-watches">
-        {watches.lostCount === 1
-          ? 'A watch was lost when its session ended. Set it again if you need it.'
-          : `${watches.lostCount} watches were lost when their session ended. Set them again if you need them.`}
-      </p>
-    {/if}
+{#if watches.lostCount > 0}
+  <StatusItem data-testid="ended-watches">
+    {watches.lostCount === 1
+      ? 'A watch was lost when its session ended. Set it again if you need it.'
+      : `${watches.lostCount} watches were lost when their session ended. Set them again if you need them.`}
+  </StatusItem>
+{/if}
+<div class={['watches', { isOpen }]}>
+  <div class="lines grow" {@attach showNewest}>
+    <div role="log" aria-label="Fired watches" data-testid="fired-watches">
+      {#each watches.fired as { key, type, path, wallTimeMs } (key)}
+        <p>
+          <span class="bell flash"><BellRing /></span>
+          <strong class="truncate" translate="no">{type}</strong>
+          {@render link(path)}
+          <time class="mono muted">{timeOfDay(wallTimeMs)}</time>
+        </p>
+      {/each}
+    </div>
     <div data-testid="armed-watches">
       {#each watches.pending as watch (watch)}
         <p>
           <Eye />
           <span class="muted">{watch.kind === 'data' ? 'Data watch' : 'Child watch'}</span>
           {@render link(watch.path)}
-        </p>
-      {/each}
-    </div>
-    <div role="log" aria-label="Fired watches" data-testid="fired-watches">
-      {#each watches.fired as { key, type, path, wallTimeMs } (key)}
-        <p class="flash">
-          <BellRing />
-          <strong translate="no">{type}</strong>
-          {@render link(path)}
-          <time class="mono muted">{timeOfDay(wallTimeMs)}</time>
         </p>
       {/each}
     </div>
@@ -66,34 +73,48 @@
 <style>
   .watches {
     display: flex;
-    align-items: start;
+    align-items: end;
   }
 
-  .hasAny {
-    padding: var(--space-1) var(--space-3) var(--space-1) var(--space-1);
-    border-top: 1px solid var(--border);
+  .watches:has(p) {
+    flex: 1 1 8rem;
+    min-width: 0;
   }
 
   .lines {
-    max-height: 5rem;
-    padding-inline: var(--space-1);
-    overflow-y: auto;
+    max-height: 1.625rem;
+    overflow: hidden auto;
+    overflow-anchor: none;
+    container-type: inline-size;
+    scrollbar-width: none;
   }
 
-  p {
-    display: flex;
-    gap: var(--space-2);
-    align-items: center;
-    min-height: 1.625rem;
-    padding-inline: 0.375rem;
-    border-radius: var(--radius);
+  .isOpen .lines {
+    max-height: 6.5rem;
+    scrollbar-width: thin;
   }
 
   span {
     flex: none;
   }
 
-  time {
-    margin-inline-start: auto;
+  /* The margin leaves room for the flash. */
+  .bell {
+    display: flex;
+    margin-left: 0.1875rem;
+    border-radius: 50%;
+  }
+
+  .link {
+    flex: 1 1 0;
+    min-width: 1.5rem;
+    min-height: 1.5rem;
+    outline-offset: -2px;
+  }
+
+  @container (width < 18rem) {
+    .watches:not(.isOpen) time {
+      display: none;
+    }
   }
 </style>

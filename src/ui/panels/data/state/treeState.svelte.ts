@@ -2,20 +2,13 @@
 
 import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { parentPath } from '../../../../core/tree/paths.ts';
-import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { sessionId } from '../../../../core/wire/ids.ts';
 import { frameBudget } from '../../../base/scheduling/frameBudget.ts';
 import type { LongWork } from '../../../base/scheduling/longWork.ts';
 import type { SessionSource } from '../../../state/roomSessions.ts';
 import { shortSessionText } from '../../../state/sessionOwners.ts';
 import { saveFile } from '../../../base/util/saveFile.ts';
-import {
-  isConnectionLoss,
-  isNoNode,
-  isNotEmpty,
-  problemOf,
-  readProblemOf,
-} from '../../../views/znodes/problemText.ts';
+import { isConnectionLoss, problemOf, readProblemOf } from '../../../views/znodes/problemText.ts';
 import type { RowSummary, ShownTree, TreeRow, TreeRows } from '../../../views/znodes/treeRows.ts';
 import { nameOf } from '../../../views/znodes/znodeNames.ts';
 import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
@@ -26,22 +19,16 @@ import { OneShotWatches, type PastWatches, type WatchKind } from './oneShotWatch
 import { findMaskedUser } from '../subtree/permissions.ts';
 import { describeLag } from '../marks/replicas.ts';
 import { NO_MARKS, type RoomMarks } from '../marks/roomMarks.ts';
-import { deleteSubtree, readSubtree } from '../subtree/subtree.ts';
+import { Deletion } from '../subtree/deletion.ts';
+import { readSubtree } from '../subtree/subtree.ts';
 import {
   absolutePath,
   formatSubtree,
   isReservedPath,
   type Subtree,
 } from '../subtree/subtreeFile.ts';
+import { type SelectedZnode, Selection } from './selection.svelte.ts';
 import { OutdatedUndoError, type Undo, undoOfDeletion, undoOfSave } from './undo.ts';
-
-export interface SelectedZnode {
-  readonly path: string;
-  readonly data: Uint8Array | null;
-  readonly stat: Stat;
-  /** The znode was deleted after this was read. */
-  readonly isDeleted: boolean;
-}
 
 /** The state that carries over when a new session replaces an expired one. */
 export interface TreeSnapshot {
@@ -75,8 +62,6 @@ const INITIAL: TreeSnapshot = {
 };
 
 export class TreeState implements ShownTree {
-  selectedPath: string = $state('/');
-  znode: SelectedZnode | null = $state.raw(null);
   /** Why the user's last action failed, or else why the tree could not be read. */
   readonly problem: string | null = $derived.by(() => this.#actionProblem ?? this.#readProblem);
   undo: Undo | null = $state.raw(null);
@@ -94,9 +79,7 @@ export class TreeState implements ShownTree {
   #readProblem: string | null = $state(null);
   readonly #live: LiveTree;
   readonly #sessions: SessionSource | undefined;
-  /** Reads of the selected znode are numbered, so that one that waits for a frame cannot replace a newer one. */
-  #readCount = 0;
-  #shownRead = 0;
+  readonly #selection: Selection;
   #droppedText: string | null = null;
   #unanswered: UnansweredWrite | null;
 
@@ -108,11 +91,9 @@ export class TreeState implements ShownTree {
   ) {
     this.client = client;
     this.#sessions = sessions;
-    this.selectedPath = snapshot.selectedPath;
     this.#marks = marks;
     this.#chosenPath = snapshot.chosenPath;
     this.creations = snapshot.creations;
-    this.znode = snapshot.znode;
     this.undo = snapshot.undo;
     this.dismissedUndo = snapshot.dismissedUndo;
     this.#unanswered = snapshot.unanswered;
@@ -121,10 +102,24 @@ export class TreeState implements ShownTree {
       isSelected: (path) => path === this.selectedPath,
       onupdate: (isSelectedChanged) =>
         this.#inBackground(async () => {
-          if (isSelectedChanged) await this.#readSelected((show) => frameBudget.draw(show));
+          if (isSelectedChanged) await this.#selection.read((show) => frameBudget.draw(show));
         }),
       onproblem: (problem) => (this.#readProblem = problem),
     });
+    this.#selection = new Selection(client, this.#live, snapshot.selectedPath, snapshot.znode);
+  }
+
+  get selectedPath(): string {
+    return this.#selection.path;
+  }
+
+  get znode(): SelectedZnode | null {
+    return this.#selection.znode;
+  }
+
+  /** The selected znode's ACL does not let this tab read it. */
+  get isRefused(): boolean {
+    return this.#selection.refusedPath === this.selectedPath;
   }
 
   get rows(): TreeRows {
@@ -153,7 +148,7 @@ export class TreeState implements ShownTree {
     return path !== '/' && !isReservedPath(path) && this.znode?.isDeleted !== true;
   }
 
-  /** The znode that actions apply to. After a new selection it stays the previous one until the new one is read. */
+  /** The znode that actions apply to. After a new selection it stays the previous one for a moment. */
   get shownPath(): string {
     return this.znode?.path ?? this.selectedPath;
   }
@@ -179,12 +174,13 @@ export class TreeState implements ShownTree {
       void this.#inBackground(async () => {
         await this.#dropOutdatedUndo();
         await this.#live.load();
-        await this.#readSelected();
+        await this.#selection.read();
         await this.#checkUnanswered(ondropped);
       });
     const { client } = this;
     const loadIfConnected = (): void => {
       if (client.state === 'connected' || client.readOnly) return load();
+      this.#selection.showLastKnown();
       // They would seem to be about this outage.
       if (this.#actionProblem === this.#droppedText) this.#actionProblem = null;
       this.creations = this.creations.filter(({ outcome }) => outcome.kind !== 'dropped');
@@ -218,7 +214,7 @@ export class TreeState implements ShownTree {
   }
 
   async toggle(path: string): Promise<void> {
-    this.#actionProblem = await readProblemOf(() => this.#live.toggle(path));
+    await this.#browse(() => this.#live.toggle(path));
   }
 
   async select(path: string): Promise<void> {
@@ -227,14 +223,13 @@ export class TreeState implements ShownTree {
   }
 
   async #show(path: string): Promise<void> {
-    this.selectedPath = path;
-    this.#actionProblem = await readProblemOf(() => this.#readSelected());
+    this.#selection.moveTo(path);
+    await this.#browse(() => this.#selection.read());
   }
 
   /** Expands a znode's ancestors and selects it. */
   async reveal(path: string): Promise<void> {
-    await this.attempt(() => this.#live.expandAncestors(path));
-    if (this.#actionProblem === null) await this.select(path);
+    await Promise.all([this.select(path), this.#browse(() => this.#live.expandAncestors(path))]);
   }
 
   /** Call after a change of ACLs or credentials, which fires no watch. */
@@ -275,10 +270,10 @@ export class TreeState implements ShownTree {
   /** Selects the user's own new znode. The chosen parent stays, so that the next znode becomes its sibling. */
   async showCreated(path: string): Promise<void> {
     if (!path.startsWith(`${this.#chosenPath}/`)) this.#chosenPath = '/';
-    this.selectedPath = path;
-    this.#actionProblem = await readProblemOf(async () => {
+    this.#selection.moveTo(path);
+    await this.#browse(async () => {
       await this.#live.expandAncestors(path);
-      await this.#readSelected();
+      await this.#selection.read();
     });
     this.#live.flash([path]);
   }
@@ -287,9 +282,8 @@ export class TreeState implements ShownTree {
     this.creations = this.creations.filter((each) => each !== creation);
   }
 
-  /** Saves the selected znode's data, unless its version has changed since it was read. */
-  async save(data: Uint8Array): Promise<boolean> {
-    const { znode } = this;
+  /** Saves a znode's data, unless its version has changed since it was read. */
+  async save(data: Uint8Array, znode = this.znode): Promise<boolean> {
     if (znode === null) return false;
     this.startWrite();
     return this.attempt(async () => {
@@ -297,7 +291,7 @@ export class TreeState implements ShownTree {
         this.client.setData(znode.path, data, znode.stat.version),
       );
       this.undo = undoOfSave(znode.path, znode.data, saved);
-      await this.#readSelected();
+      await this.#selection.read();
     });
   }
 
@@ -331,29 +325,25 @@ export class TreeState implements ShownTree {
   }
 
   /** Deletes the znodes of `subtree`. That can be undone even if it fails halfway. */
-  async remove(subtree: Subtree, work: LongWork): Promise<boolean> {
+  async remove(subtree: Subtree, work: LongWork, deletion = new Deletion()): Promise<boolean> {
     const path = subtree.root;
     this.startWrite();
     return this.attempt(async () => {
-      let deletedCount = 0;
-      const progress = (count: number): void => work.progress((deletedCount = count));
+      const deleted = (): Subtree => ({ root: path, znodes: deletion.znodes });
       try {
-        const remove = (): Promise<void> =>
-          deleteSubtree(this.client, subtree, { ...work, progress });
+        const remove = (): Promise<void> => deletion.run(this.client, subtree, work);
         // A subtree takes several writes, of which some may have been committed.
         await (subtree.znodes.length === 1 ? this.#write('delete', path, remove) : remove());
       } catch (error) {
-        if (deletedCount > 0 || isConnectionLoss(error)) {
-          this.undo = undoOfDeletion(subtree, `Part of ${path} may have been deleted.`);
+        if (deletion.hasDeleted || isConnectionLoss(error)) {
+          this.undo = undoOfDeletion(deleted(), `Part of ${path} may have been deleted.`);
         }
-        if (!isNotEmpty(error)) throw error;
-        const message = `New znodes were created under ${path} in the meantime. Delete it again to remove them too.`;
-        throw new Error(message, { cause: error });
+        throw error;
       }
-      this.undo = undoOfDeletion(subtree);
+      this.undo = undoOfDeletion(deleted());
       this.#live.forget(path);
-      if (this.selectedPath === path) this.selectedPath = parentPath(path);
-      await this.#readSelected();
+      if (this.selectedPath === path) this.#selection.moveTo(parentPath(path));
+      await this.#selection.read();
     });
   }
 
@@ -368,7 +358,7 @@ export class TreeState implements ShownTree {
         throw error;
       });
       this.undo = null;
-      await this.#readSelected();
+      await this.#selection.read();
     });
   }
 
@@ -407,34 +397,12 @@ export class TreeState implements ShownTree {
     if ((await undo.isOutdated(this.client)) && this.undo === undo) this.undo = null;
   }
 
-  /** `schedule` decides when the result is shown: at once after an action, with the next frame after a watch event. */
-  async #readSelected(schedule: (show: () => void) => void = (show) => show()): Promise<void> {
+  /** A read can end long after it was asked for, and must not clear the error of a write that has failed meanwhile. */
+  async #browse(read: () => Promise<void>): Promise<void> {
     const path = this.selectedPath;
-    const read = ++this.#readCount;
-    const show = (znode: SelectedZnode): void =>
-      schedule(() => {
-        if (path !== this.selectedPath || read < this.#shownRead) return;
-        this.#shownRead = read;
-        this.znode = znode;
-        if (!znode.isDeleted) this.#live.applyStat(path, znode.stat);
-      });
-    try {
-      show({ path, ...(await this.client.getData(path)), isDeleted: false });
-    } catch (error) {
-      if (!isNoNode(error)) {
-        // The previous znode's data must not appear under this path.
-        if (path === this.selectedPath && this.znode?.path !== path) this.znode = null;
-        throw error;
-      }
-      if (path !== this.selectedPath || path === '/') return;
-      // A deleted znode stays on screen, since the user may be reading or editing it.
-      if (this.znode?.path === path) {
-        show({ ...this.znode, isDeleted: true });
-        return;
-      }
-      this.selectedPath = parentPath(path);
-      await this.#readSelected();
-    }
+    this.#actionProblem = null;
+    const problem = await readProblemOf(read);
+    if (path === this.selectedPath) this.#actionProblem ??= problem;
   }
 
   async #inBackground(task: () => Promise<void>): Promise<void> {

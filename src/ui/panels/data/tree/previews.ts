@@ -19,6 +19,8 @@ export interface Preview {
   readonly text: string;
   /** Null if the ACL does not let this session read the znode. */
   readonly stat: Stat | null;
+  /** Missing if the value was not read. */
+  readonly data?: Uint8Array | null;
 }
 
 export interface PreviewListener {
@@ -87,9 +89,10 @@ export class Previews {
       const stat = await this.#client.exists(path);
       if (stat === null) return null;
       this.#listener.onstat(path, stat);
-      if (stat.dataLength === 0) return { text: '', stat };
+      if (stat.dataLength === 0) return { text: '', stat, data: null };
       if (stat.dataLength > MAX_READ_BYTES) return { text: sizeText(stat.dataLength), stat };
-      return { text: previewText((await this.#client.getData(path)).data), stat };
+      const read = await this.#client.getData(path);
+      return { text: previewText(read.data), ...read };
     } catch (error) {
       if (isNoAuth(error)) return { text: '', stat: null };
       if (isNoNode(error)) return null;

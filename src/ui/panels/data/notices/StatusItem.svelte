@@ -1,0 +1,56 @@
+<!-- One notice in the `StatusLine`. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { HTMLAttributes } from 'svelte/elements';
+
+  interface Props extends HTMLAttributes<HTMLElement> {
+    /** Makes it a confirmation, which goes by itself unless the user is about to use it. */
+    onexpire?: (() => void) | undefined;
+    action?: Snippet;
+    children: Snippet;
+  }
+
+  const { onexpire, action, children, ...rest }: Props = $props();
+
+  const CONFIRMATION_MS = 8_000;
+
+  let element: HTMLElement;
+  /** Not `:hover`, which stays after a touch. */
+  let isPointedAt = false;
+
+  $effect(() => {
+    if (onexpire === undefined) return;
+    const timer = setInterval(() => {
+      if (!isPointedAt && !element.matches(':focus-within')) onexpire();
+    }, CONFIRMATION_MS);
+    return () => clearInterval(timer);
+  });
+</script>
+
+<p
+  bind:this={element}
+  role="status"
+  onpointermove={() => (isPointedAt = true)}
+  onpointerleave={() => (isPointedAt = false)}
+  {...rest}
+>
+  <span class="truncate">{@render children()}</span>
+  {@render action?.()}
+</p>
+
+<style>
+  /* Equal shares, so that a long notice does not crowd out a short one. */
+  p {
+    flex: 1 1 0;
+    min-width: 0;
+    max-width: max-content;
+  }
+
+  p:has(:global(button)) {
+    flex-basis: 5rem;
+  }
+
+  p > :global(button) {
+    flex: none;
+  }
+</style>
