@@ -1,7 +1,7 @@
 /**
  * Looks up host names so that a slow resolver delays only the first use of each. Every use asks again, since a server
  * that has restarted may have moved. If that lookup is slow, the previous answer is used, and the new one is kept for
- * the next attempt.
+ * the next attempt. If it fails, a server uses the previous answer too, so that it can elect a leader while DNS is down.
  */
 
 import dns, { type LookupAddress } from 'node:dns';
@@ -24,12 +24,14 @@ const MAX_KEPT_COUNT = 1_000;
 
 export class HostLookups {
   readonly #hints: number;
+  readonly #keepsLastGood: boolean;
   readonly #answers = new Map<string, readonly LookupAddress[]>();
   /** One for each name. Lookups cannot be cancelled, and would otherwise queue up in Node's thread pool. */
   readonly #pending = new Map<string, PendingLookup>();
 
   /** Uses the same hints as Node's function of that name. */
-  constructor(purpose: 'connect' | 'listen') {
+  constructor(purpose: 'connect' | 'listen', { keepsLastGood = true } = {}) {
+    this.#keepsLastGood = keepsLastGood;
     this.#hints = purpose === 'connect' && process.platform !== 'win32' ? dns.ADDRCONFIG : 0;
   }
 
@@ -55,6 +57,8 @@ export class HostLookups {
     dns.lookup(host, { all: true, hints: this.#hints }, (error, records) => {
       clearTimeout(slow);
       this.#pending.delete(host);
+      const lastGood = this.#keepsLastGood ? this.#answers.get(host) : undefined;
+      if (error !== null && lastGood !== undefined) return answer(null, lastGood);
       this.#answers.delete(host);
       if (error !== null) return answer(error, []);
       if (this.#answers.size >= MAX_KEPT_COUNT) this.#answers.clear();

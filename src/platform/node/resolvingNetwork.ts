@@ -8,6 +8,7 @@ import { isIP } from 'node:net';
 import type { HostResolver } from '../../client/zooKeeper.ts';
 import type { Timer } from '../../core/ports/clock.ts';
 import type { Address, Connection, ConnectionHandler, Port } from '../../core/ports/network.ts';
+import { HostLookups } from './hostLookups.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { splitAddress, TcpNetwork } from './tcpNetwork.ts';
 
@@ -15,6 +16,8 @@ import { splitAddress, TcpNetwork } from './tcpNetwork.ts';
 type Targets = ReadonlyMap<Address, readonly LookupAddress[]>;
 
 export class ResolvingNetwork extends TcpNetwork implements HostResolver {
+  /** A client reports a name that is gone, and tries its other servers. */
+  protected override readonly lookups = new HostLookups('connect', { keepsLastGood: false });
   readonly #resolved = new Map<Address, Targets>();
   /** Makes each client start at a random server. */
   readonly #rotation = nodeRandom.uint32();

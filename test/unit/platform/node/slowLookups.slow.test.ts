@@ -1,4 +1,4 @@
-/** Clients and servers whose lookups take longer than their timeouts for a dial. */
+/** Clients and servers whose lookups fail, or take longer than their timeouts for a dial. */
 
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../../src/platform/node/client.ts';
@@ -26,20 +26,28 @@ test('the deadline of connect() holds during a lookup', async () => {
   await expect(connect(NAME, { connectTimeoutMs: 50 })).rejects.toThrow('within 50 ms');
 });
 
-test('servers form a quorum and replace their leader, and no dial times out', async () => {
-  fakeDns(NAME, () => ['127.0.0.1'], 5_500);
-  const port = await freePorts();
-  const members = [1, 2, 3].map((id) => `server.${id}=${NAME}:${port()}:${port()}`);
-  const lines = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', ...members];
-  const servers = [1, 2, 3].map((id) => startServer(lines, id));
-  await allServe(...servers);
-  const leader = servers.find(({ peer }) => peer.status().state === 'LEADING');
-  const others = servers.filter((server) => server !== leader);
-  await leader?.stop();
-  for (const server of others) await server.logs('Lost the leader');
-  await allServe(...others);
-  for (const server of servers) expect(server.log()).not.toContain('no answer');
-});
+test.each([
+  ['slow', 5_500, ['127.0.0.1']],
+  ['down', 0, []],
+])(
+  'servers replace their leader while DNS is %s, and no dial times out',
+  async (_, delayMs, laterIps) => {
+    let ips = ['127.0.0.1'];
+    fakeDns(NAME, () => ips, delayMs);
+    const port = await freePorts();
+    const members = [1, 2, 3].map((id) => `server.${id}=${NAME}:${port()}:${port()}`);
+    const lines = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', ...members];
+    const servers = [1, 2, 3].map((id) => startServer(lines, id));
+    await allServe(...servers);
+    const leader = servers.find(({ peer }) => peer.status().state === 'LEADING');
+    const others = servers.filter((server) => server !== leader);
+    ips = laterIps;
+    await leader?.stop();
+    for (const server of others) await server.logs('Lost the leader');
+    await allServe(...others);
+    for (const server of servers) expect(server.log()).not.toContain('no answer');
+  },
+);
 
 test('callers share a slow lookup, and its late answer serves the next attempt', async () => {
   let count = 0;
@@ -50,4 +58,16 @@ test('callers share a slow lookup, and its late answer serves the next attempt',
   expect(await Promise.all([find(), find()])).toEqual(['127.0.0.1', '127.0.0.1']);
   expect(await find()).toBe('127.0.0.1');
   await expect.poll(find, { timeout: 10_000 }).toBe('127.0.0.2');
+});
+
+test('the last good address lasts until a lookup succeeds', async () => {
+  const answers = [[], ['127.0.0.1'], [], [], ['127.0.0.2'], []];
+  fakeDns(NAME, () => answers.shift() ?? null);
+  const lookups = new HostLookups('listen');
+  const found: unknown[] = [];
+  while (answers.length > 0)
+    found.push(
+      await new Promise((resolve) => lookups.lookUp(NAME, (_, [first]) => resolve(first?.address))),
+    );
+  expect(found).toEqual([undefined, ...[1, 1, 1, 2, 2].map((last) => `127.0.0.${last}`)]);
 });
