@@ -165,6 +165,7 @@ const PUBLIC_MODULES = {
     'formatCount',
     'inspectedTree',
     'inspection',
+    'logInspection',
     'nodeChange',
     'nodeHistory',
     'nodeReport',

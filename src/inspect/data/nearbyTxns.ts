@@ -6,8 +6,6 @@ import type { TxnIndex } from './txnIndex.ts';
 
 /** Enough to fill a tall window. */
 const NEARBY_COUNT = 40;
-/** In a `TxnHeader`, after the session, cxid, zxid and time. */
-const TYPE_OFFSET = 28;
 
 export class NearbyTxns {
   readonly #txns: TxnIndex;
@@ -49,9 +47,7 @@ export class NearbyTxns {
 
   /** Reads only the type, because a search can pass a whole log of sessions. */
   #isQuietSession(moment: number): boolean {
-    const { buffer, byteOffset, length } = this.#txns.payloadAt(moment - 1);
-    if (length < TYPE_OFFSET + Int32Array.BYTES_PER_ELEMENT) return false;
-    const type = new DataView(buffer, byteOffset).getInt32(TYPE_OFFSET);
+    const type = this.#txns.typeAt(moment - 1);
     return (
       type === OpCode.createSession || (type === OpCode.closeSession && !this.#hasChanges(moment))
     );

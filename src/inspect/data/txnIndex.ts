@@ -30,6 +30,8 @@ interface IndexedFile {
   readonly bytes: Uint8Array;
 }
 
+/** In a `TxnHeader`, after the session, cxid, zxid and time. */
+const TYPE_OFFSET = 28;
 const NO_BYTES = new Uint8Array(0);
 
 export class TxnIndex {
@@ -83,6 +85,13 @@ export class TxnIndex {
     const from = this.#offsets.at(index) + LOG_RECORD_HEAD_BYTES;
     const { bytes } = this.#files[this.#fileIndexes.at(index)] ?? { bytes: NO_BYTES };
     return bytes.subarray(from, from + this.#sizes.at(index));
+  }
+
+  /** The opcode, without decoding the rest. Null if the record is too short. */
+  typeAt(index: number): number | null {
+    const { buffer, byteOffset, length } = this.payloadAt(index);
+    if (length < TYPE_OFFSET + Int32Array.BYTES_PER_ELEMENT) return null;
+    return new DataView(buffer, byteOffset).getInt32(TYPE_OFFSET);
   }
 
   /** Returns the number of transactions up to and including the zxid `wanted`. */

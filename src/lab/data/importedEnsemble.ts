@@ -6,15 +6,23 @@
 import type { FileSet } from '../../inspect/data/dataFiles.ts';
 import { selectStartupFiles } from '../../inspect/data/directoryFiles.ts';
 import { LEGACY_FORMAT_MESSAGE } from '../../inspect/data/firstFormat.ts';
+import { readLogs } from '../../inspect/data/logInspection.ts';
 import { inspectSnapshot } from '../../inspect/data/snapshotInspection.ts';
 import { CONFIG_NODE } from '../../core/tree/paths.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import type { ServerFiles } from './importData.ts';
+import { majorityZxid, MAX_ZXID } from './truncateDataDirectory.ts';
 
 export interface ImportedEnsemble {
   /** The servers, renumbered from 1 in the order of their original ids. */
   readonly servers: readonly ServerFiles[];
   readonly participantCount: number;
+  /** The files do not show who votes now, so `participantCount` is a guess. */
+  readonly isMembershipUnknown: boolean;
+  /** The last transaction that may have been committed. */
+  readonly until: Zxid;
 }
 
 interface Members {
@@ -33,7 +41,8 @@ export function identifyEnsemble(dropped: readonly FileSet[]): ImportedEnsemble 
   const [old] = dropped.flatMap((set) => (set.snapshots.length === 0 ? set.old : []));
   if (old !== undefined)
     throw new Error(`The lab cannot import ${old.name}. ${LEGACY_FORMAT_MESSAGE}`);
-  const { voters, observers } = dropped.map(membersIn).find((found) => found.voters.length > 0) ?? {
+  const configs = dropped.map(membersIn).filter((found) => found.voters.length > 0);
+  const { voters, observers } = configs[0] ?? {
     voters: [],
     observers: [],
   };
@@ -41,20 +50,41 @@ export function identifyEnsemble(dropped: readonly FileSet[]): ImportedEnsemble 
   const sets = ofOthers.length > 0 ? ofOthers : dropped;
   const places = sets.map((set) => voters.indexOf(idOf(set)) + 1);
   const areKnown = !places.includes(0) && new Set(places).size === places.length;
-  return {
-    servers: sets.map((set, index) => ({
-      sid: (areKnown ? places[index] : undefined) ?? index + 1,
-      files: selectStartupFiles(set),
-    })),
-    participantCount: Math.max(voters.length, sets.length),
-  };
+  const servers = sets.map((set, index) => ({
+    sid: (areKnown ? places[index] : undefined) ?? index + 1,
+    files: selectStartupFiles(set),
+  }));
+  const participantCount = Math.max(voters.length, sets.length);
+  const isMembershipUnknown =
+    sets.length > voters.length ||
+    // An observer's short log must not count as a voter's.
+    (!areKnown && observers.length > 0) ||
+    configs.some((config) => config.voters.join() !== voters.join()) ||
+    dropped.some(hasLaterReconfig);
+  const until = isMembershipUnknown
+    ? MAX_ZXID
+    : majorityZxid(
+        servers.map(({ files }) => files),
+        participantCount,
+      );
+  return { servers, participantCount, isMembershipUnknown, until };
+}
+
+/** Whether the configuration in the newest snapshot is outdated. */
+function hasLaterReconfig({ logs, snapshots: [newest] }: FileSet): boolean {
+  // Damage is reported when the logs are imported.
+  const { places: txns } = readLogs(logs, []);
+  for (let at = txns.length - 1; (txns.zxidAt(at) ?? -1n) > (newest?.zxid ?? 0n); at--) {
+    if (txns.typeAt(at) === OpCode.reconfig) return true;
+  }
+  return false;
 }
 
 /** Reads the server id from the `myid` file. Returns NaN if that file is missing. */
 const idOf = ({ epochs }: FileSet): number =>
   Number(epochs.find(({ name }) => name === 'myid')?.text.trim());
 
-/** Reads the members from the configuration znode. Returns empty lists for old ZooKeeper releases, which lack it. */
+/** Reads the members from the configuration znode. Returns empty lists for an ensemble's first snapshot and for old releases, which lack it. */
 function membersIn({ snapshots }: FileSet): Members {
   const [newest] = snapshots;
   const found = newest === undefined ? null : inspectSnapshot(newest);

@@ -21,7 +21,7 @@ import {
 import type { TxnRow } from '../../../inspect/data/txnRow.ts';
 import { selectStartupFiles } from '../../../inspect/data/directoryFiles.ts';
 import { MAX_HELD_BYTES, unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
-import { toFileEntries, majorityZxid } from '../../../lab/data/truncateDataDirectory.ts';
+import { toFileEntries } from '../../../lab/data/truncateDataDirectory.ts';
 import { identifyEnsemble } from '../../../lab/data/importedEnsemble.ts';
 import { checkDataSize, importData } from '../../../lab/data/importData.ts';
 import { inflateNatively } from '../../panels/storage/inflateNatively.ts';
@@ -69,12 +69,9 @@ export class InspectWorker {
   /** The data of all servers found, for the lab. @throws Error with a message for the user */
   copyForLab(): LabFile | null {
     checkDataSize(this.#sets.map((set) => toFileEntries(selectStartupFiles(set))));
-    const { servers, participantCount } = identifyEnsemble(this.#sets);
-    const until = majorityZxid(
-      servers.map(({ files }) => files),
-      participantCount,
-    );
-    return toLabFile(importData(servers, participantCount, until));
+    const { servers, participantCount, isMembershipUnknown, until } = identifyEnsemble(this.#sets);
+    const file = toLabFile(importData(servers, participantCount, until));
+    return file && { ...file, isMembershipUnknown };
   }
 
   filter(filter: TxnFilter): number {

@@ -4,6 +4,7 @@ import type { ImportedData } from '../../../lab/data/importData.ts';
 
 export interface LabFile extends Omit<ImportedData, 'pieces'> {
   readonly content: Blob;
+  readonly isMembershipUnknown?: boolean;
 }
 
 export function toLabFile(data: ImportedData | null): LabFile | null {

@@ -7,6 +7,11 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { groupFilesByServer, type FileSet } from '../../../../src/inspect/data/dataFiles.ts';
 import { identifyEnsemble } from '../../../../src/lab/data/importedEnsemble.ts';
+import { MAX_ZXID } from '../../../../src/lab/data/truncateDataDirectory.ts';
+import { sessionId } from '../../../../src/core/wire/ids.ts';
+import { OpCode } from '../../../../src/core/wire/opCodes.ts';
+import { encodeTxn } from '../../../../src/core/wire/txns.ts';
+import { StorageWorld, z } from '../../core/storage/storageWorld.ts';
 import { filesOf, selected } from '../../core/storage/goldenDisk.ts';
 
 function dropped(sids: readonly number[], withIds = true): readonly FileSet[] {
@@ -42,4 +47,38 @@ test.each([
   const { servers, participantCount } = identifyEnsemble(dropped(sids, withIds));
   expect(servers.map(({ sid }) => sid)).toEqual(places);
   expect(participantCount).toBe(3);
+});
+
+/** A directory with only the empty first snapshot, and one transaction of a late epoch. */
+function young(type: typeof OpCode.setData | typeof OpCode.reconfig): readonly FileSet[] {
+  const world = new StorageWorld();
+  world.load();
+  const zxid = z(99, 1);
+  const header = { clientId: sessionId(1n), cxid: 1, zxid, time: 0, type };
+  const txn = { type, path: '/zookeeper/config', data: null, version: 1 };
+  world.write({ zxid, bytes: encodeTxn({ header, txn, digest: null }) });
+  return groupFilesByServer(
+    [...world.disk.durableFiles()].map(([path, bytes]) => ({ path, bytes })),
+  );
+}
+
+const withLater = (type: Parameters<typeof young>[0]): readonly FileSet[] =>
+  dropped([1, 3]).map((set) => ({
+    ...set,
+    logs: [...set.logs, ...young(type).flatMap(({ logs }) => logs)],
+  }));
+
+test.each([
+  ['no snapshot has the members', () => [...young(OpCode.setData), ...young(OpCode.setData)]],
+  ['a directory may be an observer’s', () => dropped([1, 3, 4], false)],
+  ['the members have changed since the snapshots', () => withLater(OpCode.reconfig)],
+])('nothing is cut if %s', (_, sets) => {
+  expect(identifyEnsemble(sets())).toMatchObject({ isMembershipUnknown: true, until: MAX_ZXID });
+});
+
+test('with known voters, the copy ends at what a majority may have', () => {
+  expect(identifyEnsemble(withLater(OpCode.setData))).toMatchObject({
+    isMembershipUnknown: false,
+    until: z(99, 1),
+  });
 });
