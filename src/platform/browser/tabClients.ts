@@ -3,6 +3,7 @@
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { World } from '../../core/ports/world.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
 import type { Admin } from '../../room/membership/admin.ts';
 import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { RenewingClient } from './renewingClient.ts';
@@ -26,6 +27,8 @@ export interface TabClientsHost extends Pick<
 export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvents' | 'right'> {
   /** The ports for creating clients of any server in the room. Server 2 has the address `tab-2:2181`. */
   readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
+  /** Called whenever one of the two clients has connected. */
+  onSession: ((id: SessionId) => void) | null = null;
   readonly #server: TabClientsHost;
   readonly #client: RenewingClient;
   readonly #pageClient: RenewingClient;
@@ -34,8 +37,8 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
   constructor(server: TabClientsHost, clientWorld: TabClients['clientWorld'], renewed: () => void) {
     this.#server = server;
     this.clientWorld = clientWorld;
-    const open = (): ZooKeeper =>
-      openClient(
+    const open = (): ZooKeeper => {
+      const client = openClient(
         this.clientWorld,
         {
           addresses: [formatSeatHost(server.sid)],
@@ -46,6 +49,11 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
         },
         server.right,
       );
+      client.on('state', (state) => {
+        if (state === 'connected') this.onSession?.(client.sessionId);
+      });
+      return client;
+    };
     this.#client = new RenewingClient(open, renewed);
     this.#pageClient = new RenewingClient(open, renewed);
   }

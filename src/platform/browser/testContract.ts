@@ -4,6 +4,7 @@
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
 import type { FailpointStep } from '../../faults/failpoints.ts';
 import type { ServerTestOptions } from './worker/serverTestOptions.ts';
 
@@ -29,6 +30,8 @@ export type TestReport =
     }
   /** What the tab has seen of the whole room, as lines of a film. */
   | { readonly kind: 'film'; readonly lines: readonly string[] }
+  /** One of the page's own clients has this session. */
+  | { readonly kind: 'ownSession'; readonly id: SessionId }
   /** The server is down. */
   | { readonly kind: 'reached'; readonly sid: number; readonly step: FailpointStep };
 

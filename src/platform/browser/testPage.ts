@@ -59,6 +59,7 @@ export class TabTest {
           return drained(notification.isCurrentRun);
       }
     };
+    server.clients.onSession = (id) => this.#report({ kind: 'ownSession', id });
     server.eventSharing.listen(({ records }) =>
       this.#addToFilm(records.filter(({ event }) => hasAllEvents || isRare(event))),
     );

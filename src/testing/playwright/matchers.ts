@@ -28,7 +28,8 @@ import { isPage, type ServerRef } from './tabOptions.ts';
 import { read } from './tabs.ts';
 import { withPlainErrors } from './pageErrors.ts';
 import { describeParent, findDifference, readTree } from './tabTrees.ts';
-import { isServing, poll, within } from './waiting.ts';
+import { isServing, poll } from './waiting.ts';
+import { within } from './within.ts';
 
 const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 5_000;
 /** Replaces Playwright's default, because servers take `syncLimit`, 10 s, to notice a partition. */

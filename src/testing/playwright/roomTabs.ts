@@ -9,9 +9,10 @@ import { reportWarning } from './report.ts';
 import { isComplete, type RoomState, type SilentTab, type TabState } from './roomState.ts';
 import { isPage, type ServerRef, type TabEnsembleOptions } from './tabOptions.ts';
 import { getSyncLimitMs } from './tabSettings.ts';
-import { openTab, status, waitInTab } from './tabs.ts';
+import { openServerTab, status, waitInTab } from './tabs.ts';
 import { exposeChannels, findRoomName, TestChannel } from './testChannel.ts';
-import { timeoutError, within } from './waiting.ts';
+import { timeoutError } from './waiting.ts';
+import { within } from './within.ts';
 
 const ANSWER_TIMEOUT_MS = 5_000;
 
@@ -73,7 +74,7 @@ export class RoomTabs {
     const [former] = [...this.#sids].findLast(([, sid]) => sid === like) ?? [];
     const context = former?.context() ?? (await this.#contextForNewServer());
     await exposeChannels(context);
-    const tab = await openTab(context, this.#url + ending);
+    const tab = await openServerTab(context, this.#url + ending, like);
     this.#open.add(tab);
     roomsByOwner.set(tab, this);
     const gone = (): void => void this.#open.delete(tab);

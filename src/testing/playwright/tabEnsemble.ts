@@ -470,7 +470,10 @@ async function openVoters(
   { servers, separateContexts }: Required<TabEnsembleOptions>,
 ): Promise<void> {
   for (const sid of voterSids(servers)) {
-    const tab = await room.add(separateContexts ? `&sid=${sid}` : '');
+    const tab = await room.add(
+      separateContexts ? `&sid=${sid}` : '',
+      separateContexts ? sid : undefined,
+    );
     // The first browser starts the room's history, and the others join it.
     if (separateContexts && sid === 1) await room.seated(tab);
   }
@@ -479,7 +482,7 @@ async function openVoters(
 /** The voters may have changed since the link was made, so the first tab is asked for them. */
 async function reopenVoters(room: RoomTabs): Promise<void> {
   const first = await status(await room.addSeated());
-  for (const sid of first.servers) if (sid !== first.sid) await room.add(`&sid=${sid}`);
+  for (const sid of first.servers) if (sid !== first.sid) await room.add(`&sid=${sid}`, sid);
 }
 
 warnOfExtraArguments(TabEnsemble.prototype, { ...FAULT_PARAMETER_COUNTS, fault: 2, closeTab: 1 });

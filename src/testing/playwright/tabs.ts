@@ -23,6 +23,7 @@ import type { WaitOptions } from '../shared/waits.ts';
 import { checkTab, checkVoterCount, PATIENCE_MS } from './tabOptions.ts';
 import { requireChromium } from './chromiumOnly.ts';
 import { withPlainErrors } from './pageErrors.ts';
+import { expectedSids, explainTimeout } from './pageText.ts';
 
 export { PATIENCE_MS };
 
@@ -33,8 +34,18 @@ export function newLink(servers: VoterCount): string {
 }
 
 export async function openTab(context: BrowserContext, url: string): Promise<Page> {
+  return await openServerTab(context, url);
+}
+
+/** `sid` names the tab in errors until it has a seat. */
+export async function openServerTab(
+  context: BrowserContext,
+  url: string,
+  sid?: number,
+): Promise<Page> {
   const page = await context.newPage();
-  await page.goto(url);
+  if (sid !== undefined) expectedSids.set(page, sid);
+  await explainTimeout(page, 'load', page.goto(url));
   return page;
 }
 
@@ -49,7 +60,8 @@ interface Wanted {
  * versions of Playwright repeat it with `eval`, which the app's Content Security Policy forbids.
  */
 export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise<void> {
-  await tab.waitForFunction(
+  const timeout = wanted.timeoutMs ?? PATIENCE_MS;
+  const wait = tab.waitForFunction(
     async ({ isServing, formerLeader }) => {
       const pollMs = 20;
       for (;;) {
@@ -64,8 +76,14 @@ export async function waitInTab(tab: Page | Frame, wanted: Wanted = {}): Promise
       }
     },
     wanted,
-    { timeout: wanted.timeoutMs ?? PATIENCE_MS },
+    { timeout },
   );
+  await explainTimeout(tab, describeGoal(wanted), wait, timeout);
+}
+
+function describeGoal({ isServing, formerLeader }: Wanted): string {
+  if (formerLeader !== undefined) return `serve under a leader other than server ${formerLeader}`;
+  return isServing === true ? 'serve' : 'take its seat';
 }
 
 /** `tabs.map(serving)` passes an index and the array in place of options. The overloads without options allow that. */
@@ -252,7 +270,7 @@ export async function closeTab(page: Page): Promise<void> {
   checkTab(page);
   const gone = page.waitForEvent('close');
   await page.close({ runBeforeUnload: true });
-  await gone;
+  await explainTimeout(page, 'close', gone);
 }
 
 /**
@@ -264,5 +282,5 @@ export async function crash(page: Page): Promise<void> {
   const gone = page.waitForEvent('crash');
   // Playwright rejects because this navigation never ends; the test waits for the crash itself.
   page.goto('chrome://crash').catch(() => undefined);
-  await gone;
+  await explainTimeout(page, 'crash', gone);
 }

@@ -1,15 +1,17 @@
 /** `tabkeeper bridge` in the test's process: a free TCP port for each server of a room, and clients on those ports. */
 
 import { expect } from '@playwright/test';
+import { errorMessage } from '../../core/base/errors.ts';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { connect, type ConnectOptions, type ZooKeeper } from '../../platform/node/client.ts';
 import { ClientPorts } from '../../platform/node/room/clientPorts.ts';
 import { readInvitation } from '../../platform/node/room/invitation.ts';
 import { RoomBridge } from '../../platform/node/room/roomBridge.ts';
+import { withStackOf } from '../shared/waits.ts';
 import { isFrozen } from './frozenTab.ts';
 import { reportWarning } from './report.ts';
 import type { RoomTabs } from './roomTabs.ts';
-import { commitNothing, poll, timeoutError } from './waiting.ts';
+import { commitNothing, describeTabs, poll, timeoutError } from './waiting.ts';
 
 export class TestBridge {
   readonly #tabs: RoomTabs;
@@ -38,13 +40,18 @@ export class TestBridge {
 
   /** Waits until the bridge knows the open tabs, because it closes connections to a server that it does not know. */
   async connectString(sids: readonly number[]): Promise<string> {
+    let missing: number | undefined;
     for await (const { tabs, silent } of poll(this.#tabs)) {
-      if (silent.some(({ sid, why }) => why === 'loading' && sids.includes(sid ?? 0))) continue;
-      if (tabs.some(({ sid }) => sids.includes(sid) && !this.#bridge.isHere(sid))) continue;
+      missing = sids.find(
+        (wanted) =>
+          silent.some(({ sid, why }) => why === 'loading' && sid === wanted) ||
+          tabs.some(({ sid }) => sid === wanted && !this.#bridge.isHere(sid)),
+      );
+      if (missing !== undefined) continue;
       return (await Promise.all(sids.map((sid) => this.#ports.open(sid)))).join(',');
     }
     throw await timeoutError(this.#tabs, {
-      what: 'the bridge to reach the room through its room server',
+      what: `the bridge to reach server ${missing} through its room server`,
     });
   }
 
@@ -52,6 +59,13 @@ export class TestBridge {
     const client = await connect(await this.connectString(sids), {
       ...this.#clientDefaults,
       ...options,
+    }).catch(async (error: unknown) => {
+      if (!(error instanceof Error) || !hasCode(error, ErrorCode.ConnectionLoss)) throw error;
+      const closed = sids
+        .filter((sid) => this.#tabs.away.includes(sid))
+        .map((sid) => `The tab of server ${sid} is closed; restart(${sid}) opens it.`);
+      error.message = [error.message, ...closed, '', await describeTabs(this.#tabs)].join('\n');
+      throw withStackOf(new Error(), error);
     });
     this.#clients.push(client);
     return client;
@@ -70,9 +84,18 @@ export class TestBridge {
       sessions.map((session) => endSession(address, { ...this.#clientDefaults, session })),
     );
     // A page's own client may still be reconnecting, or renewing its session.
-    await expect(() => Promise.all(this.#tabs.open.map(commitNothing))).toPass({
-      timeout: this.#tabs.timeoutMs,
-    });
+    await Promise.all(
+      this.#tabs.open.map(async (tab) => {
+        try {
+          await expect(() => commitNothing(tab)).toPass({ timeout: this.#tabs.timeoutMs });
+        } catch (error) {
+          throw await timeoutError(this.#tabs, {
+            what: `server ${this.#tabs.id(tab)} to commit a write`,
+            explain: () => errorMessage(error),
+          });
+        }
+      }),
+    );
   }
 
   async close(): Promise<void> {

@@ -14,11 +14,12 @@ import { EnsembleEvents } from '../shared/ensembleEvents.ts';
 import { OpenSessions } from '../shared/openSessions.ts';
 import type { Wait } from '../shared/waits.ts';
 import { isFrozen } from './frozenTab.ts';
+import { expectedSids, explainTimeout } from './pageText.ts';
 import { TabFilm } from './tabFilm.ts';
 import type { TabEnsembleOptions } from './tabOptions.ts';
 import { toServerSettings } from './tabSettings.ts';
 import { PATIENCE_MS, waitInTab } from './tabs.ts';
-import { within } from './waiting.ts';
+import { within } from './within.ts';
 
 const POLL_MS = 5;
 /** How long a tab that may hang gets to report its last events. */
@@ -50,7 +51,8 @@ export async function showViews(tab: Page, timeoutMs = PATIENCE_MS): Promise<voi
   tabsWithViews.add(tab);
   await waitInTab(tab, { timeoutMs });
   await tab.evaluate(() => globalThis.tabkeeperShowViews?.());
-  await tab.getByTestId('ring').waitFor({ state: 'attached', timeout: timeoutMs });
+  const drawn = tab.getByTestId('ring').waitFor({ state: 'attached', timeout: timeoutMs });
+  await explainTimeout(tab, 'draw its views', drawn, timeoutMs);
 }
 
 export class TestChannel {
@@ -128,6 +130,9 @@ export class TestChannel {
       case 'film':
         this.#addToFilm(frame, report.lines);
         break;
+      case 'ownSession':
+        this.#film.history.addTabSession(report.id);
+        break;
       case 'reached':
         this.failpoints.halted(report.sid, report.step)();
     }
@@ -189,7 +194,11 @@ export class TestChannel {
   }
 
   #seated(frame: Frame, sid: number): void {
-    if (frame.parentFrame() === null) this.#sidsByTab.set(frame.page(), sid);
+    expectedSids.set(frame, sid);
+    if (frame.parentFrame() === null) {
+      this.#sidsByTab.set(frame.page(), sid);
+      expectedSids.set(frame.page(), sid);
+    }
     if (!this.#sids.has(frame)) {
       const page = frame.page();
       page.once('close', () => this.#gone(frame, 'closed'));

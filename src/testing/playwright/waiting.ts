@@ -2,8 +2,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
-import { errorMessage } from '../../core/base/errors.ts';
 import type { Wait } from '../shared/waits.ts';
+import { isFrozen } from './frozenTab.ts';
+import { describePage } from './pageText.ts';
 import { reportWarning } from './report.ts';
 import {
   describeRoom,
@@ -13,6 +14,7 @@ import {
   roleOf,
   type RoomState,
 } from './roomState.ts';
+import { within } from './within.ts';
 
 /** Every poll is an entry in Playwright's trace, so a long wait polls less often. */
 const FIRST_POLL_MS = 25;
@@ -26,21 +28,7 @@ interface Tabs {
   readonly timeoutMs: number;
   read(): Promise<RoomState>;
   tab(sid: number): Page;
-}
-
-/** Resolves with the result, or with the error if `work` fails or takes too long, as calls to a tab under a fault do. */
-export async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T | Error> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<Error>((resolve) => {
-    timer = setTimeout(() => resolve(new Error('no answer in time')), timeoutMs);
-  });
-  try {
-    return await Promise.race([work, late]);
-  } catch (error) {
-    return new Error(errorMessage(error));
-  } finally {
-    clearTimeout(timer);
-  }
+  find(sid: number): Page | undefined;
 }
 
 /** Yields the room's state until the time is up, and at least once. */
@@ -71,7 +59,17 @@ export async function timeoutError(tabs: Tabs, wait: Wait): Promise<Error> {
   const { what, timeoutMs = tabs.timeoutMs, explain } = wait;
   const first = `Timed out after ${timeoutMs} ms while waiting for ${what}.`;
   const lines = explain === undefined ? first : `${first}\n${explain()}`;
-  return new Error(`${lines}\n\n${describeRoom(await tabs.read())}`);
+  return new Error(`${lines}\n\n${await describeTabs(tabs)}`);
+}
+
+/** The room, and what the pages of the servers that do not serve say. */
+export async function describeTabs(tabs: Tabs): Promise<string> {
+  const room = await tabs.read();
+  const serving = room.tabs.filter((tab) => tab.serving).map(({ sid }) => tabs.find(sid));
+  const pages = await Promise.all(
+    tabs.open.filter((tab) => !serving.includes(tab) && !isFrozen(tab)).map(describePage),
+  );
+  return [describeRoom(room), ...pages.map(({ quote }) => quote)].join('\n');
 }
 
 /** Commits a transaction that changes nothing. The tab's server has then applied all earlier ones. */

@@ -28,6 +28,12 @@ export class TestHistory {
   readonly #entries: Entry[] = [];
   /** Kept apart, so that many sessions do not displace the faults. */
   readonly #opened: { readonly timeMs: number; readonly id: SessionId }[] = [];
+  readonly #tabSessions = new Set<SessionId>();
+
+  /** A closed tab's sessions always expire. That is listed only if it deletes a znode, or if a fault has named the session. */
+  addTabSession(id: SessionId): void {
+    this.#tabSessions.add(id);
+  }
 
   /** Ignores the events that the summary leaves out. Records may come in any order. */
   add({ sid, timeMs, event }: ProbeRecord): void {
@@ -38,6 +44,12 @@ export class TestHistory {
     if (text === null) return;
     if (event.type === 'deed') return this.addText(text, timeMs, event.parsed);
     if (event.topic !== 'session') return this.addText(text, timeMs);
+    if (
+      event.type === 'closed' &&
+      event.ephemerals.length === 0 &&
+      this.#isRoutine(event.sessionId)
+    )
+      return;
     // Every server reports the end of a session, and one that was away does so much later.
     const at = this.#entries.findIndex(({ session }) => session === event.sessionId);
     const entry = { timeMs, text, session: event.sessionId };
@@ -84,6 +96,12 @@ export class TestHistory {
           : `sessions ${ids} opened during a hold, and are not held`;
       return [entry, { timeMs: fresh[0].timeMs, text }];
     });
+  }
+
+  #isRoutine(id: SessionId): boolean {
+    const namesIt = ({ command }: Entry): boolean =>
+      command !== undefined && 'client' in command && tryParseSessionId(command.client) === id;
+    return this.#tabSessions.has(id) && !this.#entries.some(namesIt);
   }
 
   #push(entry: Entry): void {

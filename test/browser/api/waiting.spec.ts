@@ -1,6 +1,8 @@
 /** An ensemble's methods, called just after a change. `readiness.test.ts` has every fault in every state. */
 
 import { expect, TabEnsemble, test } from '../../../src/testing/playwright/fixtures.ts';
+import { roomsByOwner } from '../../../src/testing/playwright/roomTabs.ts';
+import { seated, serving } from '../../../src/testing/playwright/tabs.ts';
 import { built } from '../harness/built.ts';
 
 test.use({ tabkeeperApp: built('app') });
@@ -117,4 +119,29 @@ test('a room reopens from its link after a restart of the browser', async ({
   } finally {
     await context.close();
   }
+});
+
+test('a timeout names its server and quotes its page, and the history omits a closed tab’s sessions', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(OPTIONS);
+  await ensemble.tab(3).evaluate(() => globalThis.tabkeeper?.client.sync('/'));
+  await ensemble.closeTab(3);
+  await expect(ensemble.connect({ server: 3, connectTimeoutMs: 200 })).rejects.toThrow(
+    'The tab of server 3 is closed; restart(3) opens it.',
+  );
+  await ensemble.waitForEvent('session.closed', { expired: true });
+  await ensemble.closeTab(2);
+  const tab = ensemble.tab(1);
+  await expect(tab).toHaveRole('looking');
+  expect(roomsByOwner.get(ensemble)?.channel.describeHistory(0)).not.toContain('expired');
+
+  await expect(ensemble.leader({ timeout: 1 })).rejects.toThrow('The page of server 1 says: "');
+  await expect(serving(tab, { timeout: 50 })).rejects.toThrow(
+    /^Timed out after 50 ms while waiting for server 1 to serve\.\nThe page of server 1 says: "./,
+  );
+  await tab.goto('data:text/html,Bad gateway');
+  await expect(seated(tab, { timeout: 50 })).rejects.toThrow(
+    'server 1 to take its seat.\nThe page of server 1 says: "Bad gateway"',
+  );
 });

@@ -24,8 +24,10 @@ const closed = (id: bigint, expired: boolean, ephemerals: string[]): ProbeEvent 
 function describeAfter(
   startMs: number,
   reports: readonly (readonly [number, ProbeEvent])[],
+  tabSessions: readonly bigint[] = [],
 ): string[] {
   const history = new TestHistory();
+  for (const id of tabSessions) history.addTabSession(sessionId(id));
   for (const [timeMs, event] of reports) {
     history.add({ sid: sid(2), timeMs, wallTimeMs: 0, sequence: 0, event });
   }
@@ -107,4 +109,16 @@ it('names a hold once, although every server has it', () => {
     'server 2 is frozen',
     'server 1 is frozen',
   ]);
+});
+
+it('leaves out the expiry of a tab’s own session, unless it deleted a znode or had a fault', () => {
+  const events = [
+    fault('hold 0x3'),
+    closed(1n, true, []),
+    closed(2n, true, ['/a']),
+    closed(3n, true, []),
+    closed(4n, true, []),
+  ];
+  const lines = describeAfter(0, [...events.entries()], [1n, 2n, 3n]);
+  expect(lines.join().match(/0x\d(?= expired)/g)).toEqual(['0x2', '0x3', '0x4']);
 });
