@@ -100,8 +100,8 @@ function differenceText(path: string, before: Uint8Array | null, after: Uint8Arr
   }
   if (!old || !next) return change(dataText(before), dataText(after));
   if (old === next) return `changed only the whitespace in ${path}`;
-  const lastStart = Math.max(old.length, next.length) - SHOWN_CHARACTERS;
-  const from = Math.max(0, Math.min(findDifference(old, next) - CONTEXT_CHARACTERS, lastStart));
+  const isShort = Math.max(old.length, next.length) <= SHOWN_CHARACTERS;
+  const from = isShort ? 0 : Math.max(0, findDifference(old, next) - CONTEXT_CHARACTERS);
   return change(quote(old, from), quote(next, from));
 }
 

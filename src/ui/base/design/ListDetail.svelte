@@ -7,6 +7,8 @@
   interface Props {
     list: Snippet;
     detail: Snippet<[isBeside: boolean]>;
+    /** A line below the list, or below both when they are side by side. A change of layout mounts it again. */
+    status?: Snippet;
     /** The divider's name for screen readers. */
     label: string;
     /** The list's initial share of the width. */
@@ -15,7 +17,7 @@
     stackedPercent?: number;
   }
 
-  const { list, detail, label, besidePercent = 48, stackedPercent }: Props = $props();
+  const { list, detail, status, label, besidePercent = 48, stackedPercent }: Props = $props();
 
   const WIDE_REM = 38;
 
@@ -36,9 +38,12 @@
     direction={isBeside ? 'horizontal' : 'vertical'}
     {label}
   >
-    {#snippet first()}<div class="list">{@render list()}</div>{/snippet}
+    {#snippet first()}<div class="list">
+        {@render list()}{#if !isBeside}{@render status?.()}{/if}
+      </div>{/snippet}
     {#snippet second()}<div class="detail">{@render detail(isBeside)}</div>{/snippet}
   </SplitView>
+  {#if isBeside && status !== undefined}<div class="status">{@render status()}</div>{/if}
 </div>
 
 <style>
@@ -70,6 +75,14 @@
   .stacked .list,
   .fitted:has(.detail > :global(*)) .list {
     border-bottom: 1px solid var(--border);
+  }
+
+  /* Its height is reserved, so that a notice does not move the detail's buttons. */
+  .status {
+    flex: none;
+    min-height: 1.875rem;
+    background: var(--bg);
+    box-shadow: inset 0 1px var(--border);
   }
 
   .beside .detail {

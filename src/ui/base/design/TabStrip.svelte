@@ -150,12 +150,13 @@
     color: var(--text-muted);
   }
 
-  /* Six tabs fit on a phone only if their padding shrinks with the strip. */
+  /* Six tabs fit on a phone only if they shrink with the strip. */
   .bar > :global([role='tablist']:has(> :nth-child(6)) > button) {
     padding-inline: clamp(0.25rem, 9cqw - 1.7rem, 0.5625rem);
+    font-size: clamp(var(--text-xs), 3.9cqw, var(--text-md));
   }
 
-  /* Seven need smaller type too. */
+  /* Seven shrink sooner. */
   .bar > :global([role='tablist']:has(> :nth-child(7)) > button) {
     padding-inline: clamp(0.25rem, 7cqw - 1.5rem, 0.5625rem);
     font-size: clamp(var(--text-xs), 3.45cqw, var(--text-md));

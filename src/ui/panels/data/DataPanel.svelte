@@ -111,6 +111,7 @@
     if (hasServed && (!isServing || isCutOff(client.sessionId))) return 'stale';
     return mayEdit ? null : 'viewer';
   });
+  const staleSinceMs = $derived(limit === 'stale' ? Date.now() : null);
 
   /** The editor's height in rem, in a tall panel. The root is selected at first, and rarely has data. */
   const EDITOR_REM = { emptyRoot: 8.25, short: 12.5, long: 28 } as const;
@@ -254,6 +255,7 @@
   <ListDetail
     list={browser}
     detail={selected}
+    {status}
     stackedPercent={treePercent}
     label="Resize the tree and the editor"
   />
@@ -294,12 +296,16 @@
     ondelete={askToDelete}
     onpick={(path) => void showEditor(tree.select(path))}
   />
+{/snippet}
+
+{#snippet status()}
   <TreeNotices
     {tree}
     {sessions}
     {work}
     {isServing}
     {limit}
+    {staleSinceMs}
     hasDialog={dialog !== null}
     {inForm}
     {onundo}

@@ -22,6 +22,7 @@
 
 <style>
   .zxid {
+    margin-left: var(--space-1);
     font: 600 0.6875rem var(--font-mono);
     letter-spacing: -0.03em;
   }

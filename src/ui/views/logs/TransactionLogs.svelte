@@ -402,6 +402,7 @@
   }
 
   .last {
+    text-indent: var(--space-1);
     font-size: 0.6875rem;
     font-weight: 400;
   }
@@ -447,7 +448,7 @@
 
   @container (width >= 48rem) {
     .dense {
-      grid-template-columns: minmax(0, 1fr) 10.5rem;
+      grid-template-columns: minmax(0, 1fr) 8.75rem;
     }
 
     .dense table {

@@ -2,6 +2,9 @@
 <script module lang="ts">
   /** The cluster's initial share of the width. */
   export const CLUSTER_PERCENT = 65;
+
+  export const isWidened = (split: SplitView | undefined): boolean =>
+    (split?.getPercent() ?? CLUSTER_PERCENT) <= 50;
 </script>
 
 <script lang="ts">
@@ -16,7 +19,7 @@
   const MIN_CLUSTER_REM = 23;
 
   let previousPercent = CLUSTER_PERCENT;
-  const isWide = $derived(split.getPercent() <= 50);
+  const isWide = $derived(isWidened(split));
 
   function toggle(): void {
     if (isWide) return split.resize(previousPercent);

@@ -17,7 +17,7 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { divideHeight } from './heights.ts';
-  import WidenButton, { CLUSTER_PERCENT } from './WidenButton.svelte';
+  import WidenButton, { CLUSTER_PERCENT, isWidened } from './WidenButton.svelte';
 
   interface Props {
     cluster: ClusterState;
@@ -131,6 +131,7 @@
           ? chooseRows(cluster.servers, cluster.txnLogs.logs).length
           : 0,
       isNarrow: pageSize.isNarrow,
+      isSqueezed: !isScrolling && !isMaximized && isWidened(split),
       isShort: pageSize.isShort,
       hasWindow: isMaximized || isScrolling,
     }),

@@ -7,6 +7,8 @@ export interface HeightInput {
   /** The rows of the logs that should be in view below the diagram. */
   readonly logRowCount: number;
   readonly isNarrow: boolean;
+  /** A wide side panel leaves the cluster so little width that its controls and the logs' heading can wrap. */
+  readonly isSqueezed?: boolean;
   readonly isShort: boolean;
   /** The diagram does not share the window with a side panel or a lesson's text. */
   readonly hasWindow: boolean;
@@ -48,6 +50,8 @@ export function divideHeight(input: HeightInput): {
     4.875 + 1.9375 * logRowCount,
     (isShort ? 0.5625 : 1.75) + 1.4375 * logRowCount,
   ];
+  if (input.isSqueezed === true)
+    return { min, diagram: Math.max(min, free - dense - LINE), areLogsDense: true };
   const areLogsDense = free - full < COMFORTABLE;
   return { min, diagram: Math.max(min, free - (areLogsDense ? dense : full)), areLogsDense };
 }

@@ -218,8 +218,8 @@ describe('the description of a transaction', () => {
   const [head, tail] = ['a'.repeat(60), 'z'.repeat(60)];
   test.each([
     [`${head}1${tail}`, `${head}2${tail}`, /from “…a{16}1z{23}…” to “…a{16}2z{23}…”/],
-    [head, `${head}!`, /from “…a{39}” to “…a{39}!”/],
-    [`${'😀'.repeat(30)}1`, `${'😀'.repeat(30)}2`, /from “…😀+1” to “…😀+2”/u],
+    [head, `${head}!`, /from “…a{16}” to “…a{16}!”/],
+    [`${'😀'.repeat(30)}-1`, `${'😀'.repeat(30)}-2`, /from “…😀+-1” to “…😀+-2”/u],
     ['a b', 'a\n b', /changed only the whitespace in \/a/],
     ['\ufffd1', '\ufffd2', /changed the 4 bytes of \/a, starting at offset 3/],
   ])('shows where two values differ (%#)', (before, after, expected) => {

@@ -3,21 +3,21 @@
   import { agoText } from '../../../base/util/timeText.ts';
   import StatusItem from './StatusItem.svelte';
 
-  const { isServing }: { isServing: boolean } = $props();
+  const { isServing, sinceMs }: { isServing: boolean; sinceMs: number } = $props();
 
   /** Also the delay before the notice appears, so that a normal election does not show it. */
   const TICK_MS = 1_000;
 
-  const sinceMs = Date.now();
   let ageMs = $state(0);
 
   $effect(() => {
+    ageMs = Date.now() - sinceMs;
     const timer = setInterval(() => (ageMs = Math.max(TICK_MS, Date.now() - sinceMs)), TICK_MS);
     return () => clearInterval(timer);
   });
 </script>
 
-{#if ageMs > 0}
+{#if ageMs >= TICK_MS}
   <!-- Not a live region, which would be read out every second. -->
   <StatusItem role="note" data-testid="last-known">
     <strong>Last known data, from {agoText(ageMs)}.</strong>

@@ -41,13 +41,9 @@
 <style>
   /* Equal shares, so that a long notice does not crowd out a short one. */
   p {
-    flex: 1 1 0;
+    flex: 1 1 4rem;
     min-width: 0;
     max-width: max-content;
-  }
-
-  p:has(:global(button)) {
-    flex-basis: 5rem;
   }
 
   p > :global(button) {

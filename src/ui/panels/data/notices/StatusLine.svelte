@@ -31,7 +31,8 @@
 
   .line:has(:global(p)) {
     padding: 0.125rem var(--space-2) 0.125rem 0.875rem;
-    background: var(--accent-soft);
+    background: var(--bg);
+    box-shadow: inset 0 1px var(--border);
   }
 
   .line:not(:has(:global(p))) > :global(button) {

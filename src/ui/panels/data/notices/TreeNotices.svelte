@@ -22,6 +22,7 @@
     isServing: boolean;
     /** Why the data is not current, or cannot be edited. */
     limit: 'readOnly' | 'stale' | 'viewer' | null;
+    staleSinceMs: number | null;
     /** An open dialog shows errors itself. */
     hasDialog: boolean;
     /** The creation that the open form reports itself. */
@@ -30,8 +31,18 @@
     ongoto: (path: string) => void;
   }
 
-  const { tree, sessions, work, isServing, limit, hasDialog, inForm, onundo, ongoto }: Props =
-    $props();
+  const {
+    tree,
+    sessions,
+    work,
+    isServing,
+    limit,
+    staleSinceMs,
+    hasDialog,
+    inForm,
+    onundo,
+    ongoto,
+  }: Props = $props();
 
   // The offer also ends when the user moves on to another znode.
   const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
@@ -65,8 +76,8 @@
       <StatusItem data-testid="read-only">
         <strong>Read-only.</strong> Without a leader, this data may be stale.
       </StatusItem>
-    {:else if limit === 'stale'}
-      <StaleNotice {isServing} />
+    {:else if staleSinceMs !== null}
+      <StaleNotice sinceMs={staleSinceMs} {isServing} />
     {:else if limit === 'viewer'}
       <StatusItem role="note">Viewers cannot edit in this room.</StatusItem>
     {/if}

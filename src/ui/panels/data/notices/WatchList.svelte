@@ -81,6 +81,11 @@
     min-width: 0;
   }
 
+  .watches:not(.isOpen) {
+    max-width: 28rem;
+    margin-left: auto;
+  }
+
   .lines {
     max-height: 1.625rem;
     overflow: hidden auto;
