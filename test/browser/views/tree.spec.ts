@@ -53,7 +53,7 @@ test.describe('in a room of three', () => {
     const size = page.viewportSize();
     await page.setViewportSize({ width: 1366, height: 650 });
     await createNode(page, '/list', JSON.stringify([...Array(13).keys()]));
-    await page.getByRole('button', { name: '' }).click();
+    await page.getByRole('button', { name: 'Hide hints' }).click();
     const divider = page.getByRole('separator', { name: 'Resize the panels' });
     await divider.press('ArrowLeft');
     await page.getByRole('button', { name: 'Widen the panel' }).click();

@@ -41,10 +41,10 @@ export interface RowEnd {
 /** The server's last zxid, which may be that of a folded session. Null for a seat that has no disk. */
 export function describeRowEnd({ log, isUnknown, isStale }: LogRow): RowEnd | null {
   if (log === null && isUnknown !== true) return null;
-  if (log === null || (log.end === 0n && !log.isComplete))
+  if (log === null || (log.hasUpTo === 0n && (!log.isComplete || log.lacksAfter !== 0n)))
     return { text: '?', title: 'The last zxid is not known', isCurrent: false };
-  const text = zxidText(log.end);
-  if (log.mayBeLonger === true)
+  const text = zxidText(log.hasUpTo);
+  if (log.lacksAfter === null || log.lacksAfter > log.hasUpTo)
     return { text: `${text}?`, title: 'Last known zxid. The log may be longer', isCurrent: false };
   return isStale
     ? { text, title: 'Last known zxid', isCurrent: false }
