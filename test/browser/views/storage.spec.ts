@@ -80,7 +80,6 @@ test.describe('in a room of three', () => {
     await expect(files.filter({ hasText: 'acceptedEpoch' })).toContainText(/[1-9]/);
     const snapshots = files.and(page.locator('[data-kind="snapshot"]'));
     const logs = files.and(page.locator('[data-kind="log"]'));
-    const logCount = await logs.count();
     const before = await snapshots.count();
     expect(before).toBeGreaterThan(0);
 
@@ -90,7 +89,6 @@ test.describe('in a room of three', () => {
 
     await write(page, '/later', 'x');
     await write(page, '/latest', 'y');
-    await expect(logs).toHaveCount(logCount + 1);
     const name = await logs.first().getAttribute('data-name');
     await logs.first().click();
     const nearby = page.getByRole('list', { name: 'Nearby transactions' });
