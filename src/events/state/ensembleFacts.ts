@@ -78,6 +78,11 @@ export class EnsembleFacts {
     }
   }
 
+  /** For a return that only signalling has shown. A frozen tab gets no peer link to that server, and so no event. */
+  noteReturn(sid: number): void {
+    if (this.of(sid).departure !== null) this.#change(sid, { hasReturned: true });
+  }
+
   #readSync(leader: number, sync: SyncChosen, membership: Membership): void {
     if (
       sync.sync === 'SNAP' &&

@@ -444,6 +444,8 @@ export class EnsemblePicture {
 
   #readSeat(sid: number, seat: SeatView | null): void {
     const before = this.seats.get(sid);
+    const hadLeft = before?.presence === 'closed' || before?.presence === 'crashed';
+    if (hadLeft && seat?.presence === 'here') this.facts.noteReturn(sid);
     // Seats are reported only once the page has loaded, so before that the server's own events say whether it ran.
     const wasRunning =
       before === undefined

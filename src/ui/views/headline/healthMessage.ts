@@ -51,7 +51,7 @@ export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
     const voters = sidsOf(unreachable.filter(({ kind }) => kind === 'participant'));
     const title = `This tab cannot reach ${serverList(voters)}.`;
     const detail = 'It cannot tell whether they have a quorum.';
-    return { ...message, topic: 'noQuorum', tone: undefined, title, detail };
+    return { ...message, topic: 'offline', tone: undefined, title, detail };
   }
   // Its card says Leader until it notices.
   const title =

@@ -24,8 +24,9 @@ const KEPT_SEEDS = [
 /**
  * These were found with the presenter's actions. 915901718 and 915901730: the viewer has missed the sending of a message.
  * 915901728 and 915901754: a guest's links fail after its network is back. 915901751: a wiped server's tab is closed.
+ * 50: a tab without power loses sight of a quorum. 57: it has seen a server return, but only by signalling.
  */
-const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754];
+const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 50, 57];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
@@ -159,9 +160,11 @@ const countVoters = (seed: number) => (seed % 8 === 0 ? 5 : 3);
 
 export const listSeeds = (voterCount: 3 | 5): number[] =>
   [
-    ...KEPT_SEEDS,
-    ...PRESENTER_SEEDS,
-    ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
+    ...new Set([
+      ...KEPT_SEEDS,
+      ...PRESENTER_SEEDS,
+      ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
+    ]),
   ].filter((seed) => countVoters(seed) === voterCount);
 
 export async function checkRandomUser(seed: number): Promise<void> {
