@@ -124,9 +124,9 @@ test('a reopened tab knows the transaction that deleted an ephemeral znode', asy
   const client = new ZooKeeper(room.page(1).tab.seated.clientWorld, { addresses: ['tab-1'] });
   void client.create('/lease', null, { mode: CreateMode.EPHEMERAL }).then(() => client.close());
   await room.settle();
-  const { loggedZxid } = room.page(1).tab.seated.status();
+  const { zxid } = room.page(1).tab.seated.status();
   await reload(room, 3, false);
-  expect(room.page(3).timeline.labels.find(loggedZxid)).toMatchObject({
+  expect(room.page(3).timeline.labels.find(zxid)).toMatchObject({
     session: 'close',
     path: '/lease',
   });
