@@ -269,6 +269,8 @@ export class LinkManager {
         if (linked !== undefined && state === 'up') linked.sent = new SentExtras();
         if (linked !== undefined && state === 'silent') this.#silencedMs = linked.pair.heardMs;
         this.#world.linkChanged(tab, sid, state, via, reason, cause);
+        // If the links broke one by one, a server could rejoin a leader that is about to lose its quorum.
+        if (cause === 'network') for (const { pair } of this.#links.values()) pair.networkLost();
       },
     };
     return new LinkPair(self > sid, world, this.#lateness);

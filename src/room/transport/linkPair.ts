@@ -147,11 +147,8 @@ export class LinkPair {
       this.#replaced.sendControl(text);
     }
     const silentMs = nowMs - this.heardMs;
-    if (this.#isLocalWebRtc && silentMs >= UNHEARD_MS) {
-      if (this.#mutualSilence.isConfirmed) {
-        this.#world.signal({ kind: 'end', link: active.id, isUnheard: true });
-        return this.#loseNetwork();
-      }
+    if (this.#isUnheard) {
+      if (this.#mutualSilence.isConfirmed) return this.networkLost();
       this.#world.signal({ kind: 'unheard', link: active.id });
     }
     if (this.#leftMs(nowMs) === 0) {
@@ -183,6 +180,13 @@ export class LinkPair {
   /** Call when the network changes, since a better link may now be possible. */
   networkChanged(): void {
     this.#connector.networkChanged();
+  }
+
+  /** Call when this browser's WebRTC has stopped. Switches to a BroadcastChannel if this link is affected. */
+  networkLost(): void {
+    if (this.#active === null || !this.#isUnheard) return;
+    this.#world.signal({ kind: 'end', link: this.#active.id, isUnheard: true });
+    this.#loseNetwork();
   }
 
   sendEvents(text: string): boolean {
@@ -238,6 +242,10 @@ export class LinkPair {
     return (
       this.via === 'webrtc' && this.#world.startsOnBroadcast === true && this.#world.sameBrowser()
     );
+  }
+
+  get #isUnheard(): boolean {
+    return this.#isLocalWebRtc && this.#world.clock.now() - this.heardMs >= UNHEARD_MS;
   }
 
   #make(kind: LinkKind, id: string): NamedLink | RefusedLink {

@@ -31,8 +31,11 @@ test.for([1, 2, 3, 4, 5])(
     const topics = new Set<string>();
     for (const page of pages) page.listeners.add(({ caption }) => topics.add(caption.topic));
     room.network.setConnection(browser, 'offline');
-    await room.run(4_000);
+    expect(await room.until(() => !usesOnly('webrtc'), 3_000)).toBe(true);
+    // All links switch together.
+    await room.run(20);
     expect(usesOnly('broadcast')).toBe(true);
+    await room.run(1_500);
     for (const page of pages) {
       expect(page.read().headline).toMatch(
         /is the leader.*probably because this computer’s network changed/,
