@@ -13,7 +13,6 @@ import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';
 import { type CatchUpText, describeCatchUp } from './catchUpCaption.ts';
 import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
-import { NETWORK_CHANGE } from './phaseCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
 import { MAX_PATH_LENGTH, nameWrite } from './writeNames.ts';
 import type { VoteField } from '../../../events/text/candidates.ts';
@@ -33,6 +32,11 @@ const WINNING_REASONS: Readonly<Record<VoteField, string>> = {
   zxid: 'The newest log won.',
   leader: 'The higher id broke a tie.',
 };
+
+export const NETWORK_CHANGE = {
+  detail: 'The tabs had to reconnect, probably because this computer’s network changed.',
+  why: 'WebRTC uses the computer’s network address, even between tabs of one browser. When it stopped, the tabs switched to a BroadcastChannel, which needs no network. That broke their servers’ connections, and a follower that loses its leader starts an election.',
+} as const;
 
 type Outcome = Partial<Omit<Caption, 'topic'>>;
 

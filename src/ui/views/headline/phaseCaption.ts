@@ -8,14 +8,10 @@ import { endOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
+import { NETWORK_CHANGE } from './outcomeCaption.ts';
 
 /** A smaller transfer is over before anybody could read about it. */
 const MIN_TRANSFER_BYTES = 64 * 1024;
-
-export const NETWORK_CHANGE = {
-  detail: 'The tabs had to reconnect, probably because this computer’s network changed.',
-  why: 'WebRTC uses the computer’s network address, even between tabs of one browser. When it stopped, the tabs switched to a BroadcastChannel, which needs no network. That broke their servers’ connections, and a follower that loses its leader starts an election.',
-} as const;
 
 /** Says that this tab does not know the room, since any description of it would be a guess. */
 export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
