@@ -53,6 +53,7 @@ const ITEMS: Readonly<Record<string, Reach>> = {
   ),
   'a server’s answer': behind('data', ['explain-server'], firstItem('why-server')),
   'the storage note': inTab('storage', firstItem('storage')),
+  'a row of Events': inTab('events', firstItem('reasons')),
   'an event': behind('events', ['details'], (page) =>
     page.getByTestId('reason').last().locator('summary'),
   ),

@@ -248,7 +248,7 @@
         : 'No data yet'}
     testid="no-data"
   >
-    ZooKeeper serves reads and writes only while a majority of its servers is up.
+    A server answers reads and writes only once it is in sync with a majority of the servers.
   </EmptyState>
 {/if}
 <div class="data" hidden={!hasServed} bind:clientHeight={heightPixels} data-testid="tree-view">
