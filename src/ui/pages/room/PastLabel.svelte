@@ -1,11 +1,10 @@
 <!-- Labels the diagram as an earlier moment. It lies over a corner, so that no card moves. -->
 <script lang="ts">
   import History from '@lucide/svelte/icons/history';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
 </script>
 
 <strong role="status" data-testid="past">
-  <History />{pageSize.isNarrow ? 'Past' : 'Viewing the past'}
+  <History /><span class="long">Viewing the past</span><span class="brief">Past</span>
 </strong>
 
 <style>
@@ -23,5 +22,17 @@
     color: var(--surface);
     font-size: var(--text-sm);
     pointer-events: none;
+  }
+
+  @container (width < 40rem) {
+    .long {
+      display: none;
+    }
+  }
+
+  @container (width >= 40rem) {
+    .brief {
+      display: none;
+    }
   }
 </style>
