@@ -127,7 +127,7 @@ function matchQuietSessions(timeline: Timeline): RowTest {
   const sessionTxns = [...new Set(rows.map(findTxn))].filter(
     (zxid): zxid is Zxid => zxid !== null && labels.isSession(zxid),
   );
-  const hidden = new Set<Zxid | null>(sessionTxns.filter((zxid) => quiet.has(zxid)));
+  const hidden = new Set<bigint | null>(sessionTxns.filter((zxid) => quiet.has(zxid)));
   // A forwarded request has no zxid yet.
   const shownRequests = new Set(
     sessionTxns
@@ -136,6 +136,12 @@ function matchQuietSessions(timeline: Timeline): RowTest {
   );
   return (row) => {
     if (isRevalidation(row)) return true;
+    // Sessions that expire together are flushed together.
+    if (row.type === 'mark' && row.record.event.type === 'flushed') {
+      const { zxid, groupCount } = row.record.event;
+      for (let back = 0n; back < groupCount; back++) if (!hidden.has(zxid - back)) return false;
+      return true;
+    }
     const request = findSessionRequest(row);
     return request === null ? hidden.has(findTxn(row)) : !shownRequests.has(request);
   };

@@ -218,3 +218,39 @@ describe('in a run with two writes', () => {
     );
   });
 });
+
+test.each([
+  [2, false],
+  [3, true],
+])(
+  'after a write and two quiet sessions, a flush of the last %i is shown: %s',
+  (groupCount, isShown) => {
+    const opening: Txn = { type: OpCode.createSession, timeOut: 4_000 };
+    const proposals = [remove('/x'), opening, opening].map((txn, at) =>
+      sent(PacketType.PROPOSAL, zxidOf(at + 1), proposed(zxidOf(at + 1), txn), at + 2),
+    );
+    const at = (timeMs: number, event: ProbeRecord['event']) => ({
+      ...sent(0, zxidOf(0), null, timeMs),
+      event,
+    });
+    const records = [
+      at(1, { topic: 'zab', type: 'established', epoch: epoch(1), supporters: [sid(1), sid(2)] }),
+      ...proposals,
+      at(5, { topic: 'txn', type: 'flushed', zxid: zxidOf(3), groupCount, tookMs: 1 }),
+    ];
+    const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
+    timeline.add({ sid: sid(1), records, missedCount: 0 });
+    const rows = filterRows(timeline, {
+      kinds: new Set(),
+      marks: true,
+      details: true,
+      quietSessions: false,
+      sids: new Set([1]),
+      session: '',
+      query: '',
+    });
+    expect(rows.some((row) => row.type === 'mark' && row.record.event.type === 'flushed')).toBe(
+      isShown,
+    );
+  },
+);
