@@ -7,7 +7,7 @@ import { deleteSubtree, readSubtree } from './subtree.ts';
 import type { Subtree, SubtreeZnode } from './subtreeFile.ts';
 
 /** A client that never pauses can win every round. */
-const MAX_ROUND_COUNT = 20;
+const MAX_ROUND_COUNT = 50;
 
 export class Deletion {
   /** The user has been told of new znodes, so the next attempt also deletes those that arrive while it runs. */
@@ -34,32 +34,30 @@ export class Deletion {
     const { root } = first;
     this.#remaining = first.znodes;
     this.#readCount++;
-    for (let round = 1; this.#remaining.length > 0;) {
-      try {
-        // A multi fails as a whole. Level by level, a busy parent does not hold up its children, so each round is shorter.
-        await this.#deleteFrom(
-          round === 1 ? 0 : findLastLevel(this.#remaining),
-          client,
-          root,
-          work,
+    for (let round = 1; !(await this.#deleteFrom(0, client, root, work)); round++) {
+      if (!this.includesNew || round === MAX_ROUND_COUNT) {
+        this.includesNew = true;
+        throw new Error(
+          `New znodes were created under ${root} in the meantime. Delete it again to remove them too.`,
         );
-      } catch (error) {
-        if (!isNotEmpty(error)) throw error;
-        if (!this.includesNew || ++round > MAX_ROUND_COUNT) {
-          this.includesNew = true;
-          const message = `New znodes were created under ${root} in the meantime. Delete it again to remove them too.`;
-          throw new Error(message, { cause: error });
-        }
-        const next = await readSubtree(client, root, withoutProgress(work));
-        // Another client has deleted the rest.
-        if (next === null) return;
-        this.#remaining = next.znodes;
-        this.#readCount++;
       }
+      // A multi fails as a whole. Without its leaves, the next round has less to read, and leaves less time for new znodes.
+      await this.#deleteFrom(Math.max(1, findLastLevel(this.#remaining)), client, root, work);
+      const next = await readSubtree(client, root, withoutProgress(work));
+      // Another client has deleted the rest.
+      if (next === null) return;
+      this.#remaining = next.znodes;
+      this.#readCount++;
     }
   }
 
-  async #deleteFrom(index: number, client: ZooKeeper, root: string, work: LongWork): Promise<void> {
+  /** Resolves with false if one of the znodes has a new child. */
+  async #deleteFrom(
+    index: number,
+    client: ZooKeeper,
+    root: string,
+    work: LongWork,
+  ): Promise<boolean> {
     const all = this.#remaining;
     let keptCount = all.length;
     const progress = (count: number): void => {
@@ -68,6 +66,10 @@ export class Deletion {
     };
     try {
       await deleteSubtree(client, { root, znodes: all.slice(index) }, { ...work, progress });
+      return true;
+    } catch (error) {
+      if (isNotEmpty(error)) return false;
+      throw error;
     } finally {
       this.#deleted = all.slice(keptCount).concat(this.#deleted);
       this.#remaining = all.slice(0, keptCount);
