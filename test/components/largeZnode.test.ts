@@ -23,7 +23,12 @@ async function largeNode(meanwhile: (server: Awaited<ReturnType<typeof liveServe
     meanwhile(server);
     return { ...answer, children: [...MANY, ...answer.children] };
   };
-  const tree = new TreeState(client);
+  // The server's tree is small, so it would open expanded.
+  const { snapshot } = new TreeState(client);
+  const tree = new TreeState(client, {
+    ...snapshot,
+    tree: { ...snapshot.tree, collapsed: ['/large'] },
+  });
   onTestFinished(tree.listen());
   await expect.poll(() => tree.rows.indexOf('/large')).toBe(1);
   return tree;
