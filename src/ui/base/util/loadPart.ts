@@ -55,15 +55,16 @@ export async function loadPart<Part>(
  * download continues, and the next press joins it.
  */
 export async function loadForAction<Part>(name: string, load: () => Promise<Part>): Promise<Part> {
-  const failure = new Error(
-    `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
-  );
+  const createError = (): Error =>
+    new Error(
+      `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
+    );
   let timer: ReturnType<typeof setTimeout> | undefined;
   const deadline = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(failure), ACTION_TIMEOUT_MS);
+    timer = setTimeout(() => reject(createError()), ACTION_TIMEOUT_MS);
   });
   const onfailure = (failureCount: number): void => {
-    if (failureCount >= ACTION_ATTEMPT_COUNT) throw failure;
+    if (failureCount >= ACTION_ATTEMPT_COUNT) throw createError();
   };
   return loadPart(name, () => Promise.race([deadline, load()]), { onfailure }).finally(() =>
     clearTimeout(timer),
