@@ -175,7 +175,7 @@ test('a page that stalls until its links are given up is reported as lost', asyn
   room.close(2);
   await room.room.run(20_000);
   const alarms = recordAlarms(room);
-  await room.stall(1, 8_000);
+  await room.stall(1, 10_000);
   expect(alarms().join()).toMatch(/quorum.*No contact with server 1/);
 });
 
