@@ -79,6 +79,8 @@
   {#snippet child({ props })}
     <div {...props} class="tabs">
       <div class="bar">
+        <!-- First, so that the Tab key leads from a tab straight into its panel. -->
+        {@render action?.()}
         <Tabs.List aria-label={label}>
           {#each tabs as { id, label: name } (id)}
             <Tabs.Trigger
@@ -92,7 +94,6 @@
             </Tabs.Trigger>
           {/each}
         </Tabs.List>
-        {@render action?.()}
       </div>
       <div class="strip" bind:this={strip} bind:clientWidth={stripWidth} onscroll={followScroll}>
         {#each tabs as { id, content, isLazy } (id)}
@@ -123,6 +124,7 @@
   .bar {
     display: flex;
     flex: none;
+    flex-direction: row-reverse;
     align-items: center;
     padding-right: var(--space-2);
     box-shadow: inset 0 -1px var(--border);
