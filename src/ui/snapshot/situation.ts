@@ -128,7 +128,7 @@ export function findUnreachedLeader(
   const { leader, followers } = situation;
   const { picture, reaches, membership } = cluster;
   const isWitness = ({ sid, isSelf, serving, isLastKnown }: Voter): boolean =>
-    !isSelf && serving && !isLastKnown && (picture.link(sid, leader.sid)?.state ?? 'up') === 'up';
+    !isSelf && serving && !isLastKnown && picture.link(sid, leader.sid)?.state === 'up';
   const possible = voters.filter((one) => isUp(one) || one.condition === 'unreachable');
   const assumed = { sid: leader.sid, state: 'LEADING', serving: true } as const;
   const rules = { reaches, isQuorum: (sids: readonly number[]) => membership.isQuorum(sids) };
