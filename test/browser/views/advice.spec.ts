@@ -113,7 +113,9 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
     'does not have the data of servers 1 and 3',
     IN_TIME,
   );
-  await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText('Reserved');
+  await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText(
+    /Closed\s+was a follower/,
+  );
   await openWithoutViews(away, url);
   await serving(newcomer);
   expect(await read(newcomer, '/kept')).toBe('yes');
