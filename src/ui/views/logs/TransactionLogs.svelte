@@ -38,6 +38,8 @@
   const COLUMN_REM = { collapsed: 5.25, sessions: 0, unlabelled: 5.25 } as const;
   /** A phone needs the narrow column to show two writes. */
   const TXN_COLUMN = { narrow: { rem: 6.25, labelEm: 7.7 }, wide: { rem: 7.125, labelEm: 9 } };
+  /** In a narrower row, the last zxid gives way to the writes. */
+  const TWO_WRITES_REM = COLUMN_REM.collapsed + 2 * TXN_COLUMN.narrow.rem;
   const WIDE_REM = 30;
   const EPOCH_LABEL_REM = 4;
   /** With the name of its leader. */
@@ -127,8 +129,9 @@
       hasEpochs ? EPOCH_LABEL_REM : 0,
     );
 
+  const rowRem = $derived(width / pageSize.rem - NAME_REM);
   const allColumns = $derived.by(() => {
-    const availableWidth = width / pageSize.rem - NAME_REM - endRem;
+    const availableWidth = Math.max(rowRem - endRem, Math.min(rowRem, TWO_WRITES_REM));
     const pinned = change === null ? highlighted : [...highlighted, change];
     const isSession = (zxid: Zxid): boolean => cluster.timeline.labels.isSession(zxid);
     const options = { availableWidth, widthOf, kindOf, isSession, pinned, showsSessions };
@@ -137,6 +140,11 @@
     return first.reduce((sum, column) => sum + widthOf(column), padding) <= availableWidth
       ? first
       : chooseColumns(logs, { ...options, availableWidth: availableWidth - padding });
+  });
+  const hasEnds = $derived.by(() => {
+    const padding = groupsOf(allColumns).reduce((sum, group) => sum + group.padding, 0);
+    const usedRem = allColumns.reduce((sum, column) => sum + widthOf(column), padding);
+    return endRem > 0 && usedRem <= rowRem - endRem;
   });
   const shownColumns = $derived(
     allColumns
@@ -297,7 +305,7 @@
             {#if isJoint(last)}<span class="visually-hidden">needs both quorums</span>{/if}
           </th>
         {/each}
-        {#if columns.length > 0 && endRem > 0}<th scope="col" class="last">last zxid</th>{:else}<td
+        {#if columns.length > 0 && hasEnds}<th scope="col" class="last">last zxid</th>{:else}<td
           ></td>{/if}
       </tr>
     </thead>
@@ -329,9 +337,9 @@
             </td>
           {/each}
           <td>
-            {#if columns.length === 0}<div class="slot"></div>{:else if ends[rowIndex]}<LastZxid
-                end={ends[rowIndex]}
-              />{/if}
+            {#if columns.length === 0}<div
+                class="slot"
+              ></div>{:else if hasEnds && ends[rowIndex]}<LastZxid end={ends[rowIndex]} />{/if}
           </td>
         </tr>
       {/each}
