@@ -36,10 +36,10 @@
   /** Column widths, each including the gap after it. */
   const NAME_REM = 4.25;
   const COLUMN_REM = { collapsed: 5.25, sessions: 0, unlabelled: 5.25 } as const;
-  /** A phone needs the narrow column to show two writes. */
+  /** A narrow panel needs the narrow column to show two writes. */
   const TXN_COLUMN = { narrow: { rem: 6.25, labelEm: 7.7 }, wide: { rem: 7.125, labelEm: 9 } };
-  /** In a narrower row, the last zxid gives way to the writes. */
-  const TWO_WRITES_REM = COLUMN_REM.collapsed + 2 * TXN_COLUMN.narrow.rem;
+  /** In a narrower row, the last zxid gives way to the newest write. */
+  const ONE_WRITE_REM = COLUMN_REM.collapsed + TXN_COLUMN.narrow.rem;
   const WIDE_REM = 30;
   const EPOCH_LABEL_REM = 4;
   /** With the name of its leader. */
@@ -131,7 +131,7 @@
 
   const rowRem = $derived(width / pageSize.rem - NAME_REM);
   const allColumns = $derived.by(() => {
-    const availableWidth = Math.max(rowRem - endRem, Math.min(rowRem, TWO_WRITES_REM));
+    const availableWidth = Math.max(rowRem - endRem, Math.min(rowRem, ONE_WRITE_REM));
     const pinned = change === null ? highlighted : [...highlighted, change];
     const isSession = (zxid: Zxid): boolean => cluster.timeline.labels.isSession(zxid);
     const options = { availableWidth, widthOf, kindOf, isSession, pinned, showsSessions };
