@@ -53,7 +53,10 @@ async function tracesInPage([url, runs]: readonly [string, readonly Shown[]]): P
   const texts: unknown[] = [];
   for (const shown of runs) {
     const reply = await new Promise<{ value: unknown }>((resolve, reject) => {
-      worker.onmessage = ({ data }) => resolve(data as { value: unknown });
+      // Its first message only says that it has loaded.
+      worker.onmessage = ({ data }) => {
+        if (data?.id === 'call') resolve(data as { value: unknown });
+      };
       worker.onerror = ({ message }) => reject(new Error(message));
       const argumentList = shown.map((value) => ({ type: 'RAW', value }));
       worker.postMessage({ id: 'call', type: 'APPLY', path: ['formatSharedRun'], argumentList });
