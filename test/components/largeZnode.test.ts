@@ -23,11 +23,11 @@ async function largeNode(meanwhile: (server: Awaited<ReturnType<typeof liveServe
     meanwhile(server);
     return { ...answer, children: [...MANY, ...answer.children] };
   };
-  // The server's tree is small, so it would open expanded.
+  // On its first load, a tree would expand this small server's znodes by itself, and so read `/large` twice.
   const { snapshot } = new TreeState(client);
   const tree = new TreeState(client, {
     ...snapshot,
-    tree: { ...snapshot.tree, collapsed: ['/large'] },
+    tree: { ...snapshot.tree, firstZxid: client.lastZxid },
   });
   onTestFinished(tree.listen());
   await expect.poll(() => tree.rows.indexOf('/large')).toBe(1);

@@ -99,8 +99,10 @@ test.each([
   await fake.addEvents([recordAt(fake.nowMs + 900, STOPPED, 2)]);
   await page.getByTestId(`${way}-decision`).click();
   expect(fake.cluster.playhead.isLive).toBe(false);
-  await play.click();
+  // Slow playback reaches the present too, so no frame may pass before the check.
+  (play.element() as HTMLElement).click();
   expect(fake.cluster.playhead.isLive).toBe(isLive);
+  expect(fake.cluster.playhead.isPlaying).toBe(!isLive);
 });
 
 test('Pause keeps the picture on screen, although a newer event is waiting to be drawn', async () => {
