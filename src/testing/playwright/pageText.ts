@@ -31,6 +31,16 @@ export async function describePage(tab: Page | Frame): Promise<{ name: string; q
   };
 }
 
+export async function describeTimeout(
+  tab: Page | Frame,
+  goal: string,
+  timeoutMs?: number,
+): Promise<string> {
+  const { name, quote } = await describePage(tab);
+  const after = timeoutMs === undefined ? '' : ` after ${timeoutMs} ms`;
+  return `Timed out${after} while waiting for ${name} to ${goal}.\n${quote}`;
+}
+
 /** Awaits one of Playwright's waits. Its `TimeoutError` keeps its class, which callers may test. */
 export async function explainTimeout(
   tab: Page | Frame,
@@ -42,9 +52,7 @@ export async function explainTimeout(
     await wait;
   } catch (error) {
     if (!(error instanceof Error) || error.name !== 'TimeoutError') throw error;
-    const { name, quote } = await describePage(tab);
-    const after = timeoutMs === undefined ? '' : ` after ${timeoutMs} ms`;
-    error.message = `Timed out${after} while waiting for ${name} to ${goal}.\n${quote}`;
+    error.message = await describeTimeout(tab, goal, timeoutMs);
     throw withStackOf(new Error(), error);
   }
 }

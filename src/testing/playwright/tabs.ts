@@ -19,11 +19,11 @@ import {
 } from '../../room/membership/invites/roomLink.ts';
 import { highestSid } from '../../room/membership/seats/seats.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import type { WaitOptions } from '../shared/waits.ts';
+import { type WaitOptions, withStackOf } from '../shared/waits.ts';
 import { checkTab, checkVoterCount, PATIENCE_MS } from './tabOptions.ts';
 import { requireChromium } from './chromiumOnly.ts';
 import { withPlainErrors } from './pageErrors.ts';
-import { expectedSids, explainTimeout } from './pageText.ts';
+import { describeTimeout, expectedSids, explainTimeout } from './pageText.ts';
 
 export { PATIENCE_MS };
 
@@ -199,15 +199,12 @@ export async function sees(
 ): Promise<void> {
   checkTab(page);
   checkWanted(sid, presence, PRESENCES);
-  await expect
-    .poll(
-      async () => {
-        const { members } = await readRoom(page, sid);
-        return members.find((member) => member.sid === sid)?.presence ?? describeMissing(members);
-      },
-      { timeout: findTimeoutMs('sees', options) },
-    )
-    .toBe(presence);
+  const goal = `see server ${sid} as ${presence}`;
+  const timeoutMs = findTimeoutMs('sees', options);
+  await pollTab(page, { wanted: presence, goal, timeoutMs }, async () => {
+    const { members } = await readRoom(page, sid);
+    return members.find((member) => member.sid === sid)?.presence ?? describeMissing(members);
+  });
 }
 
 /** Waits until the tab's link to that server is up and of this kind: `webrtc`, `broadcast`, or `relay`. */
@@ -219,19 +216,37 @@ export async function linked(
 ): Promise<void> {
   checkTab(page);
   checkWanted(sid, via, LINK_KINDS);
-  await expect
-    .poll(
-      async () => {
-        const { members, own } = await readRoom(page, sid);
-        if (own === sid) throw new Error(`this tab is server ${sid} itself, and has no link to it`);
-        const member = members.find((one) => one.sid === sid);
-        if (member === undefined) return describeMissing(members);
-        if (member.link?.state !== 'up') return null;
-        return member.link.relayed === true ? 'relay' : member.link.via;
-      },
-      { timeout: findTimeoutMs('linked', options) },
-    )
-    .toBe(via);
+  const goal = `link to server ${sid} by ${via}`;
+  const timeoutMs = findTimeoutMs('linked', options);
+  await pollTab(page, { wanted: via, goal, timeoutMs }, async () => {
+    const { members, own } = await readRoom(page, sid);
+    if (own === sid) throw new Error(`this tab is server ${sid} itself, and has no link to it`);
+    const member = members.find((one) => one.sid === sid);
+    if (member === undefined) return describeMissing(members);
+    if (member.link?.state !== 'up') return null;
+    return member.link.relayed === true ? 'relay' : member.link.via;
+  });
+}
+
+/** Waits until `read` returns `wanted`. Playwright's own message follows ours, because it has the last value. */
+async function pollTab(
+  page: Page,
+  { wanted, goal, timeoutMs }: { wanted: string; goal: string; timeoutMs: number },
+  read: () => Promise<string | null>,
+): Promise<void> {
+  let readError: unknown;
+  const readOrFail = (): Promise<string | null> =>
+    read().catch((error: unknown) => {
+      readError = error;
+      throw error;
+    });
+  try {
+    await expect.poll(readOrFail, { timeout: timeoutMs }).toBe(wanted);
+  } catch (error) {
+    if (readError !== undefined || !(error instanceof Error)) throw error;
+    error.message = `${await describeTimeout(page, goal, timeoutMs)}\n\n${error.message}`;
+    throw withStackOf(new Error(), error);
+  }
 }
 
 interface Room {

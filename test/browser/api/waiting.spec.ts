@@ -2,7 +2,7 @@
 
 import { expect, TabEnsemble, test } from '../../../src/testing/playwright/fixtures.ts';
 import { roomsByOwner } from '../../../src/testing/playwright/roomTabs.ts';
-import { seated, serving } from '../../../src/testing/playwright/tabs.ts';
+import { linked, seated, sees, serving } from '../../../src/testing/playwright/tabs.ts';
 import { built } from '../harness/built.ts';
 
 test.use({ tabkeeperApp: built('app') });
@@ -139,6 +139,12 @@ test('a timeout names its server and quotes its page, and the history omits a cl
   await expect(ensemble.leader({ timeout: 1 })).rejects.toThrow('The page of server 1 says: "');
   await expect(serving(tab, { timeout: 50 })).rejects.toThrow(
     /^Timed out after 50 ms while waiting for server 1 to serve\.\nThe page of server 1 says: "./,
+  );
+  await expect(sees(tab, 2, 'here', { timeout: 50 })).rejects.toThrow(
+    'server 1 to see server 2 as here.\nThe page of server 1 says: "',
+  );
+  await expect(linked(tab, 2, 'webrtc', { timeout: 50 })).rejects.toThrow(
+    'server 1 to link to server 2 by webrtc.\nThe page of server 1 says: "',
   );
   await tab.goto('data:text/html,Bad gateway');
   await expect(seated(tab, { timeout: 50 })).rejects.toThrow(
