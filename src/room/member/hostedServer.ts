@@ -10,13 +10,11 @@ import type { ServerFaults } from '../../faults/serverFaults.ts';
 import { ServerHost } from '../../faults/serverHost.ts';
 import { createViewerPolicy } from '../audience/viewerPolicy.ts';
 import { loopback } from '../transport/loopback.ts';
+import { TICK_MS } from '../transport/peerLink.ts';
 import { type Pipe, type PipeHandler, refusePipe } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
 import { HostedRun, type RunPlatform } from './hostedRun.ts';
 import type { MemberServer, RunOptions, ServerFault, ServerHandler } from './memberPlatform.ts';
-
-/** The member sends a keep-alive on each tick. A peer link counts as dead after four missed ones. */
-const TICK_MS = 500;
 
 export class HostedServer implements MemberServer {
   readonly host: ServerHost<HostedRun>;

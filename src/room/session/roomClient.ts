@@ -25,7 +25,7 @@ import { type ChannelKind, newId, Signalling } from '../membership/signalling/si
 import { VotingRight } from '../membership/invites/votingRight.ts';
 import { ByteSocket } from '../transport/byteSocket.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
-import { GOODBYE, type LinkKind } from '../transport/peerLink.ts';
+import { GOODBYE, type LinkKind, TICK_MS } from '../transport/peerLink.ts';
 import { PendingPipe } from '../transport/pendingPipe.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { FROM_PHONE_GAP_MS, MIN_PHONE_TIMEOUT_MS } from './phoneKeepAlives.ts';
@@ -44,7 +44,6 @@ const LINK_TIMEOUT_MS = 8_000;
 const ELECTION_WAIT_MS = 2_000;
 /** How long a server that has thawed may take to send its next keep-alive. */
 const THAW_MS = 8_000;
-const TICK_MS = 500;
 /** Idle time after which a link is checked by timer. Normally each keep-alive triggers the check. */
 const QUIET_MS = 900;
 /** Key for {@link ANY_SERVER} in {@link RoomClient.#waiting}. No server has this sid. */

@@ -140,7 +140,7 @@ export class LinkPair {
   tick(text: string | null, nowMs: number): void {
     const active = this.#active;
     if (active === null) return;
-    if (active.fallback === null) this.#replaced.closeUnusedAndDead();
+    if (active.fallback === null) this.#replaced.closeUnusedAndDead(this.#world.minTimeoutMs());
     this.#moveSockets(active);
     if (text !== null) {
       active.link.sendControl(text);

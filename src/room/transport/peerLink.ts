@@ -27,6 +27,9 @@ export interface MovableSocket {
 /** Maximum length of an event stream message. A tab that sends a longer one is ignored from then on. */
 export const MAX_EVENTS_LENGTH = 64 * 1024;
 
+/** Each end of a link sends a keep-alive on every tick. */
+export const TICK_MS = 500;
+
 /** The last control message of a page that is closing. */
 export const GOODBYE = 'goodbye';
 

@@ -4,14 +4,8 @@
  */
 
 import type { MigratablePipe } from './migratablePipe.ts';
-import type { MigrationId, PeerLink } from './peerLink.ts';
+import { type MigrationId, type PeerLink, TICK_MS } from './peerLink.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
-
-/**
- * A replaced link is dead after this many ticks (four seconds) with keep-alives only on other links. A plain timeout
- * would misjudge a busy tab.
- */
-const MAX_MISSED_COUNT = 8;
 
 /** A link, and its id in signalling. */
 export interface NamedLink {
@@ -76,13 +70,16 @@ export class ReplacedLinks {
     else this.#links.set(old, 0);
   }
 
-  /** Closes the links that have no sockets left or are dead. Call once per tick. */
-  closeUnusedAndDead(): void {
+  /**
+   * Closes the links that have no sockets left or are dead. Call once per tick. Only missed ticks count towards
+   * `timeoutMs`, because a plain timeout would misjudge a busy tab.
+   */
+  closeUnusedAndDead(timeoutMs: number): void {
     for (const [old, count] of this.#links) {
       const missedCount = this.#isHeardElsewhere ? count + 1 : count;
       // A paused tab may have missed the marker that completes a socket's move at its end.
       const isUnused = old.link.pipeCount === 0 && old.link.hasUnacknowledged !== true;
-      if (isUnused || missedCount >= MAX_MISSED_COUNT) this.#close(old);
+      if (isUnused || missedCount * TICK_MS >= timeoutMs) this.#close(old);
       else this.#links.set(old, missedCount);
     }
     this.#isHeardElsewhere = false;

@@ -209,7 +209,7 @@ describe('sockets between two tabs', () => {
     const WHOLE = Array(8).fill({ arrivedBytes: 800, isWrong: false, ended: null });
     const viaOf = ({ near, far }: SimLinks) => [near.pair.via, far.pair.via];
 
-    it('break within five seconds if the relay fell silent just before WebRTC came', async () => {
+    it('break after the link’s timeout if the relay fell silent just before WebRTC came', async () => {
       const links = new SimLinks(7, moves);
       const sockets = new Sockets(links);
       for (let count = 0; count < 4; count++) sockets.dial();

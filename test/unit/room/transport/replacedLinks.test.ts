@@ -7,13 +7,16 @@ import { ReplacedLinks } from '../../../../src/room/transport/replacedLinks.ts';
 const linkWithSocket = () => ({ pipeCount: 1, close: vi.fn() }) as unknown as PeerLink;
 
 /** Whether the old link is closed after these ticks. Each names the links on which a keep-alive came before it. */
-function isClosedAfter(ticks: readonly (readonly ('old' | 'better')[])[]): boolean {
+function isClosedAfter(
+  ticks: readonly (readonly ('old' | 'better')[])[],
+  timeoutMs = 4_000,
+): boolean {
   const links = { old: linkWithSocket(), better: linkWithSocket() };
   const replaced = new ReplacedLinks();
   replaced.add({ id: 'old', link: links.old });
   for (const heardOn of ticks) {
     for (const name of heardOn) replaced.heard(links[name]);
-    replaced.closeUnusedAndDead();
+    replaced.closeUnusedAndDead(timeoutMs);
   }
   return vi.mocked(links.old.close).mock.calls.length > 0;
 }
@@ -22,6 +25,11 @@ describe('a replaced link with a socket', () => {
   it('is closed after eight ticks in which only the better link was heard', () => {
     expect(isClosedAfter(Array(7).fill(['better']))).toBe(false);
     expect(isClosedAfter(Array(8).fill(['better']))).toBe(true);
+  });
+
+  it('outlasts a retransmission of 6.3 s between browsers, as the link in use does', () => {
+    expect(isClosedAfter(Array(15).fill(['better']), 8_000)).toBe(false);
+    expect(isClosedAfter(Array(16).fill(['better']), 8_000)).toBe(true);
   });
 
   it('stays while it is heard too', () => {
