@@ -1,6 +1,6 @@
 /** How the tree, its notices and the editor share the data panel. */
 
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { type Locator, page, userEvent } from 'vitest/browser';
 import { field, showTree, znode } from './harness/shownTree.ts';
 
@@ -79,16 +79,14 @@ test('saves, fired watches and a lost quorum cost the tree one row, with the new
 });
 
 test('a confirmation goes by itself unless it is pointed at, and Undo stays in the menu', async () => {
-  await showApp();
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  onTestFinished(() => void vi.useRealTimers());
+  const { ageConfirmation } = await showApp();
   await field.fill('new');
   await save.click();
   await saved.hover();
-  await vi.advanceTimersByTimeAsync(8_000);
+  ageConfirmation();
   expect(saved.query()).not.toBeNull();
   await field.hover();
-  await vi.advanceTimersByTimeAsync(8_000);
+  ageConfirmation();
   expect(saved.query()).toBeNull();
   await page.getByTestId('data-menu').click();
   await page.getByRole('menuitem', { name: 'Undo' }).click();

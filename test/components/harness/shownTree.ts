@@ -1,6 +1,7 @@
 /** The data panel on a real server that has `/app` and `/app/part`. */
 
-import { expect, vi } from 'vitest';
+import { flushSync } from 'svelte';
+import { expect, onTestFinished, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
 import { SessionOwners } from '../../../src/ui/state/sessionOwners.ts';
@@ -12,7 +13,23 @@ export const znode = (name: string) => page.getByRole('treeitem', { name, exact:
 export const path = page.getByTestId('node-path');
 export const field = page.getByTestId('data');
 
+const CONFIRMATION_MS = 8_000;
+
+/** On a busy machine, a confirmation could go between two steps of a test. Returns a function that lets its time pass. */
+function holdConfirmations(): () => void {
+  const start = window.setInterval.bind(window);
+  const held: (() => void)[] = [];
+  const spy = vi.spyOn(window as Window, 'setInterval').mockImplementation((handler, delayMs) => {
+    if (delayMs !== CONFIRMATION_MS) return start(handler, delayMs);
+    held.push(handler as () => void);
+    return 0;
+  });
+  onTestFinished(() => spy.mockRestore());
+  return () => flushSync(held.at(-1));
+}
+
 export async function showTree(isServing = true) {
+  const ageConfirmation = holdConfirmations();
   const server = await liveServer();
   const writer = server.client();
   await writer.create('/app', 'data');
@@ -65,6 +82,7 @@ export async function showTree(isServing = true) {
     client,
     change,
     renewSession,
+    ageConfirmation,
     endings,
     onhistory,
     owners: sessions.owners,
