@@ -19,6 +19,8 @@ const MAX_EARLY_MESSAGE_COUNT = 1024;
 const LISTENING = 'l';
 /** The reply to `LISTENING`. It cannot be lost, since the other end is listening. Sockets never send either string. */
 const LISTENING_TOO = 't';
+/** It blames neither end, because a Worker's channel also closes when its own page gives up a silent link. */
+const CLOSED = 'the data channel was closed';
 
 export class DataChannelPipe implements Pipe {
   readonly #channel: RTCDataChannel;
@@ -48,9 +50,9 @@ export class DataChannelPipe implements Pipe {
     channel.binaryType = 'arraybuffer';
     channel.onopen = () => this.#opened();
     channel.onmessage = ({ data }: MessageEvent<unknown>) => this.#received(data);
-    channel.onclose = () => this.fail('the other side closed the connection');
+    channel.onclose = () => this.fail(CLOSED);
     if (channel.readyState === 'open') this.#opened();
-    else if (channel.readyState !== 'connecting') this.fail('the other side closed the connection');
+    else if (channel.readyState !== 'connecting') this.fail(CLOSED);
   }
 
   send(message: PipeMessage): void {
