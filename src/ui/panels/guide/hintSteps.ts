@@ -9,6 +9,7 @@ import {
 } from '../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../snapshot/reach.ts';
 import { isUp, type SnapshotServer as Server } from '../../snapshot/servers.ts';
+import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
 import { isSeatFree } from '../../base/util/isSeatFree.ts';
 
 /** These names are stored in `tabkeeper.tour`. */
@@ -166,6 +167,7 @@ export function describeStep(step: StepName, room: RoomView): HintText | null {
   if (step === 'heal') return describeHeal(snapshot);
   // Otherwise the card would keep a request that has just been carried out.
   if (snapshot.isSlowed && snapshot.phase.kind === 'electing') return ELECTION_HINT;
+  if (findSlowMotionStep(snapshot)?.stage === 'serve') return ELECTION_HINT;
   if (snapshot.leader === null || snapshot.phase.kind === 'reconnecting') return null;
   if ((step === 'replicated' || step === 'demo') && !snapshot.room.isCurrent)
     return describeObstacle(
@@ -212,14 +214,18 @@ function describeRequest(step: Exclude<StepName, 'heal'>, room: RoomView): HintT
       };
     case 'succession':
       return hasSpare(snapshot) ? describeClosingLeader(room) : describeSpare(room);
-    case 'return':
+    case 'return': {
+      // Just after an election, a follower that never left is not in sync either.
+      const missing = listMissing(snapshot);
+      const away = missing.every(isUp) ? missing : missing.filter((one) => !isUp(one));
       return (
-        describeOutOfReach(room) ??
+        describeOutOfReach(away, room) ??
         describeReturn(
-          listMissing(snapshot).find((one) => !isOutOfReach(one)),
+          away.find((one) => !isOutOfReach(one)),
           room,
         )
       );
+    }
     case 'cutOff':
       if (!hasSpare(snapshot)) return describeRequest('company', room);
       return {
@@ -285,7 +291,7 @@ function describeSpare(room: RoomView): HintText {
       describeObstacle(missing, room) ?? { title: `Wait for server ${missing.sid} to join`, text }
     );
   return (
-    describeOutOfReach(room) ?? {
+    describeOutOfReach(listMissing(snapshot), room) ?? {
       title: 'The room cannot spare its leader',
       text: hasPartition(snapshot)
         ? 'The others cannot reach each other until the network is healed.'
@@ -297,8 +303,7 @@ function describeSpare(room: RoomView): HintText {
 const isOutOfReach = (server: Server): boolean => isGone(server) && server.disk === 'elsewhere';
 
 /** Null unless all missing voters have their data in other browsers, so that a new tab could only observe. */
-function describeOutOfReach({ snapshot, right }: RoomView): HintText | null {
-  const missing = listMissing(snapshot);
+function describeOutOfReach(missing: readonly Server[], { right }: RoomView): HintText | null {
   const sid = missing[0]?.sid;
   if (sid === undefined || !missing.every(isOutOfReach)) return null;
   return {

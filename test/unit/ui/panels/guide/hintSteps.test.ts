@@ -139,6 +139,14 @@ it('does not ask to start a server that is already looking for its leader', () =
   );
 });
 
+it.each(['here', 'elsewhere'] as const)(
+  'asks for the closed server while a follower that never left is still synchronizing (disk %s)',
+  (disk) => {
+    const members = room({ serving: false }, { ...closed, disk }, leader);
+    expect(stepText('return', view(members)).title).toBe('Bring server 2 back');
+  },
+);
+
 it('offers no new tab for a server that is only crashed', () => {
   const crashed = view(room(follower, leader, down));
   expect(stepText('return', crashed).action).toBeUndefined();
