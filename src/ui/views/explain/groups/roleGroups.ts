@@ -15,7 +15,7 @@ import {
   splitHeading,
   summarize,
 } from './eventGroup.ts';
-import { describeElection, describeJoin, describeSearch } from './roleTexts.ts';
+import { describeElection, describeJoin, describeSearch, isStart } from './roleTexts.ts';
 
 /** Whether the event is a step by which a server takes or loses a role. */
 export const isRoleEvent = (event: ProbeEvent): boolean =>
@@ -99,9 +99,6 @@ export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[
     describeSearch(inOrder(voting.flat()), unfinished),
   ].filter((group) => group !== null);
 }
-
-const isStart = ({ record: { event } }: Entry): boolean =>
-  event.type === 'state' && event.cause.kind === 'started';
 
 const inOrder = (entries: readonly Explained[]): readonly Explained[] =>
   entries.toSorted((one, other) => one.atMs - other.atMs);

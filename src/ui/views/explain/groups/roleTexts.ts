@@ -20,6 +20,9 @@ const findLast = (entries: readonly Explained[], type: string): Explained | unde
 const listCauses = (entries: readonly Explained[]): readonly StateCause[] =>
   entries.flatMap(({ record: { event } }) => (event.type === 'state' ? [event.cause] : []));
 
+export const isStart = ({ record: { event } }: Explained): boolean =>
+  event.type === 'state' && event.cause.kind === 'started';
+
 const secondsText = (durationMs: number): string =>
   durationMs < 100 ? 'under 0.1 s' : `${Number((durationMs / 1_000).toFixed(1))} s`;
 
@@ -63,6 +66,10 @@ export function describeElection(
   const [loss] = losses;
   // With fewer, the span includes the wait for another server, which is not the election's time.
   const isFailover = losses.length >= end.why.membership.quorumSize;
+  // A voter that restores the quorum has no row of its own.
+  const started = end.why.membership.voters.filter((sid) =>
+    entries.some((entry) => entry.why.sid === sid && entry.atMs <= end.atMs && isStart(entry)),
+  );
   const slowed = slowedSuffix(entries.some(({ record }) => isSlowed(record.event)));
   return {
     ...group,
@@ -76,6 +83,9 @@ export function describeElection(
           ? `It became the leader of epoch ${epoch}, in place of server ${loss.leader}.`
           : `It became the leader of epoch ${epoch}, after ${secondsText(loss.timeoutMs)} of silence from server ${loss.leader}.`,
       election && victoryText(election, end.why.membership.voters),
+      epoch > 1 && started.length > 0
+        ? `${serverListTitle(started)} had started, and took part.`
+        : null,
     ),
     deciding: election?.reasons[0] ?? end.why,
     replay: { kind: 'election', fromMs: span.fromMs },

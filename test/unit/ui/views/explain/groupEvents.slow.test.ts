@@ -93,6 +93,21 @@ test.each([
   expect(textsOf(room).slice(3)).toEqual(expected);
 });
 
+test('an election names the server whose return made it possible', async () => {
+  const room = await open();
+  for (const sid of [2, 3]) {
+    room.close(sid);
+    await room.room.run(3_000);
+  }
+  await room.open(2);
+  const elections = rowsOf(room).filter(({ kind }) => kind === 'election');
+  expect(elections.map(({ detail }) => detail?.match(/Servers? [^.]* had started/)?.[0])).toEqual([
+    undefined,
+    undefined,
+    'Server 2 had started',
+  ]);
+});
+
 test('a run of writes is one row, which keeps its id and admits a sample', async () => {
   const room = await open();
   const id = rowsOf(room).at(-1)?.id;
