@@ -278,12 +278,14 @@ function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
   // Until a takeover is granted, the seat's old disk can still come back.
   const away = lost.filter(({ presence, awaitsGrant }) => presence !== 'here' || awaitsGrant);
   const mayResume = suffice(...inReach, ...away);
+  const silent = away.filter(({ presence }) => presence === 'silent');
+  // They may have a quorum, even if a further server has closed.
+  if (silent.length > 0 && suffice(...inReach, ...silent) && blameNetwork(circumstances) === null)
+    return { kind: 'lostData', ...shortage, sids: sidsOf(silent), cause: { kind: 'silent' } };
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
   const { isSharingOff = false } = circumstances;
   const unknown = away.filter(({ disk }) => disk === 'unknown').map(({ sid }) => sid);
-  const absence: Absence = away.every(({ presence }) => presence === 'silent')
-    ? { kind: 'silent' }
-    : { kind: 'away', isSharingOff, unused: unknown };
+  const absence: Absence = { kind: 'away', isSharingOff, unused: unknown };
   const cause: Absence = mayResume ? (blameNetwork(circumstances) ?? absence) : { kind: 'wiped' };
   return { kind: 'lostData', ...shortage, sids, cause };
 }

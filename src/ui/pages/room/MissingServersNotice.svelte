@@ -91,7 +91,7 @@
     {endedTunnelText}
   {:else}
     {#if cause === 'noRoomServer'}This tab cannot reach the host. Check your network, and that they
-      still share the room.{/if}
+      still share the room.{:else if cause === 'silent'}Check your network.{/if}
     The room resumes by itself when this tab can reach enough of its servers again.
   {/if}
   {#snippet actions()}

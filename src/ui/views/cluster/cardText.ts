@@ -176,7 +176,7 @@ function formerRole(
   if (last.state !== 'LEADING') return { line };
   return last.epoch === null || context.picture.isOnlyElected(sid)
     ? { line: 'had been elected' }
-    : { line: `${line} of epoch ${last.epoch}`, tileLine: line };
+    : { line: `${line} of epoch ${last.epoch}`, tileLine: `led in epoch ${last.epoch}` };
 }
 
 function roleTexts(server: SnapshotServer, state: ServerState, context: StatusContext): Texts {

@@ -2,7 +2,7 @@
 
 import type { EnsemblePicture, LinkPicture } from '../../../events/state/ensemblePicture.ts';
 import type { ServerView } from '../../../events/state/serverViews.ts';
-import type { Scene } from '../../snapshot/servers.ts';
+import type { Scene, SnapshotServer } from '../../snapshot/servers.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
@@ -12,7 +12,7 @@ import type { PeerLink, ShownFault } from './types.ts';
 
 export interface LinkContext {
   readonly picture: EnsemblePicture;
-  readonly servers: readonly ServerView[];
+  readonly servers: readonly (ServerView & Partial<Pick<SnapshotServer, 'condition'>>)[];
   readonly faults: readonly ShownFault[];
   readonly directionOf: DirectionOf;
   /** The page's own links, which replace those in the picture. */
@@ -67,7 +67,8 @@ export function drawnLinks(
     (hasCards || (polygon.length <= 3 && polygon[0]?.shape === 'chip'));
   const all = pairsOf(polygon.toSorted((a, b) => a.sid - b.sid)).flatMap(([from, to]) => {
     const ends = servers.filter(({ sid }) => sid === from.sid || sid === to.sid);
-    const known = ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
+    const isReported = ends.some(({ condition }) => condition !== 'unknown');
+    const known = isReported && ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
     const given = links?.find((link) => link.from === from.sid && link.to === to.sid);
     const state = (links === undefined ? known : given)?.state ?? null;
     // Observers do not connect to each other, and a page that supplies links knows of no others.

@@ -22,7 +22,7 @@ export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
       title:
         room?.reports.lacksRoomServer === true
           ? 'This tab has lost its connection to the room.'
-          : 'This tab hears no server of another browser.',
+          : 'This tab cannot reach the other browsers.',
       detail: 'It cannot tell whether the others have a quorum.',
       why: 'A server cannot tell a failure of its own network from a failure of all the others. Either way it has no quorum, so it stops serving clients. It reconnects by itself.',
     };

@@ -113,6 +113,16 @@ describe('without a leader', () => {
     );
   });
 
+  it('the network is suspected if the silent servers may have a quorum without a closed one', () => {
+    const silent = { presence: 'silent', disk: 'elsewhere' } as const;
+    const closed = { ...gone, presence: 'closed', disk: 'elsewhere' } as const;
+    expect(assess(closed, silent, silent)).toMatchObject({
+      sids: [2n, 3n],
+      cause: { kind: 'silent' },
+    });
+    expect(assess(closed, closed, silent)).toMatchObject({ cause: { kind: 'away' } });
+  });
+
   it('a link that cannot vote is not offered another tab', () => {
     const free = { ...gone, disk: 'none' } as const;
     const found = roomOf([{}, free, free], { circumstances: { mayVote: false } });

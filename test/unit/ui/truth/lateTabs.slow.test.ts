@@ -3,6 +3,8 @@
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
+import type { ServerBox } from '../../../../src/ui/views/cluster/layout.ts';
+import { drawnLinks } from '../../../../src/ui/views/cluster/peerLinks.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import { findUntruths } from './findUntruths.ts';
 import { checkLogClaims, readLogClaims } from './logClaims.ts';
@@ -105,6 +107,20 @@ test('a tab that was offline does not assume that a server stayed away', async (
   await room.settle();
   expect(room.page(3).tab.isServing).toBe(true);
   expect([...checkLogClaims(room.page(3).read(), room)]).toEqual([]);
+});
+
+test('an offline guest draws no link between servers of which it knows nothing', async () => {
+  const room = await openRoom({ isSlow: false });
+  const browser = room.room.addBrowser();
+  const page = await room.open(4, { browser });
+  const boxes = [2, 3].map((sid) => ({ sid, isOnPolygon: true }) as ServerBox);
+  const readLink = () =>
+    drawnLinks(boxes, { ...page.read().snapshot, faults: [], directionOf: () => 'open' })[0]?.state;
+  expect(readLink()).toBe('up');
+
+  room.room.network.setConnection(browser, 'offline');
+  await room.room.until(() => page.screen.caption.topic === 'offline', 20_000);
+  expect(readLink()).toBeNull();
 });
 
 test('a reopened tab lists each arrival and departure once', async () => {

@@ -91,7 +91,7 @@ describe('a server’s state line', () => {
       role: null,
       label,
       line: 'was the leader of epoch 1',
-      tileLine: 'was the leader',
+      tileLine: 'led in epoch 1',
     });
   });
 });
