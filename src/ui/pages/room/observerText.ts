@@ -7,7 +7,7 @@ import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
 export function describeObserver(members: readonly Member[], right: RoomRight): string | null {
   if (!members.some(({ isSelf, kind }) => isSelf && kind === 'observer')) return null;
   if (right === 'watch')
-    return 'This tab has a watch-only link, so it is an observer: it copies the data but has no vote.';
+    return 'This tab has a watch-only link. It is an observer: it copies the data but has no vote.';
   if (right === 'control')
     return 'This tab is an observer: it copies the data but has no vote. You can make it a voter in its ⋯ menu.';
   return members.some(({ kind, disk }) => kind === 'participant' && disk === 'none')

@@ -40,7 +40,8 @@
   {:else}
     {@render choices()}
   {/if}
-  <p id={uid} class="muted small">{role.description}</p>
+  <!-- Without its name, it would seem to describe the last choice. -->
+  <p class="muted small">{role.label}: <span id={uid}>{role.description}</span></p>
 </div>
 
 <style>

@@ -246,7 +246,8 @@
 {/if}
 {#if cluster.missedCount > 0}
   <p class="note muted small" data-testid="missed">
-    Events not recorded: {cluster.missedCount.toLocaleString('en')}. The servers are not affected.
+    Events skipped under load or on a bad link: {cluster.missedCount.toLocaleString('en')}. The
+    servers are not affected.
   </p>
 {/if}
 
@@ -260,7 +261,10 @@
   }
 
   select {
+    flex: 1 1 7rem;
     width: auto;
+    min-width: 0;
+    max-width: max-content;
     margin-right: var(--space-1);
   }
 
