@@ -265,7 +265,7 @@ export class ClientCnxn {
   }
 
   #dial(address: string): void {
-    const { clock, network, hosts } = this.#options;
+    const { network } = this.#options;
     this.#frames = this.#newFrameReader();
     const connection = network.connect(address, 'client', {
       opened: () => this.#openSession(connection),
@@ -276,6 +276,11 @@ export class ClientCnxn {
       },
       closed: (reason) => this.#closed(address, reason),
     });
+    this.#startDeadline(address, connection);
+  }
+
+  #startDeadline(address: string, connection: Connection): void {
+    const { clock, hosts } = this.#options;
     const deadline = clock.after(this.#timeoutMs / hosts.count, () =>
       this.#lost(`${address} did not open a session in time`),
     );
@@ -283,6 +288,11 @@ export class ClientCnxn {
   }
 
   #openSession(connection: Connection): void {
+    // A tab holds the connection until its server serves, which may have used up nearly all of the time.
+    if (this.#options.isBesideServer && this.#link.kind === 'dialling') {
+      this.#link.deadline.cancel();
+      this.#startDeadline(this.#link.address, connection);
+    }
     const request = {
       protocolVersion: 0,
       lastZxidSeen: this.#lastZxid,

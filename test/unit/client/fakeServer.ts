@@ -183,12 +183,17 @@ export function fakeWorld(options: Partial<ZooKeeperOptions> = {}, seed = 1) {
       throw new Error(reason);
     },
   );
-  /** Called for each write of the client. */
-  const wire = { written: (): void => {} };
+  const wire = {
+    /** Called for each write of the client. */
+    written: (): void => {},
+    /** `report` tells the client that its connection is open. */
+    opened: (report: () => void): void => report(),
+  };
   const network: Network = {
     listen: (...args) => clientWorld.network.listen(...args),
-    connect: (...args) => {
-      const connection = clientWorld.network.connect(...args);
+    connect: (address, port, handler) => {
+      const opened = (): void => wire.opened(() => handler.opened());
+      const connection = clientWorld.network.connect(address, port, { ...handler, opened });
       const write = connection.write.bind(connection);
       connection.write = (bytes) => {
         wire.written();

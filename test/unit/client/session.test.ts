@@ -71,6 +71,21 @@ describe('opening a session', () => {
     }
   });
 
+  it('gives a server in the same tab its full time, even if it starts to serve late', async () => {
+    const { server, wire, zk, simulation } = fakeWorld({ isBesideServer: true });
+    server.timeOut = null;
+    let open = (): void => {};
+    wire.opened = (report) => (open = report);
+    await simulation.sleep(5_900);
+    open();
+    const request = zk.delete('/a');
+    await simulation.sleep(1_000);
+    server.onRequest = ({ xid }, connection) => connection.reply(xid, 0);
+    server.connection.welcome(6_000);
+    expect(await codeOf(simulation.settle(request))).toBe(0);
+    expect(server.connections).toHaveLength(1);
+  });
+
   it('rejects waiting requests when no server can be reached for a session timeout', async () => {
     const { zk, simulation } = fakeWorld({ addresses: ['nobody:2181'] });
     const startMs = simulation.time.nowMs;
