@@ -63,6 +63,8 @@ test.describe('on a single server', () => {
     await expect(skip).toBeInViewport({ ratio: 1 });
     await page.keyboard.press('Enter');
     await page.keyboard.press('Tab');
+    await expect(page.getByRole('button', { name: 'Widen' })).toBeFocused();
+    await page.keyboard.press('Tab');
     await expect(page.getByTestId('tab-data')).toBeFocused();
 
     const cell = page.getByRole('link', { name: 'create /focus' });
