@@ -145,6 +145,8 @@ export class DataTree {
   /** Counts the descendants of `path`; 0 if it does not exist. Scans the entire tree. */
   getAllChildrenNumber(path: string): number {
     if (path === ROOT) return this.#nodes.size - 2;
+    // ZooKeeper counts the keys that start with `path + '/'`, so the root's other name includes `/` itself.
+    if (path === '') return this.#nodes.size - 1;
     return this.#nodes.countBelow(path);
   }
 

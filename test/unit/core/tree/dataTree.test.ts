@@ -271,6 +271,7 @@ describe('the tree', () => {
     for (const path of ['/a', '/a/b', '/a/b/c', '/ab']) replica.create(path);
     expect(replica.tree.getAllChildrenNumber('/a')).toBe(2);
     expect(replica.tree.getAllChildrenNumber('/')).toBe(7);
+    expect(replica.tree.getAllChildrenNumber('')).toBe(8);
   });
 
   it('returns a stat for create2 but not for create', () => {
