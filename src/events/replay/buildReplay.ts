@@ -34,7 +34,7 @@ import {
 import { durationText, note } from './stepText.ts';
 import { epochKey, joinedKey, reportKey, servingKey, syncKey } from './syncSteps.ts';
 import { findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
-import { findWriteEvents, findWriteKeys } from './writeSteps.ts';
+import { findWriteEvents, findWriteKeys, hasReceivedCommit } from './writeSteps.ts';
 
 export { durationText } from './stepText.ts';
 
@@ -359,9 +359,11 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
   const leader = sidOf(proposed);
   const own = findWriteEvents(entries, proposed);
   const [commit] = select(own, 'committed', leader);
+  // The leader's tab may have closed before it sent its last events.
+  const isCommitted = commit !== undefined || hasReceivedCommit(own);
   const leaderEnd = entries.find(
     (entry) =>
-      commit === undefined &&
+      !isCommitted &&
       entry.atMs > proposed.atMs &&
       (outages.get(entry)?.sid === leader || select([entry], 'state', leader).length > 0),
   );
@@ -378,19 +380,22 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
   return {
     title: `The path of “${label === null ? zxidText(zxid) : formatTxnLabel(label)}”`,
     summary:
-      commit === undefined
-        ? 'A proposed write'
-        : `A write that was committed in ${durationText(commit.atMs - start.atMs)}`,
+      commit !== undefined
+        ? `A write that was committed in ${durationText(commit.atMs - start.atMs)}`
+        : isCommitted
+          ? 'A committed write'
+          : 'A proposed write',
     voters: excerpt.membership.allVoters,
     steps: withClient(steps, entries, own, proposed),
-    caveats:
-      commit === undefined
-        ? [
-            `No commit by server ${leader} is recorded. A later leader commits the write only if it is in that leader’s log.`,
-          ]
-        : describeMissing(
-            commit.record.event.supporters.map(Number).filter((sid) => !acked.includes(sid)),
-          ),
+    caveats: isCommitted
+      ? describeMissing(
+          commit?.record.event.supporters.map(Number).filter((sid) => !acked.includes(sid)) ?? [
+            leader,
+          ],
+        )
+      : [
+          `No commit by server ${leader} is recorded. A later leader commits the write only if it is in that leader’s log.`,
+        ],
   };
 }
 

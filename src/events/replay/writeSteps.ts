@@ -32,6 +32,10 @@ const requestIdOf = ({ record }: EntryOf<'sent'>): string | undefined =>
 const sentOfKind = (entries: readonly Entry[], kind: string): readonly EntryOf<'sent'>[] =>
   select(entries, 'sent').filter(({ row }) => row?.type === 'message' && row.kind === kind);
 
+/** Whether that learner, or any, was told of the commit. `own` are the write's events. */
+export const hasReceivedCommit = (own: readonly Entry[], sid?: number): boolean =>
+  select(own, 'received', sid).some(({ row }) => row?.type === 'message' && row.kind === 'commit');
+
 /** The events of a write, in order. A server's part ends with its role, since catching up later is another matter. */
 export function findWriteEvents(
   entries: readonly Entry[],
@@ -96,11 +100,7 @@ export function findWriteKeys(
   const ownFlush = select(own, 'flushed', leader).filter(({ atMs }) => atMs < committedMs);
   // A server that gives up its role also applies what it has only logged, but serves no clients then.
   const isCommitted = (sid: number): boolean =>
-    sid === leader
-      ? commits.length > 0
-      : select(own, 'received', sid).some(
-          ({ row }) => row?.type === 'message' && row.kind === 'commit',
-        );
+    sid === leader ? commits.length > 0 : hasReceivedCommit(own, sid);
   const isSyncing = (entry: Entry): boolean =>
     excerpt.timeline.pictureAt(entry.atMs).servers.get(sidOf(entry))?.zab === 'SYNCHRONIZATION';
   const applied = select(own, 'applied').filter(

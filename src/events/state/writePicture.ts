@@ -36,7 +36,10 @@ export function writeAfterPacket(
   sid: number,
   { type, packetType, zxid, peer }: PacketEvent,
 ): WritePicture | null {
-  const isAck = type === 'received' && packetType === PacketType.ACK;
-  if (!isAck || write?.leader !== sid || zxid !== write.zxid) return write;
+  if (type !== 'received' || zxid !== write?.zxid) return write;
+  // The leader's own event may never arrive, because its tab can close first.
+  if (packetType === PacketType.COMMIT && Number(peer) === write.leader)
+    return { ...write, isCommitted: true };
+  if (packetType !== PacketType.ACK || sid !== write.leader) return write;
   return { ...write, ackedBy: [...write.ackedBy, Number(peer)] };
 }

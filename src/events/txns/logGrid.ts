@@ -1,6 +1,6 @@
 /** Lays out the servers' transaction logs as a grid: chooses the columns that fit and fills in the cells. Pure. */
 
-import { epochOf, type Zxid, zxid as toZxid } from '../../core/wire/ids.ts';
+import { type Zxid, zxid as toZxid } from '../../core/wire/ids.ts';
 import {
   countTxns,
   findPrevious,
@@ -10,7 +10,7 @@ import {
   type Runs,
   sliceRuns,
 } from './logRuns.ts';
-import type { ServerLog } from './txnLogs.ts';
+import { type ServerLog, showsCommit } from './txnLogs.ts';
 
 /** `sessions`: transactions that open or close one. `unlabelled`: old ones whose content is not known. */
 export type GroupKind = 'sessions' | 'unlabelled';
@@ -224,12 +224,8 @@ const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[
 
 /**
  * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
- * does not keep track, so what the other servers know counts. A leader commits its whole log before its first proposal.
+ * does not keep track, so what the other servers know counts.
  */
 function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
-  return (log.isServing ? [log] : logs).some(
-    ({ runs, committed }) =>
-      (zxid <= committed || epochOf(zxid) < epochOf(lastZxid(runs))) &&
-      findRun(runs, zxid) !== undefined,
-  );
+  return (log.isServing ? [log] : logs).some((each) => showsCommit(each, zxid));
 }

@@ -335,6 +335,10 @@ export class TxnLogs {
 export const lacksTxn = ({ lacksAfter }: LogEnd, txn: bigint): boolean =>
   lacksAfter !== null && txn > lacksAfter;
 
+/** Whether the log proves that the transaction is committed. A leader commits its whole log before its first proposal. */
+export const showsCommit = ({ runs, committed }: ServerLog, txn: Zxid): boolean =>
+  (txn <= committed || epochOf(txn) < epochOf(lastZxid(runs))) && findRun(runs, txn) !== undefined;
+
 /** The server itself has just shown where its log ends. */
 const endHere = (log: ServerLog): ServerLog => ({ ...log, lacksAfter: log.hasUpTo });
 

@@ -9,6 +9,7 @@ import type { Entry } from '../../../../events/timeline/causalOrder.ts';
 import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Commit, Timeline } from '../../../../events/timeline/timeline.ts';
 import { formatTxnLabel, type TxnLabel } from '../../../../events/txns/txnLabels.ts';
+import { type ServerLog, showsCommit } from '../../../../events/txns/txnLogs.ts';
 import type { WriteName } from '../../../state/clusterState.svelte.ts';
 import {
   type EventGroup,
@@ -44,15 +45,18 @@ const decodedLabels = new WeakMap<Commit, TxnLabel>();
 export class WriteGroups {
   readonly #timeline: Timeline;
   readonly #names: Names;
+  readonly #untilMs: number;
   readonly #commits: readonly Commit[];
   readonly #committed = new Map<Zxid, Explained>();
   /** The first report of each session that expired with ephemeral znodes. */
   readonly #expiries = new Map<bigint, Explained>();
+  #logs: readonly ServerLog[] | undefined;
 
   /** `notable` must end at `untilMs`. */
   constructor(timeline: Timeline, notable: readonly Entry[], untilMs: number, names: Names) {
     this.#timeline = timeline;
     this.#names = names;
+    this.#untilMs = untilMs;
     const joinedZxid = findJoinedZxid(timeline);
     this.#commits = timeline.commits.filter(
       ({ atMs, zxid }) => atMs <= untilMs && zxid > joinedZxid,
@@ -150,9 +154,9 @@ export class WriteGroups {
       detail:
         run.skippedCount > 0
           ? `This tab has a sample of them, up to ${line.text}.`
-          : committed === undefined
-            ? `Last proposed: ${line.text}`
-            : `Last committed: ${line.text}`,
+          : this.#isCommitted(last)
+            ? `Last committed: ${line.text}`
+            : `Last proposed: ${line.text}`,
       replay: line.replay,
       messages: line.messages && { zxids: writes.map(({ zxid }) => zxid) },
       lines: writes.slice(-LISTED_WRITE_COUNT).map((commit) => this.#lineOf(commit)),
@@ -187,9 +191,17 @@ export class WriteGroups {
     const event = this.#committed.get(commit.zxid)?.record.event;
     if (event?.type === 'committed')
       return `Committed as ${zxid} once ${serverList(event.supporters)} had it.`;
+    if (this.#isCommitted(commit)) return `Committed as ${zxid}.`;
     return commit.atMs < this.#timeline.thinnedUntilMs
       ? `The events of ${zxid} are no longer kept.`
-      : `Proposed as ${zxid}. This tab did not see the commit.`;
+      : `Proposed as ${zxid}. This tab knows of no commit.`;
+  }
+
+  /** There is no event if a later leader commits the write, or if the leader's tab closes before it has sent the event. */
+  #isCommitted({ zxid }: Commit): boolean {
+    if (this.#committed.has(zxid)) return true;
+    this.#logs ??= [...this.#timeline.logsAt(this.#untilMs).logs.values()];
+    return this.#logs.some((log) => showsCommit(log, zxid));
   }
 
   #lineOf(commit: Commit): EventLine {

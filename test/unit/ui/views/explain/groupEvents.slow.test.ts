@@ -20,9 +20,9 @@ const rowsOf = (room: WatchedRoom, sid = 1, names: Partial<Names> = {}, atMs = I
 const textsOf = (...args: Parameters<typeof rowsOf>) =>
   rowsOf(...args).map(({ text }) => text.replace(/ in (under )?[\d.]+ s$/, ''));
 
-const connect = (room: WatchedRoom) =>
-  new ZooKeeper(room.page(1).tab.seated.clientWorld, {
-    addresses: ['tab-1'],
+const connect = (room: WatchedRoom, sid = 1) =>
+  new ZooKeeper(room.page(sid).tab.seated.clientWorld, {
+    addresses: [`tab-${sid}`],
     sessionTimeoutMs: 4_000,
   });
 
@@ -151,4 +151,76 @@ test('an expired znode has one row, and the demo’s workers appear by name', as
     'You cut Ada off from all servers',
     'Ada’s session expired',
   ]);
+});
+
+/** A tab sends the events of single writes in batches, and its last batch is lost when it closes. */
+function loseLeaderEvents(room: WatchedRoom, from: 'proposed' | 'committed') {
+  const { timeline } = room.page(1);
+  const add = timeline.add.bind(timeline);
+  let isLost = false;
+  timeline.add = (batch) =>
+    add({
+      ...batch,
+      records: batch.records.filter(
+        ({ sid, event }) => sid !== 2n || !(isLost ||= event.type === from),
+      ),
+    });
+}
+
+const lastWriteOf = (room: WatchedRoom, sid = 1, atMs = Infinity) =>
+  rowsOf(room, sid, {}, atMs).findLast(({ kind }) => kind === 'write');
+
+test.each(['proposed', 'committed'] as const)(
+  'an acknowledged write is committed, although the leader’s events from “%s” on never arrived',
+  async (from) => {
+    const room = await open();
+    loseLeaderEvents(room, from);
+    await room.write(1, 'last');
+    expect(lastWriteOf(room)?.detail).toBe('Last committed: create /last');
+    room.close(2);
+    await room.room.run(3_000);
+    expect(lastWriteOf(room)?.detail).toBe('Last committed: create /last');
+  },
+);
+
+test('a replay and the leader’s card take a follower’s COMMIT as proof of the commit', async () => {
+  const room = await open();
+  room.page(1).tab.seated.eventSharing.watch(['txn', 'packet'], 200);
+  const client = connect(room);
+  await room.room.run(500);
+  loseLeaderEvents(room, 'committed');
+  void client.create('/last', '');
+  await room.room.run(500);
+  const { timeline } = room.page(1);
+  expect(timeline.pictureAt(Infinity).write?.isCommitted).toBe(true);
+  room.close(2);
+  await room.room.run(3_000);
+  const subject = lastWriteOf(room)?.replay;
+  expect(subject && buildReplay(timeline, subject)).toMatchObject({
+    summary: 'A committed write',
+    caveats: ['Some events of server 2 were not recorded here, so steps are missing.'],
+  });
+});
+
+test.each([
+  ['that a later epoch keeps is committed', 'partition 1 | 2 | 3', /^Committed as \w+\.$/],
+  ['that is rolled back is not committed', 'partition 2 | 1 3', /knows of no commit\.$/],
+])('a proposal %s', async (_, partition, outcome) => {
+  const room = await open();
+  const client = connect(room, 2);
+  await room.room.run(300);
+  await room.fault(1, partition);
+  const refused = expect(client.create('/alone', '')).rejects.toThrow(/ConnectionLoss/);
+  await room.room.run(300);
+  const proposedMs = room.page(2).timeline.span?.toMs;
+  await room.room.run(13_000);
+  await room.fault(1, 'partition 1 2 | 3');
+  await room.settle();
+  await refused;
+  expect(room.peer(2)?.status().serving).toBe(true);
+  expect(lastWriteOf(room, 2)).toMatchObject({
+    text: 'create /alone',
+    detail: expect.stringMatching(outcome),
+  });
+  expect(lastWriteOf(room, 2, proposedMs)?.detail).toMatch(/knows of no commit\.$/);
 });
