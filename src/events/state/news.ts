@@ -22,13 +22,20 @@ export type News =
       readonly hasExpired: boolean;
     }
   /** The tabs of this browser have lost their WebRTC links to each other. */
-  | { readonly kind: 'network' }
+  | { readonly kind: 'network'; readonly wallTimeMs: number }
   | { readonly kind: 'write' | 'healed' | 'voters' };
 
 type Before = Pick<
   EnsemblePicture,
   'news' | 'servers' | 'membership' | 'faults' | 'link' | 'isLateKeepAlive'
 >;
+
+/** Nobody expects a change of network, so writes do not replace that news until it can have been read. */
+const NETWORK_NEWS_MS = 8_000;
+
+/** The record can be from a leader whose clock is wrong in either direction. */
+const isFreshNetworkNews = (news: News | null, { wallTimeMs }: ProbeRecord): boolean =>
+  news?.kind === 'network' && Math.abs(wallTimeMs - news.wallTimeMs) < NETWORK_NEWS_MS;
 
 const isWrite = (txnType: number): boolean =>
   ![OpCode.createSession, OpCode.closeSession, OpCode.reconfig].some((other) => other === txnType);
@@ -47,7 +54,7 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
   const sid = Number(record.sid);
   switch (event.type) {
     case 'proposed':
-      return isWrite(event.txnType) ? { kind: 'write' } : news;
+      return isWrite(event.txnType) && !isFreshNetworkNews(news, record) ? { kind: 'write' } : news;
     case 'closed':
       // Every server reports it, and a follower's report can be later than other news.
       return event.topic === 'session' && isLeading(before, sid)
@@ -82,7 +89,8 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
         ? newsAfterLostContact(before, Number(event.peer))
         : news;
     case 'link': {
-      if (sid === self && event.cause === 'network') return { kind: 'network' };
+      if (sid === self && event.cause === 'network')
+        return { kind: 'network', wallTimeMs: record.wallTimeMs };
       const isGivenUp =
         event.state === 'down' && before.link(sid, Number(event.peer))?.state === 'silent';
       return sid === self && isGivenUp ? newsAfterLostContact(before, Number(event.peer)) : news;

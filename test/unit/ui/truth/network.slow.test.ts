@@ -43,8 +43,12 @@ test.for([1, 2, 3, 4, 5])(
     }
     await watched.write(1, 'offline');
     expect(watched.writes).toHaveLength(1);
+    // A program that keeps writing must not hide the cause.
+    expect(watched.page(1).read().headline).toContain('network changed');
 
     await room.run(15_000);
+    await watched.write(1, 'later');
+    expect(watched.page(1).read().headline).toContain('/later');
     room.network.setConnection(browser, 'online');
     await room.run(2_000);
     expect(usesOnly('webrtc')).toBe(true);
