@@ -9,10 +9,16 @@
   import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
   import type { DirectionOf } from './faults.ts';
   import { pointAt } from './geometry.ts';
-  import { type MovingPill, planFlightBeside, type Space } from './labelLayout.ts';
+  import type { MovingPill, Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
-  import { findSlowFlights, getDelayMs, LINGER_MS, planSlowFlight } from './slowFlights.ts';
+  import {
+    findSlowFlights,
+    getDelayMs,
+    LINGER_MS,
+    planSlowFlight,
+    planSlowFlightBeside,
+  } from './slowFlights.ts';
   import { findMessageAside, type StrandedLink } from './strands.ts';
 
   interface Props {
@@ -54,7 +60,12 @@
       const onLink = planSlowFlight(flight, route, isLabelled, space);
       const pill =
         isLabelled && !onLink?.label
-          ? (planFlightBeside({ ...route, labels: flight.labels }, flight.sentMs, space) ?? onLink)
+          ? (planSlowFlightBeside(
+              { ...route, labels: flight.labels },
+              flight.sentMs,
+              servers,
+              space,
+            ) ?? onLink)
           : onLink;
       return pill === null ? [] : { row, pill };
     });

@@ -29,6 +29,13 @@ export const pointAt = ([from, to]: Segment, fraction: number): Point => ({
   y: from.y + (to.y - from.y) * fraction,
 });
 
+export function distanceToSegment(point: Point, segment: Segment): number {
+  const [from, to] = segment;
+  const along = (point.x - from.x) * (to.x - from.x) + (point.y - from.y) * (to.y - from.y);
+  const fraction = Math.min(1, Math.max(0, along / distance(from, to) ** 2));
+  return distance(point, pointAt(segment, fraction));
+}
+
 export const boxAt = ({ x, y }: Point, { width, height }: Size): Box => ({ x, y, width, height });
 
 /** A box of another size touches `box` exactly when its centre is inside the result. */

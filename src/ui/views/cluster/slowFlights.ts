@@ -10,8 +10,16 @@ import {
   type MessageRow,
   type TimelineRow,
 } from '../../../events/timeline/rows.ts';
-import { angleOf, type Box } from './geometry.ts';
-import { type MovingPill, planFlight, sizeOfPill, type Space } from './labelLayout.ts';
+import { angleOf, type Box, distanceToSegment, pairsOf, pointAt } from './geometry.ts';
+import {
+  type MovingPill,
+  planFlight,
+  planFlightBeside,
+  type Route,
+  sizeOfPill,
+  type Space,
+} from './labelLayout.ts';
+import type { ServerBox } from './layout.ts';
 import { MIN_EVENT_GAP_MS } from '../../../events/timeline/causalOrder.ts';
 
 /** A pill waits this long at its receiver for the news that it has arrived, and then fades. */
@@ -114,4 +122,24 @@ export function planSlowFlight(
   const lane = (Math.abs(Math.sin(angle)) * width + Math.abs(Math.cos(angle)) * height) / 2;
   const pill = plan(route.aside + lane);
   return pill?.label ? pill : plan(route.aside);
+}
+
+/** For a link that is too short for a label. If the only room is nearer to another link, the label names its servers. */
+export function planSlowFlightBeside(
+  route: Route & { readonly from: ServerBox; readonly to: ServerBox },
+  sentMs: number,
+  servers: readonly ServerBox[],
+  space: Space,
+): MovingPill | null {
+  const { from, to } = route;
+  const pill = planFlightBeside(route, sentMs, space);
+  if (pill === null) return null;
+  const middle = pointAt(pill.path, 0.5);
+  const own = distanceToSegment(middle, [from, to]);
+  const isAmbiguous = pairsOf(servers)
+    .filter((link) => !(link.includes(from) && link.includes(to)))
+    .some((link) => distanceToSegment(middle, link) <= own);
+  if (!isAmbiguous) return pill;
+  const labels = route.labels.map((label) => `${from.sid}→${to.sid}: ${label}`);
+  return planFlightBeside({ ...route, labels }, sentMs, space);
 }

@@ -1,11 +1,17 @@
 /** In the height that the workspace gives the diagram, cards keep their text and slowed messages their names. */
 
 import { describe, expect, it } from 'vitest';
-import { overlaps, pairsOf, pointAt } from '../../../../../src/ui/views/cluster/geometry.ts';
-import { planFlight, planFlightBeside } from '../../../../../src/ui/views/cluster/labelLayout.ts';
+import {
+  distanceToSegment,
+  overlaps,
+  pairsOf,
+  pointAt,
+} from '../../../../../src/ui/views/cluster/geometry.ts';
+import { planFlight } from '../../../../../src/ui/views/cluster/labelLayout.ts';
 import { isCardShaped, layOut, type Layout } from '../../../../../src/ui/views/cluster/layout.ts';
 import { divideHeight } from '../../../../../src/ui/views/workspace/heights.ts';
 import { layOutRoom } from '../../../../../src/ui/views/cluster/roomLayout.ts';
+import { planSlowFlightBeside } from '../../../../../src/ui/views/cluster/slowFlights.ts';
 
 const NARROW = { isNarrow: true, isShort: false, hasWindow: true };
 const WIDE = { isNarrow: false, isShort: true, hasWindow: true };
@@ -55,13 +61,32 @@ describe.each([
       for (const [from, to] of [...pairsOf(servers), ...pairsOf(servers.toReversed())]) {
         const route = { from, to, labels: ['FOLLOWERINFO'] };
         const onLink = planFlight(route, 0, 500, [], space);
-        const pill = onLink?.label ? onLink : planFlightBeside(route, 0, space);
+        const pill = onLink?.label ? onLink : planSlowFlightBeside(route, 0, servers, space);
         if (pill === null) expect.unreachable(`no name from ${from.sid} to ${to.sid}`);
         const places = [0, 0.5, 1].map((at) => ({ ...pill, ...pointAt(pill.path, at) }));
         expect(servers.filter((card) => places.some((place) => overlaps(card, place)))).toEqual([]);
       }
     },
   );
+
+  it('a vote beside its link names its servers if another link is nearer', () => {
+    const { servers, area } = layoutOf(3, 0);
+    for (const [from, to] of [...pairsOf(servers), ...pairsOf(servers.toReversed())]) {
+      const route = { from, to, labels: ['Vote for 3'] };
+      const { path, label } =
+        planSlowFlightBeside(route, 0, servers, { area, obstacles: servers }) ?? expect.fail();
+      const middle = pointAt(path, 0.5);
+      const [nearest = []] = pairsOf(servers).toSorted(
+        (one, other) => distanceToSegment(middle, one) - distanceToSegment(middle, other),
+      );
+      const read =
+        /^(\d)→(\d): /
+          .exec(label ?? '')
+          ?.slice(1)
+          .map(Number) ?? nearest.map(({ sid }) => sid);
+      expect(new Set(read)).toEqual(new Set([from.sid, to.sid]));
+    }
+  });
 
   function roomLayoutOf(
     voterCount: number,
