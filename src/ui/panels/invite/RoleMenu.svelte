@@ -40,12 +40,18 @@
   {:else}
     {@render choices()}
   {/if}
-  <!-- Without its name, it would seem to describe the last choice. -->
-  <p class="muted small">{role.label}: <span id={uid}>{role.description}</span></p>
+  <p class="muted small">
+    <span class="name">{role.label}:</span> <span id={uid}>{role.description}</span>
+  </p>
 </div>
 
 <style>
   label {
     min-height: 1.5rem;
+  }
+
+  /* The name is needed only below the open list, where the text would seem to describe the last choice. */
+  .field:has(:global([aria-expanded='false'])) .name {
+    display: none;
   }
 </style>
