@@ -124,6 +124,8 @@ export async function captureRoom(context) {
   await page.bringToFront();
   await create(page, '/app', '');
   await create(page, '/app/config', '{"replicas": 3}');
+  // A leader that closes before it has reported the writes would get question marks in its row.
+  await page.getByTestId('log-cell').filter({ hasText: '/app/config' }).nth(2).waitFor();
   // Servers report every message only while the Messages tab is open.
   await page.getByTestId('tab-messages').click();
   await page.getByTestId('sequence-rows').waitFor();
