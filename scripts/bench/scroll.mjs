@@ -38,6 +38,8 @@ async function measure(name, list) {
   for (const scrolls of [false, true]) {
     const framesMs = await list.evaluate(measureFrames, { count: FRAME_COUNT, scrolls });
     row.push(...[0.5, 0.95].map((q) => quantile(framesMs, q).toFixed(1)));
+    // Frame times are multiples of 16.7 ms, so a small change can double the median.
+    row.push((framesMs.reduce((sum, ms) => sum + ms) / framesMs.length).toFixed(1));
   }
   return row;
 }
@@ -67,7 +69,7 @@ const pages = await preview({ configFile: false, build: { outDir: 'dist/acceptan
 const { context, close } = await openBrowser();
 try {
   printTable(
-    ['frame time, ms', 'at rest: median', '95%', 'scrolling: median', '95%'],
+    ['frame time, ms', 'at rest: median', '95%', 'mean', 'scrolling: median', '95%', 'mean'],
     [
       await measureTree(context, server.url),
       await measureSequence(context, pages.resolvedUrls.local[0]),
