@@ -30,7 +30,7 @@ type Before = Pick<
   'news' | 'servers' | 'membership' | 'faults' | 'link' | 'isLateKeepAlive'
 >;
 
-/** Nobody expects a change of network, so writes do not replace that news until it can have been read. */
+/** Writes do not replace the news of a network change for this long, so that the user has time to read it. */
 const NETWORK_NEWS_MS = 8_000;
 
 /** The record can be from a leader whose clock is wrong in either direction. */
