@@ -150,7 +150,7 @@ test('another client’s new znode is revealed, but not in a collapsed znode or 
   await expect.element(znode('deep')).toBeVisible();
   await expect.element(path).toHaveTextContent(/^\/$/);
 
-  await znode('app 1').dblClick();
+  await znode('app 1').getByRole('button', { includeHidden: true }).click();
   await writer.create('/demo', DEMO_MARK);
   await expect.element(znode('demo')).toHaveTextContent(DEMO_MARK);
   await writer.multi(

@@ -46,6 +46,8 @@ export interface ShownTree {
   summaryOf?(path: string): RowSummary | null;
   /** Called once scrolling has settled, so that the tree reads only what is rendered. */
   setVisibleRows?(rows: readonly TreeRow[]): void;
+  /** Returns whether the row opened by itself. From then on, it counts as opened by the user. */
+  keepOpen?(path: string): boolean;
   select(path: string): Promise<void>;
   toggle(path: string): Promise<void>;
 }

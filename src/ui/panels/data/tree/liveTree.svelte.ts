@@ -27,6 +27,8 @@ export interface LiveTreeListener {
 /** What the tree last showed. A new session displays it until it has read the tree itself. */
 export interface KnownTree {
   readonly expanded: readonly string[];
+  /** Those of `expanded` that opened by themselves. */
+  readonly unfolded: readonly string[];
   /** Collapsed by the user. */
   readonly collapsed: readonly string[];
   /** When this tab first read the tree. Later znodes are new to the user. */
@@ -46,6 +48,7 @@ export class LiveTree {
   readonly #listener: LiveTreeListener;
   readonly #children: SvelteMap<string, readonly string[]>;
   readonly #expanded: SvelteSet<string>;
+  readonly #unfolded: SvelteSet<string>;
   readonly #collapsed: SvelteSet<string>;
   /** The parents of the znodes to reveal with the next update, each with the row to scroll to. */
   readonly #grown = new SvelteMap<string, string>();
@@ -62,6 +65,7 @@ export class LiveTree {
     this.#listener = listener;
     this.#children = new SvelteMap(known.children);
     this.#expanded = new SvelteSet(known.expanded);
+    this.#unfolded = new SvelteSet(known.unfolded);
     this.#collapsed = new SvelteSet(known.collapsed);
     this.#firstZxid = known.firstZxid;
     this.#listWatches = new ChildListWatches(client, () => this.#scheduleUpdate());
@@ -78,6 +82,7 @@ export class LiveTree {
     const [children, previews] = [this.#children, this.previews.byPath];
     return {
       expanded: [...this.#expanded],
+      unfolded: [...this.#unfolded],
       collapsed: [...this.#collapsed],
       firstZxid: this.#firstZxid,
       children,
@@ -112,15 +117,25 @@ export class LiveTree {
       const preview = await this.previews.read(path);
       if (!preview?.stat?.numChildren || isBookkeeping(path, preview) || this.#collapsed.has(path))
         return;
-      this.#expanded.add(path);
-      await this.#readChildrenIfAllowed(path);
+      await this.#unfold(path);
       await this.#unfoldBelow(path);
     };
     const names = this.#children.get(parent) ?? [];
     await Promise.all(names.map((name) => unfold(childPath(parent, name))));
   }
 
+  async #unfold(path: string): Promise<void> {
+    if (!this.#expanded.has(path)) this.#unfolded.add(path);
+    this.#expanded.add(path);
+    await this.#readChildrenIfAllowed(path);
+  }
+
+  keepOpen(path: string): boolean {
+    return this.#unfolded.delete(path);
+  }
+
   async toggle(path: string): Promise<void> {
+    this.#unfolded.delete(path);
     if (this.#expanded.delete(path)) return void this.#collapsed.add(path);
     this.#collapsed.delete(path);
     this.#expanded.add(path);
@@ -131,6 +146,7 @@ export class LiveTree {
     const ancestors = ancestorsOf(path);
     for (const [index, parent] of ancestors.entries()) {
       this.#collapsed.delete(parent);
+      this.#unfolded.delete(parent);
       this.#expanded.add(parent);
       const next = nameOf(ancestors[index + 1] ?? path);
       // The watch event for a new znode may still be in flight.
@@ -161,6 +177,7 @@ export class LiveTree {
     this.#sorts.cancel(path);
     this.#children.delete(path);
     this.#expanded.delete(path);
+    this.#unfolded.delete(path);
     this.#collapsed.delete(path);
   }
 
@@ -233,8 +250,7 @@ export class LiveTree {
     for (const path of folded) {
       // The user may have collapsed it in the meantime.
       if (this.#expanded.has(path) || !this.#mayUnfold(path)) continue;
-      this.#expanded.add(path);
-      await this.#readChildrenIfAllowed(path);
+      await this.#unfold(path);
     }
     const paths = grown.map(([, path]) => path);
     this.flash(paths);
