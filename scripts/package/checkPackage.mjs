@@ -49,6 +49,7 @@ const LATER_RELEASES = [
   '98e86ce',
   '9eb33f8',
   '9c77ebf',
+  '8be322d',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

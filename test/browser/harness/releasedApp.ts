@@ -13,6 +13,7 @@ const KEPT = {
   '98e86ce': new URL('../../package/released/98e86ce/data/app.json.br', import.meta.url),
   '9eb33f8': new URL('../../package/released/9eb33f8/data/app.json.br', import.meta.url),
   '9c77ebf': new URL('../../package/released/9c77ebf/data/app.json.br', import.meta.url),
+  '8be322d': new URL('../../package/released/8be322d/data/app.json.br', import.meta.url),
 };
 
 /** Runs `use` with a folder that contains the released pages. */

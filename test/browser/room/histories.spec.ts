@@ -82,6 +82,8 @@ for (const [release, starter] of [
   ['9eb33f8', 'this version'],
   ['9c77ebf', 'that release'],
   ['9c77ebf', 'this version'],
+  ['8be322d', 'that release'],
+  ['8be322d', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
