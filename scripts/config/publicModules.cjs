@@ -71,6 +71,7 @@ const PUBLIC_MODULES = {
     'api',
     'checkedOps',
     'clientOptions',
+    'closeCause',
     'connectString',
     'connecting',
     'fourLetterWord',

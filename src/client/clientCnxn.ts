@@ -95,6 +95,8 @@ export interface ClientCnxnOptions {
   readonly session: Session | null;
   /** Null if the client does not accept read-only servers. */
   readonly readOnlyMode: ReadOnlyMode | null;
+  /** Whether a recipe closes the client because it treats the session as expired. */
+  readonly isGivenUp: () => boolean;
   readonly handler: ClientCnxnHandler;
 }
 
@@ -194,6 +196,12 @@ export class ClientCnxn {
   /** Why the last connection failed or was lost; null if none has. */
   get lossReason(): string | null {
     return this.#lossReason;
+  }
+
+  /** A closed client fails with `SessionExpired`, as in ZooKeeper. This replaces that code's usual explanation. */
+  get closedReason(): string | null {
+    const isClosed = this.#state === 'closed' || (this.#closing && this.#link.kind !== 'ended');
+    return isClosed && !this.#options.isGivenUp() ? 'the client was closed' : null;
   }
 
   start(): void {
@@ -519,7 +527,7 @@ export class ClientCnxn {
   /** Returns the failure to report for requests that will get no reply. */
   #failure(): RequestFailure {
     const code = this.#lossCode();
-    const reason = code === ErrorCode.SessionExpired ? null : this.#lossReason;
+    const reason = code === ErrorCode.SessionExpired ? this.closedReason : this.#lossReason;
     if (reason === null) return { ok: false, code };
     const isUnreadable = code === ErrorCode.ConnectionLoss && this.#isUnreadable;
     return { ok: false, code, reason, isUnreadable };

@@ -2,7 +2,6 @@
 
 import type { Clock } from '../core/ports/clock.ts';
 import { ErrorCode, hasCode, KeeperError } from '../core/wire/errorCodes.ts';
-import { keeperError } from '../core/wire/errorMeanings.ts';
 import { MAX_INT } from './clientOptions.ts';
 import type { ClientState } from './clientCnxn.ts';
 
@@ -20,6 +19,7 @@ interface Connecting {
 export function waitUntilConnected(
   client: Connecting,
   clock: Clock,
+  endedError: () => KeeperError,
   limitMs = Infinity,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -28,7 +28,7 @@ export function waitUntilConnected(
       stop();
       limit?.cancel();
       if (state === 'connected') return resolve();
-      if (state !== 'authFailed') return reject(keeperError(ErrorCode.SessionExpired));
+      if (state !== 'authFailed') return reject(endedError());
       reject(new KeeperError(ErrorCode.AuthFailed, null, client.lossReason ?? undefined));
     };
     const giveUp = (): void => {

@@ -1,7 +1,7 @@
 /** Sends a four-letter word over its own connection, as `echo stat | nc host 2181` does. It opens no session. */
 
-import type { Address } from '../core/ports/network.ts';
-import type { World } from '../core/ports/world.ts';
+import type { Clock } from '../core/ports/clock.ts';
+import type { Address, Network } from '../core/ports/network.ts';
 
 const REPLY_TIMEOUT_MS = 10_000;
 /** Maximum reply size. It is far more than a busy server prints, but small enough for a page to buffer. */
@@ -9,7 +9,7 @@ const MAX_REPLY_BYTES = 4 * 1024 * 1024;
 
 /** Resolves with everything the server prints. Rejects with a readable `Error` if it prints nothing. */
 export function askFourLetterWord(
-  { clock, network }: Pick<World, 'clock' | 'network'>,
+  { clock, network }: { readonly clock: Clock; readonly network: Pick<Network, 'connect'> },
   address: Address,
   word: string,
 ): Promise<string> {

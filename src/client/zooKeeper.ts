@@ -57,6 +57,7 @@ import { Chroot } from './chroot.ts';
 import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from './clientCnxn.ts';
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
+import { hasCloseCause } from './closeCause.ts';
 import { waitUntilConnected } from './connecting.ts';
 import type { CreateOptions } from './createOptions.ts';
 import { HostProvider, type HostResolver } from './hostProvider.ts';
@@ -160,6 +161,7 @@ export class ZooKeeper {
           { addresses: () => this.#hosts.targets, isBesideServer: options.isBesideServer },
           (reason) => this.#cnxn.reconnect(reason),
         ) ?? null,
+      isGivenUp: () => hasCloseCause(this, 'givenUp'),
       handler: {
         readOnlyChanged: (readOnly) => this.#readOnlyListeners.emit(readOnly),
         stateChanged: (state, reason) => this.#stateListeners.emit(state, reason),
@@ -228,7 +230,8 @@ export class ZooKeeper {
    * after `timeout` milliseconds, in which case the client keeps trying.
    */
   connected(options: { readonly timeout?: number } = {}): Promise<void> {
-    return waitUntilConnected(this, this.#clock, readTimeoutMsOrWarn('connected', options));
+    const ended = (): KeeperError => this.#sessionError(ErrorCode.SessionExpired);
+    return waitUntilConnected(this, this.#clock, ended, readTimeoutMsOrWarn('connected', options));
   }
 
   /** Creates a node and returns its path. Sequential modes add a number to the end. */
@@ -443,7 +446,7 @@ export class ZooKeeper {
     return new Promise((resolve, reject) => {
       if (typeof scheme !== 'string') throw badArgument('scheme', 'text', scheme);
       this.#cnxn.addAuth(scheme, encodeNodeContent(auth), (code) =>
-        code === ErrorCode.Ok ? resolve() : reject(keeperError(code)),
+        code === ErrorCode.Ok ? resolve() : reject(this.#sessionError(code)),
       );
     });
   }
@@ -494,6 +497,11 @@ export class ZooKeeper {
       if (isFinal(this.state)) return finish();
       this.#cnxn.close();
     });
+  }
+
+  #sessionError(code: number): KeeperError {
+    const { closedReason } = this.#cnxn;
+    return closedReason === null ? keeperError(code) : new KeeperError(code, null, closedReason);
   }
 
   #create<T>(op: CreateOp, read: (body: JuteReader) => T): Promise<T> {

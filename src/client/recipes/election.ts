@@ -6,7 +6,7 @@ import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, type ZnodeOptions } from './parents.ts';
 import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
 import { type AbortOptions, fieldOf, isInterruption, nullOn, readSignal, retry } from './retry.ts';
-import { type Connect, keepSession } from './session.ts';
+import { type Connect, giveUp, keepSession } from './session.ts';
 
 /** The options of {@link runForLeader}. */
 export interface ElectionOptions extends Pick<ZnodeOptions, 'acl'> {
@@ -60,7 +60,7 @@ export function runForLeader(
   return keepSession(connect, stop, async (zk) => {
     zk.on('state', (state) => {
       // If that fails, ending the session deletes them too, and the candidate stands again.
-      if (state === 'connected') deleteRestoredZnodes(zk).catch(() => zk.close());
+      if (state === 'connected') deleteRestoredZnodes(zk).catch(() => giveUp(zk));
     });
     for (;;) {
       const outcome = await takeTurn(zk, queue, (lease) => serveTerm(zk, lease));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { giveUp } from '../../../src/client/recipes/session.ts';
 import { writeGetDataResponse, writePathResponse } from '../../../src/core/wire/clientResponses.ts';
 import { writeStat } from '../../../src/core/wire/dataRecords.ts';
 import { readAuthPacket } from '../../../src/core/wire/clientRequests.ts';
@@ -205,6 +206,31 @@ describe('an invalid option', () => {
 });
 
 describe('closing a client', () => {
+  it.each([
+    ['was open', 'the client was closed'],
+    ['was not open yet', 'the client was closed'],
+    ['had expired', 'the session has expired; open a new one'],
+    ['was given up by a recipe', 'the session has expired; open a new one'],
+  ])('whose session %s fails its calls with "%s"', async (state, meaning) => {
+    const { server, zk, connected, until, simulation } = fakeWorld();
+    server.onRequest = (request, connection) => connection.reply(request.xid, 0);
+    if (state === 'had expired') {
+      server.timeOut = 0;
+      await until(() => zk.state === 'expired');
+    } else if (state !== 'was not open yet') await connected();
+    const call = () => [
+      zk.getData('/a'),
+      zk.addAuth('digest', 'a:b'),
+      zk.transaction().delete('/a').commit(),
+    ];
+    const closing = state === 'was given up by a recipe' ? giveUp(zk) : zk.close();
+    const during = await Promise.allSettled(call());
+    await simulation.settle(closing);
+    const reason = { code: ErrorCode.SessionExpired, message: expect.stringContaining(meaning) };
+    for (const result of [...during, ...(await Promise.allSettled([...call(), zk.connected()]))])
+      expect(result).toMatchObject({ reason });
+  });
+
   it('ends the session after all earlier requests', async () => {
     const { server, zk, states, connected, simulation } = fakeWorld();
     await connected();

@@ -66,6 +66,15 @@ describe('a recipe with its own session', () => {
     expect(sessions.opened.at(-1)?.state).toBe('closed');
   });
 
+  test('resolves when its ensemble closes, whether it is connected or still connecting', async () => {
+    const own = await Ensemble.start({ servers: 1 });
+    const onChange = vi.fn();
+    const connected = watchTree(() => own.connect(), '/group', onChange);
+    await vi.waitUntil(() => onChange.mock.calls.length > 0, 60_000);
+    const connecting = joinGroup(() => own.connect(), '/group', 'one');
+    await expect(Promise.all([connected, connecting, own.close()])).resolves.toHaveLength(3);
+  });
+
   test('refuses a client, or a function that returns the same client again', async () => {
     const zk = await (await newSessions()).connect();
     await zk.close();

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { joinGroup, runForLeader, watchTree } from '../../../../src/client/recipes/recipes.ts';
+import type { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { resolveOptions } from '../../../../src/simulate/options.ts';
 import type { Program } from '../../../../src/simulate/program.ts';
 import { Run } from '../../../../src/simulate/run.ts';
@@ -53,6 +54,23 @@ test.each([
     await sleep(16_000);
     expect(isLeading, 'there is a leader').toBe(true);
     expect(members.sort()).toEqual(['/group', '/group/one']);
+  };
+  const run = new Run(resolveOptions(program, {}), { seed: 1, faults: [] }, false);
+  await run.execute(program, nodeHost);
+  expect(run.verdict?.message).toBeUndefined();
+});
+
+test('a session that a recipe has given up is reported as expired, not as closed', async () => {
+  const program: Program = async ({ clients, sleep }) => {
+    let session: ZooKeeper | undefined;
+    void clients(1, ({ connect }) =>
+      joinGroup(async () => (session = await connect()), '/group', 'one'),
+    );
+    await sleep(1_000);
+    run.world.inject({ verb: 'crash', servers });
+    await sleep(16_000);
+    expect(session?.state).toBe('closed');
+    await expect(session?.exists('/')).rejects.toThrow('the session has expired');
   };
   const run = new Run(resolveOptions(program, {}), { seed: 1, faults: [] }, false);
   await run.execute(program, nodeHost);
