@@ -1,6 +1,6 @@
 /**
  * `npm run suite`: runs tiers or suites of `suites.mjs`. A failing suite does not stop the others. Ends by printing the failures,
- * the command that runs them again, and `N passed, N failed`.
+ * the command that runs them again, a line for each suite, and `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -8,8 +8,10 @@ import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
 import { ensureChromium } from '../setup/chromium.mjs';
 import { ensureDependencies } from '../setup/dependencies.mjs';
+import { printLine, showProgress } from './suiteOutput.mjs';
 import { SUITES, TIERS } from './suites.mjs';
 import {
   printSummary,
@@ -77,30 +79,39 @@ async function prepareAndRun({ needs, command }, env, onLine) {
 
 async function runSuite(suite) {
   const { name, needs } = suite;
-  if (isInterrupted) return unfinishedResult(name, INTERRUPTED);
-  if (browserProblem && needs.includes('chromium')) return unfinishedResult(name, browserProblem);
+  if (isInterrupted) return unfinishedResult(INTERRUPTED);
+  if (browserProblem && needs.includes('chromium')) return unfinishedResult(browserProblem);
   const [report, logFile] = [reportFile(name), `test-results/${name}.log`];
   for (const file of [report, logFile]) rmSync(file, { force: true });
   const env = { ...suite.env, TEST_REPORT: report };
   // Each would delete the report of the one before.
   if (browserSuiteCount > 1) env.PLAYWRIGHT_HTML_OUTPUT_DIR = `playwright-report/${name}`;
+  const isOnlySuite = suites.length === 1;
   const lines = [];
   const onLine = (line) => {
-    lines.push(line);
-    appendFileSync(logFile, `${line}\n`);
-    console.log(`[${name}] ${line}`);
+    const plain = stripVTControlCharacters(line);
+    lines.push(plain);
+    appendFileSync(logFile, `${plain}\n`);
+    printLine(isOnlySuite ? line : `[${name}] ${line}`);
   };
   const startMs = performance.now();
   console.log(`== ${name}: started`);
-  const status = await prepareAndRun(suite, env, suites.length > 1 ? onLine : null);
-  if (isInterrupted) return unfinishedResult(name, INTERRUPTED);
+  const status =
+    isOnlySuite && process.stdout.isTTY
+      ? await prepareAndRun(suite, env, null)
+      : await showProgress(name, prepareAndRun(suite, env, onLine));
+  if (isInterrupted) return unfinishedResult(INTERRUPTED);
   // A suite that is skipped writes a report too.
   const isByStatus = suite.isOneTest && !existsSync(report);
   const result = resultOf({ script: name, status, report: isByStatus ? undefined : report });
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   console.log(`== ${name}: ${result.failed > 0 ? 'FAILED, ' : ''}${seconds} s`);
-  if (result.failed === 0 || lines.length === 0) return result;
-  return { ...result, tail: ['', `The end of ${logFile}:`, ...lines.slice(-TAIL_LINES), ''] };
+  if (result.failed === 0 || lines.length === 0 || isOnlySuite) return { ...result, seconds };
+  return {
+    ...result,
+    seconds,
+    tail: ['', `The end of ${logFile}:`, ...lines.slice(-TAIL_LINES), ''],
+  };
 }
 
 /** Runs the suites side by side, one per core. */
@@ -109,7 +120,8 @@ async function runStage(stage) {
   const results = [];
   const work = async () => {
     for (const [index, suite] of queue) {
-      results[index] = { ...(await runSuite(suite)), rerunName: suite.rerunName };
+      const { name, purpose, rerunName } = suite;
+      results[index] = { ...(await runSuite(suite)), name, purpose, rerunName };
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));

@@ -40,7 +40,9 @@ const TABLE = {
   'unit-fast': {
     purpose: 'the unit tests, except for the files named *.slow.test.ts',
     tiers: QUICK,
-    command: vitest('unit --project unit-isolated --reporter=dot --reporter=json'),
+    command: vitest(
+      'unit --project unit-isolated --reporter=./scripts/suites/progressReporter.mjs --reporter=json',
+    ),
   },
   journey: {
     purpose: 'the main uses in real tabs: a quorum, a re-election and a shared link',
@@ -49,7 +51,11 @@ const TABLE = {
     // Without the names, Playwright would compile every spec to find the tag.
     command: 'playwright test --grep @journey background.spec.ts quorum.spec.ts sharing.spec.ts',
   },
-  lint: check('oxlint', QUICK, 'oxlint --config scripts/config/oxlint.json --max-warnings 0'),
+  lint: check(
+    'likely mistakes in the code, with oxlint',
+    QUICK,
+    'oxlint --config scripts/config/oxlint.json --max-warnings 0',
+  ),
   types: check(
     'the types of TypeScript and Svelte files',
     QUICK,

@@ -85,11 +85,31 @@ export function resultOf({ script, status, report }) {
 }
 
 /** A suite that did not run to its end counts as one failure. `reason` is a sentence for the user. */
-export const unfinishedResult = (script, reason) => ({ ...NO_TESTS, failed: 1, script, reason });
+export const unfinishedResult = (reason) => ({ ...NO_TESTS, failed: 1, reason });
 
 export const saveResults = (group, results) => writeJson(summaryFile(group), results);
 
-/** Prints what failed in these groups, how to run it again, and then `N passed, N failed`. Returns the exit status. */
+function describeCounts({ passed, failed, skipped, reason }) {
+  if (reason !== undefined) return 'not run';
+  const outcome = failed > 0 ? `${failed} of ${passed + failed} FAILED` : `${passed} passed`;
+  return skipped > 0 ? `${outcome} (${skipped} skipped)` : outcome;
+}
+
+function printSuites(suites) {
+  const rows = suites.map((suite) => [
+    suite.name,
+    describeCounts(suite),
+    suite.seconds === undefined ? '' : `${suite.seconds} s`,
+    suite.purpose,
+  ]);
+  const width = (column) => Math.max(...rows.map((row) => row[column].length));
+  for (const [name, counts, time, purpose] of rows) {
+    const cells = [name.padEnd(width(0)), counts.padStart(width(1)), time.padStart(width(2))];
+    console.log([...cells, purpose].join('  '));
+  }
+}
+
+/** Prints what failed in these groups, how to run it again, a line for each suite, and then `N passed, N failed`. Returns the exit status. */
 export function printSummary(groups) {
   const results = groups.flatMap((group) =>
     existsSync(summaryFile(group))
@@ -104,11 +124,13 @@ export function printSummary(groups) {
   for (const test of all('flaky')) console.log(`Flaky, and not counted: ${test}`);
   for (const failure of all('failures')) console.log(`Failed: ${failure}`);
   for (const reason of new Set(all('reason'))) {
-    const names = results.filter((result) => result.reason === reason).map(({ script }) => script);
+    const names = results.filter((result) => result.reason === reason).map(({ name }) => name);
     console.log(`Not run: ${names.join(', ')}. ${reason}`);
   }
   const again = results.filter((result) => result.failed > 0).map(({ rerunName }) => rerunName);
-  if (failed > 0) console.log(`\nTo run these again: npm run suite -- ${again.join(',')}`);
+  if (failed > 0) console.log(`\nTo run these again: npm run suite -- ${again.join(',')}\n`);
+  // A group that did not finish has saved no suites.
+  printSuites(results.filter(({ name }) => name !== undefined));
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
   return failed > 0 ? 1 : 0;
 }

@@ -16,7 +16,7 @@ const FAKE_PREPARE = `
   const suite = basename(TEST_REPORT, '.json');
   const command = process.argv.slice(process.argv.indexOf('--') + 1).join(' ');
   appendFileSync('commands', JSON.stringify([suite, command]) + '\\n');
-  console.log('output of ' + suite);
+  console.log('\\x1b[32moutput\\x1b[39m of ' + suite);
   if (TEST_SEED) console.log('with a fresh seed');
   if (INTERRUPT === suite) for (const pid of [process.ppid, process.pid]) process.kill(pid, 'SIGINT');
   if (FAIL.split(',').includes(suite)) process.exit(1);
@@ -95,6 +95,32 @@ test('npm test first says what it runs, and shows the output of each suite', () 
   const ran = SUITES.map(({ name }) => name).filter((name) => name in commands);
   expect(stdout.split('\n')[0]).toBe(`Suites: ${ran.join(', ')}`);
   for (const name of ran) expect(stdout).toContain(`[${name}] output of ${name}\n`);
+});
+
+test('npm test ends with the count, time and purpose of each suite', () => {
+  const { stdout } = createProject().npmRun('test', 'lint', { CHROMIUM_PATH: 'missing' });
+  const row = (name: string, ...cells: unknown[]) => [
+    name,
+    ...cells,
+    SUITES.find((suite) => suite.name === name)?.purpose,
+  ];
+  const time = expect.stringMatching(/^\d+\.\d s$/);
+  const lines = stdout.trimEnd().split('\n').slice(-7);
+  expect(lines.map((line) => line.split(/ {2,}/))).toEqual([
+    row('unit-fast', '10 passed', time),
+    row('journey', 'not run'),
+    row('lint', '1 of 1 FAILED', time),
+    row('types', '1 passed', time),
+    row('core', '1 passed', time),
+    [''],
+    ['12 passed, 2 failed'],
+  ]);
+});
+
+test.each(['quick', 'lint'])('%s writes no colour codes into a pipe', (name) => {
+  const { stdout } = createProject()('runSuites.mjs', [name], 'lint');
+  expect(stdout).toContain('output of lint');
+  expect(stdout).not.toContain('\x1b');
 });
 
 test('a release searches 300 rooms, and runs no mutants', () => {
@@ -192,7 +218,7 @@ test('the summary fails if a tier did not finish', () => {
   expect(run('runSuites.mjs', ['check']).status).toBe(0);
   const { status, stdout } = run('testSummary.mjs', ['check', 'gate']);
   expect(stdout).toMatch(
-    /the gate suites did not finish\n\n.+ -- gate\n\n[1-9]\d* passed, 1 failed\n$/,
+    /the gate suites did not finish\n\n.+ -- gate\n\n(.+\n)+\n[1-9]\d* passed, 1 failed\n$/,
   );
   expect(status).toBe(1);
 });
