@@ -27,6 +27,10 @@ export interface ImportedData {
   readonly sids: readonly number[];
   /** Servers whose data was unavailable. They start with empty disks. */
   readonly missing: readonly number[];
+  /** The number of voters is a guess. */
+  readonly isMembershipUnknown?: boolean;
+  /** The logs were copied to their ends, whether or not those were committed. */
+  readonly mayHaveUncommitted?: boolean;
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Determines the ensemble's size, and the server that each directory belongs to, from the data directories that the
- * user dropped on the page. Pure.
+ * Imports the data directories that the user dropped on the page, after determining the ensemble's size and the server
+ * that each directory belongs to. Pure.
  */
 
 import type { FileSet } from '../../inspect/data/dataFiles.ts';
@@ -9,11 +9,10 @@ import { LEGACY_FORMAT_MESSAGE } from '../../inspect/data/firstFormat.ts';
 import { readLogs } from '../../inspect/data/logInspection.ts';
 import { inspectSnapshot } from '../../inspect/data/snapshotInspection.ts';
 import { CONFIG_NODE } from '../../core/tree/paths.ts';
-import type { Zxid } from '../../core/wire/ids.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
-import type { ServerFiles } from './importData.ts';
-import { majorityZxid, MAX_ZXID } from './truncateDataDirectory.ts';
+import { type ImportedData, importData, type ServerFiles } from './importData.ts';
+import { MAX_ZXID } from './truncateDataDirectory.ts';
 
 export interface ImportedEnsemble {
   /** The servers, renumbered from 1 in the order of their original ids. */
@@ -21,8 +20,6 @@ export interface ImportedEnsemble {
   readonly participantCount: number;
   /** The files do not show who votes now, so `participantCount` is a guess. */
   readonly isMembershipUnknown: boolean;
-  /** The last transaction that may have been committed. */
-  readonly until: Zxid;
 }
 
 interface Members {
@@ -32,6 +29,19 @@ interface Members {
 }
 
 const MEMBER = /^server\.(\d+)=.*:(participant|observer)/gm;
+
+/**
+ * Keeps every transaction, because the files do not show which ones were committed. With weighted quorums, for example,
+ * an acknowledged write may be in only one directory.
+ * @throws Error with a user-facing message
+ */
+export function importDirectories(dropped: readonly FileSet[]): ImportedData {
+  const { servers, participantCount, isMembershipUnknown } = identifyEnsemble(dropped);
+  const data = importData(servers, participantCount, MAX_ZXID);
+  if (data === null)
+    throw new Error('A snapshot’s name is not a valid zxid. Restore its original name.');
+  return { ...data, isMembershipUnknown, mayHaveUncommitted: true };
+}
 
 /**
  * Assigns each directory to a server. Observers are skipped, because the voters have all of their data.
@@ -57,17 +67,9 @@ export function identifyEnsemble(dropped: readonly FileSet[]): ImportedEnsemble 
   const participantCount = Math.max(voters.length, sets.length);
   const isMembershipUnknown =
     sets.length > voters.length ||
-    // An observer's short log must not count as a voter's.
-    (!areKnown && observers.length > 0) ||
     configs.some((config) => config.voters.join() !== voters.join()) ||
     dropped.some(hasLaterReconfig);
-  const until = isMembershipUnknown
-    ? MAX_ZXID
-    : majorityZxid(
-        servers.map(({ files }) => files),
-        participantCount,
-      );
-  return { servers, participantCount, isMembershipUnknown, until };
+  return { servers, participantCount, isMembershipUnknown };
 }
 
 /** Whether the configuration in the newest snapshot is outdated. */

@@ -16,6 +16,7 @@ test('the lab’s servers start from an Apache ZooKeeper data directory or from 
   await page.getByTestId('inspect-files').setInputFiles(files);
   await page.getByTestId('try-in-lab').click();
   await expect(page.getByTestId('taken-data')).toContainText('servers 2 and 3 without data');
+  await expect(page.getByTestId('taken-data')).toContainText('may never have been committed');
   const lab = await openInLab(page);
   await lab.getByTestId('share-run').click();
   await expect(lab.getByTestId('has-data')).toBeVisible();

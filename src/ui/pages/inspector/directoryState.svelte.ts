@@ -98,9 +98,7 @@ export class DirectoryState {
     const worker = this.#worker;
     const file = worker === null ? null : await worker.answer(worker.remote.copyForLab());
     if (file !== null) return file;
-    throw new Error(
-      'These directories are from different times and share no state. Open one server’s directory on its own.',
-    );
+    throw new Error('No directory is open. Drop the files again.');
   }
 
   filter(text: string, types: readonly string[] | null, visibleCount: number): Promise<void> {

@@ -22,8 +22,8 @@ import type { TxnRow } from '../../../inspect/data/txnRow.ts';
 import { selectStartupFiles } from '../../../inspect/data/directoryFiles.ts';
 import { MAX_HELD_BYTES, unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
 import { toFileEntries } from '../../../lab/data/truncateDataDirectory.ts';
-import { identifyEnsemble } from '../../../lab/data/importedEnsemble.ts';
-import { checkDataSize, importData } from '../../../lab/data/importData.ts';
+import { importDirectories } from '../../../lab/data/importedEnsemble.ts';
+import { checkDataSize } from '../../../lab/data/importData.ts';
 import { inflateNatively } from '../../panels/storage/inflateNatively.ts';
 import { type LabFile, toLabFile } from '../../panels/storage/labFile.ts';
 
@@ -69,9 +69,7 @@ export class InspectWorker {
   /** The data of all servers found, for the lab. @throws Error with a message for the user */
   copyForLab(): LabFile | null {
     checkDataSize(this.#sets.map((set) => toFileEntries(selectStartupFiles(set))));
-    const { servers, participantCount, isMembershipUnknown, until } = identifyEnsemble(this.#sets);
-    const file = toLabFile(importData(servers, participantCount, until));
-    return file && { ...file, isMembershipUnknown };
+    return toLabFile(importDirectories(this.#sets));
   }
 
   filter(filter: TxnFilter): number {

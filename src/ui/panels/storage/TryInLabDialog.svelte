@@ -37,14 +37,14 @@
   <p>The lab starts a simulated cluster from a copy. Nothing you do there changes the original.</p>
   {#await copying}
     <p class="muted" role="status">Copying the data…</p>
-  {:then { sids, missing, content, isMembershipUnknown }}
+  {:then { sids, missing, content, isMembershipUnknown, mayHaveUncommitted }}
     <p class="muted" role="status" data-testid="taken-data">
       Copied the data of {serverList(sids)} ({sizeText(content.size)}).
       {#if missing.length > 0}The lab starts {serverList(missing)} without data.{/if}
       {#if isMembershipUnknown === true}
-        These files do not show which servers vote, so the lab may have a different number. No log
-        was cut, and the newest transactions may never have been committed.
+        These files do not show which servers vote, so the lab may have a different number.
       {/if}
+      {#if mayHaveUncommitted === true}The newest transactions may never have been committed.{/if}
       {#if IS_ONE_FILE}Save the file, then drop it on the lab.{/if}
     </p>
     <div class="row actions">

@@ -4,7 +4,6 @@ import type { ImportedData } from '../../../lab/data/importData.ts';
 
 export interface LabFile extends Omit<ImportedData, 'pieces'> {
   readonly content: Blob;
-  readonly isMembershipUnknown?: boolean;
 }
 
 export function toLabFile(data: ImportedData | null): LabFile | null {

@@ -1,7 +1,7 @@
 /** Loads the data of a real ensemble into the lab. Its directories were copied one after another while clients wrote. */
 
 import { describe, expect, test } from 'vitest';
-import type { NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
+import { groupFilesByServer, type NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
 import {
   lastZxid,
   majorityZxid,
@@ -11,6 +11,7 @@ import {
 import { copyRunningServers } from '../../../../src/lab/data/copyRunningServers.ts';
 import { readRunFile } from '../../../../src/lab/data/runFile.ts';
 import { type ServerFiles, importData } from '../../../../src/lab/data/importData.ts';
+import { importDirectories } from '../../../../src/lab/data/importedEnsemble.ts';
 import { Playback } from '../../../../src/lab/playback.ts';
 import { MAX_DATA_BYTES } from '../../../../src/lab/runLimits.ts';
 import { parseRun, type Run } from '../../../../src/lab/runText.ts';
@@ -118,6 +119,19 @@ describe('copies of a running ensemble’s data', () => {
     expect(await copyEnds(committed)).toEqual([first, second, second]);
     expect(await copyEnds(third ?? committed)).toEqual([first, second, third]);
   });
+
+  test.for([1, 2, 3])(
+    'that are dropped on Inspect keep the writes that only server %i has',
+    (ahead) => {
+      const [oldest = [], , newest = []] = servers.map(({ files }) => files);
+      const sets = [1, 2, 3].flatMap((each) =>
+        groupFilesByServer(each === ahead ? newest : oldest),
+      );
+      const run = runOf(importDirectories(sets).pieces);
+      expect(endOf(run, ahead)).toBe(lastZxid(newest));
+      expect(Number(servingLeader(played(run).world.ensemble))).toBe(ahead);
+    },
+  );
 
   test('cannot be used if a snapshot is newer than the chosen transaction', () => {
     const files = servers[0]?.files.map((file) =>

@@ -6,8 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { groupFilesByServer, type FileSet } from '../../../../src/inspect/data/dataFiles.ts';
-import { identifyEnsemble } from '../../../../src/lab/data/importedEnsemble.ts';
-import { MAX_ZXID } from '../../../../src/lab/data/truncateDataDirectory.ts';
+import { identifyEnsemble, importDirectories } from '../../../../src/lab/data/importedEnsemble.ts';
+import { readRunFile } from '../../../../src/lab/data/runFile.ts';
+import { lastZxid } from '../../../../src/lab/data/truncateDataDirectory.ts';
 import { sessionId } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { encodeTxn } from '../../../../src/core/wire/txns.ts';
@@ -70,15 +71,27 @@ const withLater = (type: Parameters<typeof young>[0]): readonly FileSet[] =>
 
 test.each([
   ['no snapshot has the members', () => [...young(OpCode.setData), ...young(OpCode.setData)]],
-  ['a directory may be an observer’s', () => dropped([1, 3, 4], false)],
+  [
+    'there are more directories than voters',
+    () => [...dropped([1, 3, 4], false), ...dropped([1], false)],
+  ],
   ['the members have changed since the snapshots', () => withLater(OpCode.reconfig)],
-])('nothing is cut if %s', (_, sets) => {
-  expect(identifyEnsemble(sets())).toMatchObject({ isMembershipUnknown: true, until: MAX_ZXID });
+])('the number of voters is a guess if %s', (_, sets) => {
+  expect(identifyEnsemble(sets()).isMembershipUnknown).toBe(true);
 });
 
-test('with known voters, the copy ends at what a majority may have', () => {
-  expect(identifyEnsemble(withLater(OpCode.setData))).toMatchObject({
+test('ordinary writes since the snapshots leave the voters known', () => {
+  expect(identifyEnsemble(withLater(OpCode.setData)).isMembershipUnknown).toBe(false);
+});
+
+test('a transaction that only one of three known voters has is kept', () => {
+  const sets = [...withLater(OpCode.setData).slice(0, 1), ...dropped([1, 3])];
+  const { pieces, ...notes } = importDirectories(sets);
+  expect(notes).toMatchObject({
+    missing: [],
     isMembershipUnknown: false,
-    until: z(99, 1),
+    mayHaveUncommitted: true,
   });
+  const [first = []] = readRunFile(new Uint8Array(Buffer.concat(pieces))).disks.values();
+  expect(lastZxid([...first].map(([path, bytes]) => ({ path, bytes })))).toBe(z(99, 1));
 });
