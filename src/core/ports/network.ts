@@ -29,6 +29,8 @@ export interface Network {
    * The network applies its own timeout (`DIAL_TIMEOUT`); the caller may close earlier.
    */
   connect(address: Address, port: Port, handler: ConnectionHandler): Connection;
+  /** On a network with host names, looks up this one in the background, so that `connect` works if DNS fails later. */
+  prefetchHost?(host: string): void;
 }
 
 export interface Listener {

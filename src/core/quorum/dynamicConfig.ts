@@ -27,6 +27,8 @@ export interface DynamicConfigOptions {
   readonly scope: RoleScope;
   /** Called when the active configuration has different members, roles or addresses than before. */
   readonly membersChanged: (previous: QuorumVerifier) => void;
+  /** Called when the active or the next configuration has changed, except by `load`. */
+  readonly changed?: () => void;
 }
 
 export class DynamicConfig {
@@ -102,6 +104,7 @@ export class DynamicConfig {
       { active: this.#active, next: this.#next },
       scope.diskCallback(() => {}),
     );
+    this.#options.changed?.();
     if (wasVisible || this.#hasNextMembers || isReconfigured(active)) this.#emit();
   }
 

@@ -128,6 +128,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       store: config.reconfigEnabled ? configStore : null,
       scope: this.#scope,
       membersChanged: (previous) => this.#membersChanged(previous),
+      changed: () => this.#prefetchHosts(),
     });
     this.#memory = new DurableMemory(this.db, this.configs, this.#scope);
     this.epochs = new EpochFiles(world);
@@ -166,6 +167,17 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     });
     this.#election.start();
     this.#startElection({ kind: 'started' });
+    // Last, so that the election's own lookups do not queue behind these.
+    this.#prefetchHosts();
+  }
+
+  /** This server may first dial a member when that member wins an election, and DNS may be down by then. */
+  #prefetchHosts(): void {
+    const { active, next } = this.configs;
+    for (const [sid, { endpoints }] of [...active.allMembers, ...(next?.allMembers ?? [])]) {
+      if (sid === this.sid) continue;
+      for (const { host } of endpoints) this.world.network.prefetchHost?.(host);
+    }
   }
 
   #startElection(cause: StateCause): void {

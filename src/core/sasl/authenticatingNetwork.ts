@@ -49,6 +49,10 @@ class AuthenticatingNetwork implements Network {
     this.#passwords = jaasPasswords(config, config.quorumServerLoginContext);
   }
 
+  prefetchHost(host: string): void {
+    this.#world.network.prefetchHost?.(host);
+  }
+
   readonly listen: Network['listen'] = (port, address, accept, failed) => {
     const { network } = this.#world;
     if (port !== 'election' && port !== 'quorum')

@@ -138,6 +138,11 @@ export class TcpNetwork implements Network {
     return connection;
   }
 
+  prefetchHost(host: string): void {
+    // The name may not exist yet. A dial looks it up again, and reports a failure.
+    if (isIP(host) === 0) this.lookups.lookUp(host, () => {});
+  }
+
   /** Without a delay, the operating system's settings apply, as in Java. */
   #setKeepAlive(socket: Socket, port: Port): void {
     if (this.#tcpKeepAlive && port === 'election') socket.setKeepAlive(true);

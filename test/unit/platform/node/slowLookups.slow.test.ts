@@ -1,13 +1,15 @@
 /** Clients and servers whose lookups fail, or take longer than their timeouts for a dial. */
 
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '../../../../src/platform/node/client.ts';
 import { HostLookups } from '../../../../src/platform/node/hostLookups.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
+import { configPath } from '../../cli/configPath.ts';
 import { fakeDns } from './fakeDns.ts';
-import { allServe, freePorts, startServer } from './tls/tlsServers.ts';
+import { allServe, freePorts, startServer, temporaryFile } from './tls/tlsServers.ts';
 
 const NAME = 'ensemble.test';
+const TIMING = ['tickTime=2000', 'initLimit=10', 'syncLimit=5'];
 
 test('a client connects and reconnects with lookups that outlast each attempt', async () => {
   fakeDns(NAME, () => ['::ffff:127.0.0.1', '::ffff:7f00:1', '0::ffff:7f00:1'], 3_600);
@@ -36,7 +38,7 @@ test.each([
     fakeDns(NAME, () => ips, delayMs);
     const port = await freePorts();
     const members = [1, 2, 3].map((id) => `server.${id}=${NAME}:${port()}:${port()}`);
-    const lines = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', ...members];
+    const lines = [...TIMING, ...members];
     const servers = [1, 2, 3].map((id) => startServer(lines, id));
     await allServe(...servers);
     const leader = servers.find(({ peer }) => peer.status().state === 'LEADING');
@@ -46,6 +48,65 @@ test.each([
     for (const server of others) await server.logs('Lost the leader');
     await allServe(...others);
     for (const server of servers) expect(server.log()).not.toContain('no answer');
+  },
+);
+
+test('a server that was added while DNS worked can win an election while it is down', async () => {
+  let ips = ['127.0.0.1'];
+  fakeDns(NAME, () => ips);
+  const port = await freePorts();
+  const clientAddress = `127.0.0.1:${port()}`;
+  const lines = [
+    ...TIMING,
+    'reconfigEnabled=true',
+    'skipACL=yes',
+    `server.1=127.0.0.1:${port()}:${port()};${clientAddress}`,
+    `server.2=127.0.0.1:${port()}:${port()};127.0.0.1:${port()}`,
+  ];
+  const [follower, leader] = [startServer(lines, 1), startServer(lines, 2)];
+  await allServe(follower, leader);
+  const joiningServers = `server.3=${NAME}:${port()}:${port()}:participant;127.0.0.1:${port()}`;
+  const added = startServer([...lines, joiningServers], 3);
+  await allServe(added);
+  const zk = await connect(clientAddress);
+  await zk.reconfigure({
+    joiningServers,
+    leavingServers: null,
+    newMembers: null,
+    curConfigId: -1n,
+  });
+  await zk.close();
+  await expect.poll(() => added.peer.status().zxid).toBe(leader.peer.status().zxid);
+  ips = [];
+  await leader.stop();
+  await expect
+    .poll(() => added.peer.status(), { timeout: 30_000 })
+    .toMatchObject({ state: 'LEADING', serving: true });
+});
+
+const JAAS = `
+QuorumServer { org.apache.zookeeper.server.auth.DigestLoginModule required user_zk="secret"; };
+QuorumLearner { org.apache.zookeeper.server.auth.DigestLoginModule required username="zk" password="secret"; };`;
+
+const saslLines = (): readonly string[] => [
+  'quorum.auth.enableSasl=true',
+  `java.security.auth.login.config=${configPath(temporaryFile('jaas.conf', JAAS))}`,
+];
+
+test.for([false, true])(
+  'servers look up a member that they never dial, and serve without the answer (SASL: %s)',
+  async (hasSasl) => {
+    const neverAnswer = vi.fn(() => null);
+    fakeDns(NAME, neverAnswer);
+    const port = await freePorts();
+    const lines = [
+      ...TIMING,
+      ...(hasSasl ? saslLines() : []),
+      ...[1, 2].map((id) => `server.${id}=127.0.0.1:${port()}:${port()}`),
+      `server.3=${NAME}:${port()}:${port()}:observer`,
+    ];
+    await allServe(startServer(lines, 1), startServer(lines, 2));
+    expect(neverAnswer).toHaveBeenCalledTimes(2);
   },
 );
 

@@ -11,6 +11,7 @@ import type { RunningPeer } from '../../../../../src/core/quorum/runningPeer.ts'
 import { MemoryDisk } from '../../../../../src/core/storage/memoryDisk.ts';
 import { sid } from '../../../../../src/core/wire/ids.ts';
 import { nodeClock, nodeRandom } from '../../../../../src/platform/node/nodeClock.ts';
+import { readJaas } from '../../../../../src/platform/node/readJaas.ts';
 import { TcpNetwork } from '../../../../../src/platform/node/tcpNetwork.ts';
 import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecurity.ts';
 import { until } from '../../../../interop/frame/patience.ts';
@@ -56,7 +57,7 @@ export const storeLines = (
 
 export function startServer(lines: readonly string[], myid = 1): TlsServer {
   const text = ['dataDir=data', 'preAllocSize=1', '4lw.commands.whitelist=*', ...lines].join('\n');
-  const { config, tls } = parseZooCfg(text, { myid: String(myid), dynamicConfig: null });
+  const { config, tls } = parseZooCfg(text, { myid: String(myid), dynamicConfig: null, readJaas });
   let log = '';
   const write = (line: string): void => void (log += `${line}\n`);
   const world = {
