@@ -118,11 +118,13 @@ const PUBLIC_MODULES = {
   'events/timeline': [
     'causalOrder',
     'elections',
+    'joinTime',
     'landmarks',
     'messages',
     'rows',
     'timeline',
     'timelineScale',
+    'witness',
   ],
   'events/state': [
     'ballotBox',
@@ -156,6 +158,7 @@ const PUBLIC_MODULES = {
     'txnLabels',
     'txnLogs',
   ],
+  'events/past': ['past', 'timelinePast'],
   'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [
     'aclText',

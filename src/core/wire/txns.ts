@@ -194,6 +194,13 @@ export function writtenPaths(txn: Txn): readonly string[] {
   return txn.txns.flatMap((sub) => (sub.type === OpCode.check ? [] : txnPaths(decodeSubTxn(sub))));
 }
 
+/** The code of a failed write, or null. A failed multi has that of its first error. */
+export function findTxnError(txn: Txn): number | null {
+  if (txn.type !== OpCode.multi) return txn.type === OpCode.error ? txn.err : null;
+  const failed = txn.txns.find(({ type }) => type === OpCode.error);
+  return failed === undefined ? null : findTxnError(decodeSubTxn(failed));
+}
+
 export function encodeSubTxn(txn: Txn): SubTxn {
   return { type: txn.type, data: toBytes((writer) => writeTxn(writer, txn)) };
 }

@@ -5,17 +5,19 @@ import { epochOf, type Zxid } from '../../core/wire/ids.ts';
 import type { Membership } from '../membership.ts';
 import type { MembershipTracker } from './membershipTracker.ts';
 import { Explainer, type Explanation } from '../text/reasons.ts';
+import type { Inheritance } from '../timeline/inheritance.ts';
 
 /** Number of recent epochs whose leader is remembered. */
 const MAX_LEADER_COUNT = 64;
 
 export class EventContext {
   readonly #members: MembershipTracker;
-  #explainer = new Explainer();
+  #explainer: Explainer;
   /** The leader of each epoch. */
   #leaders = new Map<bigint, number>();
 
-  constructor(members: MembershipTracker) {
+  constructor(members: MembershipTracker, inheritance: Inheritance | null = null) {
+    this.#explainer = new Explainer(inheritance);
     this.#members = members;
   }
 

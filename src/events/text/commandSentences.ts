@@ -3,15 +3,24 @@
 import type { DirectedLink, DiskCondition, EnsembleCommand } from '../../core/ports/command.ts';
 import type { PresenceVerb, RoomEvent } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
-import { makeSentence, type Sentence, serverList, serverListTitle } from './sentence.ts';
+import {
+  makeSentence,
+  type Sentence,
+  serverList,
+  serverListTitle,
+  withDetail,
+  withReason,
+  type Wording,
+} from './sentence.ts';
 
-const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (who: string, sid: Sid | number) => string>> = {
+const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (who: string, sid: Sid | number) => Wording>> = {
   start: (who, sid) => `${who} started server ${sid}.`,
   stop: (who, sid) => `${who} shut down server ${sid}.`,
-  crash: (who, sid) => `${who} crashed server ${sid}. Its connections closed at once.`,
+  crash: (who, sid) =>
+    withDetail(`${who} crashed server ${sid}`, 'Its connections closed at once.'),
   powerOff: (who, sid) =>
-    `${who} cut the power to server ${sid}. Anything not flushed to disk was lost.`,
-  freeze: (who, sid) => `${who} froze server ${sid}. Its connections stayed open.`,
+    withDetail(`${who} cut the power to server ${sid}`, 'Anything not flushed to disk was lost.'),
+  freeze: (who, sid) => withDetail(`${who} froze server ${sid}`, 'Its connections stayed open.'),
   thaw: (who, sid) => `${who} unfroze server ${sid}.`,
 };
 
@@ -42,10 +51,11 @@ export function commandSentence(
   return text === null ? null : makeSentence(faults === undefined ? 'step' : 'turn', text, 'none');
 }
 
-function faultText(who: string, command: EnsembleCommand): string | null {
+function faultText(who: string, command: EnsembleCommand): Wording | null {
   if (!('servers' in command) || command.verb === 'wipe') return commandText(who, command);
-  const describe = PROCESS_TEXTS[command.verb];
-  return command.servers.map((sid) => describe(who, sid)).join(' ');
+  // A room records such a fault for each server separately.
+  const [sid] = command.servers;
+  return sid === undefined ? null : PROCESS_TEXTS[command.verb](who, sid);
 }
 
 /** A room does not say who ended a fault. It may also have run out. */
@@ -70,7 +80,7 @@ function faultEndText(command: EnsembleCommand): string | null {
   }
 }
 
-function commandText(who: string, command: EnsembleCommand): string | null {
+function commandText(who: string, command: EnsembleCommand): Wording | null {
   switch (command.verb) {
     case 'start':
     case 'stop':
@@ -85,8 +95,14 @@ function commandText(who: string, command: EnsembleCommand): string | null {
       return DISK_TEXTS[command.state](who, command.server);
     case 'clock':
       return command.jumpMs < 0
-        ? `${who} set the clock of server ${command.server} back by ${-command.jumpMs} ms. Timeouts do not use that clock.`
-        : `${who} set the clock of server ${command.server} ahead by ${command.jumpMs} ms. Timeouts do not use that clock.`;
+        ? withDetail(
+            `${who} set the clock of server ${command.server} back by ${-command.jumpMs} ms`,
+            'Timeouts do not use that clock.',
+          )
+        : withDetail(
+            `${who} set the clock of server ${command.server} ahead by ${command.jumpMs} ms`,
+            'Timeouts do not use that clock.',
+          );
     case 'hold':
       return `${who} held back all messages ${direction(command.way)}.`;
     case 'release':
@@ -94,7 +110,10 @@ function commandText(who: string, command: EnsembleCommand): string | null {
     case 'slow':
       return `${who} delayed each message ${direction(command.way)} by ${command.latencyMs} ms.`;
     case 'break':
-      return `${who} broke the connections between ${serverList(command.between)}. They are free to reconnect.`;
+      return withDetail(
+        `${who} broke the connections between ${serverList(command.between)}`,
+        'They are free to reconnect.',
+      );
     case 'partition':
       return partitionText(who, command.groups);
     case 'heal':
@@ -148,12 +167,12 @@ function commandText(who: string, command: EnsembleCommand): string | null {
 }
 
 /** Servers that no group lists form one more group. */
-function partitionText(who: string, groups: readonly (readonly number[])[]): string {
+function partitionText(who: string, groups: readonly (readonly number[])[]): Wording {
   const [first = [], second] = groups;
   if (second === undefined) return `${who} cut ${serverList(first)} off from the other servers.`;
   return groups.length === 2
     ? `${who} cut ${serverList(first)} off from ${serverList(second)}.`
-    : `${who} partitioned the network: ${groups.map(serverList).join(' | ')}.`;
+    : withReason(`${who} partitioned the network`, `${groups.map(serverList).join(' | ')}.`);
 }
 
 const direction = ({ from, to, both }: DirectedLink): string =>

@@ -8,7 +8,14 @@ import { commandSentence, processSentence } from './commandSentences.ts';
 import type { Membership } from '../membership.ts';
 import { jointCommitSentence } from './reconfigSentences.ts';
 import { electionSentence, peerSentence, zabSentence } from './protocolSentences.ts';
-import { counted, makeSentence, reporterName, type Sentence, serverList } from './sentence.ts';
+import {
+  counted,
+  makeSentence,
+  reporterName,
+  type Sentence,
+  serverList,
+  withReason,
+} from './sentence.ts';
 import { sessionEndText } from '../state/sessionEnd.ts';
 import { pathText } from './pathText.ts';
 import { zxidText } from './zxidText.ts';
@@ -90,7 +97,10 @@ function storageSentence(event: StorageEvent, self: Sid): Sentence | null {
     case 'digestMismatch':
       return makeSentence(
         'turn',
-        `Server ${self}’s data differed from the leader’s after ${zxidText(event.zxid)}: its digest was ${event.actual}, not ${event.expected}.`,
+        withReason(
+          `Server ${self}’s data differed from the leader’s after ${zxidText(event.zxid)}`,
+          `its digest was ${event.actual}, not ${event.expected}.`,
+        ),
         'DataTree',
       );
     case 'truncated':
@@ -115,8 +125,11 @@ function storageSentence(event: StorageEvent, self: Sid): Sentence | null {
       return makeSentence(
         'turn',
         event.file === ''
-          ? `Server ${self} had a disk error (${event.kind}): ${event.message}`
-          : `Server ${self} had a disk error (${event.kind}) in ${event.file}: ${event.message}`,
+          ? withReason(`Server ${self} had a disk error (${event.kind})`, event.message)
+          : withReason(
+              `Server ${self} had a disk error (${event.kind}) in ${event.file}`,
+              event.message,
+            ),
         'FileTxnSnapLog',
       );
     case 'snapshotStarted':
@@ -197,7 +210,7 @@ function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
             'room',
           );
     case 'problem':
-      return makeSentence('turn', `${name} warned: ${event.message}`, 'room');
+      return makeSentence('turn', withReason(`${name} warned`, event.message), 'room');
     case 'deed':
       return commandSentence(event, self);
     case 'note':

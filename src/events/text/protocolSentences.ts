@@ -13,6 +13,9 @@ import {
   serverList,
   votesForNobody,
   voteText,
+  withDetail,
+  withReason,
+  type Wording,
 } from './sentence.ts';
 import { isSlowed, slowedSuffix } from '../slowMotion.ts';
 import { zxidText } from './zxidText.ts';
@@ -32,9 +35,17 @@ export function peerSentence(
     case 'serving':
       return makeSentence('turn', servingText(event, self), 'ZooKeeperServer');
     case 'stopped':
-      return makeSentence('turn', `Server ${self} stopped: ${event.reason}.`, 'QuorumPeer');
+      return makeSentence(
+        'turn',
+        withReason(`Server ${self} stopped`, `${event.reason}.`),
+        'QuorumPeer',
+      );
     case 'warning':
-      return makeSentence('step', `Server ${self} warned: ${event.message}.`, 'QuorumPeer');
+      return makeSentence(
+        'step',
+        withReason(`Server ${self} warned`, `${event.message}.`),
+        'QuorumPeer',
+      );
     case 'logged':
       return makeSentence(
         event.weight,
@@ -46,10 +57,13 @@ export function peerSentence(
   }
 }
 
-function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): string {
-  if (event.readOnly === true) return `Server ${self} became read-only: ${event.reason}.`;
-  if (event.readOnly === false) return `Server ${self} left read-only mode: ${event.reason}.`;
-  if (!event.serving) return `Server ${self} stopped serving clients: ${event.reason}.`;
+function servingText(event: Extract<PeerEvent, { type: 'serving' }>, self: Sid): Wording {
+  if (event.readOnly === true)
+    return withReason(`Server ${self} became read-only`, `${event.reason}.`);
+  if (event.readOnly === false)
+    return withReason(`Server ${self} left read-only mode`, `${event.reason}.`);
+  if (!event.serving)
+    return withReason(`Server ${self} stopped serving clients`, `${event.reason}.`);
   return event.withoutClientPort === true
     ? `Server ${self} became ready, but has no client port for clients to connect to.`
     : `Server ${self} started serving clients.`;
@@ -59,7 +73,7 @@ function stateText(
   { state, cause }: Extract<PeerEvent, { type: 'state' }>,
   self: Sid,
   known: Membership | null,
-): string {
+): Wording {
   switch (cause.kind) {
     case 'started':
       return `Server ${self} started and began looking for a leader.`;
@@ -79,21 +93,27 @@ function stateText(
         : `Server ${self} joined server ${cause.vote.leader}, which was already the leader.`;
     case 'leaderLost':
       return cause.wasJoining === true
-        ? `Server ${self} could not join server ${cause.leader}: ${cause.reason}.`
-        : `Server ${self} lost its leader, server ${cause.leader}: ${cause.reason}.`;
+        ? withReason(`Server ${self} could not join server ${cause.leader}`, `${cause.reason}.`)
+        : withReason(`Server ${self} lost its leader, server ${cause.leader}`, `${cause.reason}.`);
     case 'olderEpoch':
       return `Server ${self} refused to follow server ${cause.leader} in epoch ${cause.epoch}, because it had already accepted epoch ${cause.acceptedEpoch}.`;
     case 'steppedDown':
       if (known !== null && known.nextVoters !== null) {
-        return `Server ${self} stepped down during a membership change. It was in sync with ${formatTally(known, cause.synced)}, and needed ${formatQuorum(known)}.`;
+        return withDetail(
+          `Server ${self} stepped down during a membership change`,
+          `It was in sync with ${formatTally(known, cause.synced)}, and needed ${formatQuorum(known)}.`,
+        );
       }
       // With a majority in sync, only a reconfiguration can have blocked it.
       if (cause.synced.length >= majorityOf(cause.voterCount)) {
-        return `Server ${self} stepped down: ${cause.reason}.`;
+        return withReason(`Server ${self} stepped down`, `${cause.reason}.`);
       }
-      return `Server ${self} stepped down. It was in sync with ${cause.synced.length} of ${cause.voterCount} voters, counting itself, and a quorum needs ${majorityOf(cause.voterCount)}.`;
+      return withDetail(
+        `Server ${self} stepped down`,
+        `It was in sync with ${cause.synced.length} of ${cause.voterCount} voters, counting itself, and a quorum needs ${majorityOf(cause.voterCount)}.`,
+      );
     case 'epochNotAgreed':
-      return `Server ${self} failed to establish a new epoch: ${cause.reason}.`;
+      return withReason(`Server ${self} failed to establish a new epoch`, `${cause.reason}.`);
     case 'counterExhausted':
       return `Server ${self} stepped down to force a new epoch, because the zxid counter ran out at ${zxidText(cause.zxid)}.`;
     case 'reconfigured':

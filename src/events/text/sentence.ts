@@ -10,17 +10,47 @@ import { zxidText } from './zxidText.ts';
  */
 export type Weight = 'turn' | 'step' | 'detail';
 
+/** A text in two parts, for a list that sets the first one apart. */
+export interface Heading {
+  /** Without a final period. */
+  readonly text: string;
+  readonly detail: string;
+}
+
 export interface Sentence {
   /** Names its subject and is in the past tense, so it stays true wherever and whenever it is shown. */
   readonly text: string;
+  /** Absent if the text has only one part. */
+  readonly heading?: Heading;
   readonly weight: Weight;
   /** The ZooKeeper class that implements this behaviour, for further reading. */
   readonly source: string;
 }
 
-export function makeSentence(weight: Weight, text: string, source: string): Sentence {
-  // A trailing reason may already end with a period.
-  return { weight, text: text.endsWith('..') ? text.slice(0, -1) : text, source };
+export type Wording = string | Required<Pick<Sentence, 'text' | 'heading'>>;
+
+/** A trailing reason may already end with a period. */
+const withOnePeriod = (text: string): string => (text.endsWith('..') ? text.slice(0, -1) : text);
+
+export function makeSentence(weight: Weight, wording: Wording, source: string): Sentence {
+  return typeof wording === 'string'
+    ? { weight, text: withOnePeriod(wording), source }
+    : { weight, ...wording, source };
+}
+
+/** `You froze server 1. Its connections stayed open.` */
+export const withDetail = (text: string, detail: string): Wording => ({
+  text: `${text}. ${detail}`,
+  heading: { text, detail },
+});
+
+/** `Server 1 stopped: the disk is full.` A reason that starts with a name, such as `syncLimit`, keeps its case. */
+export function withReason(text: string, reason: string): Wording {
+  const detail = reason.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase());
+  return {
+    text: withOnePeriod(`${text}: ${reason}`),
+    heading: { text, detail: withOnePeriod(detail) },
+  };
 }
 
 /** The server that reported an event, for the start of a sentence. Sid 0 is a tab without a seat. */

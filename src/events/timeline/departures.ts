@@ -27,15 +27,40 @@ function findLostPeer(event: ProbeEvent): Sid | undefined {
   return isBroken && event.port === 'quorum' ? event.peer : undefined;
 }
 
+/** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
+export class FailedAttempts {
+  readonly records = new WeakSet<ProbeRecord>();
+  readonly #connecting = new Set<string>();
+
+  read(record: ProbeRecord): void {
+    const { sid, event } = record;
+    if (event.type !== 'link') return;
+    const pair = `${sid} ${event.peer}`;
+    if (this.#connecting.delete(pair) && event.state === 'down') this.records.add(record);
+    if (event.state === 'connecting') this.#connecting.add(pair);
+  }
+}
+
+/** A browser's clock is coarse, so a break and its news can have the same time. The break then counts as first. */
+const byTime = (one: Entry, other: Entry): number =>
+  one.clockMs - other.clockMs || Number(isReport(one)) - Number(isReport(other));
+
+const isReport = ({ record: { event } }: Entry): boolean =>
+  event.type === 'presence' || event.type === 'seat';
+
+const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
+  event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
+
 /** Sets the `clockMs` of each departure to just before the first break that followed the server's last event. */
 export function backdateDepartures(
   entries: readonly Entry[],
   clockMsOf: (record: ProbeRecord) => number,
+  failedAttempts: FailedAttempts,
 ): void {
   for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
   const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
   const confirmed = new Set<Sid>();
-  for (const entry of entries.toSorted((one, other) => one.clockMs - other.clockMs)) {
+  for (const entry of entries.toSorted(byTime)) {
     const { sid, event } = entry.record;
     if (event.topic !== 'room') {
       breaks.delete(sid);
@@ -45,7 +70,7 @@ export function backdateDepartures(
       if (!confirmed.has(peer) && entry.clockMs - atMs > MAX_UNCONFIRMED_DELAY_MS)
         breaks.delete(peer);
     }
-    const lost = findLostPeer(event);
+    const lost = failedAttempts.records.has(entry.record) ? undefined : findLostPeer(event);
     if (lost !== undefined && event.type === 'link') confirmed.add(lost);
     if (lost !== undefined && !breaks.has(lost)) {
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
@@ -54,6 +79,14 @@ export function backdateDepartures(
     const first = breaks.get(event.peer);
     if (first === undefined || entry.clockMs - first.atMs > MAX_NEWS_DELAY_MS) continue;
     const { atMs, reports } = first;
+    // The seat's next tab has arrived, so its own departure needs a new break.
+    if (
+      event.type === 'presence' &&
+      reports.some((each) => isOtherTabsDeparture(each, event.tab))
+    ) {
+      breaks.delete(event.peer);
+      continue;
+    }
     // A seat without a state may also be the server's next tab.
     if (event.type === 'seat' && reports.some(({ record }) => isDeparture(record.event))) continue;
     // Outdated reports move too, or they would bring the server back.

@@ -21,9 +21,10 @@ export class TimelineMessages {
   #fresh = new Set<MessageRow>();
   /** The largest change of a clock offset since `takeClockChange`. */
   #clockChangeMs = 0;
-  #nextId = 1;
+  #nextId: number;
 
-  constructor(self: number, isLab: boolean) {
+  constructor(self: number, isLab: boolean, firstId: number) {
+    this.#nextId = firstId;
     this.clocks = new ServerClocks(self);
     this.#isLab = isLab;
   }

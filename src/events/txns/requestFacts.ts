@@ -6,9 +6,11 @@ import { JuteError, JuteReader } from '../../core/wire/jute.ts';
 import { decodeForwardedRequest, type ForwardedRequest } from '../../core/wire/learnerPayloads.ts';
 import { readMultiRequest } from '../../core/wire/multiRecords.ts';
 import { OpCode, opName } from '../../core/wire/opCodes.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { peekTxnType } from '../../core/wire/txns.ts';
 
 /** Requests whose payload starts with the only path. */
-const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
+export const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
   OpCode.create,
   OpCode.create2,
   OpCode.createContainer,
@@ -22,8 +24,15 @@ const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
 /** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
 const REQUEST_ID_BYTES = 12;
 
-export const readRequestId = ({ data }: PacketEvent): string | undefined =>
-  data?.subarray(0, REQUEST_ID_BYTES).join();
+/** The id, followed by the type. */
+export const REQUEST_HEADER_BYTES = REQUEST_ID_BYTES + 4;
+
+/** The leader expires a session with number 0, which the request that opened the session had too. So the type counts as well. */
+export function readRequestId({ data, packetType }: PacketEvent): string | undefined {
+  if (data === null) return undefined;
+  const type = packetType === PacketType.REQUEST ? peekRequest(data)?.type : peekTxnType(data);
+  return [...data.subarray(0, REQUEST_ID_BYTES), type === OpCode.closeSession].join();
+}
 
 /** Null if the data was truncated or is not a request. */
 export const requestFacts = (data: Uint8Array): TxnFacts | null =>

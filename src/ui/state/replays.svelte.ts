@@ -7,6 +7,7 @@ import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
 import { findJoinSpans, findLastElection, type JoinSpan } from '../../events/timeline/elections.ts';
+import { isSameEvent } from '../../events/timeline/witness.ts';
 import type { ReplaySubject } from '../../events/replay/replay.ts';
 import { findIndexAtTime } from '../../events/timeline/rows.ts';
 
@@ -115,6 +116,13 @@ export class Replays {
       return event.type === 'upToDate' && Number(sid) === subject.sid;
     });
     if (end !== undefined) this.#watched.add(end.record);
+  }
+
+  /** Call when the timeline's events have been replaced by copies. */
+  findWatchedAgain(): void {
+    const watched = [...this.#watched];
+    for (const { record } of this.#source.explained())
+      if (watched.some((each) => isSameEvent(record, each))) this.#watched.add(record);
   }
 
   #offerJoin(span: JoinSpan | null): Extract<ReplaySubject, { kind: 'join' }> | null {

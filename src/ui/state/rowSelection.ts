@@ -1,5 +1,7 @@
 /** Selecting a message moves the page to its moment, and closing it returns to the moment before. */
 
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { isSameEvent } from '../../events/timeline/witness.ts';
 import type { TimelineRow } from '../../events/timeline/rows.ts';
 import type { Playhead } from './playhead.svelte.ts';
 
@@ -8,6 +10,9 @@ interface Page {
   readonly playhead: Playhead;
   readonly timeControls: Pick<Playhead, 'show'> | null;
 }
+
+const listRecords = (row: TimelineRow): readonly ProbeRecord[] =>
+  row.type === 'mark' ? [row.record] : [row.sent ?? [], row.received ?? []].flat();
 
 export class RowSelection {
   readonly #page: Page;
@@ -31,6 +36,16 @@ export class RowSelection {
     if (atMs !== null) (timeControls ?? playhead).show(atMs);
     this.#shownMs = playhead.momentMs;
     this.#page.selectedRow = row;
+  }
+
+  /** Selects the same event among rows that were built again. If it is not there, its details still stay open. */
+  findAgain(rows: readonly TimelineRow[]): void {
+    const { selectedRow } = this.#page;
+    if (selectedRow === null) return;
+    const [selected] = listRecords(selectedRow);
+    this.#page.selectedRow =
+      rows.find((row) => listRecords(row).some((record) => isSameEvent(record, selected))) ??
+      selectedRow;
   }
 
   close(): void {

@@ -1,5 +1,6 @@
 /** A whole room under virtual time, and the checks that must hold at every moment. */
 
+import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import type { PeerConfig } from '../../../src/core/config/peerConfig.ts';
 import { majorityOf } from '../../../src/events/membership.ts';
 import { observerSids } from '../../../src/room/membership/seats/seats.ts';
@@ -54,6 +55,8 @@ export class SimRoom {
   onWiped: (() => void) | null = null;
   /** Called when any server's status has changed. */
   onStatus: (() => void) | undefined;
+  /** Gets the servers' events of the topics `peer`, `zab` and `txn`, at once and without sampling. */
+  onEvent: ((tab: SimTab, event: ProbeEvent) => void) | undefined;
   readonly #acknowledged = new Set<string>();
   #startsOnce: boolean;
   #isNew = true;

@@ -200,7 +200,12 @@ export class SimTab {
   #createRunPlatform(disk: BrowserDisk): RunPlatform {
     return {
       environment: [],
-      probe: { watches: (topic) => topic === 'peer', emit: (event) => this.#peerEvent(event) },
+      probe: {
+        watches: (topic) =>
+          topic === 'peer' ||
+          (this.#room.onEvent !== undefined && (topic === 'zab' || topic === 'txn')),
+        emit: (event) => this.#peerEvent(event),
+      },
       openDisk: async () => ({
         disk: disk.files.open(this.clock),
         settings: { ...this.#room.settings, dbAutocreate: disk.meta.trustEmpty },
@@ -210,6 +215,7 @@ export class SimTab {
   }
 
   #peerEvent(event: ProbeEvent): void {
+    this.#room.onEvent?.(this, event);
     if (event.type !== 'membership') return;
     this.#room.configured(this, toRoomMembership(this.link.servers, event.active));
     if (event.next !== null)

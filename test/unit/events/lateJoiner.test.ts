@@ -6,7 +6,7 @@ import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { findJoinMs } from '../../../src/ui/state/joinTime.ts';
+import { findJoinMs } from '../../../src/events/timeline/joinTime.ts';
 
 const recordOf = (server: number, timeMs: number, event: ProbeEvent): ProbeRecord => ({
   sid: sid(server),

@@ -63,7 +63,7 @@ describe('a timeline', () => {
     });
     const voters = [10, 20, 30];
     const timeline = timelineOf(0, [following(10, 1, voters), following(20, 2, voters), closed]);
-    expect(timeline.reasonsUntil(Infinity).at(-1)?.sentence).toContain('2 of 3 servers remained');
+    expect(timeline.reasonsUntil(Infinity).at(-1)?.membership.voters).toEqual(voters);
   });
 
   it('keeps its initial membership for events of an older version', () => {

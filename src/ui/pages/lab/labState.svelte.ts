@@ -301,7 +301,7 @@ export class LabState {
 
   #start(run: Run, position: RunPosition, { disks, toBranches }: PendingRequest): void {
     const { timeline, playhead } = this.cluster;
-    if (run.setup.participantCount === timeline.initialMembership.voterCount) {
+    if (run.setup.participantCount === timeline.options.membership.voterCount) {
       if (hasReached(START, position)) this.cluster.clear();
       else this.cluster.truncate(timeOfPosition(timeline, position));
     } else {

@@ -1,4 +1,4 @@
-/** Finds the servers whose earlier events a tab lacks. A server's events are kept in its tab, and go with it. Pure. */
+/** Finds the servers whose earlier events a tab lacks. That happens if no older tab could pass them on. Pure. */
 
 import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
 import type { Timeline } from '../../../events/timeline/timeline.ts';

@@ -12,7 +12,7 @@ import { type FaultSpan, findFaultSpans } from '../../../events/state/recordedFa
 import { findIndexAtTime } from '../../../events/timeline/rows.ts';
 import type { Commit, Timeline } from '../../../events/timeline/timeline.ts';
 import { findBurstBoundaries, TimelineScale } from '../../../events/timeline/timelineScale.ts';
-import { findJoinMs } from '../../state/joinTime.ts';
+import { findJoinMs } from '../../../events/timeline/joinTime.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */
 const MIN_TICK_DISTANCE = 1 / 200;

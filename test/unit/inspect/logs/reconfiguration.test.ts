@@ -77,7 +77,7 @@ describe('a leader that removes itself and is then stopped', () => {
     const timeline = replayOf(await readLogs());
     const { membership, members, servers } = timeline.pictureAt(Infinity);
     expect([...servers.keys()].toSorted()).toEqual([1, 2]);
-    expect(timeline.initialMembership.voters).toEqual([1, 2, 3]);
+    expect(timeline.options.membership.voters).toEqual([1, 2, 3]);
     expect([membership.voters, members.standingOf(3)]).toEqual([[1, 2], 'removed']);
     expect(timeline.reasonsUntil(Infinity).map(({ sentence }) => sentence)).toContain(
       'Server 1 began following server 2 under the new configuration, without an election.',

@@ -3,6 +3,7 @@
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
+import { checkRowClaims } from './rowClaims.ts';
 import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
@@ -17,6 +18,7 @@ export function findUntruths(room: WatchedRoom, viewer: number): string[] {
     () => checkLogClaims(screen, room),
     checkConnections,
     checkEvents,
+    () => checkRowClaims(room, viewer),
   ]
     .flatMap((check) => [...check(screen, room, viewer)])
     .map((untruth) => `tab ${viewer}: ${untruth}`);

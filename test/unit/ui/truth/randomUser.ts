@@ -8,6 +8,7 @@ import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkLogClaims } from './logClaims.ts';
+import { checkRowClaims, readRowTexts } from './rowClaims.ts';
 import { recordAlarms } from './stories.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -204,6 +205,9 @@ export async function checkRandomUser(seed: number): Promise<void> {
   for (let step = 0; step < STEP_COUNT; step++) {
     await act(room, random);
     await room.write(room.leader?.sid ?? random.pick([...room.pages.keys()]), `w${step}`);
+    // The servers refuse this one. The kept seeds were found without it.
+    if (step === 3 && ![...KEPT_SEEDS, ...PRESENTER_SEEDS].includes(seed) && room.leader?.sid)
+      await room.write(room.leader.sid, 'first');
     if (random.chance(0.25)) continue;
     await check();
     await present(0.15);
@@ -219,4 +223,34 @@ export async function checkRandomUser(seed: number): Promise<void> {
   await checkReloadedTab(room, random);
   await check();
   expect(room.frames.frameCount).toBeGreaterThan(1_000);
+}
+
+/** This user only writes, and closes and reopens tabs. One voter always stays, to pass the past on. */
+export async function checkUserWithoutFaults(seed: number): Promise<void> {
+  const random = new SimRandom(seed, 'user');
+  const room = new WatchedRoom(seed);
+  room.frameMs = 1_000;
+  Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
+  for (let step = 0; step < STEP_COUNT; step++) {
+    await room.room.run(15_000);
+    await room.write(random.pick([...room.pages.keys()]), `w${random.integer(0, step)}`);
+    await room.room.run(5_000);
+    const open = [...room.pages.keys()];
+    // Each tab measures a failover by its own estimate of the clocks.
+    const [rows, ...others] = open.map((sid) =>
+      readRowTexts(room, sid).map((row) => row.replace(/ in (under )?[\d.]+ s /, ' ')),
+    );
+    for (const other of others) expect(other, room.steps.join(', ')).toEqual(rows);
+    expect(
+      open.flatMap((sid) => checkRowClaims(room, sid)),
+      room.steps.join(', '),
+    ).toEqual([]);
+    expect(rows?.filter((row) => /the leader, was closed.*remained/.test(row)).length).toBe(
+      room.history.departures.filter(({ wasLeader }) => wasLeader).length,
+    );
+    if (open.length === 3 || (open.length === 2 && random.chance(0.3)))
+      room.close(random.pick(open));
+    else await room.open(random.pick(room.closed));
+  }
 }

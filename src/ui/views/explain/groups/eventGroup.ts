@@ -3,6 +3,7 @@
 import type { ProbeRecord } from '../../../../core/ports/probe.ts';
 import type { ReplaySubject } from '../../../../events/replay/replay.ts';
 import type { Explanation } from '../../../../events/text/reasons.ts';
+import type { Heading } from '../../../../events/text/sentence.ts';
 import type { Entry } from '../../../../events/timeline/causalOrder.ts';
 import type { MessageScope } from '../../../state/messageScope.ts';
 
@@ -85,8 +86,8 @@ export function summarize(
 export const toLines = (entries: readonly Explained[]): readonly EventLine[] =>
   entries.slice(-MAX_LINE_COUNT).map(({ why }) => ({ text: why.sentence }));
 
-/** Sets the first sentence of a text apart as a heading. */
-export function splitHeading(sentences: string): Pick<EventGroup, 'text' | 'detail'> {
-  const [, text = sentences, rest = ''] = /^(.*?)[.:](?: (.*))?$/s.exec(sentences) ?? [];
-  return { text, detail: rest.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()) };
-}
+export const headingOf = ({
+  sentence,
+  heading,
+}: Pick<Explanation, 'sentence' | 'heading'>): Heading =>
+  heading ?? { text: sentence.replace(/\.$/, ''), detail: '' };

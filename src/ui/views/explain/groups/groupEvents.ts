@@ -1,21 +1,23 @@
 /** Turns a room's events into one row for each thing that happened. Pure. */
 
-import { leaderIn } from '../../../../events/text/candidates.ts';
 import { describeMarkRow } from '../../../../events/text/messageLabels.ts';
-import { counted, idList } from '../../../../events/text/sentence.ts';
+import { counted, type Heading, idList } from '../../../../events/text/sentence.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
 import { findLandmarks } from '../../../../events/timeline/landmarks.ts';
 import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import { witnessOf } from '../../../../events/timeline/witness.ts';
 import {
   type EventGroup,
   type Explained,
   isExplained,
   isMain,
-  splitHeading,
+  headingOf,
   summarize,
   toLines,
 } from './eventGroup.ts';
+import { describeDeparture } from './departureText.ts';
+import { snapshotBefore } from './momentBefore.ts';
 import { groupRoleEvents, isRoleEvent } from './roleGroups.ts';
 import { type Names, WriteGroups } from './writeGroups.ts';
 
@@ -31,8 +33,8 @@ export function groupEvents(
   const notable = timeline.notable.slice(0, findIndexAtTime(timeline.notable, untilMs));
   const writes = new WriteGroups(timeline, notable, untilMs, names);
   const main = [
-    ...groupRoleEvents(notable),
-    ...listSingleEvents(notable, timeline.self, names),
+    ...groupRoleEvents(timeline, notable).map((group) => writes.addCaughtUp(group)),
+    ...listSingleEvents(timeline, notable, names),
     ...writes.listExpiries(),
   ].sort(byTime);
   const others = [...main, ...groupGuests(timeline, untilMs, main)].sort(byTime);
@@ -41,32 +43,27 @@ export function groupEvents(
 
 /** Faults, departures, changes of the voters and warnings. */
 function listSingleEvents(
+  timeline: Timeline,
   notable: readonly Entry[],
-  self: number,
   names: Names,
 ): readonly EventGroup[] {
   const entries = notable.filter(isExplained).filter(({ record }) => record.event.topic !== 'txn');
-  const landmarks = new Map(findLandmarks(entries, self).map((each) => [each.atMs, each]));
+  const landmarks = new Map(findLandmarks(entries, timeline.self).map((each) => [each.atMs, each]));
   const versions = new Set<bigint>();
-  let leader: number | null = null;
   return entries.flatMap((entry): EventGroup[] => {
     const { why, record, atMs } = entry;
     const { event } = record;
-    leader = event.type === 'state' && why.sid === leader ? null : (leaderIn(why) ?? leader);
     const landmark = landmarks.get(atMs);
     if (isRoleEvent(event) || (!isMain(why) && landmark === undefined)) return [];
-    const group = { ...summarize(entry), ...splitHeading(nameClient(entry, names)) };
+    const group = { ...summarize(entry), ...nameClient(entry, names) };
     switch (event.type) {
       case 'deed':
         return [{ ...group, kind: landmark?.isFault === true ? 'fault' : 'recovery' }];
       case 'presence': {
-        if (Number(event.peer) !== leader || !isMain(why)) return [{ ...group, kind: 'fault' }];
-        leader = null;
-        const text =
-          event.state === 'closed'
-            ? `Server ${event.peer}, the leader, was closed`
-            : `Server ${event.peer}, the leader, crashed`;
-        return [{ ...group, kind: 'fault', text }];
+        const { state, peer } = event;
+        if (state !== 'closed' && state !== 'crashed') return [{ ...group, kind: 'fault' }];
+        const before = snapshotBefore(timeline, entry);
+        return [{ ...group, ...describeDeparture(Number(peer), state, before), kind: 'fault' }];
       }
       case 'membership': {
         const { version, voters } = event.active;
@@ -93,13 +90,13 @@ function listSingleEvents(
   });
 }
 
-/** The event's sentence. A fault for a worker of the demo gets that worker's name in place of its session id. */
-function nameClient({ record, why }: Explained, { clientNames }: Names): string {
+/** The event's heading. A fault for a worker of the demo gets that worker's name in place of its session id. */
+function nameClient({ record, why }: Explained, { clientNames }: Names): Heading {
   const { event } = record;
-  if (event.type !== 'deed' || !event.parsed || !('client' in event.parsed)) return why.sentence;
+  if (event.type !== 'deed' || !event.parsed || !('client' in event.parsed)) return headingOf(why);
   const client = clientNames.get(event.parsed.client) ?? event.parsed.client;
   const named = { ...record, event: { ...event, parsed: { ...event.parsed, client } } };
-  return describeMarkRow(named)?.text ?? why.sentence;
+  return headingOf({ sentence: describeMarkRow(named)?.text ?? why.sentence });
 }
 
 /** One row for the watchers that came or left between two of `others`. */
@@ -121,7 +118,12 @@ function groupGuests(
     const hasCome = isRegistration || event.state === 'here';
     if (!hasCome && !isMain(entry.why)) continue;
     const sid = Number(isRegistration ? event.learner : event.peer);
-    if (sid === self || !seats.isWatcher(sid, atMs) || (hasCome && present.has(sid))) continue;
+    if (
+      sid === witnessOf(record, self) ||
+      !seats.isWatcher(sid, atMs) ||
+      (hasCome && present.has(sid))
+    )
+      continue;
     if (hasCome) present.add(sid);
     else present.delete(sid);
     // It came under an earlier leader, whose events this tab lacks.

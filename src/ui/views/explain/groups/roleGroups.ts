@@ -1,20 +1,23 @@
 /** Assigns the servers' protocol events to the elections and joins that they belong to. Pure. */
 
+import { countLeading } from '../../../../core/base/binarySearch.ts';
 import type { ProbeEvent } from '../../../../core/ports/probe.ts';
-import type { Epoch } from '../../../../core/wire/ids.ts';
-import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import { type Epoch, epochOf } from '../../../../core/wire/ids.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
 import {
   findElectionSpans,
   findJoinSpans,
   startsLooking,
 } from '../../../../events/timeline/elections.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import {
   type EventGroup,
   type Explained,
   isExplained,
-  splitHeading,
+  headingOf,
   summarize,
 } from './eventGroup.ts';
+import { snapshotBefore } from './momentBefore.ts';
 import { describeElection, describeJoin, describeSearch, isStart } from './roleTexts.ts';
 
 /** Whether the event is a step by which a server takes or loses a role. */
@@ -30,7 +33,10 @@ function listAt<Key>(lists: Map<Key, Explained[]>, key: Key): Explained[] {
   return list;
 }
 
-export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[] {
+export function groupRoleEvents(
+  timeline: Timeline,
+  notable: readonly Entry[],
+): readonly EventGroup[] {
   const elections = findElectionSpans(notable);
   const joins = new Map(findJoinSpans(notable).map((span) => [span.untilMs, span]));
   /** Each server's events since it was last in sync. Only their end shows whether they were an election or a join. */
@@ -39,7 +45,6 @@ export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[
   const byEpoch = new Map<Epoch, Explained[]>();
   const byJoinEnd = new Map<number, Explained[]>();
   const losses: Explained[] = [];
-  let leader: bigint | null = null;
 
   const isInElection = ({ atMs }: Entry): boolean =>
     elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
@@ -50,7 +55,8 @@ export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[
     if (event.type !== 'state') return false;
     const { cause } = event;
     if (cause.kind !== 'leaderLost') return cause.kind === 'steppedDown';
-    return cause.wasJoining !== true && cause.leader === leader && !isInElection(entry);
+    if (cause.wasJoining === true || isInElection(entry)) return false;
+    return snapshotBefore(timeline, entry).picture.facts.lastLeader === Number(cause.leader);
   }
 
   function endSearch(sid: number, group: Explained[]): void {
@@ -69,11 +75,9 @@ export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[
     else listAt(searches, sid).push(entry);
 
     if (event.type === 'established') {
-      leader = record.sid;
       for (const each of [sid, ...event.supporters])
         endSearch(Number(each), listAt(byEpoch, event.epoch));
     } else if (event.type === 'upToDate') {
-      leader = event.leader;
       endSearch(sid, joins.has(atMs) ? listAt(byJoinEnd, atMs) : listAt(byEpoch, event.epoch));
     }
   }
@@ -90,14 +94,28 @@ export function groupRoleEvents(notable: readonly Entry[]): readonly EventGroup[
   return [
     ...losses.map((entry): EventGroup => ({
       ...summarize(entry),
-      ...splitHeading(entry.why.sentence),
+      ...headingOf(entry.why),
       kind: 'fault',
     })),
-    ...[...byEpoch.values()].map((entries) => describeElection(inOrder(entries), elections)),
+    ...[...byEpoch].map(([epoch, entries]) =>
+      beforeFirstWrite(timeline, epoch, describeElection(inOrder(entries), elections)),
+    ),
     ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
     ...starting.map((entries) => describeSearch(entries)),
     describeSearch(inOrder(voting.flat()), unfinished),
   ].filter((group) => group !== null);
+}
+
+/** Without the leader's events, an election is dated by a follower that has caught up, possibly after the first writes. */
+function beforeFirstWrite(
+  { commits }: Timeline,
+  epoch: Epoch,
+  election: EventGroup | null,
+): EventGroup | null {
+  const first = commits[countLeading(commits, ({ zxid }) => epochOf(zxid) < epoch)];
+  if (election === null || election.record.event.type !== 'upToDate') return election;
+  const atMs = Math.min(election.atMs, (first?.atMs ?? Infinity) - MIN_EVENT_GAP_MS);
+  return { ...election, atMs, sinceRecordMs: atMs - election.atMs };
 }
 
 const inOrder = (entries: readonly Explained[]): readonly Explained[] =>

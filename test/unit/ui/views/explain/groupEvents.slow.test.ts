@@ -1,11 +1,13 @@
 /** The rows of a room's Events tab, in simulated rooms. */
 
 import { expect, test } from 'vitest';
+import { Op } from '../../../../../src/client/zooKeeper.ts';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
 import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
 import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';
 import type { Names } from '../../../../../src/ui/views/explain/groups/writeGroups.ts';
+import { checkRowClaims } from '../../truth/rowClaims.ts';
 import { openRoom } from '../../truth/stories.ts';
 import type { WatchedRoom } from '../../truth/watchedRoom.ts';
 
@@ -26,7 +28,7 @@ const connect = (room: WatchedRoom, sid = 1) =>
     sessionTimeoutMs: 4_000,
   });
 
-test('a failover with four watchers is two rows, and a reopened tab lists no earlier write', async () => {
+test('a failover with four watchers is two rows, also in a reopened tab', async () => {
   const room = await open();
   const guests = [1, 2, 3, 4].map(() => room.openWatcher());
   await room.room.run(3_000);
@@ -61,7 +63,7 @@ test('a failover with four watchers is two rows, and a reopened tab lists no ear
     'The path of “create /missed”',
     'How server 2 caught up',
   ]);
-  expect(rowsOf(room, 2).filter(({ kind }) => kind === 'write')).toEqual([]);
+  expect(textsOf(room, 2)).toEqual(textsOf(room));
 });
 
 test.each([
@@ -204,7 +206,7 @@ test('a replay and the leader’s card take a follower’s COMMIT as proof of th
 
 test.each([
   ['that a later epoch keeps is committed', 'partition 1 | 2 | 3', /^Committed as \w+\.$/],
-  ['that is rolled back is not committed', 'partition 2 | 1 3', /knows of no commit\.$/],
+  ['that is truncated is rolled back', 'partition 2 | 1 3', /and rolled back, /],
 ])('a proposal %s', async (_, partition, outcome) => {
   const room = await open();
   const client = connect(room, 2);
@@ -223,4 +225,126 @@ test.each([
     detail: expect.stringMatching(outcome),
   });
   expect(lastWriteOf(room, 2, proposedMs)?.detail).toMatch(/knows of no commit\.$/);
+});
+
+test.each([
+  [
+    'crash 3',
+    2,
+    'Server 2, the leader, was closed',
+    '1 of 3 servers remained, and a quorum needs 2.',
+  ],
+  [
+    'freeze 3',
+    2,
+    'Server 2, the leader, was closed',
+    '1 of 3 servers remained, and a quorum needs 2.',
+  ],
+  [
+    'hold 1 3',
+    2,
+    'Server 2, the leader, was closed',
+    '2 of 3 servers remained, but links between them were cut.',
+  ],
+  ['crash 2', 2, 'Server 2 was closed', '2 of 3 servers remained, still a quorum.'],
+  ['demote 3', 3, 'Server 3 was closed', ''],
+])(
+  'after “%s”, the row of closed tab %i counts the servers that run',
+  async (fault, sid, text, detail) => {
+    const room = await open();
+    await room.fault(1, fault);
+    await room.room.run(2_000);
+    room.close(sid);
+    await room.room.run(2_000);
+    expect(rowsOf(room).filter((row) => row.text.endsWith('closed'))).toMatchObject([
+      { text, detail },
+    ]);
+  },
+);
+
+test('a tab without a donor counts no servers from before it opened', async () => {
+  const room = await open();
+  for (const { tab } of room.pages.values()) tab.seated.eventSharing.past = null;
+  room.close(2);
+  await room.room.run(3_000);
+  await room.open(2);
+  expect(rowsOf(room, 2).filter(({ text }) => text.endsWith('closed'))).toMatchObject([
+    { text: 'Server 2, the leader, was closed', detail: '' },
+  ]);
+});
+
+test('a refused write or multi names its error, alone and in a run', async () => {
+  const room = await open();
+  await room.fault(1, 'crash 3');
+  await room.write(1, 'hello');
+  expect(lastWriteOf(room)?.detail).toMatch(/^Refused with NodeExists\./);
+  const multi = connect(room).multi([Op.create('/a'), Op.delete('/absent'), Op.create('/b')]);
+  const refused = expect(multi).rejects.toThrow(/NoNode/);
+  await room.room.run(500);
+  await refused;
+  expect(lastWriteOf(room)).toMatchObject({
+    detail: expect.stringMatching(/^Last: .* \(NoNode\)$/),
+    lines: [{ text: 'failed write (NodeExists)' }, {}],
+  });
+});
+
+test('a tab that was frozen lists a missed write as a part of its catch-up', async () => {
+  const room = await open();
+  await room.fault(1, 'freeze 3');
+  await room.room.run(15_000);
+  await room.write(1, 'early');
+  await room.fault(1, 'heal');
+  await room.room.run(15_000);
+  await room.write(1, 'late');
+  const rows = rowsOf(room, 3);
+  expect(rows.filter(({ kind }) => kind === 'write').map(({ text }) => text)).toEqual([
+    'create /hello',
+    'create /late',
+  ]);
+  expect(rows.at(-2)?.lines).toContainEqual({ text: 'Server 3 had missed: create /early' });
+});
+
+test('each crash has one row, also after a guest was offline', async () => {
+  const room = await open();
+  for (const count of [1, 2]) {
+    await room.fault(1, 'crash 2');
+    await room.room.run(7_000);
+    await room.dropGuests(15_000);
+    await room.room.run(20_000);
+    for (const sid of [1, 2, 3])
+      expect(textsOf(room, sid).filter((text) => text.endsWith('crashed server 2'))).toHaveLength(
+        count,
+      );
+    await room.fault(1, 'start 2');
+    await room.room.run(3_000);
+  }
+});
+
+test('the replay of an expiry starts at the leader, and that of a closed session at its server', async () => {
+  const room = await open();
+  const { tab, timeline } = room.page(1);
+  tab.seated.eventSharing.watch(['txn', 'packet'], 200);
+  await room.room.run(500);
+  const readFirstStep = () => {
+    const zxid = timeline.commits.at(-1)?.zxid;
+    return zxid && buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }).steps[0]?.kind;
+  };
+  connect(room, 3);
+  await room.write(1, 'closed');
+  expect(readFirstStep()).toBe('forward');
+  room.close(3);
+  await room.room.run(10_000);
+  expect(readFirstStep()).toBe('propose');
+});
+
+test('a guest that was offline lists a crash before the election that it caused', async () => {
+  const room = await openRoom({ isSlow: false, frameMs: 1_000, servers: 5 });
+  await room.dropGuests(15_000);
+  await room.room.run(20_000);
+  const { tab } = room.page(1);
+  tab.clock.after(15_000, () => void tab.seated.control.fault(`crash ${room.leader?.sid}`));
+  await room.dropGuests(30_000);
+  await room.room.run(20_000);
+  expect(textsOf(room, 3).filter((text) => text.includes('crashed'))).toHaveLength(1);
+  expect(checkRowClaims(room, 3)).toEqual([]);
 });

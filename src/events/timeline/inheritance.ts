@@ -1,0 +1,75 @@
+/** What a timeline with another tab's past must remember: its extent, and the ids that the page has shown already. Pure. */
+
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { isRoomFault } from '../state/recordedFaults.ts';
+import type { Entry } from './causalOrder.ts';
+import { isDeparture } from './departures.ts';
+import { originOf } from './witness.ts';
+
+/** New rows and explanations count from here, so that they take no id of the timeline that is replaced. */
+export const FIRST_INHERITED_ID = 2 ** 28;
+/** Two tabs record the same fault within this time. */
+const SAME_FAULT_MS = 2_000;
+
+/** The times of a page's events and of its server's each increase, but the two arrive interleaved. */
+const streamOf = ({ sid, event }: ProbeRecord): string => `${sid} ${event.topic === 'room'}`;
+
+/** Equal for two copies of an event, and for two tabs' reports of the same fault or departure. */
+function keyOf({ sid, sequence, timeMs, event }: ProbeRecord): string {
+  if (event.type === 'deed') return `fault ${event.command}`;
+  if (event.type === 'presence' && event.tab !== undefined && isDeparture(event))
+    return `departure ${event.tab}`;
+  return `${sid} ${sequence} ${timeMs}`;
+}
+
+export class Inheritance {
+  /** See `PastHeader`. Both are `-Infinity` if nothing is missing. */
+  readonly joinMs: number;
+  readonly thinnedUntilMs: number;
+  readonly #lastInherited = new Map<string, ProbeRecord>();
+  readonly #formerIds = new Map<string, { readonly id: number; readonly atMs: number }[]>();
+  /** Null while the past is being added. */
+  #handoverMs: number | null = null;
+
+  constructor(joinMs: number, thinnedUntilMs: number) {
+    this.joinMs = joinMs;
+    this.thinnedUntilMs = thinnedUntilMs;
+  }
+
+  /** Call once the whole past has been added. */
+  close(handoverMs: number): void {
+    this.#handoverMs = handoverMs;
+  }
+
+  /** False for an event that the past covers. A server whose link comes up late still sends its earlier events and faults. */
+  admit(record: ProbeRecord): boolean {
+    if (this.#handoverMs === null) {
+      if (record.sequence > 0 && originOf(record) !== undefined)
+        this.#lastInherited.set(streamOf(record), record);
+      return true;
+    }
+    if (record.sequence === 0)
+      return !isRoomFault(record.event) || record.timeMs >= this.#handoverMs;
+    const last = this.#lastInherited.get(streamOf(record));
+    return last === undefined || record.sequence > last.sequence || record.timeMs > last.timeMs;
+  }
+
+  /** A row of Events stays open only while its explanation keeps its id. */
+  keepIdsOf(entries: readonly Entry[]): void {
+    for (const { record, why, atMs } of entries) {
+      if (why === null) continue;
+      const key = keyOf(record);
+      this.#formerIds.set(key, [...(this.#formerIds.get(key) ?? []), { id: why.id, atMs }]);
+    }
+  }
+
+  /** Returns each id only once. */
+  takeFormerId(record: ProbeRecord): number | undefined {
+    const candidates = this.#formerIds.get(keyOf(record)) ?? [];
+    const timeMs = record.timeMs + (originOf(record)?.offsetMs ?? 0);
+    const at = candidates.findIndex(
+      ({ atMs }) => record.event.type !== 'deed' || Math.abs(atMs - timeMs) < SAME_FAULT_MS,
+    );
+    return at < 0 ? undefined : candidates.splice(at, 1)[0]?.id;
+  }
+}

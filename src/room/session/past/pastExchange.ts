@@ -1,0 +1,65 @@
+/**
+ * Passes the room's past from older tabs to newer ones. It goes only to the page's timeline, and never to the listeners of
+ * events, so a test that waits for an event sees nothing old. A member without a timeline takes no part.
+ */
+
+import { readOrNull } from '../../../core/wire/fieldCodec.ts';
+import type { TabId } from '../../membership/signalling/messages.ts';
+import { PastDonor } from './pastDonor.ts';
+import { PastFetcher } from './pastFetcher.ts';
+import {
+  type Offer,
+  offerField,
+  type PastStore,
+  type PastWorld,
+  replyField,
+  requestField,
+} from './pastProtocol.ts';
+
+export class PastExchange {
+  readonly #world: PastWorld;
+  readonly #fetcher: PastFetcher;
+  #store: PastStore | null = null;
+  #donor: PastDonor | null = null;
+
+  constructor(world: PastWorld) {
+    this.#world = world;
+    this.#fetcher = new PastFetcher(world);
+  }
+
+  /** Call before subscribing to events, because the subscription carries the offer. */
+  start(store: PastStore): void {
+    this.#store = store;
+    this.#donor = new PastDonor(this.#world, store);
+    this.#fetcher.start(store);
+  }
+
+  get offer(): Offer | undefined {
+    if (this.#store === null || !this.#isVoter) return undefined;
+    const openForMs = this.#world.nowMs() - this.#fetcher.openedMs;
+    return { openForMs, commitCount: this.#store.countCommits() };
+  }
+
+  offered(tab: TabId, sid: number, json: unknown): void {
+    const offer = readOrNull(offerField, json);
+    if (offer !== null) this.#fetcher.offered(tab, sid, offer);
+  }
+
+  received(tab: TabId, json: unknown): void {
+    const reply = readOrNull(replyField, json);
+    if (reply !== null) return this.#fetcher.received(tab, reply);
+    const request = readOrNull(requestField, json);
+    // The tab asks again. It inherits only once, so it must not get a past that is still incomplete here.
+    if (request !== null && this.#isVoter && !this.#fetcher.isPending)
+      this.#donor?.asked(tab, request);
+  }
+
+  tabGone(tab: TabId): void {
+    this.#fetcher.tabGone(tab);
+    this.#donor?.tabGone(tab);
+  }
+
+  get #isVoter(): boolean {
+    return this.#world.isVoter(this.#world.sid);
+  }
+}

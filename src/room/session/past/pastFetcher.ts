@@ -1,0 +1,177 @@
+/** Chooses a donor among the older voters' tabs, and fetches the room's past from it once. */
+
+import { MAX_PART_COUNT, MAX_PAST_BYTES } from '../../../events/past/past.ts';
+import { fromBase64Url } from '../../membership/invites/encoding.ts';
+import type { TabId } from '../../membership/signalling/messages.ts';
+import {
+  type Offer,
+  type PartReply,
+  type PartRequest,
+  type PastStore,
+  type PastWorld,
+  runSliced,
+} from './pastProtocol.ts';
+
+/** The wait for further offers, and the interval at which a transfer is checked. */
+const CHECK_MS = 500;
+const ASK_AGAIN_MS = 2_000;
+const GIVE_UP_MS = 10_000;
+/** The tabs of one machine share a clock, which they read with this precision. */
+const CLOCK_PRECISION_MS = 1;
+
+interface Candidate {
+  readonly tab: TabId;
+  readonly sid: number;
+  /** By this tab's clock. */
+  readonly openedMs: number;
+  commitCount: number;
+  /** A silent donor may only be frozen, so it is asked again after the others. */
+  silenceCount: number;
+  isInvalid: boolean;
+}
+
+interface Transfer {
+  readonly donor: Candidate;
+  readonly parts: Uint8Array[];
+  writtenMs: number | null;
+  askedMs: number;
+  heardMs: number;
+  /** The bounds of what must be added to the donor's clock. */
+  minShiftMs: number;
+  maxShiftMs: number;
+}
+
+export class PastFetcher {
+  readonly openedMs: number;
+  readonly #world: PastWorld;
+  readonly #candidates = new Map<TabId, Candidate>();
+  #store: PastStore | null = null;
+  #stage: 'fetching' | 'merging' | 'done' = 'fetching';
+  #transfer: Transfer | null = null;
+  #isCheckDue = false;
+
+  constructor(world: PastWorld) {
+    this.#world = world;
+    this.openedMs = world.nowMs();
+  }
+
+  /** Whether this tab expects to inherit a past soon. */
+  get isPending(): boolean {
+    if (this.#stage !== 'fetching') return this.#stage === 'merging';
+    return this.#chooseDonor()?.silenceCount === 0;
+  }
+
+  start(store: PastStore): void {
+    this.#store = store;
+    this.#checkSoon();
+  }
+
+  offered(tab: TabId, sid: number, { openForMs, commitCount }: Offer): void {
+    const openedMs = this.#world.nowMs() - openForMs;
+    const known = this.#candidates.get(tab);
+    if (known !== undefined) known.commitCount = commitCount;
+    else if (openedMs < this.openedMs) {
+      const candidate = { tab, sid, openedMs, commitCount, silenceCount: 0, isInvalid: false };
+      this.#candidates.set(tab, candidate);
+    }
+    this.#checkSoon();
+  }
+
+  tabGone(tab: TabId): void {
+    this.#candidates.delete(tab);
+    if (this.#transfer?.donor.tab === tab) this.#transfer = null;
+  }
+
+  received(tab: TabId, reply: PartReply): void {
+    const transfer = this.#transfer;
+    if (transfer?.donor.tab !== tab || reply.index !== transfer.parts.length) return;
+    // The donor has discarded its copy, for example while the link was down, so the transfer starts again.
+    if ((transfer.writtenMs ??= reply.writtenMs) !== reply.writtenMs) {
+      this.#transfer = null;
+      return;
+    }
+    const { parts, donor } = transfer;
+    const part = fromBase64Url(reply.text);
+    if (part !== null) parts.push(part);
+    const sizeBytes = parts.reduce((sum, { length }) => sum + length, 0);
+    if (part === null || reply.count > MAX_PART_COUNT || sizeBytes > MAX_PAST_BYTES)
+      return this.#reject(donor);
+    transfer.heardMs = this.#world.nowMs();
+    // The donor read its clock between our request and the arrival of its reply.
+    transfer.minShiftMs = Math.max(transfer.minShiftMs, reply.askedMs - reply.sentMs);
+    transfer.maxShiftMs = Math.min(transfer.maxShiftMs, transfer.heardMs - reply.sentMs);
+    if (parts.length >= reply.count) this.#merge(transfer);
+    else if (!this.#world.isBusy()) this.#ask(transfer);
+  }
+
+  /** A follower wins a tie, because a busy leader's page would delay the whole room. */
+  #chooseDonor(): Candidate | undefined {
+    const world = this.#world;
+    return [...this.#candidates.values()]
+      .filter(({ sid, isInvalid }) => !isInvalid && world.isVoter(sid))
+      .sort(
+        (one, other) =>
+          one.silenceCount - other.silenceCount ||
+          other.commitCount - one.commitCount ||
+          Number(world.isLeader(one.sid)) - Number(world.isLeader(other.sid)) ||
+          Number(world.isSameBrowser(other.tab)) - Number(world.isSameBrowser(one.tab)) ||
+          one.openedMs - other.openedMs,
+      )[0];
+  }
+
+  #checkSoon(): void {
+    if (this.#isCheckDue || this.#store === null || this.#chooseDonor() === undefined) return;
+    this.#isCheckDue = true;
+    this.#world.clock.after(CHECK_MS, () => {
+      this.#isCheckDue = false;
+      if (this.#stage !== 'fetching') return;
+      this.#checkSoon();
+      if (!this.#world.isBusy()) this.#check();
+    });
+  }
+
+  #check(): void {
+    const nowMs = this.#world.nowMs();
+    if (this.#transfer !== null && nowMs - this.#transfer.heardMs > GIVE_UP_MS) {
+      this.#transfer.donor.silenceCount++;
+      this.#transfer = null;
+    }
+    const donor = this.#chooseDonor();
+    if (donor === undefined) return;
+    this.#transfer ??= {
+      donor,
+      parts: [],
+      writtenMs: null,
+      askedMs: -Infinity,
+      heardMs: nowMs,
+      minShiftMs: -Infinity,
+      maxShiftMs: Infinity,
+    };
+    if (nowMs - this.#transfer.askedMs >= ASK_AGAIN_MS) this.#ask(this.#transfer);
+  }
+
+  #ask(transfer: Transfer): void {
+    const past: PartRequest = { index: transfer.parts.length, askedMs: this.#world.nowMs() };
+    const isSent = this.#world.send(transfer.donor.tab, JSON.stringify({ past }));
+    transfer.askedMs = isSent ? past.askedMs : -Infinity;
+  }
+
+  #merge({ donor, parts, minShiftMs, maxShiftMs }: Transfer): void {
+    if (this.#store === null) return;
+    this.#transfer = null;
+    this.#stage = 'merging';
+    const isSameClock = minShiftMs <= CLOCK_PRECISION_MS && maxShiftMs >= -CLOCK_PRECISION_MS;
+    const shiftMs = isSameClock ? 0 : (minShiftMs + maxShiftMs) / 2;
+    runSliced(this.#world, this.#store.take(parts, { shiftMs, atMs: this.openedMs }), (isValid) => {
+      if (isValid) this.#stage = 'done';
+      else this.#reject(donor);
+    });
+  }
+
+  #reject(donor: Candidate): void {
+    donor.isInvalid = true;
+    this.#transfer = null;
+    this.#stage = 'fetching';
+    this.#checkSoon();
+  }
+}

@@ -1,0 +1,68 @@
+/** The row of a tab that has closed or crashed: whether its server led, and whether a quorum remained. Pure. */
+
+import { SUSPECT_ZXID } from '../../../../core/wire/ids.ts';
+import { formatQuorum, formatTally } from '../../../../events/membership.ts';
+import type { Heading } from '../../../../events/text/sentence.ts';
+import type { ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+import { canElect } from '../../../snapshot/reach.ts';
+import { isUp, sidsOf, type SnapshotServer } from '../../../snapshot/servers.ts';
+
+/** `before` is the moment before the departure. */
+export function describeDeparture(
+  sid: number,
+  how: 'closed' | 'crashed',
+  before: ClusterSnapshot,
+): Heading {
+  const texts = wasLeader(sid, before)
+    ? {
+        closed: `Server ${sid}, the leader, was closed`,
+        crashed: `Server ${sid}, the leader, crashed`,
+      }
+    : { closed: `Server ${sid} was closed`, crashed: `Server ${sid} crashed` };
+  return { text: texts[how], detail: describeRemaining(sid, before) };
+}
+
+/** A leader can no longer commit once its followers have lost it, which may be recorded before its departure. */
+function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): boolean {
+  if (leader !== null) return leader.sid === sid;
+  const server = servers.find((each) => each.sid === sid);
+  if (server === undefined || server.halt !== null || server.condition === 'unreachable')
+    return false;
+  const { state, isSynced, hasStopped, departure } = server.facts;
+  // In a tab that has opened since the election, only the followers' events may name the leader.
+  const hasLed = state === null || (state === 'LEADING' && isSynced);
+  const isLeading = (server.state ?? picture.lastRoles.get(sid)?.state ?? 'LEADING') === 'LEADING';
+  return (
+    picture.facts.lastLeader === sid && hasLed && isLeading && !hasStopped && departure === null
+  );
+}
+
+/** Another tab can report a departure before this one does. */
+const hasLeft = ({ facts }: SnapshotServer): boolean =>
+  facts.departure !== null && !facts.hasReturned;
+
+/** Empty if the server had no vote, or this tab does not know about all voters. */
+function describeRemaining(departed: number, before: ClusterSnapshot): string {
+  const { membership, servers, picture } = before;
+  const voters = membership.allVoters;
+  const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
+  const isUnknown = ({ sid, condition }: SnapshotServer): boolean =>
+    condition === 'unknown' || condition === 'unreachable' || !picture.seats.has(sid);
+  // A frozen tab learns of new voters only from the seats.
+  const hasMissedChange = [...picture.seats].some(
+    ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),
+  );
+  if (!voters.includes(departed) || hasMissedChange || others.some(isUnknown)) return '';
+  const running = others.filter((server) => isUp(server) && !hasLeft(server));
+  const tally = formatTally(membership, sidsOf(running));
+  if (!membership.isQuorum(sidsOf(running))) {
+    const needed =
+      membership.nextVoters === null ? membership.quorumSize : formatQuorum(membership);
+    return `${tally} remained, and a quorum needs ${needed}.`;
+  }
+  if (!canElect(running, before)) return `${tally} remained, but links between them were cut.`;
+  const voting = running.filter(({ sid }) => picture.seats.get(sid)?.zxid !== SUSPECT_ZXID);
+  return canElect(voting, before)
+    ? `${tally} remained, still a quorum.`
+    : `${tally} remained, but a server with an empty disk may not vote.`;
+}

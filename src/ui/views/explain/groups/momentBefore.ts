@@ -1,0 +1,26 @@
+/** The cluster just before an event, as the diagram shows it. Rows take the leader and the quorum from here. Pure. */
+
+import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
+import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import { witnessOf } from '../../../../events/timeline/witness.ts';
+import { buildSnapshot, type ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+
+/** The rows are grouped again for each new event, and a snapshot reads hundreds of events. */
+const snapshots = new WeakMap<Entry, { eventCount: number; snapshot: ClusterSnapshot }>();
+
+export function snapshotBefore(timeline: Timeline, entry: Entry): ClusterSnapshot {
+  const atMs = entry.atMs - MIN_EVENT_GAP_MS;
+  const eventCount = timeline.countAt(atMs);
+  const known = snapshots.get(entry);
+  const isEvicted = atMs < timeline.thinnedUntilMs && eventCount < (known?.eventCount ?? 0);
+  if (known !== undefined && (eventCount === known.eventCount || isEvicted)) return known.snapshot;
+  const snapshot = buildSnapshot(timeline, {
+    scene: 'room',
+    atMs,
+    self: witnessOf(entry.record, timeline.self),
+    isBeforeJoining: atMs < (findJoinMs(timeline) ?? -Infinity),
+  });
+  snapshots.set(entry, { eventCount, snapshot });
+  return snapshot;
+}

@@ -1,0 +1,326 @@
+/** A new tab inherits the room's past from an older one. */
+
+import { expect, test } from 'vitest';
+import { Op } from '../../../../src/client/zooKeeper.ts';
+import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
+import { TimelinePast } from '../../../../src/events/past/timelinePast.ts';
+import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
+import { findJoinMs } from '../../../../src/events/timeline/joinTime.ts';
+import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
+import { originOf } from '../../../../src/events/timeline/witness.ts';
+import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
+import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
+import { RowSelection } from '../../../../src/ui/state/rowSelection.ts';
+import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
+import { sampleSize, TEST_SEED } from '../../seed.ts';
+import { checkUserWithoutFaults } from './randomUser.ts';
+import { readRows, readRowTexts } from './rowClaims.ts';
+import { SimPage } from './simPage.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+/** Server 2 leads, and `/hello` is committed. */
+async function open() {
+  const room = new WatchedRoom(1);
+  room.frameMs = 1_000;
+  room.topics = ['packet', 'txn'];
+  for (const sid of [1, 2, 3]) await room.open(sid);
+  await room.write(1, 'hello');
+  await room.room.run(2_000);
+  return room;
+}
+
+const nowOf = (room: WatchedRoom) => room.page(1).tab.seated.parts.events.nowMs;
+
+const connect = (room: WatchedRoom) =>
+  new ZooKeeper(room.page(1).tab.seated.clientWorld, { addresses: ['tab-1'] });
+
+async function replace(room: WatchedRoom, sid: number) {
+  room.close(sid);
+  await room.room.run(4_000);
+  await room.write((sid % 3) + 1, `missed-by-${sid}`);
+  await room.open(sid);
+  await room.room.run(3_000);
+}
+
+function readViews(room: WatchedRoom, sid: number, untilMs = nowOf(room)) {
+  const { timeline } = room.page(sid);
+  const isDue = ({ atMs }: { atMs: number }) => atMs <= untilMs;
+  return {
+    rows: readRowTexts(room, sid, untilMs),
+    replays: readRows(room, sid, untilMs)
+      .flatMap(({ replay }) => (replay ? buildReplay(timeline, replay) : []))
+      .map(({ title, caveats, steps }) => [title, caveats, steps.map((step) => step.title)]),
+    marks: findLandmarks(timeline.notable, sid)
+      .filter(isDue)
+      .map(({ label }) => label),
+    messages: timeline.rows
+      .filter(isDue)
+      .flatMap((row) => (row.type === 'message' && row.kind !== 'ping' ? row.key : []))
+      .sort(),
+    caveats: [findJoinMs(timeline), findUnrecordedServers(timeline, timeline.pictureAt(Infinity))],
+  };
+}
+
+/** Records what the open tabs send on their event streams from now on. `change` may replace a message, or lose it with null. */
+function tap(room: WatchedRoom, change = (text: string, _from: number): string | null => text) {
+  const sent: { from: number; to: string; text: string; atMs: number }[] = [];
+  for (const [from, { tab }] of room.pages) {
+    const { links } = tab.session;
+    const send = links.sendEvents.bind(links);
+    links.sendEvents = (to, original) => {
+      const text = change(original, from);
+      if (text !== null) sent.push({ from, to, text, atMs: room.room.time.nowMs });
+      return text === null || send(to, text);
+    };
+  }
+  const parts = () => sent.filter(({ text }) => isPart(text));
+  return { sent, parts, donors: () => [...new Set(parts().map(({ from }) => from))] };
+}
+
+const isPart = (text: string) => text.startsWith('{"past"');
+
+test('a reopened tab has an older tab’s rows, replays, marks and messages, also once all tabs are replaced', async () => {
+  const room = await open();
+  await replace(room, 2);
+  const [untilMs, first] = [nowOf(room), readViews(room, 1)];
+  expect(first.rows).toHaveLength(7);
+  expect(first.caveats).toEqual([null, []]);
+  expect(readViews(room, 2)).toEqual(first);
+  await room.room.run(1_000);
+  for (const sid of [1, 3]) await replace(room, sid);
+  for (const sid of [1, 3]) expect(readViews(room, sid, untilMs)).toEqual(first);
+});
+
+test.each(Array.from({ length: sampleSize(2, 20) }, (_, index) => TEST_SEED + index))(
+  'without faults, all tabs have the same rows (seed %i)',
+  checkUserWithoutFaults,
+);
+
+test('listeners of events get nothing of the past, and each server’s own events arrive once', async () => {
+  const room = await open();
+  const [openedMs, { sent }] = [nowOf(room), tap(room)];
+  const { tab, timeline } = await room.open(4);
+  const heard: ProbeRecord[] = [...tab.seated.parts.events.records];
+  tab.seated.eventSharing.listen(({ records }) => heard.push(...records));
+  expect(timeline.inheritance).not.toBeNull();
+  expect(
+    heard.filter(
+      (record) => originOf(record) || (record.event.topic === 'txn' && record.timeMs < openedMs),
+    ),
+  ).toEqual([]);
+  const keys = sent
+    .filter(({ to }) => to === tab.id)
+    .flatMap(({ text }): ProbeRecord[] => JSON.parse(unpackEvents(text)).records ?? [])
+    .map(({ sid, sequence }) => `${sid} ${sequence}`);
+  expect(keys.length).toBeGreaterThan(100);
+  expect(new Set(keys).size).toBe(keys.length);
+});
+
+test('the donor is the voter with the most commits, and a follower rather than the older leader', async () => {
+  const room = await open();
+  await room.fault(2, 'freeze 1');
+  await room.room.run(20_000);
+  await room.write(2, 'unseen-by-1');
+  await room.fault(2, 'heal');
+  await room.room.run(10_000);
+  const { donors } = tap(room);
+  const opening = room.open(4, { isGuest: true });
+  const { tab } = room.page(2);
+  for (let count = 0; count < 6; count++)
+    tab.clock.after(1_000 + count * 250, () => void tab.write(`meanwhile-${count}`));
+  await opening;
+  await room.room.run(5_000);
+  expect(donors()).toEqual([3]);
+  expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 3));
+  expect(room.page(4).tab.seated.eventSharing.past?.offer).toBeUndefined();
+});
+
+test('a tab that makes no offer, like one of 1.8.0, gets no message that it does not know', async () => {
+  const room = await open();
+  const texts: string[] = [];
+  for (const { tab } of room.pages.values()) {
+    const sharing = tab.seated.eventSharing;
+    const received = sharing.received.bind(sharing);
+    sharing.past = null;
+    sharing.received = (from, sid, text) => (texts.push(text), received(from, sid, text));
+  }
+  await replace(room, 3);
+  expect(texts.filter(isPart)).toEqual([]);
+  expect(readViews(room, 3).caveats).toEqual([expect.any(Number), [3]]);
+});
+
+test.each([
+  ['is silent', () => null],
+  ['sends no Base64', (text: string) => text.replace('"text":"', '"text":"*')],
+  ['sends damaged data', (text: string) => text.replace('"text":"', '"text":"____')],
+  ['announces too much', (text: string) => text.replace('"count":', '"count":100')],
+])('if a donor %s, the next one is asked', async (_, spoil) => {
+  const room = await open();
+  const { donors } = tap(room, (text, from) => (from === 1 && isPart(text) ? spoil(text) : text));
+  await room.open(4);
+  await room.room.run(12_000);
+  expect(donors().at(-1)).toBe(3);
+  expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
+});
+
+test('a transfer survives the loss of its last part', async () => {
+  const room = await open();
+  let lostCount = 0;
+  const { donors } = tap(room, (text) => {
+    const { index, count } = isPart(text) ? JSON.parse(text).past : { index: 0, count: 0 };
+    return index === count - 1 && lostCount++ === 0 ? null : text;
+  });
+  await room.open(4);
+  await room.room.run(6_000);
+  expect([lostCount > 0, donors()]).toEqual([true, [1]]);
+  expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
+});
+
+test('a server whose events arrive only after the past adds nothing twice', async () => {
+  const room = await open();
+  await room.fault(1, 'disk 1 slow');
+  await room.fault(1, 'heal');
+  const older = new Set(room.room.tabs.map(({ id }) => id));
+  const { links } = room.page(2).tab.session;
+  const send = links.sendEvents.bind(links);
+  links.sendEvents = (to, text) => older.has(to) && send(to, text);
+  const { timeline } = await room.open(4);
+  expect(timeline.inheritance).not.toBeNull();
+  links.sendEvents = send;
+  await room.room.run(3_000);
+  expect(readViews(room, 4)).toEqual(readViews(room, 1));
+});
+
+test('a tab without a leader waits 8 s before it fetches the past', async () => {
+  const room = await open();
+  for (const sid of [2, 3]) room.close(sid);
+  await room.room.run(10_000);
+  const { timeline } = await room.open(4);
+  await room.room.run(5_500);
+  expect(timeline.inheritance).toBeNull();
+  await room.room.run(2_000);
+  expect(readRowTexts(room, 4).join()).toContain('create /hello');
+});
+
+test('the handover keeps the ids of the rows, and the selected message', async () => {
+  const room = await open();
+  await room.fault(1, 'break 1 3');
+  let isHeld = true;
+  tap(room, (text) => (isHeld && isPart(text) ? null : text));
+  await replace(room, 2);
+  await room.write(1, 'after');
+  const { timeline } = room.page(2);
+  const ids = readRows(room, 2).map(({ id }) => id);
+  const vote = timeline.rows.find((row) => row.type === 'message' && row.sent !== null) ?? null;
+  isHeld = false;
+  await room.room.run(3_000);
+  expect(timeline.rows).not.toContain(vote);
+  expect(readRows(room, 2).map(({ id }) => id)).toEqual(expect.arrayContaining(ids));
+  const page = { selectedRow: vote, playhead: null as never, timeControls: null };
+  new RowSelection(page).findAgain(timeline.rows);
+  expect(timeline.rows).toContain(page.selectedRow);
+  expect(page.selectedRow).toHaveProperty('key', vote?.type === 'message' && vote.key);
+});
+
+test('a guest whose clock is an hour ahead has the same rows', async () => {
+  const room = await open();
+  await replace(room, 2);
+  Object.assign(room.room.browsers[1]?.clockSettings ?? {}, { wallOffsetMs: 3_600_000 });
+  const { timeline, tab } = await room.open(4, { isGuest: true });
+  await room.write(1, 'after');
+  await room.room.run(3_000);
+  expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
+  const ages = readRows(room, 4).map(
+    ({ record }) => tab.clock.wallTime() - timeline.wallTimeOf(record),
+  );
+  expect(ages.filter((ageMs) => ageMs < 0 || ageMs > 60_000)).toEqual([]);
+});
+
+test('only a tab of the donor’s browser inherits values and ACLs', async () => {
+  const room = await open();
+  const client = connect(room);
+  const acl = [
+    { perms: 31, id: { scheme: 'world', id: 'anyone' } },
+    { perms: 31, id: { scheme: 'digest', id: 'secret4:hash' } },
+  ];
+  void client.create('/vault', 'secret1');
+  void client.setData('/vault', 'secret2');
+  void client.multi([Op.setData('/vault', 'secret3')]);
+  void client.setACL('/vault', acl);
+  void client.delete('/vault');
+  await room.room.run(1_000);
+  const findSecrets = ({ timeline }: SimPage) => {
+    const payloads = timeline.entries.map(({ record: { event } }) =>
+      event.topic === 'packet' ? Buffer.from(event.data ?? []).toString('latin1') : '',
+    );
+    return [...new Set(payloads.join().match(/secret\d/g))].sort();
+  };
+  expect(findSecrets(await room.open(4))).toEqual(['secret1', 'secret2', 'secret3', 'secret4']);
+  const guest = await room.open(5, { isGuest: true });
+  expect(findSecrets(guest)).toEqual([]);
+  const { lines = [] } = readRows(room, 5).find(({ kind }) => kind === 'write') ?? {};
+  expect(lines.map(({ text }) => text).slice(1)).toEqual(
+    ['create', 'set', 'set', 'setACL', 'delete'].map((action) => `${action} /vault`),
+  );
+  const replay = lines[1]?.replay && buildReplay(guest.timeline, lines[1].replay);
+  expect(replay?.steps.map(({ kind }) => kind)).toContain('forward');
+});
+
+async function writeSlowly(room: WatchedRoom, count: number, nameLength = 1) {
+  const [client, random] = [connect(room), new SimRandom(1, 'names')];
+  for (let index = 0; index < count; index++) {
+    const name = Array.from({ length: nameLength }, () => random.integer(0, 35).toString(36));
+    void client.create(`/${name.join('')}-${index}`);
+    await room.room.run(200);
+  }
+}
+
+test('a long past lists 500 transactions and replays 50, and is built in many slices', async () => {
+  const room = await open();
+  await writeSlowly(room, 520);
+  const { timeline } = await room.open(4);
+  const replayable = timeline.commits.filter(({ atMs }) => atMs >= timeline.thinnedUntilMs);
+  expect([timeline.commits.length, replayable.length]).toEqual([500, 50]);
+  for (const { zxid } of replayable.slice(0, 2))
+    expect(buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }).caveats).toEqual([]);
+  expect(readRowTexts(room, 4)[0]).toBe(readRowTexts(room, 1)[0]);
+  expect([...new TimelinePast(timeline, () => {}).write(true)].length).toBeGreaterThan(20);
+});
+
+test('a past above 320 kB loses its oldest events, but not the faults that are still active', async () => {
+  const room = await open();
+  await room.fault(1, 'crash 3');
+  await writeSlowly(room, 300, 1_500);
+  const { parts } = tap(room);
+  const { timeline } = await room.open(4);
+  await room.room.run(3_000);
+  const sizeBytes = parts().reduce((sum, { text }) => sum + text.length, 0);
+  expect(sizeBytes).toBeGreaterThan(250_000);
+  expect(sizeBytes).toBeLessThanOrEqual(320_000);
+  expect(timeline.commits.length).toBeLessThan(300);
+  expect(timeline.commits.at(-1)?.zxid).toBe(room.page(1).timeline.commits.at(-1)?.zxid);
+  expect(timeline.pictureAt(findJoinMs(timeline) ?? 0).faults).toMatchObject([{ server: 3 }]);
+});
+
+test('32 guests who arrive at once after a long history all serve and inherit it, without an election', async () => {
+  const room = await open();
+  for (let count = 0; count < 12; count++) await replace(room, room.leader?.sid ?? 0);
+  await writeSlowly(room, 500);
+  const electionCount = room.history.list('established').length;
+  const { parts } = tap(room);
+  const guests = Array.from({ length: 32 }, () => room.openWatcher());
+  expect(await room.room.until(() => guests.every(({ isServing }) => isServing), 10_000)).toBe(
+    true,
+  );
+  const pages = guests.map((tab) => new SimPage(tab, true, 60_000));
+  const haveInherited = () => pages.every(({ timeline }) => timeline.inheritance !== null);
+  expect(await room.room.until(haveInherited, 60_000)).toBe(true);
+  expect(room.history.list('established')).toHaveLength(electionCount);
+  expect(room.room.tabs.filter(({ isServing }) => !isServing)).toEqual([]);
+  expect(pages.map(({ timeline }) => timeline.commits.length)).toEqual(pages.map(() => 500));
+  // The guests share a few copies, and get them at a pace that leaves room on the donor's uplink.
+  expect(new Set(parts().map(({ text }) => JSON.parse(text).past.writtenMs)).size).toBeLessThan(4);
+  const firstSecond = parts().filter(({ atMs }, _, [first]) => atMs < (first?.atMs ?? 0) + 1_000);
+  expect(firstSecond.length).toBeLessThanOrEqual(51);
+});

@@ -1,0 +1,71 @@
+/** What really happened in a simulated room, recorded at the servers themselves. */
+
+import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
+import type { SimTab } from '../../../sim/rooms/tab.ts';
+import type { WatchedRoom } from './watchedRoom.ts';
+
+type Recorded<Type> = Extract<ProbeEvent, { type: Type }> & { sid: number; atMs: number };
+
+const nowOf = (tab: SimTab) => tab.seated.parts.events.nowMs;
+
+export class RoomHistory {
+  readonly departures: {
+    sid: number;
+    atMs: number;
+    wasLeader: boolean;
+    running: number[];
+    voterCount: number;
+  }[] = [];
+  readonly faults: { line: string; atMs: number }[] = [];
+  readonly #events = new Map<string, object[]>();
+  /** The end of the log with which each epoch's leader took office. */
+  readonly #epochStarts: { epoch: bigint; zxid: bigint }[] = [];
+  readonly #room: WatchedRoom;
+
+  constructor(room: WatchedRoom) {
+    this.#room = room;
+    const logEnds = new Map<SimTab, bigint>();
+    room.room.onEvent = (tab, event) => {
+      if (!this.#events.has(event.type)) this.#events.set(event.type, []);
+      this.#events.get(event.type)?.push({ ...event, sid: tab.sid, atMs: nowOf(tab) });
+      if (event.type === 'state' && event.state === 'LEADING')
+        logEnds.set(tab, tab.server.run?.peer?.status().loggedZxid ?? 0n);
+      if (event.type === 'established')
+        this.#epochStarts.push({ epoch: event.epoch, zxid: logEnds.get(tab) ?? 0n });
+    };
+  }
+
+  list<Type extends ProbeEvent['type']>(type: Type) {
+    return (this.#events.get(type) ?? []) as Recorded<Type>[];
+  }
+
+  outcomeOf(zxid: bigint): 'committed' | 'rolledBack' | 'open' {
+    if (this.list('committed').some((event) => event.zxid === zxid)) return 'committed';
+    const next = this.#epochStarts.find(({ epoch }) => epoch > zxid >> 32n);
+    if (next === undefined) return 'open';
+    return zxid <= next.zxid ? 'committed' : 'rolledBack';
+  }
+
+  /** Includes the faults of a staged catch-up. */
+  watchFaults(tab: SimTab): void {
+    const { control } = tab.seated;
+    const fault = control.fault.bind(control);
+    control.fault = (line, ...rest) => {
+      this.faults.push({ line, atMs: nowOf(tab) });
+      return fault(line, ...rest);
+    };
+  }
+
+  /** Call just before the tab closes. */
+  noteDeparture(tab: SimTab): void {
+    const { sid } = tab.seated;
+    const voters = tab.session.roster.voters.sids;
+    this.departures.push({
+      sid,
+      atMs: nowOf(tab),
+      wasLeader: tab.isLeader,
+      running: voters.filter((other) => other !== sid && this.#room.peer(other) !== null),
+      voterCount: voters.length,
+    });
+  }
+}
