@@ -12,6 +12,11 @@ import type { ServerLane, FactWithFile } from './lanes.ts';
  * Width of the range assumed for a clock offset when the logs show messages in only one direction.
  */
 const FASTEST_MS = 500;
+/**
+ * Such a range is only a guess: a vote that a partition held for 20 s looks like an offset of 20 s. So it ranks as if it
+ * were this wide, behind the bounds from a quick exchange in both directions.
+ */
+const ONE_WAY_WIDTH_MS = 2_000;
 /** A line is written slightly after its event, so smaller differences are noise. */
 const LINE_DELAY_MS = 300;
 /** All servers log a new session within this time of each other, even on busy machines. */
@@ -23,6 +28,19 @@ const MAX_REFERENCE_COUNT = 16;
 interface Limits {
   readonly fromMs: number;
   readonly toMs: number;
+  /** With messages in only one direction, the bound that they prove. The other is assumed. */
+  readonly onlyProven?: 'from' | 'to';
+}
+
+const widthOf = ({ fromMs, toMs, onlyProven }: Limits): number =>
+  onlyProven === undefined ? toMs - fromMs : ONE_WAY_WIDTH_MS;
+
+/** Of two guesses, the later one wins if the earlier one would have its message arrive before it was sent. */
+function isBetter(limits: Limits, own: Estimate, known: Estimate): boolean {
+  if (limits.onlyProven === undefined || own.widthMs !== ONE_WAY_WIDTH_MS)
+    return widthOf(limits) < own.widthMs;
+  const aheadMs = known.clock.offsetMs - own.clock.offsetMs;
+  return limits.onlyProven === 'from' ? aheadMs < limits.fromMs : aheadMs > limits.toMs;
 }
 
 /** One server's side of an event that appears in two logs; see `marksOf`. */
@@ -79,14 +97,14 @@ function refine(
   marks: ReadonlyMap<number, readonly Mark[]>,
 ): Estimate {
   const limits = limitsBetween(marks.get(known.server) ?? [], marks.get(own.server) ?? []);
-  if (limits === null || limits.toMs - limits.fromMs >= own.widthMs) return own;
+  if (limits === null || !isBetter(limits, own, known)) return own;
   // Assume that the clocks agree unless the bounds exclude an offset of zero.
   const isEqual = limits.fromMs <= 0 && limits.toMs >= 0;
   const aheadMs = isEqual ? 0 : (limits.fromMs + limits.toMs) / 2;
   const ownMs = Math.max(limits.toMs - aheadMs, aheadMs - limits.fromMs);
   return {
     server: own.server,
-    widthMs: limits.toMs - limits.fromMs,
+    widthMs: widthOf(limits),
     clock: {
       offsetMs: Math.round(known.clock.offsetMs - aheadMs),
       uncertaintyMs: Math.round((known.clock.uncertaintyMs ?? 0) + ownMs),
@@ -100,15 +118,15 @@ function limitsBetween(known: readonly Mark[], other: readonly Mark[]): Limits |
   const sent = limitsOfSent(known, other);
   const shared = limitsOfShared(known, other);
   if (sent === null || shared === null) return sent ?? shared;
-  return sent.toMs - sent.fromMs <= shared.toMs - shared.fromMs ? sent : shared;
+  return widthOf(sent) <= widthOf(shared) ? sent : shared;
 }
 
 function limitsOfSent(known: readonly Mark[], other: readonly Mark[]): Limits | null {
   const toMs = fastest(known, other) + LINE_DELAY_MS;
   const fromMs = -fastest(other, known) - LINE_DELAY_MS;
   if (toMs === Infinity && fromMs === -Infinity) return null;
-  if (toMs === Infinity) return { fromMs, toMs: fromMs + FASTEST_MS };
-  if (fromMs === -Infinity) return { fromMs: toMs - FASTEST_MS, toMs };
+  if (toMs === Infinity) return { fromMs, toMs: fromMs + FASTEST_MS, onlyProven: 'from' };
+  if (fromMs === -Infinity) return { fromMs: toMs - FASTEST_MS, toMs, onlyProven: 'to' };
   return fromMs <= toMs ? { fromMs, toMs } : { fromMs: toMs, toMs: fromMs };
 }
 

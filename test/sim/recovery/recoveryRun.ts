@@ -22,6 +22,17 @@ export interface Recovery {
   readonly longestOutageMs: number;
   /** Each server's log, as `tabkeeper server` writes it. */
   readonly logs: readonly string[];
+  /** The faults that were aimed at a running server, except failpoints and changes of role. */
+  readonly struck: readonly Strike[];
+  /** Every server that has served as the leader. */
+  readonly leaders: readonly number[];
+  /** The servers that are down or frozen at the end. */
+  readonly away: readonly number[];
+}
+
+interface Strike {
+  readonly kind: RecoveryFault['kind'];
+  readonly sid: number;
 }
 
 const GIVE_UP_MS = 300_000;
@@ -41,6 +52,8 @@ export class RecoveryRun {
   readonly #acknowledged: string[] = [];
   readonly #logs = new Map<Sid, string[]>();
   readonly #logProbes = new Map<Sid, LogProbe>();
+  readonly #struck: Strike[] = [];
+  readonly #leaders = new Set<Sid>();
   /** When the latest acknowledged write was sent. */
   #lastWriteMs = -Infinity;
   #outageSinceMs: number | null = null;
@@ -84,6 +97,9 @@ export class RecoveryRun {
       lostWrites: hasRecovered ? lostWrites : [],
       longestOutageMs: this.#longestOutageMs,
       logs: [...this.#logs.values()].map((lines) => `${lines.join('\n')}\n`),
+      struck: this.#struck,
+      leaders: [...this.#leaders].map(Number),
+      away: ensemble.sids.filter((sid) => this.#isOut(sid)).map(Number),
     };
   }
 
@@ -115,7 +131,9 @@ export class RecoveryRun {
       const configs = [event.active, event.next].flatMap((config) => config?.text ?? []);
       this.#configs.set(sid, configs.map(parseQuorumVerifier));
     }
-    if (event.type === 'serving') this.#trackOutage();
+    if (event.type !== 'serving') return;
+    for (const leader of this.#servingLeaders()) this.#leaders.add(leader);
+    this.#trackOutage();
   }
 
   #trackOutage(): void {
@@ -229,6 +247,7 @@ export class RecoveryRun {
     const { network } = ensemble.simulation;
     if (fault.kind === 'changeRole') return void this.#changeRole(sid);
     if (this.#isOut(sid)) return;
+    this.#struck.push({ kind: fault.kind, sid: Number(sid) });
     if (fault.kind === 'crash') this.#crash(sid, 'reset');
     if (fault.kind === 'powerOff') this.#crash(sid, 'silent');
     if (fault.kind === 'stop') ensemble.requestStop(sid);

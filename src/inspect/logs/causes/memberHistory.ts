@@ -160,7 +160,7 @@ function fillRoles({ firstPeriod, roles }: Evidence, lastPeriod: number): readon
   return byPeriod;
 }
 
-const roleIn = (serverLine: string): MemberRole =>
+export const roleIn = (serverLine: string): MemberRole =>
   /:observer\b/.test(serverLine) ? 'observer' : 'voter';
 
 /** The roles in the newest `zoo.cfg.dynamic.<version>` that a reconfiguration wrote, or null if there is none. */

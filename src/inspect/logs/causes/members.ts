@@ -73,14 +73,35 @@ function shareASession(firsts: readonly Occurrence[], log: MergedLog): boolean {
   );
 }
 
+/**
+ * Finds the servers that were unknown only until a reconfiguration that may have added them. In ZooKeeper, only the
+ * leader logs that a server is waiting to be added.
+ */
+function findJoiners(log: MergedLog): ReadonlySet<bigint> {
+  const lastUnknownMs = new Map(log.of('unknownPeer').map(({ event, atMs }) => [event.peer, atMs]));
+  for (const { event, atMs } of log.of('learnerCame')) {
+    const wasMember =
+      event.role !== 'none' && atMs < (lastUnknownMs.get(event.learner) ?? -Infinity);
+    if (wasMember) lastUnknownMs.delete(event.learner);
+  }
+  const joiners = [...lastUnknownMs].filter(([peer, unknownMs]) =>
+    (log.members?.changes ?? []).some(
+      ({ atMs, isKnown }) => atMs >= unknownMs && (!isKnown || !log.isOutsider(Number(peer), atMs)),
+    ),
+  );
+  return new Set(joiners.map(([peer]) => peer));
+}
+
 export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
   // A server that joins or has been removed is expected to be unknown to the others.
   const memberships =
     log.members === null
       ? []
       : [log.members.initial, ...log.members.changes.map(({ membership }) => membership)];
+  const joiners = findJoiners(log);
   const unknown = log
     .of('unknownPeer')
+    .filter(({ event }) => !joiners.has(event.peer))
     .filter(
       ({ event, atMs }) =>
         !log.isOutsider(Number(event.peer), atMs) ||

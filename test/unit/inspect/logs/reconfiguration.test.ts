@@ -4,7 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { logMessagesFor } from '../../../../src/cli/logMessages.ts';
 import { Membership } from '../../../../src/events/membership.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import type { Incident } from '../../../../src/inspect/logs/incident.ts';
+import type {
+  Finding,
+  Incident,
+  IncidentInputFile,
+} from '../../../../src/inspect/logs/incident.ts';
 import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
 import { recorded } from '../../events/simulatedStory.ts';
 import {
@@ -27,6 +31,20 @@ const activates = (time: string): Lines => [
 
 const losesLearner = (time: string, learner: number): string =>
   `${time} ERROR [LearnerHandler-/10.0.0.${learner}:400${learner}] Unexpected exception in LearnerHandler: | java.io.EOFException: null`;
+
+const configWithFour = (path: string, role: string): IncidentInputFile =>
+  file(
+    path,
+    [1, 2, 3, 4]
+      .map((id) => `server.${id}=zk${id}:2888:3888:${id === 4 ? role : 'participant'};2181\n`)
+      .join(''),
+  );
+
+/** Diagnoses the log of follower 2 alone. */
+async function diagnoseTwo(lines: Lines, files: readonly IncidentInputFile[]): Promise<Finding> {
+  const log = file('zk2.log', serverLog(2, [...TWO, ...lines]));
+  return (await new IncidentHost().read([log, ...files], () => {})).finding;
+}
 
 function replayOf({ members, film }: Incident): Timeline {
   const membership = new Membership(members?.voters ?? [], members);
@@ -103,6 +121,54 @@ describe('one log with a closed election connection', () => {
   it('does not name an observer, whose return only the leader logs', async () => {
     const joined = '03:05:00.000 INFO Follower sid: 4 : info : zk4:2888:3888:observer';
     expect(await causesOf(2, [...TWO, joined, closes(4, 2)])).toEqual([]);
+  });
+
+  it.each([
+    ['no configuration', null, []],
+    ['an observer’s line', 'observer', []],
+    ['a voter’s line', 'participant', ['stoppedServer']],
+  ])('names a server known by its sessions only if it votes: %s', async (_, role, kinds) => {
+    const session = '03:05:00.000 INFO Committing global session 0x400000000000001';
+    const files = role === null ? [] : [configWithFour('zoo.cfg', role)];
+    const { causes, outcome } = await diagnoseTwo([session, closes(4, 2), LATER], files);
+    expect(causes.map(({ kind }) => kind)).toEqual(kinds);
+    expect(outcome).not.toBe('nothingWrong');
+  });
+});
+
+describe('a follower that hears from a server outside its configuration', () => {
+  const complains = (time: string, peer = 4): string =>
+    `${time}.000 WARN Invalid server id: ${peer}`;
+  const added = [complains('03:09:00'), ...activates('03:10:00')];
+  const dynamicFile = (role: string) => configWithFour('zoo.cfg.dynamic.100000005', role);
+
+  it.each([
+    ['may have added it', []],
+    ['has made it a voter', [dynamicFile('participant')]],
+    ['has made it an observer', [dynamicFile('observer')]],
+  ])('blames nobody if a later change %s', async (_, files) => {
+    expect((await diagnoseTwo([...added, LATER], files)).outcome).toBe('nothingWrong');
+  });
+
+  it.each([
+    ['no change follows', [...activates('03:08:00'), complains('03:09:00')], []],
+    ['it is still unknown after the change', [...added, complains('03:11:00')], []],
+    [
+      'the change added another server',
+      [complains('03:08:00', 5), ...added],
+      [dynamicFile('participant')],
+    ],
+  ])('reports different lists if %s', async (_, lines, files) => {
+    expect((await diagnoseTwo(lines, files)).causes).toMatchObject([{ kind: 'wrongMembers' }]);
+  });
+
+  it('reports different lists if the leader already counted it as a member', async () => {
+    const { finding } = await read(
+      ONE,
+      [...TWO, complains('03:09:00', 1), ...activates('03:10:00')],
+      THREE,
+    );
+    expect(finding.causes).toMatchObject([{ kind: 'wrongMembers' }]);
   });
 });
 
