@@ -113,9 +113,13 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
     'does not have the data of servers 1 and 3',
     IN_TIME,
   );
-  await expect(newcomer.locator('[data-testid=member][data-sid="3"]')).toContainText(
-    /Closed\s+was a follower/,
-  );
+  const thirdCard = newcomer.locator('[data-testid=member][data-sid="3"]');
+  await expect(thirdCard).toContainText(/Closed\s+was a follower/);
+  // Only server 2's tab has seen it leave. Without that tab, a page knows only where the data is.
+  await closeTab(second);
+  await newcomer.reload();
+  await expect(thirdCard).toContainText(/Reserved\s+for another browser/);
+  await openWithoutViews(home, url);
   await openWithoutViews(away, url);
   await serving(newcomer);
   expect(await read(newcomer, '/kept')).toBe('yes');

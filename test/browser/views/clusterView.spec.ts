@@ -244,9 +244,9 @@ test.describe('after the leader’s tab has closed', () => {
       );
       await expect(tab.getByTestId('quiz')).toBeHidden();
       await tab.getByTestId('tab-events').click();
-      await expect(tab.getByTestId('reasons')).toContainText(
-        new RegExp(`Server ${next} (took over|won the election)`),
-      );
+      // An earlier test may have left the steps on.
+      await tab.getByTestId('steps').uncheck();
+      await expect(tab.getByTestId('reasons')).toContainText(`Server ${next} took over in`);
       await expect(tab.getByTestId('members').getByTestId('member')).toHaveCount(3);
     }
   });
@@ -386,7 +386,7 @@ test('a live view that loads after an election reports it in chronological order
   endWait();
   const { sid } = await status(page);
   await expect(page.getByTestId('why-now')).toContainText(
-    new RegExp(`Server ${sid} (is the (new )?leader|took over)`, 'i'),
+    `Server ${former} closed, and server ${sid} took over.`,
   );
   await expect(card(page, former)).toContainText('Closed');
 });

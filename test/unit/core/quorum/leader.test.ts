@@ -335,6 +335,24 @@ describe('discovery and synchronisation', () => {
 });
 
 describe('broadcast', () => {
+  test('the leader reports the last proposal that it sent an absent voter, even without an ACK', () => {
+    const bench = leading();
+    const staying = joined(bench, 1, 1);
+    expect(bench.leader.listLastSent()).toEqual([{ voter: 2, zxid: zxidOf(1, 0) }]);
+    const leaving = joined(bench, 2, 1, zxidOf(1, 0));
+    write(staying, 77n).expect(PacketType.PROPOSAL);
+    expect(bench.leader.listLastSent()).toEqual([]);
+    leaving.hangUp();
+    bench.simulation.time.runFor(50);
+    write(staying, 78n).expect(PacketType.PROPOSAL);
+    // A connection that ends before the synchronization carries no proposals.
+    const returning = bench.scripted(2).dial(3).info(1);
+    returning.expect(PacketType.LEADERINFO);
+    returning.hangUp();
+    bench.simulation.time.runFor(50);
+    expect(bench.leader.listLastSent()).toEqual([{ voter: 2, zxid: zxidOf(1, 1) }]);
+  });
+
   test('the leader proposes a write, commits it once a quorum has saved it, and applies it', () => {
     const bench = leading();
     const follower = joined(bench, 1, 1);
