@@ -109,12 +109,20 @@ test('previews read only the rendered rows, and never a large value', async () =
 });
 
 test('a change flashes its row, or the collapsed znode that hides it', async () => {
-  const { writer } = await showTree();
+  const { writer, host } = await showTree();
+  // A flash could end between two polls, and the server needs the real `setTimeout`.
+  const flashed = new Set<string | null>();
+  const observer = new MutationObserver(() => {
+    for (const row of host.querySelectorAll('.znode.flash'))
+      flashed.add(row.getAttribute('data-path'));
+  });
+  observer.observe(host, { subtree: true, childList: true, attributeFilter: ['class'] });
+  onTestFinished(() => observer.disconnect());
   await writer.create('/new', '');
-  await expect.element(znode('new')).toHaveClass('flash');
-  await expect.element(znode('app')).not.toHaveClass('flash');
+  await expect.poll(() => [...flashed]).toEqual(['/new']);
   await writer.setData('/app/part', 'changed');
-  await expect.element(znode('app')).toHaveClass('flash');
+  await expect.poll(() => [...flashed]).toEqual(['/new', '/app']);
+  await expect.element(znode('app')).not.toHaveClass('flash');
 });
 
 test('the selected znode shows its ACL, and History reports its path', async () => {

@@ -8,6 +8,7 @@ import Quiz from '../../src/ui/views/explain/Quiz.svelte';
 import { quizSetting } from '../../src/ui/views/explain/quizSetting.svelte.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { recordRun } from '../unit/events/labRun.ts';
+import { fakeTimeouts } from './harness/fakeTimeouts.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 
 const question = page.getByTestId('quiz');
@@ -20,6 +21,8 @@ beforeEach(() => {
 
 /** Shows the quiz for a run in slow playback, just after its first command at 500 ms. */
 async function showRun(...lines: readonly string[]): Promise<ClusterState> {
+  // A verdict goes by itself.
+  fakeTimeouts();
   const endMs = (): number => END_MS;
   const cluster = new ClusterState(0, Membership.ofCount(3), endMs, endMs);
   cluster.addEvents({

@@ -6,14 +6,13 @@ import { page } from 'vitest/browser';
 import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
 import { SessionOwners } from '../../../src/ui/state/sessionOwners.ts';
 import DataPanel from '../../../src/ui/panels/data/DataPanel.svelte';
+import { CONFIRMATION_MS } from '../../../src/ui/panels/data/notices/confirmationTime.ts';
 import { show } from './shown.svelte.ts';
 import { liveServer } from './simulated.ts';
 
 export const znode = (name: string) => page.getByRole('treeitem', { name, exact: true });
 export const path = page.getByTestId('node-path');
 export const field = page.getByTestId('data');
-
-const CONFIRMATION_MS = 8_000;
 
 /** On a busy machine, a confirmation could go between two steps of a test. Returns a function that lets its time pass. */
 function holdConfirmations(): () => void {

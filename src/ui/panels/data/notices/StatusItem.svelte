@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
+  import { CONFIRMATION_MS } from './confirmationTime.ts';
 
   interface Props extends HTMLAttributes<HTMLElement> {
     /** Makes it a confirmation, which goes by itself unless the user is about to use it. */
@@ -11,8 +12,6 @@
   }
 
   const { onexpire, action, children, ...rest }: Props = $props();
-
-  const CONFIRMATION_MS = 8_000;
 
   let element: HTMLElement;
   /** Not `:hover`, which stays after a touch. */
