@@ -5,8 +5,10 @@ import { page } from 'vitest/browser';
 import type { ProbeRecord, SeatView } from '../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../src/core/wire/ids.ts';
 import { OpCode } from '../../src/core/wire/opCodes.ts';
+import type { Member } from '../../src/room/membership/admin.ts';
 import { nameDemoWrite } from '../../src/ui/panels/demo/writeNames.ts';
 import TransactionLogs from '../../src/ui/views/logs/TransactionLogs.svelte';
+import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 
@@ -39,9 +41,9 @@ const select = (selector: string): readonly HTMLElement[] => [
 const statesOf = (server: number) =>
   select(`[data-sid="${server}"] [data-testid=log-cell]`).map(({ dataset }) => dataset['state']);
 
-async function showLogs(width = '50rem') {
+async function showLogs(width = '50rem', props: { isDense?: boolean; needsZxids?: boolean } = {}) {
   const fake = await FakeStage.listening();
-  const { host } = show(TransactionLogs, { cluster: fake.cluster });
+  const { host } = show(TransactionLogs, { cluster: fake.cluster, ...props });
   host.style.width = width;
   return { fake, host };
 }
@@ -241,4 +243,92 @@ test('many new transactions reuse the cells, and a single one gets a new cell th
   const next = await growTo(202);
   expect(next).not.toBe(flashing);
   expect(select('[data-sid="1"] .flash')).toEqual([next]);
+});
+
+const CLOSED = { presence: 'closed', state: null, serving: false } as const;
+const textsOf = (selector: string) =>
+  select(selector).map(({ textContent }) => textContent.replace(/\s+/g, ' ').trim());
+
+test('dense logs name each epoch, also a current one without writes, and star the leader', async () => {
+  const { fake, host } = await showLogs('50rem', { isDense: true });
+  await fake.addEvents([
+    seatAt(1, 1, 30),
+    seatAt(1, 2, 30),
+    seatAt(1, 3, 30, { state: 'LEADING' }),
+  ]);
+  await expect.poll(() => textsOf('[data-testid=log-cell]')[0]).toBe('…');
+  expect(textsOf('thead th')).toEqual(['Epoch 1 led by server 3', 'last zxid']);
+  const findEnd = () => select('[data-testid=last-zxid]')[0]?.getBoundingClientRect().left;
+  const before = [findEnd(), host.offsetHeight];
+  await fake.addEvents([
+    seatAt(2, 1, 30, { epoch: epoch(2) }),
+    seatAt(2, 2, 30, { epoch: epoch(2), state: 'LEADING' }),
+    seatAt(2, 3, 30, CLOSED),
+  ]);
+  await expect
+    .poll(() => textsOf('[data-testid=log-epoch]')[1])
+    .toMatch(/^Epoch 2 (led by server |S)2$/);
+  expect(textsOf('tbody th:has([aria-label=Leader])')).toEqual(['Server 2']);
+  expect([findEnd(), host.offsetHeight]).toEqual(before);
+});
+
+test('a lesson’s dense logs keep their zxids', async () => {
+  const { fake } = await showLogs('50rem', { isDense: true, needsZxids: true });
+  await fake.addEvents([1, 2, 3].map((server) => seatAt(1, server, 1)));
+  await expect.poll(() => textsOf('thead th')).toEqual(['zxid', '0x100000001', 'last zxid']);
+});
+
+test('a row says missing only for a committed write that an absent server is known to lack', async () => {
+  const { fake } = await showLogs();
+  const outline = { ranges: [], recentTxns: [], connections: [], connectionsAtMs: 0 };
+  await fake.addEvents([
+    seatAt(1, 1, 4, { state: 'LEADING', zxid: nth(3), outline }),
+    seatAt(1, 2, 3),
+    seatAt(1, 3, 1),
+  ]);
+  const readRow = () => textsOf('[data-sid="3"] td').slice(0, 4);
+  await expect.poll(readRow).toEqual(['transaction', '', '', '']);
+  await fake.addEvents([seatAt(2, 3, 1, CLOSED)]);
+  await expect.poll(readRow).toEqual(['transaction', '?', '?', '?']);
+  await fake.addEvents([
+    seatAt(3, 3, 1, { ...CLOSED, logEnd: { hasUpTo: nth(1), lacksAfter: nth(2) } }),
+  ]);
+  await expect.poll(readRow).toEqual(['transaction', '?', 'missing', '']);
+});
+
+test('a live room draws no commit on one server alone', async () => {
+  const { fake } = await showLogs();
+  const members = [2, 1, 1].map((count, index): Member => ({
+    sid: sid(index + 1),
+    kind: 'participant',
+    isSelf: index === 0,
+    disk: 'here',
+    presence: 'here',
+    state: index === 0 ? 'LEADING' : 'FOLLOWING',
+    serving: true,
+    zxid: nth(count),
+    loggedZxid: nth(count),
+    epoch: epoch(1),
+    clientCount: 0,
+    link: null,
+  }));
+  fake.cluster.followRoom({ snapshot: snapshotOf(members), update: () => undefined });
+  await expect.poll(() => statesOf(1)).toEqual(['committed', 'logged']);
+});
+
+test('a failed write has a cross, and not its epoch’s colour', async () => {
+  const { fake } = await showLogs();
+  const event = {
+    topic: 'txn',
+    type: 'applied',
+    zxid: nth(1),
+    sessionId: sessionId(1n),
+    txnType: OpCode.error,
+    path: null,
+  } as const;
+  await fake.addEvents([seatAt(1, 1, 2), { ...seatAt(2, 1, 1), event }]);
+  await expect.poll(() => statesOf(1)).toEqual(['committed', 'committed']);
+  const cells = select('[data-sid="1"] [data-testid=log-cell]');
+  expect(cells.map((cell) => getComputedStyle(cell, '::before').content)).toEqual(['"×"', 'none']);
+  expect(new Set(cells.map((cell) => getComputedStyle(cell).backgroundColor)).size).toBe(2);
 });

@@ -39,7 +39,9 @@ it.each<[string, Ops]>([
   ['failed write', [Op.setData('/jobs', JOBS), Op.delete('/none')]],
   ['multi', [Op.check('/jobs', -1)]],
 ])('labels a multi "%s"', async (text, ops) => {
-  expect(formatTxnLabel(await labelOf(ops))).toBe(text);
+  const label = await labelOf(ops);
+  expect(formatTxnLabel(label)).toBe(text);
+  expect(label.isFailed === true).toBe(text === 'failed write');
 });
 
 it('labels it without the events of single writes too', async () => {

@@ -1,0 +1,105 @@
+/** The logs and cards of a live room whose tabs report at different times. */
+
+import { describe, expect, it } from 'vitest';
+import { epoch, makeZxid, sid } from '../../../../../src/core/wire/ids.ts';
+import type { Member } from '../../../../../src/room/membership/admin.ts';
+import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
+import { chooseRows, findRowCell, holdCommits } from '../../../../../src/ui/views/logs/logRows.ts';
+import { snapshotOf } from '../../snapshot/snapshotOf.ts';
+
+const nth = (counter: number) => makeZxid(epoch(1), BigInt(counter));
+
+/** Server 1 leads, and each server has committed this many transactions. */
+const report = (...counts: readonly number[]): readonly Member[] =>
+  counts.map((count, index) => ({
+    sid: sid(index + 1),
+    kind: index < 3 ? 'participant' : 'observer',
+    isSelf: index === 0,
+    disk: 'here',
+    presence: 'here',
+    state: index === 0 ? 'LEADING' : index < 3 ? 'FOLLOWING' : 'OBSERVING',
+    serving: true,
+    zxid: nth(count),
+    loggedZxid: nth(count),
+    epoch: epoch(1),
+    clientCount: 0,
+    link: null,
+  }));
+
+describe('the leader’s fifth write', () => {
+  function stateOf(
+    members: readonly Member[],
+    changeRows = (rows: ReturnType<typeof chooseRows>) => rows,
+  ) {
+    const { servers, txnLogs, membership } = snapshotOf(members);
+    const rows = holdCommits(changeRows(chooseRows(servers, txnLogs.logs)), membership);
+    const logs = rows.flatMap(({ log }) => log ?? []);
+    return findRowCell(rows[0] ?? expect.fail(), { kind: 'txn', zxid: nth(5) }, logs)?.state;
+  }
+
+  it('is dashed until a quorum of voters has it', () => {
+    expect(stateOf(report(5, 4, 4))).toBe('logged');
+    expect(stateOf(report(5, 4, 4, 5))).toBe('logged');
+    expect(stateOf(report(6, 5, 4))).toBe('committed');
+  });
+
+  it.each([
+    [null, 'committed'],
+    [nth(5), 'committed'],
+    [nth(4), 'logged'],
+  ])('with a voter that lacks everything after %s is %s', (lacksAfter, state) => {
+    expect(
+      stateOf(report(6, 4, 3), (rows) =>
+        rows.map((row) =>
+          row.sid === 3 && row.log ? { ...row, log: { ...row.log, lacksAfter } } : row,
+        ),
+      ),
+    ).toBe(state);
+  });
+
+  it('stays committed while no quorum serves', () => {
+    const members = report(5, 4, 4).map((one): Member =>
+      one.isSelf ? one : { ...one, state: 'LOOKING', serving: false },
+    );
+    expect(stateOf(members)).toBe('committed');
+  });
+});
+
+describe('a follower’s card', () => {
+  const lineOf = (snapshot: RoomSnapshot): string =>
+    describeCard(snapshot.servers[2] ?? expect.fail(), {
+      ...snapshot,
+      faults: snapshot.room.faults,
+      directionOf: () => 'open',
+    }).line;
+
+  it('says behind once it has lacked a write for two seconds, also if nothing else happens', () => {
+    const previous = snapshotOf(report(9, 9, 4));
+    expect(lineOf(snapshotOf(report(9, 9, 4), { previous, nowMs: 1_999 }))).toBe(
+      'epoch 1 · in sync',
+    );
+    expect(previous.room.expiresMs).toBe(2_000);
+    expect(lineOf(snapshotOf(report(9, 9, 4), { previous, nowMs: 2_000 }))).toBe(
+      'epoch 1 · 5 behind',
+    );
+  });
+
+  it('stays in sync while its reports trail a stream of writes', () => {
+    let previous = snapshotOf(report(1, 1, 1));
+    expect(previous.room.expiresMs).toBe(Infinity);
+    for (let second = 1; second < 9; second++) {
+      previous = snapshotOf(report(second + 1, second, second), {
+        previous,
+        nowMs: 1_000 * second,
+      });
+      expect(lineOf(previous)).toBe('epoch 1 · in sync');
+    }
+    expect(previous.room.commits.recent).toHaveLength(2);
+  });
+
+  it('says behind at once under a fault', () => {
+    const faults = [{ server: 3, kind: 'partition', from: 2 }] as const;
+    expect(lineOf(snapshotOf(report(9, 9, 4), { faults }))).toBe('epoch 1 · 5 behind');
+  });
+});
