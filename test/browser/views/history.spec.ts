@@ -288,3 +288,22 @@ test('a user can cancel reading a room’s history of thousands of transactions,
   await page.getByTestId('history-back').click();
   await expect(page.getByTestId('history-position')).toHaveText(/^1,499 of /);
 });
+
+test('a znode’s history opens at its last change, or live if the log has none', async ({
+  context,
+  appUrl,
+}) => {
+  const page = await openSingleServer(context, appUrl);
+  await write(page, '/color', 'blue');
+  await set(page, '/color', 'green');
+  await page.getByTestId('znode-history').click();
+  await expect(sentence(page)).toContainText('green');
+  await write(page, '/later', '');
+  await expect(sentence(page)).toContainText('/later');
+  await page.keyboard.press('Escape');
+  await page.getByTestId('tree').getByRole('treeitem', { name: 'color' }).click();
+  await expect(page.getByTestId('node-path')).toHaveText('/color');
+  await page.getByTestId('znode-history').click();
+  await expect(sentence(page)).toContainText('green');
+  await expect(znode(page, 'later')).toHaveCount(0);
+});
