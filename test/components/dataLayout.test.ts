@@ -31,16 +31,98 @@ test('a wide panel puts the editor beside the tree, and keeps its draft and focu
   expect(countHiddenPixels()).toBe(0);
 });
 
-test('the editor grows while it has the focus, and the click that takes the focus still hits its target', async () => {
+const lines = (count: number): string => Array(count).fill('line').join('\n');
+const ROW_PIXELS = 30;
+
+/** The editor is measured in one frame and resized in the next, and the tree reacts in the third. */
+async function settle(): Promise<void> {
+  for (let frame = 0; frame < 4; frame++) await new Promise(requestAnimationFrame);
+}
+
+/** Adds `/n0`, `/n1` and so on, and returns a function that selects one and checks that its row stays. */
+async function showValues(...values: readonly string[]) {
+  const shown = await showApp();
+  shown.host.style.height = '36rem';
+  for (const [index, value] of values.entries()) await shown.writer.create(`/n${index}`, value);
+  await expect.element(znode(`n${values.length - 1}`)).toBeInTheDocument();
+  async function select(index: number): Promise<void> {
+    const row = znode(`n${index}`);
+    await settle();
+    await row.hover();
+    const { top } = boxOf(row);
+    await row.click();
+    await expect.element(field).toHaveValue(values[index]);
+    await settle();
+    expect(boxOf(row).top).toBe(top);
+    expect(boxOf(row).bottom).toBeLessThanOrEqual(boxOf(tree).bottom + 1);
+  }
+  return { ...shown, select };
+}
+
+test('selecting gives the editor the height of its value, and at least five lines', async () => {
+  const { select } = await showValues('wrapping words '.repeat(30), 'short');
+  await select(0);
+  expect(countHiddenPixels()).toBe(0);
+  const tall = boxOf(field).height;
+  await select(1);
+  const { height } = boxOf(field);
+  expect(height).toBeLessThan(tall);
+  await field.fill(lines(5));
+  await settle();
+  expect([boxOf(field).height, countHiddenPixels()]).toEqual([height, 0]);
+});
+
+test('the editor neither covers nor moves the clicked row, also at the end of the list', async () => {
+  const { select } = await showValues(lines(50), '', '', lines(51), '', '', '', 'last');
+  for (const index of [3, 0, 7]) await select(index);
+});
+
+test('the focus and another client’s write leave the editor in place', async () => {
+  const { writer, select } = await showValues('short');
+  await select(0);
+  const before = boxOf(field).toJSON();
+  await writer.setData('/n0', lines(20));
+  await expect.element(field).toHaveValue(lines(20));
+  await field.click();
+  await settle();
+  expect(boxOf(field).toJSON()).toEqual(before);
+});
+
+test('typing grows the editor until three rows remain, and never shrinks it', async () => {
   await showApp();
-  await field.fill('line\n'.repeat(8));
+  await field.fill(lines(8));
   await expect.poll(countHiddenPixels).toBe(0);
-  await userEvent.keyboard('{Control>}s{/Control}');
-  await saved.getByRole('button', { name: 'Undo' }).click();
-  await expect.element(field).toHaveValue('data');
-  await field.fill('line\n'.repeat(8));
-  await znode('app').click();
-  await expect.poll(countHiddenPixels).toBeGreaterThan(0);
+  for (const text of [lines(50), '']) {
+    await field.fill(text);
+    await settle();
+    expect(boxOf(tree).height / ROW_PIXELS).toBeCloseTo(3, 1);
+  }
+});
+
+test('the divider works in a low panel, and the height that the user chose stays', async () => {
+  const { host, select } = await showValues(lines(50));
+  host.style.height = '26rem';
+  await settle();
+  const before = boxOf(field).top;
+  (page.getByRole('separator').element() as HTMLElement).focus();
+  await userEvent.keyboard('{ArrowDown}');
+  await settle();
+  const { top } = boxOf(field);
+  expect(top).toBeGreaterThan(before);
+  await select(0);
+  await field.fill(lines(60));
+  await settle();
+  expect(boxOf(field).top).toBe(top);
+});
+
+test('a long tree keeps its rows in the page when the editor grows', async () => {
+  const { writer } = await showApp();
+  await Promise.all(Array.from({ length: 110 }, (_, index) => writer.create(`/n${index}`, '')));
+  await expect.element(znode('app')).toHaveAttribute('aria-setsize', '112');
+  const { length } = page.getByRole('treeitem').elements();
+  await field.fill(lines(50));
+  await settle();
+  expect(page.getByRole('treeitem').elements()).toHaveLength(length);
 });
 
 test.each(['Control', 'Meta'])(

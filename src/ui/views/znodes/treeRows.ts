@@ -176,3 +176,11 @@ function expandZnode(
   );
   return { path, level, names, expandedChildren, rowCount };
 }
+
+/** The space that a tree has on screen, in pixels. */
+export interface TreeSpace {
+  readonly height: number;
+  readonly rowHeight: number;
+  /** Negative if the selected row is cut off. */
+  readonly belowSelection: number;
+}

@@ -1,0 +1,40 @@
+/** Measures how high the editor should be where it is below the tree. Lengths are in pixels. */
+
+import type { TreeSpace } from '../../../views/znodes/treeRows.ts';
+
+/** Only the user changes the editor's height. */
+export type FitCause = 'selected' | 'typed';
+
+const MIN_LINE_COUNT = 5;
+const MIN_TREE_ROW_COUNT = 3;
+/** The browser reports heights as whole numbers. */
+const ROUNDING = 1;
+
+/** How much height a scrolling field lacks for its text. Negative if it has some to spare. */
+export function measureShortage(field: HTMLElement): number {
+  const { clientHeight, scrollHeight, style } = field;
+  const { lineHeight, paddingTop } = getComputedStyle(field);
+  const min = MIN_LINE_COUNT * parseFloat(lineHeight) + 2 * parseFloat(paddingTop);
+  let text = scrollHeight;
+  // `scrollHeight` is never less than the field's own height.
+  if (scrollHeight <= clientHeight) {
+    const before = style.cssText;
+    style.cssText = 'flex: none; height: 0; overflow: hidden';
+    text = field.scrollHeight;
+    style.cssText = before;
+  }
+  return Math.max(min, text) - clientHeight + ROUNDING;
+}
+
+/** How much of its shortage the editor may take from the tree. */
+export function limitGrowth(
+  shortage: number,
+  cause: FitCause,
+  { height, rowHeight, belowSelection }: TreeSpace,
+): number {
+  const growth = Math.min(shortage, height - MIN_TREE_ROW_COUNT * rowHeight);
+  // Somebody who types is not aiming at a row, so the tree may scroll.
+  if (cause === 'typed') return growth > 2 * ROUNDING ? growth : 0;
+  // The row below the selected one stays too, because a notice can take its place.
+  return Math.min(growth, belowSelection, Math.max(0, belowSelection - rowHeight));
+}
