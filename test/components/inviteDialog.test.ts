@@ -256,3 +256,15 @@ test('a screen reader gets the options only once they are open', async () => {
   await showMoreOptions();
   expect(page.getByRole('checkbox').elements()).toHaveLength(2);
 });
+
+test.each([true, false])(
+  'a server’s link says how to get a vote only if the seats are taken: %s',
+  async (areSeatsTaken) => {
+    invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'server', areSeatsTaken });
+    await expect
+      .element(menu)
+      .toHaveAccessibleDescription(
+        areSeatsTaken ? /joins as an observer.*Make it a voter…/ : 'Runs a server and edits data.',
+      );
+  },
+);

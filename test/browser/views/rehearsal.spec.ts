@@ -7,6 +7,7 @@ import type { Page } from '@playwright/test';
 import { invitationUrl, withoutControl } from '../../../src/room/membership/invites/invitations.ts';
 import { leaderLeaves, ready, splitByLeader, write } from '../harness/ensemble.ts';
 import { closeTab, newLink, openTab, openWithoutViews, seated } from '../harness/room.ts';
+import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { checkMoment, checkUntil, SMALL_SCREENS, useScreen } from '../harness/smallScreens.ts';
 
@@ -156,6 +157,93 @@ for (const voterCount of [3, 5] as const) {
       expect(await findCardPlaces(host), 'the list does not move the cards').toEqual(places);
       await checkMoment(host, moment('faults', 'heal'));
     });
+  });
+}
+
+/** Runs in the page. Collects every place that the main controls have in any frame, and how far the page can and does scroll. */
+function watchPlaces(): Set<string> {
+  const places = new Set<string>();
+  const find = (id: string) => document.querySelector(`[data-testid=${id}]`);
+  function look(): void {
+    for (const id of ['slow-motion', 'tab-data', 'create', 'share']) {
+      const { x = NaN, y = NaN } = find(id)?.getBoundingClientRect() ?? {};
+      places.add(`${id} at ${Math.round(x)}, ${Math.round(y)}`);
+    }
+    for (const part of [document.documentElement, find('stage')?.closest('.split')])
+      places.add(
+        part
+          ? `scrolled ${part.scrollTop} of ${part.scrollHeight - part.clientHeight}`
+          : 'no stage',
+      );
+    // A task after the frame sees what was painted, including the work of resize observers.
+    requestAnimationFrame(() => void scheduler.postTask(look, { priority: 'user-blocking' }));
+  }
+  look();
+  return places;
+}
+
+for (const viewport of [
+  { width: 1366, height: 681 },
+  { width: 632, height: 989 },
+]) {
+  test(`no control moves on the README’s path at ${viewport.width}×${viewport.height}`, async ({
+    playwright,
+    launchOptions,
+    appUrl,
+  }) => {
+    await using browser = await playwright.chromium.launch({
+      ...launchOptions,
+      ignoreDefaultArgs: ['--hide-scrollbars'],
+    });
+    const context = await browser.newContext({ viewport });
+    const url = appUrl + newLink(3);
+    const host = await openTab(context, url);
+    await seated(host);
+    async function openVoter(): Promise<Page> {
+      const tab = await openWithoutViews(context, url);
+      await ready(tab, host);
+      await host.bringToFront();
+      return tab;
+    }
+    const leader = await openVoter();
+    await expect(host.getByTestId('hint')).toBeVisible();
+    await host.getByTestId('create').click({ trial: true });
+    const places = await host.evaluateHandle(watchPlaces);
+    const readPlaces = (): Promise<string[]> => places.evaluate((all) => [...all]);
+    const first = await readPlaces();
+    expect(first.slice(4)).toEqual(['scrolled 0 of 0']);
+    async function check(name: string): Promise<void> {
+      await saveScreenshot(host, `steady-${viewport.width}-${name}`, 'allow');
+      expect.soft(await readPlaces(), name).toEqual(first);
+    }
+
+    const third = await openVoter();
+    await host.getByTestId('create').click();
+    await host.getByTestId('create-path').fill('/hello');
+    await host.getByTestId('create-data').fill('line\n'.repeat(12));
+    await host.getByTestId('create-confirm').click();
+    await host.getByTestId('data').click();
+    await check('written');
+
+    await host.getByTestId('slow-motion').click();
+    await expect(host.getByTestId('slow-motion')).toBeChecked();
+    await leaderLeaves(leader, [host, third]);
+    await expect(host.getByTestId('election-results')).toBeVisible();
+    await check('elected');
+
+    await host.getByTestId('slow-motion').click();
+    await write(third, '/a-write-with-a-long-name-that-the-closed-server-misses', '');
+    await expect(host.getByTestId('logs')).toContainText('missing');
+    await check('missed');
+
+    await closeTab(third);
+    await expect(host.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
+    await check('no-quorum');
+
+    await openVoter();
+    await openVoter();
+    await expect(host.getByTestId('add-server')).toBeVisible();
+    await check('reopened');
   });
 }
 

@@ -2,8 +2,9 @@
 
 import type { Page } from '@playwright/test';
 import { invitationUrl, toObserverLink } from '../../../src/room/membership/invites/invitations.ts';
-import { openAtFollower, openSingleServer, ready } from '../harness/ensemble.ts';
+import { openAtFollower, openRoom, openSingleServer, ready, write } from '../harness/ensemble.ts';
 import { closeTab, openTab, openWithoutViews, seated, status } from '../harness/room.ts';
+import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { checkMoment, SMALL_SCREENS } from '../harness/smallScreens.ts';
 
@@ -82,6 +83,38 @@ test('three watchers move no card, and a paused election keeps its picture @dema
   await row.getByTestId('start').click();
   await expect(row).toContainText('Observer');
 });
+
+for (const [voterCount, znodeCount] of [
+  [3, 3],
+  [5, 2],
+] as const) {
+  test(`a guest sees ${voterCount} voters and the data at once`, async ({
+    browser,
+    context,
+    appUrl,
+  }) => {
+    const { url } = await openRoom(context, appUrl, voterCount);
+    await using guests = await browser.newContext({
+      viewport: { width: 390, height: 664 },
+      hasTouch: true,
+      isMobile: true,
+    });
+    const guest = await openTab(guests, invitationUrl(url, toObserverLink));
+    await ready(guest);
+    for (const path of ['/a', '/b', '/c']) await write(guest, path, 'value');
+    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
+    await expect(guest.getByTestId('my-state')).toHaveText('Observer');
+    await expect(guest.getByTestId('my-state')).toHaveAttribute('data-state', 'OBSERVING');
+    await expect(guest.getByTestId('notices')).toBeEmpty();
+    await expect(guest.getByTestId('ring')).toBeInViewport({ ratio: 0.99 });
+    for (const index of [0, znodeCount])
+      await expect(guest.getByTestId('znode').nth(index)).toBeInViewport({ ratio: 0.99 });
+    await saveScreenshot(guest, `guest-${voterCount}-phone`);
+    await guest.setViewportSize({ width: 1366, height: 681 });
+    await expect(guest.getByTestId('log-row').last()).toBeInViewport({ ratio: 1 });
+    await saveScreenshot(guest, `guest-${voterCount}-laptop`);
+  });
+}
 
 for (const hasLocks of [true, false]) {
   test(`${hasLocks ? 'with' : 'without'} Web Locks, Room starts no server while another tab runs the room`, async ({

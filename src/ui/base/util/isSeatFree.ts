@@ -9,3 +9,7 @@ export const isSeatFree = ({
   kind === 'participant' &&
   (disk === 'here' || disk === 'none') &&
   (presence === 'absent' || presence === 'closed' || presence === 'crashed');
+
+/** Whether a new browser would join as an observer. A closed voter keeps its seat. */
+export const areSeatsTaken = (members: readonly Pick<Member, 'kind' | 'disk'>[]): boolean =>
+  !members.some(({ kind, disk }) => kind === 'participant' && disk === 'none');

@@ -2,15 +2,15 @@
 
 import type { Member } from '../../../room/membership/admin.ts';
 import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
+import { areSeatsTaken } from '../../base/util/isSeatFree.ts';
 
-/** Null if this tab's server is a voter. */
+/** Null if this tab's server is a voter, or a watch-only guest, whose header says so. */
 export function describeObserver(members: readonly Member[], right: RoomRight): string | null {
   if (!members.some(({ isSelf, kind }) => isSelf && kind === 'observer')) return null;
-  if (right === 'watch')
-    return 'This tab has a watch-only link. It is an observer: it copies the data but has no vote.';
+  if (right === 'watch') return null;
   if (right === 'control')
     return 'This tab is an observer: it copies the data but has no vote. You can make it a voter in its ⋯ menu.';
-  return members.some(({ kind, disk }) => kind === 'participant' && disk === 'none')
-    ? 'This tab is an observer: it copies the data but has no vote.'
-    : 'Every voting seat is taken, so this tab is an observer: it copies the data but has no vote.';
+  return areSeatsTaken(members)
+    ? 'Every voting seat is taken, so this tab is an observer: it copies the data but has no vote.'
+    : 'This tab is an observer: it copies the data but has no vote.';
 }

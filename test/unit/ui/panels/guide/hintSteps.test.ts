@@ -223,7 +223,7 @@ it('an observer is told why it has no vote, but only a reason that holds', () =>
   const voter = { isSelf: false };
   const self = { kind: 'observer', isSelf: true } as const;
   expect(describeObserver(room(voter, voter, voter, self), 'vote')).toContain('seat is taken');
-  expect(describeObserver(room(voter, voter, voter, self), 'watch')).toContain('watch-only link');
+  expect(describeObserver(room(voter, voter, voter, self), 'watch')).toBeNull();
   expect(describeObserver(room(voter, voter, voter, self), 'control')).toContain('make it a voter');
   expect(describeObserver(room(voter, voter, unused, self), 'vote')).toMatch(
     /^This tab is an observer/,
