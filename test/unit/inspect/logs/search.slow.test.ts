@@ -107,6 +107,7 @@ test.for(INCIDENTS)('the diagnosis fits what happened: %s', async (incident) => 
 test.for([
   ['a voter dies just after a reconfiguration', 'staysDown', 51],
   ['an election ends in the millisecond in which the leader was lost', 'restart', 51],
+  ['an observer has votes from an earlier election', 'rollingRestart', 51],
   ['a partition delays the only vote between two servers', 'isolation', 86],
 ] as const)('the diagnosis is right if %s', async ([, incident, seed]) => {
   expect(await check(incident, seed)).toEqual([]);
