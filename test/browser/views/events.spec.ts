@@ -1,6 +1,6 @@
 /** A room's Events tab answers a question in a few clicks, on a laptop's screen. */
 
-import { openAtFollower, write } from '../harness/ensemble.ts';
+import { leaderLeaves, openAtFollower, ready, write } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('a write leads to its messages, and a failover to its replay', async ({ context, appUrl }) => {
@@ -28,4 +28,24 @@ test('a write leads to its messages, and a failover to its replay', async ({ con
   await expect(failover).toBeInViewport();
   await failover.getByRole('button', { name: 'Replay' }).click();
   await expect(page.getByText(/How server \d became the leader/).first()).toBeVisible();
+});
+
+test('a reopened tab lists and replays a write from before it opened @gate', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  await write(page, '/first', 'x');
+  await expect(page.getByTestId('reasons')).toContainText('create /first');
+  await leaderLeaves(leader, [page]);
+
+  const reopened = await context.newPage();
+  await reopened.goto(page.url());
+  await ready(reopened);
+  await reopened.getByTestId('tab-events').click();
+  const rows = reopened.getByTestId('reasons').getByRole('listitem');
+  await expect(rows.filter({ hasText: 'the leader, was closed' })).toContainText('still a quorum');
+  await expect(reopened.getByTestId('unrecorded')).toBeHidden();
+  await rows.filter({ hasText: 'create /first' }).getByRole('button', { name: 'Replay' }).click();
+  await expect(reopened.getByText('The path of “create /first”').first()).toBeVisible();
 });

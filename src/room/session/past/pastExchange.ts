@@ -14,6 +14,7 @@ import {
   type PastWorld,
   replyField,
   requestField,
+  WAIT,
 } from './pastProtocol.ts';
 
 export class PastExchange {
@@ -46,6 +47,7 @@ export class PastExchange {
   }
 
   received(tab: TabId, json: unknown): void {
+    if (json === WAIT) return this.#fetcher.keepWaiting(tab);
     const reply = readOrNull(replyField, json);
     if (reply !== null) return this.#fetcher.received(tab, reply);
     const request = readOrNull(requestField, json);

@@ -82,6 +82,11 @@ export class PastFetcher {
     if (this.#transfer?.donor.tab === tab) this.#transfer = null;
   }
 
+  /** Restarts the time after which that donor counts as silent. */
+  keepWaiting(tab: TabId): void {
+    if (this.#transfer?.donor.tab === tab) this.#transfer.heardMs = this.#world.nowMs();
+  }
+
   received(tab: TabId, reply: PartReply): void {
     const transfer = this.#transfer;
     if (transfer?.donor.tab !== tab || reply.index !== transfer.parts.length) return;
@@ -127,6 +132,7 @@ export class PastFetcher {
       if (this.#stage !== 'fetching') return;
       this.#checkSoon();
       if (!this.#world.isBusy()) this.#check();
+      else if (this.#transfer !== null) this.keepWaiting(this.#transfer.donor.tab);
     });
   }
 

@@ -164,6 +164,19 @@ test.each([
   expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
 });
 
+test('a donor on a slow machine is waited for, so that no other voter does the same work', async () => {
+  const room = await open();
+  const { clock } = room.page(1).tab;
+  const soon = clock.soon.bind(clock);
+  clock.soon = (task) => (task.name === 'step' ? clock.after(3_000, task) : soon(task));
+  const { donors } = tap(room);
+  const { timeline } = await room.open(4);
+  await room.room.run(12_000);
+  expect(timeline.inheritance).toBeNull();
+  expect(await room.room.until(() => timeline.inheritance !== null, 60_000)).toBe(true);
+  expect(donors()).toEqual([1]);
+});
+
 test('a transfer survives the loss of its last part', async () => {
   const room = await open();
   let lostCount = 0;

@@ -28,6 +28,11 @@ const KEPT_SEEDS = [
  * 50: a tab without power loses sight of a quorum. 57: it has seen a server return, but only by signalling.
  */
 const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 50, 57];
+/**
+ * These had untrue rows in Events. 4: a frozen tab has missed a change of voters. 6: an election is known only from a late follower.
+ * 37: a frozen tab has missed that the leader stepped down. 61: a frozen leader's tab closes.
+ */
+const ROW_SEEDS = [4, 6, 37, 61];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */
@@ -164,6 +169,7 @@ export const listSeeds = (voterCount: 3 | 5): number[] =>
     ...new Set([
       ...KEPT_SEEDS,
       ...PRESENTER_SEEDS,
+      ...ROW_SEEDS,
       ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
     ]),
   ].filter((seed) => countVoters(seed) === voterCount);

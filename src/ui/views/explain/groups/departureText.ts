@@ -31,7 +31,9 @@ function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): 
   const { state, isSynced, hasStopped, departure } = server.facts;
   // In a tab that has opened since the election, only the followers' events may name the leader.
   const hasLed = state === null || (state === 'LEADING' && isSynced);
-  const isLeading = (server.state ?? picture.lastRoles.get(sid)?.state ?? 'LEADING') === 'LEADING';
+  // A frozen tab learns only from the seat that a leader has stepped down.
+  const role = picture.seats.get(sid)?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
+  const isLeading = (role ?? 'LEADING') === 'LEADING';
   return (
     picture.facts.lastLeader === sid && hasLed && isLeading && !hasStopped && departure === null
   );

@@ -1,16 +1,22 @@
 /** The cluster just before an event, as the diagram shows it. Rows take the leader and the quorum from here. Pure. */
 
-import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
+import type { Entry } from '../../../../events/timeline/causalOrder.ts';
 import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
+import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import { witnessOf } from '../../../../events/timeline/witness.ts';
 import { buildSnapshot, type ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+
+/** A departure also empties its seat and ends its server's fault. A tab may record those this much earlier. */
+const SIDE_EFFECTS_MS = 50;
 
 /** The rows are grouped again for each new event, and a snapshot reads hundreds of events. */
 const snapshots = new WeakMap<Entry, { eventCount: number; snapshot: ClusterSnapshot }>();
 
 export function snapshotBefore(timeline: Timeline, entry: Entry): ClusterSnapshot {
-  const atMs = entry.atMs - MIN_EVENT_GAP_MS;
+  const { explained } = timeline;
+  const previous = explained[findIndexAtTime(explained, entry.atMs) - 1];
+  const atMs = Math.max(previous?.atMs ?? -Infinity, entry.atMs - SIDE_EFFECTS_MS);
   const eventCount = timeline.countAt(atMs);
   const known = snapshots.get(entry);
   const isEvicted = atMs < timeline.thinnedUntilMs && eventCount < (known?.eventCount ?? 0);

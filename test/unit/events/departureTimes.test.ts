@@ -1,0 +1,42 @@
+/** A departure is backdated only to a break that it can have caused. */
+
+import { expect, test } from 'vitest';
+import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
+import { sid } from '../../../src/core/wire/ids.ts';
+import { Membership } from '../../../src/events/membership.ts';
+import { Timeline } from '../../../src/events/timeline/timeline.ts';
+
+const link = (state: string) => ({ type: 'link', state, via: null, reason: '' });
+const presence = (state: string, tab: string) => ({ type: 'presence', state, tab });
+
+function dateDepartures(events: Record<number, object>) {
+  const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
+  const records = Object.entries(events).map(([time, fields], at) => {
+    const event = { topic: 'room', peer: sid(2), ...fields };
+    return { sid: sid(1), timeMs: Number(time), wallTimeMs: Number(time), sequence: at + 1, event };
+  });
+  timeline.add({ sid: sid(1), records: records as ProbeRecord[], missedCount: 0 });
+  return timeline.entries
+    .filter(({ record: { event } }) => event.type === 'presence' && event.state === 'closed')
+    .map(({ atMs }) => Math.round(atMs));
+}
+
+test.each([
+  ['up', 3_000],
+  ['connecting', 5_000],
+])('after the end of a link that was %s, a departure is at %i ms', (state, atMs) => {
+  expect(
+    dateDepartures({ 1: link(state), 3_000: link('down'), 5_000: presence('closed', 'a') }),
+  ).toEqual([atMs]);
+});
+
+test('a reopened tab that closes at once is not dated with its predecessor', () => {
+  expect(
+    dateDepartures({
+      1_000: link('down'),
+      1_010: presence('closed', 'a'),
+      2_000: presence('here', 'b'),
+      3_000: presence('closed', 'b'),
+    }),
+  ).toEqual([1_000, 3_000]);
+});
