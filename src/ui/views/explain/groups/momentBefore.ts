@@ -15,8 +15,11 @@ const snapshots = new WeakMap<Entry, { eventCount: number; snapshot: ClusterSnap
 
 export function snapshotBefore(timeline: Timeline, entry: Entry): ClusterSnapshot {
   const { explained } = timeline;
-  const previous = explained[findIndexAtTime(explained, entry.atMs) - 1];
-  const atMs = Math.max(previous?.atMs ?? -Infinity, entry.atMs - SIDE_EFFECTS_MS);
+  const fromMs = entry.atMs - SIDE_EFFECTS_MS;
+  const previous = explained
+    .slice(findIndexAtTime(explained, fromMs), findIndexAtTime(explained, entry.atMs))
+    .findLast(({ why }) => why?.weight !== 'detail');
+  const atMs = previous?.atMs ?? fromMs;
   const eventCount = timeline.countAt(atMs);
   const known = snapshots.get(entry);
   const isEvicted = atMs < timeline.thinnedUntilMs && eventCount < (known?.eventCount ?? 0);

@@ -98,7 +98,7 @@ export function groupRoleEvents(
       kind: 'fault',
     })),
     ...[...byEpoch].map(([epoch, entries]) =>
-      beforeFirstWrite(timeline, epoch, describeElection(inOrder(entries), elections)),
+      beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), elections)),
     ),
     ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
     ...starting.map((entries) => describeSearch(entries)),
@@ -106,15 +106,19 @@ export function groupRoleEvents(
   ].filter((group) => group !== null);
 }
 
-/** Without the leader's events, an election is dated by a follower that has caught up, possibly after the first writes. */
-function beforeFirstWrite(
-  { commits }: Timeline,
+/** Without the leader's events, an election is dated by a follower that has caught up, possibly after the epoch's first writes or joins. */
+function beforeItsEffects(
+  { commits, notable }: Timeline,
   epoch: Epoch,
   election: EventGroup | null,
 ): EventGroup | null {
-  const first = commits[countLeading(commits, ({ zxid }) => epochOf(zxid) < epoch)];
   if (election === null || election.record.event.type !== 'upToDate') return election;
-  const atMs = Math.min(election.atMs, (first?.atMs ?? Infinity) - MIN_EVENT_GAP_MS);
+  const write = commits[countLeading(commits, ({ zxid }) => epochOf(zxid) < epoch)];
+  const join = notable.find(
+    ({ record: { event } }) => event.type === 'upToDate' && event.epoch === epoch,
+  );
+  const firstMs = Math.min(write?.atMs ?? Infinity, join?.atMs ?? Infinity);
+  const atMs = firstMs < election.atMs ? firstMs - MIN_EVENT_GAP_MS : election.atMs;
   return { ...election, atMs, sinceRecordMs: atMs - election.atMs };
 }
 
