@@ -10,6 +10,7 @@ import { nameDemoWrite } from '../../src/ui/panels/demo/writeNames.ts';
 import TransactionLogs from '../../src/ui/views/logs/TransactionLogs.svelte';
 import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { FakeStage } from './harness/fakeStage.ts';
+import { fakeTimeouts } from './harness/fakeTimeouts.ts';
 import { show } from './harness/shown.svelte.ts';
 
 const nth = (counter: number) => makeZxid(epoch(1), BigInt(counter));
@@ -81,6 +82,7 @@ test('each row ends with its last zxid, which is marked if it is only the last k
 });
 
 test('the live view explains a dashed cell that stays, until its write is committed', async () => {
+  fakeTimeouts();
   const { fake, host } = await showLogs();
   await fake.addEvents([seatAt(1, 1, 2, { zxid: nth(1) }), seatAt(1, 2, 1), seatAt(1, 3, 1)]);
   await expect.poll(() => statesOf(1)).toEqual(['committed', 'logged']);
