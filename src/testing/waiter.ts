@@ -1,7 +1,7 @@
 /** Waits for a condition of an ensemble, and checks it again after each event. */
 
 import { clearTimeout, setImmediate, setTimeout } from '../platform/node/realTimers.ts';
-import { ClosedError } from './closedError.ts';
+import { ClosedError } from './shared/closedError.ts';
 import { type Wait, withStackOf } from './shared/waits.ts';
 
 export interface EnsembleSummary {
