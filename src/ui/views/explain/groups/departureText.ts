@@ -30,7 +30,8 @@ function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): 
     return false;
   const { state, isSynced, hasStopped, departure } = server.facts;
   // In a tab that has opened since the election, only the followers' events may name the leader.
-  const hasLed = state === null || (state === 'LEADING' && isSynced);
+  const isFollowed = servers.some((each) => each.serving && each.facts.leader === sid);
+  const hasLed = state === null ? isFollowed : state === 'LEADING' && isSynced;
   // A frozen tab learns only from the seat that a leader has stepped down.
   const role = picture.seats.get(sid)?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
   const isLeading = (role ?? 'LEADING') === 'LEADING';
@@ -48,8 +49,10 @@ function describeRemaining(departed: number, before: ClusterSnapshot): string {
   const { membership, servers, picture } = before;
   const voters = membership.allVoters;
   const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
-  const isUnknown = ({ sid, condition }: SnapshotServer): boolean =>
-    condition === 'unknown' || condition === 'unreachable' || !picture.seats.has(sid);
+  const isUnknown = ({ condition }: SnapshotServer): boolean =>
+    condition === 'unknown' || condition === 'unreachable';
+  // Without the seats, as before this tab joined, even the voters are only assumed.
+  if (voters.some((sid) => !picture.seats.has(sid))) return '';
   // A frozen tab learns of new voters only from the seats.
   const hasMissedChange = [...picture.seats].some(
     ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),
