@@ -13,6 +13,8 @@ import { LISTED_TXN_COUNT, REPLAYABLE_TXN_COUNT, type Sliced } from './past.ts';
 const MAX_REPLAY_EVENT_COUNT = 3_000;
 /** A replay finds the cause of a change of role in the leader's quorum checks before it. */
 const CHECKS_MS = 30_000;
+/** Before the replayable transactions, the logs advance in steps of this many. */
+const LOG_STEP_TXN_COUNT = 10;
 const SLICE_ENTRY_COUNT = 2_000;
 
 export interface Selection {
@@ -40,6 +42,17 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
     lastWithoutReplayMs + MIN_EVENT_GAP_MS / 2,
     ofWrites.at(-MAX_REPLAY_EVENT_COUNT)?.atMs ?? -Infinity,
   );
+  const logSteps = new Set<string>();
+  const newestFirst = ofWrites.slice(findIndexAtTime(ofWrites, listedFromMs)).reverse();
+  const logEnds = new Set(
+    yield* filterInSlices(newestFirst, ({ record: { sid, event } }) => {
+      if (event.type !== 'flushed' && event.type !== 'applied') return false;
+      const step = `${sid} ${event.type} ${event.zxid / BigInt(LOG_STEP_TXN_COUNT)}`;
+      const isLast = !logSteps.has(step);
+      logSteps.add(step);
+      return isLast;
+    }),
+  );
   const isNeededForRow = trackListedEvents();
   const selected = yield* filterInSlices(entries, (entry) => {
     const { atMs, record } = entry;
@@ -48,7 +61,7 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
       return next.atMs - atMs < CHECKS_MS;
     }
     if (!isOfWrite(entry) || atMs >= thinnedUntilMs) return true;
-    return atMs >= listedFromMs && isNeededForRow(entry);
+    return atMs >= listedFromMs && (isNeededForRow(entry) || logEnds.has(entry));
   });
   return { entries: selected, thinnedUntilMs };
 }

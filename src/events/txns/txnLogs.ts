@@ -11,6 +11,7 @@ import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { RoomReports } from '../state/ensemblePicture.ts';
+import { originOf } from '../timeline/witness.ts';
 import { EpochStarts } from './epochStarts.ts';
 import {
   findRun,
@@ -69,6 +70,8 @@ export class TxnLogs {
   #hasJoined = false;
   /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
   #withEvents = new Set<number>();
+  /** Whose view the last seat was. See `Origin`. */
+  #witness: number | undefined;
 
   constructor(starts = new EpochStarts()) {
     this.#starts = starts;
@@ -91,10 +94,12 @@ export class TxnLogs {
     copy.#histories = new Map(this.#histories);
     copy.#hasJoined = this.#hasJoined;
     copy.#withEvents = new Set(this.#withEvents);
+    copy.#witness = this.#witness;
     return copy;
   }
 
-  read({ sid, event, timeMs }: ProbeRecord): void {
+  read(record: ProbeRecord): void {
+    const { sid, event, timeMs } = record;
     const server = Number(sid);
     const log = this.#logs.get(server) ?? UNKNOWN_LOG;
     const set = (next: ServerLog): void => this.#set(server, next, event.type === 'flushed');
@@ -147,6 +152,9 @@ export class TxnLogs {
         }
         return;
       case 'seat':
+        // The next witness may not get the events that its donor got.
+        if (originOf(record)?.witness !== this.#witness) this.#withEvents.clear();
+        this.#witness = originOf(record)?.witness;
         return this.#readSeat(Number(event.peer), event.seat, timeMs);
       default:
         return;

@@ -3,6 +3,7 @@ import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { sessionIdToString, sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
 import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
 import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
+import { serverViews } from '../../../../src/events/state/serverViews.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { chooseColumns, findCell } from '../../../../src/events/txns/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
@@ -50,11 +51,12 @@ test('a reopened tab shows an earlier write as committed, now and at the moment 
   const { timeline } = await room.open(2);
   await room.settle();
   expect(readHello(room, 2)).toEqual(['committed', 'committed', 'committed']);
-  const loaded = timeline.entries.find(
+  const loaded = timeline.entries.findLast(
     ({ record }) => record.sid === 2n && record.event.type === 'loaded',
   );
   const logs = [...timeline.logsAt(loaded?.atMs ?? 0).logs.values()];
   expect(logs.map((log) => findCell(log, helloOf(room), logs)?.state)).toEqual([
+    'committed',
     'committed',
     'committed',
   ]);
@@ -74,8 +76,9 @@ test('a seat that nobody has used is empty', async () => {
   expect((await openRoom(2)).page(2).read().cards[2]?.label).toBe('Empty seat');
 });
 
-test('only a tab that opened after another had closed lacks its events, also once that is back', async () => {
+test('without a donor, a tab that opened after another had closed lacks its events, also once that is back', async () => {
   const room = await openRoom();
+  room.passNoPastOn();
   const lacking = (viewer: number) => {
     const page = room.page(viewer);
     return findUnrecordedServers(page.timeline, page.read().picture);
@@ -232,6 +235,7 @@ test('a reloaded tab shows which writes another server got in a snapshot', async
 
 test('at a moment before it joined, a tab shows no committed write as absent from a serving log', async () => {
   const room = await openRoom();
+  room.passNoPastOn();
   room.close(3);
   await room.write(1, 'missed');
   const { timeline } = await room.open(3);
@@ -263,6 +267,8 @@ test('an observer’s history shows that another observer has stopped serving', 
   await room.fault(3, 'crash 1 2');
   await room.settle();
   expect(isServing()).toBe(false);
+  const picture = room.page(5).timeline.pictureAt(Infinity);
+  expect(serverViews(picture, { self: 5 })[3]?.state).toBe('LOOKING');
 });
 
 /** Every text of one page's headline while `act` runs and the room recovers. */

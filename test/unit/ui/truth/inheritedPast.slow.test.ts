@@ -139,10 +139,10 @@ test('the donor is the voter with the most commits, and a follower rather than t
 test('a tab that makes no offer, like one of 1.8.0, gets no message that it does not know', async () => {
   const room = await open();
   const texts: string[] = [];
+  room.passNoPastOn();
   for (const { tab } of room.pages.values()) {
     const sharing = tab.seated.eventSharing;
     const received = sharing.received.bind(sharing);
-    sharing.past = null;
     sharing.received = (from, sid, text) => (texts.push(text), received(from, sid, text));
   }
   await replace(room, 3);
@@ -297,6 +297,9 @@ test('a long past lists 500 transactions and replays 50, and is built in many sl
   expect([timeline.commits.length, replayable.length]).toEqual([500, 50]);
   for (const { zxid } of replayable.slice(0, 2))
     expect(buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }).caveats).toEqual([]);
+  const { atMs = 0, zxid = 0n } = timeline.commits[200] ?? {};
+  const lags = [...timeline.logsAt(atMs).logs.values()].map(({ hasUpTo }) => zxid - hasUpTo);
+  expect(lags.map((count) => count <= 10n)).toEqual([true, true, true]);
   expect(readRowTexts(room, 4)[0]).toBe(readRowTexts(room, 1)[0]);
   expect([...new TimelinePast(timeline, () => {}).write(true)].length).toBeGreaterThan(20);
 });

@@ -96,9 +96,13 @@ const checkDeparture: Check = function* (row, { history }) {
   if (asLeader !== undefined && !wasLeader) yield 'it did not lead';
   const [, count, total] = /^(\d+) of (\d+) servers/.exec(row.detail) ?? [];
   if (count === undefined) return fact;
-  const isMajority = running.length > voterCount / 2;
+  // Tabs that close together may be counted down in either order.
+  const tallies = history.departures
+    .filter(({ atMs }) => Math.abs(atMs - fact.atMs) < 1)
+    .map((each) => `${each.running.length} ${each.voterCount}`);
+  const isMajority = Number(count) > voterCount / 2;
   if (
-    `${count} ${total}` !== `${running.length} ${voterCount}` ||
+    !tallies.includes(`${count} ${total}`) ||
     row.detail.includes(isMajority ? 'a quorum needs' : 'still a quorum')
   )
     yield `[${running.join()}] of ${voterCount} voters ran`;

@@ -264,7 +264,7 @@ test.each([
 
 test('a tab without a donor counts no servers from before it opened', async () => {
   const room = await open();
-  for (const { tab } of room.pages.values()) tab.seated.eventSharing.past = null;
+  room.passNoPastOn();
   room.close(2);
   await room.room.run(3_000);
   await room.open(2);
