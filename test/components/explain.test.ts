@@ -296,3 +296,13 @@ test('of an election, only the new leader is bold', async () => {
     expect.stringContaining('became the leader of epoch 1'),
   ]);
 });
+
+test('the single event of a departure also says whether a quorum remained', async () => {
+  const fake = await showEvents();
+  await fake.addEvents([
+    at(60_000, { topic: 'room', type: 'presence', peer: sid(2), state: 'closed' }),
+  ]);
+  await expect
+    .element(page.getByTestId('reasons'))
+    .toHaveTextContent('Server 2 was closed. 2 of 3 servers remained, still a quorum.');
+});

@@ -8,6 +8,18 @@ import type { Reports } from './roomReports.ts';
 /** The source of the events: a room's tabs, a simulation, or ZooKeeper's text logs. Only in a simulation is every server visible. */
 export type Scene = 'room' | 'lab' | 'logs';
 
+/** A film recorded in a tab has that tab's sid. Other recordings have 0. */
+export function sceneOf({
+  self,
+  isLab,
+}: {
+  readonly self: number;
+  readonly isLab: boolean;
+}): Scene {
+  if (self !== 0) return 'room';
+  return isLab ? 'lab' : 'logs';
+}
+
 export type Condition =
   | 'running'
   /** It has not read its disk yet. */

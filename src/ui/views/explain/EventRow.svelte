@@ -7,6 +7,8 @@
 
   interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {
     reason: Explanation | null;
+    /** The reason's sentence, with what the list adds to it. */
+    text?: string;
     /** Replaces the sentence, in a row that stands for several events. */
     heading?: Snippet;
     actions?: Snippet;
@@ -18,8 +20,17 @@
     onopenchange: (isOpen: boolean) => void;
   }
 
-  const { reason, heading, actions, children, time, onjump, onopenchange, ...summaryProps }: Props =
-    $props();
+  const {
+    reason,
+    text,
+    heading,
+    actions,
+    children,
+    time,
+    onjump,
+    onopenchange,
+    ...summaryProps
+  }: Props = $props();
 
   /** A new leader, a departure, a fault or a change of the voters. Each server's reactions to them are not. */
   const isTurningPoint = $derived.by(() => {
@@ -47,7 +58,7 @@
       {...summaryProps}
     >
       <time class="muted" translate="no">{time}</time>
-      {#if heading}{@render heading()}{:else}<span>{reason?.sentence}</span>{/if}
+      {#if heading}{@render heading()}{:else}<span>{text}</span>{/if}
     </summary>
     {#if isOpen}
       <div class="body">

@@ -4,8 +4,9 @@ import { expect, it } from 'vitest';
 import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 import { readFilm } from '../../../../src/events/film/film.ts';
-import { Explainer } from '../../../../src/events/text/reasons.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
 import { TabFilm } from '../../../../src/testing/playwright/tabFilm.ts';
+import { describeDeparture } from '../../../../src/ui/views/explain/groups/departureText.ts';
 
 const record = (server: number, timeMs: number, event: ProbeEvent) => ({
   sid: sid(server),
@@ -67,12 +68,18 @@ it('counts the servers that remain while every tab closes', () => {
   const film = new TabFilm();
   for (const server of [1, 2, 3]) {
     film.setPresence(server, 'here', 0);
-    film.add(server, server === 1, warning(server, 1));
+    const cause = { kind: 'started' } as const;
+    film.add(
+      server,
+      server === 1,
+      record(server, 1, { topic: 'peer', type: 'state', state: 'LOOKING', cause }),
+    );
   }
   for (const server of [1, 2, 3]) film.setPresence(server, 'closed', 10 * server);
-  const { records, membership } = readFilm(film.text('', 3));
-  const explainer = new Explainer();
-  const text = records.map((each) => explainer.read(each, membership)?.sentence).join(' ');
+  const { records, membership, self } = readFilm(film.text('', 3));
+  const timeline = new Timeline({ self, membership });
+  timeline.add({ sid: sid(1), records, missedCount: 0 });
+  const text = timeline.explained.map((each) => describeDeparture(timeline, each)?.detail).join();
   expect(text.match(/\d of 3/g)).toEqual(['2 of 3', '1 of 3', '0 of 3']);
 });
 

@@ -3,23 +3,32 @@
 import { SUSPECT_ZXID } from '../../../../core/wire/ids.ts';
 import { formatQuorum, formatTally } from '../../../../events/membership.ts';
 import type { Heading } from '../../../../events/text/sentence.ts';
+import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import type { ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../../snapshot/reach.ts';
 import { isUp, sidsOf, type SnapshotServer } from '../../../snapshot/servers.ts';
+import { snapshotBefore } from './momentBefore.ts';
 
-/** `before` is the moment before the departure. */
-export function describeDeparture(
-  sid: number,
-  how: 'closed' | 'crashed',
-  before: ClusterSnapshot,
-): Heading {
+/** Null unless the entry is a departure. */
+export function describeDeparture(timeline: Timeline, entry: Entry): Heading | null {
+  const { event } = entry.record;
+  if (event.type !== 'presence' || (event.state !== 'closed' && event.state !== 'crashed'))
+    return null;
+  const [sid, before] = [Number(event.peer), snapshotBefore(timeline, entry)];
+  // Before this tab joined, even the voters are only assumed.
+  const isBeforeJoining = entry.atMs < (findJoinMs(timeline) ?? -Infinity);
   const texts = wasLeader(sid, before)
     ? {
         closed: `Server ${sid}, the leader, was closed`,
         crashed: `Server ${sid}, the leader, crashed`,
       }
     : { closed: `Server ${sid} was closed`, crashed: `Server ${sid} crashed` };
-  return { text: texts[how], detail: describeRemaining(sid, before) };
+  return {
+    text: texts[event.state],
+    detail: isBeforeJoining ? '' : describeRemaining(sid, before),
+  };
 }
 
 /** A leader can no longer commit once its followers have lost it, which may be recorded before its departure. */
@@ -51,8 +60,6 @@ function describeRemaining(departed: number, before: ClusterSnapshot): string {
   const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
   const isUnknown = ({ condition }: SnapshotServer): boolean =>
     condition === 'unknown' || condition === 'unreachable';
-  // Without the seats, as before this tab joined, even the voters are only assumed.
-  if (voters.some((sid) => !picture.seats.has(sid))) return '';
   // A frozen tab learns of new voters only from the seats.
   const hasMissedChange = [...picture.seats].some(
     ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),

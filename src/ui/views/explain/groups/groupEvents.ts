@@ -17,7 +17,6 @@ import {
   toLines,
 } from './eventGroup.ts';
 import { describeDeparture } from './departureText.ts';
-import { snapshotBefore } from './momentBefore.ts';
 import { groupRoleEvents, isRoleEvent } from './roleGroups.ts';
 import { type Names, WriteGroups } from './writeGroups.ts';
 
@@ -59,12 +58,8 @@ function listSingleEvents(
     switch (event.type) {
       case 'deed':
         return [{ ...group, kind: landmark?.isFault === true ? 'fault' : 'recovery' }];
-      case 'presence': {
-        const { state, peer } = event;
-        if (state !== 'closed' && state !== 'crashed') return [{ ...group, kind: 'fault' }];
-        const before = snapshotBefore(timeline, entry);
-        return [{ ...group, ...describeDeparture(Number(peer), state, before), kind: 'fault' }];
-      }
+      case 'presence':
+        return [{ ...group, ...describeDeparture(timeline, entry), kind: 'fault' }];
       case 'membership': {
         const { version, voters } = event.active;
         // Every server reports the change.

@@ -6,6 +6,7 @@ import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import { witnessOf } from '../../../../events/timeline/witness.ts';
 import { buildSnapshot, type ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+import { sceneOf } from '../../../snapshot/servers.ts';
 
 /** A departure also empties its seat and ends its server's fault. A tab may record those this much earlier. */
 const SIDE_EFFECTS_MS = 50;
@@ -25,7 +26,7 @@ export function snapshotBefore(timeline: Timeline, entry: Entry): ClusterSnapsho
   const isEvicted = atMs < timeline.thinnedUntilMs && eventCount < (known?.eventCount ?? 0);
   if (known !== undefined && (eventCount === known.eventCount || isEvicted)) return known.snapshot;
   const snapshot = buildSnapshot(timeline, {
-    scene: 'room',
+    scene: sceneOf(timeline),
     atMs,
     self: witnessOf(entry.record, timeline.self),
     isBeforeJoining: atMs < (findJoinMs(timeline) ?? -Infinity),
