@@ -1,5 +1,6 @@
 /** Finds where a tab's knowledge of a room's history becomes complete. Pure. */
 
+import { isRoomFault } from '../state/recordedFaults.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Servers that start within this time of each other count as starting together. */
@@ -13,7 +14,10 @@ const MIN_HISTORY_MS = 1_000;
 export function findJoinMs({ explained, self, isLab, inheritance }: Timeline): number | null {
   if (inheritance !== null) return inheritance.joinMs === -Infinity ? null : inheritance.joinMs;
   if (isLab || self === 0) return null;
-  const own = explained.find(({ record }) => Number(record.sid) === self);
+  // Earlier faults are recorded under this tab's id too.
+  const own = explained.find(
+    ({ record }) => Number(record.sid) === self && !isRoomFault(record.event),
+  );
   const firstMs = explained[0]?.atMs ?? Infinity;
   return own !== undefined && own.atMs - firstMs > MIN_HISTORY_MS ? own.atMs : null;
 }
