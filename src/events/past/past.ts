@@ -26,6 +26,8 @@ export interface PastHeader {
   readonly thinnedUntilMs: number | null;
   /** Only a part of the earlier events is known. Null if the past reaches back to the room's start. */
   readonly joinMs: number | null;
+  /** Older transactions were left out to keep within the limits. */
+  readonly lacksOlderTxns: boolean;
 }
 
 export interface Past extends PastHeader {

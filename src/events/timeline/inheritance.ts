@@ -23,15 +23,17 @@ function keyOf({ sid, sequence, timeMs, event }: ProbeRecord): string {
 }
 
 export class Inheritance {
-  /** See `PastHeader`. Both are `-Infinity` if nothing is missing. */
+  /** See `PastHeader`. The times are `-Infinity` if nothing is missing. */
   readonly joinMs: number;
   readonly thinnedUntilMs: number;
+  readonly lacksOlderTxns: boolean;
   readonly #lastInherited = new Map<string, ProbeRecord>();
   readonly #formerIds = new Map<string, { readonly id: number; readonly atMs: number }[]>();
   /** Null while the past is being added. */
   #handoverMs: number | null = null;
 
-  constructor(joinMs: number, thinnedUntilMs: number) {
+  constructor(joinMs: number, thinnedUntilMs: number, lacksOlderTxns: boolean) {
+    this.lacksOlderTxns = lacksOlderTxns;
     this.joinMs = joinMs;
     this.thinnedUntilMs = thinnedUntilMs;
   }

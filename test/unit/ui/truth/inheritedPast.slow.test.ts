@@ -295,6 +295,10 @@ test('a long past lists 500 transactions and replays 50, and is built in many sl
   const { timeline } = await room.open(4);
   const replayable = timeline.commits.filter(({ atMs }) => atMs >= timeline.thinnedUntilMs);
   expect([timeline.commits.length, replayable.length]).toEqual([500, 50]);
+  expect([3, 4].map((sid) => room.page(sid).timeline.inheritance?.lacksOlderTxns)).toEqual([
+    false,
+    true,
+  ]);
   for (const { zxid } of replayable.slice(0, 2))
     expect(buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }).caveats).toEqual([]);
   const { atMs = 0, zxid = 0n } = timeline.commits[200] ?? {};
