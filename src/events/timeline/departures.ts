@@ -27,6 +27,13 @@ function findLostPeer(event: ProbeEvent): Sid | undefined {
   return isBroken && event.port === 'quorum' ? event.peer : undefined;
 }
 
+/** The servers whose process a room's fault ends, closing its connections. */
+function listEndedServers(event: ProbeEvent): readonly number[] {
+  const fault = event.type === 'deed' && event.faults !== undefined ? event.parsed : undefined;
+  if (fault === undefined || !('servers' in fault)) return [];
+  return ['stop', 'crash', 'wipe'].includes(fault.verb) ? fault.servers : [];
+}
+
 /** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
 export class FailedAttempts {
   readonly records = new WeakSet<ProbeRecord>();
@@ -60,8 +67,13 @@ export function backdateDepartures(
   for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
   const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
   const confirmed = new Set<Sid>();
+  /** A fault has broken these servers' connections, so the later closing of their tabs has not. */
+  const ended = new Set<number>();
   for (const entry of entries.toSorted(byTime)) {
     const { sid, event } = entry.record;
+    for (const server of listEndedServers(event)) ended.add(server);
+    if (event.type === 'loaded') ended.delete(Number(sid));
+    if (event.type === 'presence' && ended.has(Number(event.peer))) continue;
     if (event.topic !== 'room') {
       breaks.delete(sid);
       confirmed.add(sid);

@@ -1,6 +1,6 @@
 /** A room's Events tab answers a question in a few clicks, on a laptop's screen. */
 
-import { leaderLeaves, openAtFollower, ready, write } from '../harness/ensemble.ts';
+import { leaderLeaves, openAtFollower, ready, showViews, write } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('a write leads to its messages, and a failover to its replay', async ({ context, appUrl }) => {
@@ -41,6 +41,7 @@ test('a reopened tab lists and replays a write from before it opened @gate', asy
 
   const reopened = await context.newPage();
   await reopened.goto(page.url());
+  await showViews(reopened);
   await ready(reopened);
   await reopened.getByTestId('tab-events').click();
   const rows = reopened.getByTestId('reasons').getByRole('listitem');

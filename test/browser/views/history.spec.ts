@@ -196,7 +196,7 @@ test.describe('with two znodes', () => {
     const page = server();
     await page.getByTestId('tree').getByTestId('znode').filter({ hasText: 'first' }).click();
     await page.getByRole('button', { name: 'History', exact: true }).first().click();
-    await expect(sentence(page)).toContainText('created /second');
+    await expect(sentence(page)).toContainText('created /first');
     await expect(page.getByTestId('znode-change')).toContainText('Created /first');
   });
 
