@@ -26,7 +26,8 @@
     aria-label={title}
     translate="no"
     data-testid={testid}
-    onfocus={({ currentTarget }) => currentTarget.select()}></textarea>
+    onfocus={({ currentTarget }) => currentTarget.select()}
+  ></textarea>
   <p role="status">
     {#await copying then}Copied to the clipboard.{:catch}Select the text and copy it.{/await}
   </p>

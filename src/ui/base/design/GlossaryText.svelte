@@ -10,7 +10,6 @@
   const { text }: Props = $props();
 </script>
 
-{#each splitAtTerms(text) as part, index (index)}{#if part.term === null}{part.text}{:else}<GlossaryTerm
-      term={part.term}
-      text={part.text}
-    />{/if}{/each}
+{#each splitAtTerms(text) as part, index (index)}
+  {#if part.term === null}{part.text}{:else}<GlossaryTerm term={part.term} text={part.text} />{/if}
+{/each}

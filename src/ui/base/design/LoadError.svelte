@@ -11,8 +11,8 @@
     This part of the page failed to load.
     {#if host.state === 'unreachable'}
       <!-- A reload would lose the page, and in a room its server. -->
-      Do not reload until <span translate="no">{location.host}</span> answers: start Tabkeeper there again,
-      or check your connection.
+      Do not reload until <span translate="no">{location.host}</span> answers: start Tabkeeper there
+      again, or check your connection.
     {:else if host.state !== null}
       <!-- Some browsers remember a failed import until the page is reloaded. -->
       If it does not appear in a few seconds, reload the page.

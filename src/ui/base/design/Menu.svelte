@@ -110,7 +110,8 @@
     {#if children === undefined}<Ellipsis />{:else}{@render children()}{/if}
   </DropdownMenu.Trigger>
   <!-- Even closed content takes milliseconds to create. -->
-  {#if wasOpened}<DropdownMenu.Portal>
+  {#if wasOpened}
+    <DropdownMenu.Portal>
       <DropdownMenu.Content
         class="floating menu"
         aria-label={label}
@@ -122,7 +123,8 @@
       >
         {@render entries(items)}
       </DropdownMenu.Content>
-    </DropdownMenu.Portal>{/if}
+    </DropdownMenu.Portal>
+  {/if}
 </DropdownMenu.Root>
 
 <style>

@@ -51,7 +51,8 @@
   <div
     class={['grow', { truncate: !isOpen }]}
     onfocusin={({ currentTarget }) =>
-      (isOpen ||= isCut && currentTarget.matches(':has(:focus-visible)'))}
+      (isOpen ||= isCut && currentTarget.matches(':has(:focus-visible)'))
+    }
     {@attach watchOverflow}
   >
     {@render children()}

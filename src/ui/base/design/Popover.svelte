@@ -42,7 +42,8 @@
     <Popover.Trigger>
       {#snippet child({ props })}{@render trigger(props)}{/snippet}
     </Popover.Trigger>
-  {/if}<!-- No white space here, because the trigger may be inside a sentence. -->{#if wasOpened}<Popover.Portal>
+  {/if}<!-- No white space here, because the trigger may be inside a sentence. -->{#if wasOpened}
+    <Popover.Portal>
       <Popover.Content
         class="floating padded stack"
         style="width: {width}"
@@ -57,5 +58,6 @@
       >
         {@render children()}
       </Popover.Content>
-    </Popover.Portal>{/if}
+    </Popover.Portal>
+  {/if}
 </Popover.Root>

@@ -130,11 +130,8 @@
           ondismiss={() => (isRoomElsewhere = false)}
           data-testid="room-elsewhere"
         >
-          Your room is running in another tab of this browser. Switch to that tab, or <a
-            href={listRecentRooms()[0]?.url}
-          >
-            start another server here
-          </a>.
+          Your room is running in another tab of this browser. Switch to that tab, or
+          <a href={listRecentRooms()[0]?.url}>start another server here</a>.
         </Notice>
       </div>
     {/if}

@@ -89,7 +89,9 @@
       <p class="muted">
         {#if getSettingsProblem() !== null}
           {getSettingsProblem()}
-        {:else if roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON}
+        {:else if
+          roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON
+        }
           This phone cannot reach the speaker. Check its network, and that they still share the
           room. This page keeps trying.
           {#if isQuickTunnelHost(location.hostname)}

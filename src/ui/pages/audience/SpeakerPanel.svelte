@@ -86,16 +86,19 @@
       options={question.options}
       counts={speaker.counts}
       right={outcome?.right ?? null}
-      onright={outcome === null && question.leaderAfter === null
-        ? (option) => report(speaker.settle(option))
-        : null}
+      onright={
+        outcome === null && question.leaderAfter === null
+          ? (option) => report(speaker.settle(option))
+          : null
+      }
     />
     <p class="muted" role="status" data-testid="poll-status">
       {answerCount === 1 ? '1 answer.' : `${answerCount} answers.`}
       {#if question.leaderAfter !== null && outcome === null}
         Now crash or close the leader, and watch the election.
-        {#if holderWithLeader !== null}Closing it also ends {holderWithLeader}, who holds the lock,
-          so the lock will move.{/if}
+        {#if holderWithLeader !== null}
+          Closing it also ends {holderWithLeader}, who holds the lock, so the lock will move.
+        {/if}
       {:else if question.leaderAfter !== null && outcome?.right !== null}
         The server with the newest log is elected. In a tie, the highest id wins.
       {/if}

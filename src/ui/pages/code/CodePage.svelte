@@ -94,7 +94,9 @@
 </script>
 
 <svelte:window onhashchange={follow} onpagehide={leave} />
-<svelte:head><title>{session?.exercise.title ?? 'Code'} · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>{session?.exercise.title ?? 'Code'} · Tabkeeper</title>
+</svelte:head>
 
 <AppShell page="code" heading="Code" fillsWindow>
   {#snippet actions()}

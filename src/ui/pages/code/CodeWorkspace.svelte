@@ -115,8 +115,12 @@
 {#snippet resultPanel()}
   <ResultPanel {session} onstart={start} onshowline={showLine} onopen={(name) => (dialog = name)} />
 {/snippet}
-{#snippet data()}{#if replay !== null}<DataTab {replay} />{/if}{/snippet}
-{#snippet output()}{#if replay !== null}<OutputTab {replay} />{/if}{/snippet}
+{#snippet data()}
+  {#if replay !== null}<DataTab {replay} />{/if}
+{/snippet}
+{#snippet output()}
+  {#if replay !== null}<OutputTab {replay} />{/if}
+{/snippet}
 {#snippet messages(isActive: boolean)}
   {#key cluster}<MessagesPanel {cluster} {isActive} />{/key}
 {/snippet}

@@ -73,7 +73,9 @@
         {/if}
       </p>
     {:else if run.failure !== null}
-      <h2 class="error"><X /><span><InlineCode text={run.failure.message} /></span></h2>
+      <h2 class="error">
+        <X /><span><InlineCode text={run.failure.message} /></span>
+      </h2>
       <p class="small muted">
         {isStale ? 'The code has changed since this run.' : describeFailure(run.failure, run.job)}
       </p>
@@ -85,8 +87,8 @@
         {:else if run.job.mode === 'run'}
           This run had no faults. Now try to break it.
         {:else}
-          The search injected {formatCount(run.faultCount, 'fault')}, with seed {run.job.options
-            .seed}. That is evidence, not proof.
+          The search injected {formatCount(run.faultCount, 'fault')}, with seed
+          {run.job.options.seed}. That is evidence, not proof.
         {/if}
       </p>
     {/if}
@@ -124,9 +126,7 @@
     <button onclick={() => onopen('solution')} data-testid="show-solution">Solution</button>
   {/if}
   {#if run.type === 'result' && !isStale}
-    <button onclick={() => onopen('vitest')} data-testid="copy-test">
-      Copy as a Vitest test
-    </button>
+    <button onclick={() => onopen('vitest')} data-testid="copy-test">Copy as a Vitest test</button>
   {/if}
 </div>
 

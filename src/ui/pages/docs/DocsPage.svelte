@@ -36,7 +36,9 @@
 </script>
 
 <svelte:window {onhashchange} />
-<svelte:head><title>{page?.title ?? 'Docs'} · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>{page?.title ?? 'Docs'} · Tabkeeper</title>
+</svelte:head>
 
 {#snippet links(pages: readonly string[])}
   {#each pages as other (other)}
@@ -95,11 +97,13 @@
     {:else if page === undefined}
       <EmptyState title="Page not found">The manual has no page called “{name}”.</EmptyState>
     {:else}
-      {#key page}<Lazy name="the manual" load={page.load}>
+      {#key page}
+        <Lazy name="the manual" load={page.load}>
           {#snippet children(content)}
             <Article {name} {content} {heading} />
           {/snippet}
-        </Lazy>{/key}
+        </Lazy>
+      {/key}
     {/if}
   </div>
 </AppShell>

@@ -29,7 +29,8 @@
   <Lazy name="the search" load={loadIndex}>
     {#snippet pending()}
       <p class="muted" role="status">Searching…</p>
-    {/snippet}{#snippet children(search)}
+    {/snippet}
+    {#snippet children(search)}
       {const hits = $derived(search(query))}
       <p class="muted" role="status">
         {hits.length === 0 ? `Nothing matches “${query}”.` : `The best matches for “${query}”:`}

@@ -22,9 +22,8 @@
         <a href={url}>
           <span>Room <span class="mono" translate="no">{name}</span></span>
           <span class="muted small">
-            {voterCount === 1 ? '1 server' : `${voterCount} servers`} · {VISIT_TIME.format(
-              lastVisitedMs,
-            )}
+            {voterCount === 1 ? '1 server' : `${voterCount} servers`} ·
+            {VISIT_TIME.format(lastVisitedMs)}
           </span>
         </a>
         <IconButton

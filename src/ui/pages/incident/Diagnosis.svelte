@@ -34,7 +34,8 @@
   {/each}
   {#if unreadCount > 0}
     <Notice tone="danger" role={null} data-testid="unread">
-      {unreadCount} of {incident.files.length} files could not be read in full. The Files tab says why.
+      {unreadCount} of {incident.files.length} files could not be read in full. The Files tab says
+      why.
     </Notice>
   {/if}
   {#if unexplained.length > 0}

@@ -111,9 +111,12 @@
       <select
         value={assumedZone}
         onchange={({ currentTarget }) =>
-          void analysis.correct({ zoneMinutes: Number(currentTarget.value) })}
+          void analysis.correct({ zoneMinutes: Number(currentTarget.value) })
+        }
       >
-        {#each [...new Set( [...WHOLE_HOUR_ZONES, assumedZone] )].sort((a, b) => a - b) as zone (zone)}
+        {#each
+          [...new Set([...WHOLE_HOUR_ZONES, assumedZone])].sort((a, b) => a - b) as zone (zone)
+        }
           <option value={zone}>{zoneText(zone)}</option>
         {/each}
       </select>

@@ -106,7 +106,9 @@
       FILES_TAB,
     ]}
   >
-    {#snippet headline()}{#key cluster}<Headline {cluster} />{/key}{/snippet}
+    {#snippet headline()}
+      {#key cluster}<Headline {cluster} />{/key}
+    {/snippet}
     {#snippet diagram()}
       {const record = $derived(replay.currentRecord)}
       {#key cluster}
@@ -125,9 +127,9 @@
                 title="Show this line in its file"
                 data-testid="line-now"
               >
-                {#if record.isInferred}<span class="inferred muted">
-                    Inferred from a later line:
-                  </span>{/if}
+                {#if record.isInferred}
+                  <span class="inferred muted">Inferred from a later line:</span>
+                {/if}
                 <span class="tag" translate="no">
                   {analysis.fileName(location)}:{location.line}
                 </span>

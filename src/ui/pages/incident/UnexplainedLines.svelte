@@ -48,9 +48,11 @@
             {describeOrigin(group)}
           </span>
           <span class="mono" translate="no">{group.message}</span>
-          {#if group.exception !== null}<span class="mono" translate="no">
+          {#if group.exception !== null}
+            <span class="mono" translate="no">
               {group.exception}
-            </span>{/if}
+            </span>
+          {/if}
         </button>
         {#if selected === group}<OriginalLines {analysis} location={group.place} />{/if}
       </li>

@@ -50,7 +50,9 @@
   });
 </script>
 
-<svelte:head><title>Inspector · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>Inspector · Tabkeeper</title>
+</svelte:head>
 
 <svelte:body
   ondragover={(event) => {

@@ -108,9 +108,9 @@
   tabindex="0"
   aria-label="Transactions"
   aria-rowcount={directory.matchCount}
-  aria-activedescendant={directory.rows.some(({ index }) => index === selectedIndex)
-    ? `txn:${selectedIndex}`
-    : undefined}
+  aria-activedescendant={
+    directory.rows.some(({ index }) => index === selectedIndex) ? `txn:${selectedIndex}` : undefined
+  }
   data-testid="txns"
   onscroll={list.onscroll}
   onfocusin={() => list.element?.focus({ preventScroll: true })}

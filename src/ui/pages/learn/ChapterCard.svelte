@@ -47,7 +47,9 @@
             <a class="button small" href={lessonFragment(id)} title={lesson.description}>
               {#if progress.isFinished(id)}
                 {@render check('lesson-finished')}
-              {:else}<ListChecks />{/if}
+              {:else}
+                <ListChecks />
+              {/if}
               {lesson.title}
             </a>
           </li>

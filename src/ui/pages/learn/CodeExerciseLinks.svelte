@@ -20,7 +20,9 @@
       <a class="button small" {href}>
         {#if progress.isSolved(id)}
           <span class="solved" role="img" aria-label="Solved"><CircleCheck /></span>
-        {:else}<Code />{/if}
+        {:else}
+          <Code />
+        {/if}
         {title}
       </a>
     {/each}

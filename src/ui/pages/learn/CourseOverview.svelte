@@ -23,7 +23,9 @@
   const next = $derived(lessons.find(({ id }) => !progress.isFinished(id)));
 </script>
 
-<svelte:head><title>Learn · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>Learn · Tabkeeper</title>
+</svelte:head>
 
 <AppShell page="learn">
   <div class="course">
@@ -31,8 +33,8 @@
     <header>
       <h1>Learn ZooKeeper</h1>
       <p class="lead muted">
-        The basics take {CHAPTERS[0]?.minutes} minutes. Predict what a cluster will do, then watch it
-        happen, even when your answer is wrong.
+        The basics take {CHAPTERS[0]?.minutes} minutes. Predict what a cluster will do, then watch
+        it happen, even when your answer is wrong.
       </p>
       <div class="row">
         <a

@@ -21,10 +21,10 @@
     {#if failure.kind === 'unsupported'}
       <h1>This browser cannot run a server</h1>
       <p role="alert" data-testid="unsupported">
-        It does not support {new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
-          failure.missingFeatures,
-        )}. Use a current Chrome, Edge, Firefox or Safari. A private window or a privacy setting can
-        also turn these features off.
+        It does not support
+        {new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(failure.missingFeatures)}. Use
+        a current Chrome, Edge, Firefox or Safari. A private window or a privacy setting can also
+        turn these features off.
       </p>
       <p>
         <a href={pageUrl('inspect')}>Inspect</a>, which reads ZooKeeper’s files, needs fewer
@@ -33,9 +33,9 @@
     {:else}
       <h1>This tab cannot join the room</h1>
       <p role="alert" data-testid="refused">{failure.reason}</p>
-      {#if failure.isFull}<p class="muted">
-          The audience page shows the servers and the polls, and needs no seat.
-        </p>{/if}
+      {#if failure.isFull}
+        <p class="muted">The audience page shows the servers and the polls, and needs no seat.</p>
+      {/if}
       <div class="row">
         {#if failure.isFull}
           <a

@@ -83,15 +83,18 @@
     {:else if hasData}
       If the others are gone for good, continue with this browser’s copy. The latest writes may be
       missing from it.
-      {#if cause !== 'wiped'}To start without data, <a href={FRONT_URL + NEW_ROOM_HASH}>
-          open a new room
-        </a>.{/if}
+      {#if cause !== 'wiped'}
+        To start without data, <a href={FRONT_URL + NEW_ROOM_HASH}>open a new room</a>.
+      {/if}
     {/if}
   {:else if endedTunnelText !== null}
     {endedTunnelText}
   {:else}
-    {#if cause === 'noRoomServer'}This tab cannot reach the host. Check your network, and that they
-      still share the room.{:else if cause === 'silent'}Check your network.{/if}
+    {#if cause === 'noRoomServer'}
+      This tab cannot reach the host. Check your network, and that they still share the room.
+    {:else if cause === 'silent'}
+      Check your network.
+    {/if}
     The room resumes by itself when this tab can reach enough of its servers again.
   {/if}
   {#snippet actions()}
@@ -111,9 +114,9 @@
           Continue in a new room with this data
         </button>
       {/if}
-      {#if cause === 'wiped' || !hasData}<a href={FRONT_URL + NEW_ROOM_HASH}>
-          Open a new room
-        </a>{/if}
+      {#if cause === 'wiped' || !hasData}
+        <a href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>
+      {/if}
     {/if}
   {/snippet}
 </Notice>

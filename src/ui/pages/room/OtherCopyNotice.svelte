@@ -28,24 +28,26 @@
 <Notice isOpen={isConfirming || error !== null} data-testid="other-copy">
   {#if isConfirming && canJoin}
     <strong>Join the other copy?</strong>
-    All servers of this browser leave this copy and lose their data. Download it first if you still need
-    it.
+    All servers of this browser leave this copy and lose their data. Download it first if you still
+    need it.
   {:else if divergedSids.length === 0}
     <strong>This room was started twice.</strong>
     Other browsers have a separate copy with different data. Both are intact, and they do not merge.
   {:else}
     <strong>The data of {serverList(divergedSids)} differs from the leader’s.</strong>
-    This happens when a browser profile or data folder is copied and both are written to. The copies do
-    not merge.
+    This happens when a browser profile or data folder is copied and both are written to. The copies
+    do not merge.
     {#if !canJoin}To keep the leader’s, wipe the disk of each such server from its ⋯ menu.{/if}
   {/if}
   {#if error !== null}<strong>{error}</strong>{/if}
   {#snippet actions()}
     <DownloadCopy {server} onerror={(message) => (error = message)} />
     {#if canJoin}
-      {#if isConfirming}<button class="small primary" onclick={join} data-testid="join-other-copy">
+      {#if isConfirming}
+        <button class="small primary" onclick={join} data-testid="join-other-copy">
           Discard it and join
-        </button>{/if}
+        </button>
+      {/if}
       <button class="small" onclick={() => (isConfirming = !isConfirming)}>
         {isConfirming ? 'Cancel' : 'Join the other copy…'}
       </button>

@@ -35,7 +35,8 @@
     Check your Wi-Fi, and that they still share the room. This tab keeps trying.
   {:else if isUnreachable && isQuickTunnelHost(pageHost)}
     <strong>This tab cannot reach the host.</strong>
-    It keeps trying, but if they have stopped sharing and share the room again, you need their new link.
+    It keeps trying, but if they have stopped sharing and share the room again, you need their new
+    link.
   {:else}
     <strong>
       {isForeignFrame()

@@ -13,6 +13,8 @@
   const title = $derived(formatTitle(describeOwnServer(readFacts())));
 </script>
 
-<svelte:head><title>{title} · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>{title} · Tabkeeper</title>
+</svelte:head>
 
 <p class="padded" role="status" data-testid="server-line">{title}</p>

@@ -54,7 +54,11 @@
     {const outlooks = $derived([preview.before, preview.after])}
     <table>
       <thead>
-        <tr><td></td><th scope="col">Now</th><th scope="col">After</th></tr>
+        <tr>
+          <td></td>
+          <th scope="col">Now</th>
+          <th scope="col">After</th>
+        </tr>
       </thead>
       <tbody>
         <tr>

@@ -199,9 +199,11 @@
       {/if}
     </p>
   {/if}
-  {#if showsProgress}<div class="progress">
+  {#if showsProgress}
+    <div class="progress">
       <WorkBar {work} oncancel={() => input.focus()} />
-    </div>{/if}
+    </div>
+  {/if}
   <form onsubmit={submit}>
     <ChevronRight />
     <input

@@ -97,9 +97,11 @@
 {/snippet}
 
 <div class={['scroll', { compact: pageSize.isShort }]} data-testid="demo">
-  {#if error !== null}<div class="padded">
+  {#if error !== null}
+    <div class="padded">
       <ErrorText ondismiss={() => (demo.error = demoLauncher.error = null)}>{error}</ErrorText>
-    </div>{/if}
+    </div>
+  {/if}
   {#if colour === null}
     <p class="padded muted" role="status">Stopping the workers…</p>
   {:else}
@@ -108,7 +110,9 @@
         {#if suggestion !== null || note === null}
           <NextSuggestion {demo} hasText={note === null} />
         {/if}
-        {#if note !== null}<p role="status"><b>{note}</b></p>{/if}
+        {#if note !== null}
+          <p role="status"><b>{note}</b></p>
+        {/if}
       </section>
     {:else if demo.isStopping}
       <section class="suggestion"><p role="status">{note}</p></section>
@@ -148,9 +152,9 @@
       {@render heading('Who is online?', WORKERS)}
       <div class="line" data-testid="demo-online">
         <span class="avatars">
-          {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}{@render avatar(
-              client,
-            )}{/each}
+          {#each online.slice(0, MAX_AVATAR_COUNT) as client (client.name)}
+            {@render avatar(client)}
+          {/each}
         </span>
         <span class="muted truncate">
           {online.length} online{absentCount > 0 ? `, ${absentCount} expiring` : ''}{isStale
@@ -195,9 +199,9 @@
             onclick={() => demo.attempt(() => director.setColour(name))}
           ></button>
         {/each}
-        {#each outdated as { name } (name)}<span class="muted small">
-            {name} has not seen this change.
-          </span>{/each}
+        {#each outdated as { name } (name)}
+          <span class="muted small">{name} has not seen this change.</span>
+        {/each}
       </div>
     </section>
   {/if}

@@ -58,9 +58,9 @@
       The job count and the workers’ queue are on the servers’ disks, so the work continues where it
       stopped.
     </EmptyState>
-    {#if demo.error !== null}<ErrorText {ondismiss}>
-        The demo did not load: {demo.error}
-      </ErrorText>{/if}
+    {#if demo.error !== null}
+      <ErrorText {ondismiss}>The demo did not load: {demo.error}</ErrorText>
+    {/if}
   </div>
   {@render footer()}
 {:else}
@@ -84,9 +84,9 @@
         {/if}
       {/snippet}
     </EmptyState>
-    {#if demo.error !== null}<ErrorText {ondismiss}>
-        The demo did not start: {demo.error}
-      </ErrorText>{/if}
+    {#if demo.error !== null}
+      <ErrorText {ondismiss}>The demo did not start: {demo.error}</ErrorText>
+    {/if}
   </div>
   {@render footer()}
 {/if}

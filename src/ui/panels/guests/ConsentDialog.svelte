@@ -28,8 +28,9 @@
   onclose={() => onanswer(false)}
 >
   <p>
-    A page on <strong class="mono" translate="no">{origin}</strong> wants to connect to this tab’s server.
-    It could read, write and delete every znode that the ACLs allow. It does not get the room’s link.
+    A page on <strong class="mono" translate="no">{origin}</strong> wants to connect to this tab’s
+    server. It could read, write and delete every znode that the ACLs allow. It does not get the
+    room’s link.
   </p>
   <p class="muted">Your answer applies to this tab, until you close it.</p>
   {#snippet footer()}

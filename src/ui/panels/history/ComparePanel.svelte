@@ -91,7 +91,8 @@
     <p data-testid="compare-counts">
       <b>{counts.join(', ') || 'No differences'}</b>
       <span class="muted">
-        in {formatCount(result.to - result.from, 'transaction')} between {result.fromZxid} and {result.toZxid}
+        in {formatCount(result.to - result.from, 'transaction')} between {result.fromZxid} and
+        {result.toZxid}
       </span>
     </p>
   {/if}

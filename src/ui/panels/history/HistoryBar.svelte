@@ -87,9 +87,11 @@
       step={1}
       value={position}
       label="Position in the log"
-      valueText={position === 0
-        ? 'Before the first transaction'
-        : `Transaction ${position} of ${txnCount}, zxid ${page?.zxid}. ${page?.txn?.sentence ?? ''}`}
+      valueText={
+        position === 0
+          ? 'Before the first transaction'
+          : `Transaction ${position} of ${txnCount}, zxid ${page?.zxid}. ${page?.txn?.sentence ?? ''}`
+      }
       {marks}
       onchange={onseek}
       testid="history-scrub"

@@ -63,7 +63,11 @@
   {/if}
   <table>
     <thead>
-      <tr><td></td><th scope="col">Before</th><th scope="col">After</th></tr>
+      <tr>
+        <td></td>
+        <th scope="col">Before</th>
+        <th scope="col">After</th>
+      </tr>
     </thead>
     <tbody>
       {#each FIELDS as [name, read] (name)}

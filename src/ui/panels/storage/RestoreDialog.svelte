@@ -161,7 +161,11 @@
         </Notice>
         <table>
           <thead>
-            <tr><td></td><th scope="col">Now</th><th scope="col">After the restore</th></tr>
+            <tr>
+              <td></td>
+              <th scope="col">Now</th>
+              <th scope="col">After the restore</th>
+            </tr>
           </thead>
           <tbody>
             {#each comparison as [name, before, after] (name)}

@@ -113,7 +113,9 @@
           <li data-testid="stored-file" data-name={name} data-kind={kind}>
             <span class="glyph {kind}"><Icon /></span>
             <span class="grow">
-              {#if zxid === null}<b class="mono" translate="no">{name}</b>{:else}
+              {#if zxid === null}
+                <b class="mono" translate="no">{name}</b>
+              {:else}
                 <button
                   class="link mono"
                   translate="no"
@@ -121,7 +123,8 @@
                   onclick={() => onhistory({ zxid, file: name, showsLog: kind !== 'snapshot' })}
                 >
                   {name}
-                </button>{/if}
+                </button>
+              {/if}
               <span class="muted small">{description}</span>
             </span>
             <span class="size muted small">

@@ -19,7 +19,19 @@
   const MAX_STATUS_LENGTH = 7;
 </script>
 
-{#each clients as { id, label, server: sid, isConnected, status, isFailed, timeout, colour, hasLock } (id)}
+{#each
+  clients as {
+    id,
+    label,
+    server: sid,
+    isConnected,
+    status,
+    isFailed,
+    timeout,
+    colour,
+    hasLock,
+  } (id)
+}
   {const box = $derived(layout.clients.boxes.get(id))}
   {const server = $derived(layout.servers.find((each) => each.sid === sid))}
   {const shape = $derived(
@@ -54,13 +66,16 @@
     >
       {#if colour !== undefined}<span class="colour" style:background={colour}></span>{/if}
       <b class="truncate" translate={status === null ? null : 'no'}>{label}</b>
-      {#if hasLock}<span class="lock" role="img" aria-label="holds the lock"><Lock /></span>{/if}
+      {#if hasLock}
+        <span class="lock" role="img" aria-label="holds the lock"><Lock /></span>
+      {/if}
       {#if status}
         <span
-          class={shape === 'name' ||
-          (timeout && (shape !== 'wide' || status.length > MAX_STATUS_LENGTH))
-            ? 'visually-hidden'
-            : 'status truncate'}
+          class={
+            shape === 'name' || (timeout && (shape !== 'wide' || status.length > MAX_STATUS_LENGTH))
+              ? 'visually-hidden'
+              : 'status truncate'
+          }
         >
           {status}
         </span>

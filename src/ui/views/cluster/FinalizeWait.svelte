@@ -26,7 +26,9 @@
 </script>
 
 {#if remaining > 0}
-  <span style:scale="{prefersReducedMotion.current ? 0.5 : remaining} 1" data-testid="finalize-wait"
+  <span
+    style:scale="{prefersReducedMotion.current ? 0.5 : remaining} 1"
+    data-testid="finalize-wait"
   ></span>
 {/if}
 

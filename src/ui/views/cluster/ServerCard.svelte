@@ -92,11 +92,15 @@
   );
 </script>
 
-{#snippet ring()}{#if timeout !== undefined}<TimeoutRing
+{#snippet ring()}
+  {#if timeout !== undefined}
+    <TimeoutRing
       {...timeout}
       {now}
       label={status.role === 'LEADING' ? 'Waiting for followers' : 'Waiting for the leader'}
-    />{/if}{/snippet}
+    />
+  {/if}
+{/snippet}
 
 <li
   class={[
@@ -129,11 +133,13 @@
     </button>
     {#if hasEpochInTitle}<span class="epoch">{epochText}</span>{/if}
     <!-- Beside the badge, there is room for either the epoch or the ring. -->
-    {#if isCard && needsEpoch && timeout !== undefined}{@render ring()}{:else if isCard && (server.isSelf || tag !== null)}<span
-        class={['tag', { accent: server.isSelf }]}
-      >
+    {#if isCard && needsEpoch && timeout !== undefined}
+      {@render ring()}
+    {:else if isCard && (server.isSelf || tag !== null)}
+      <span class={['tag', { accent: server.isSelf }]}>
         {server.isSelf ? 'this tab' : tag}
-      </span>{/if}
+      </span>
+    {/if}
     {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
   </div>
   {#if isCard}
@@ -179,11 +185,11 @@
       {:else if !isActionWide}
         <span class="truncate">{chipLine}</span>
       {/if}
-      {#if action !== null}<SeatButton
-          sid={server.sid}
-          {action}
-          class="link"
-        />{:else}{@render ring()}{/if}
+      {#if action !== null}
+        <SeatButton sid={server.sid} {action} class="link" />
+      {:else}
+        {@render ring()}
+      {/if}
     </p>
     {#if status.isRunning}<span class="visually-hidden">{description}</span>{/if}
   {:else}

@@ -17,11 +17,9 @@
 </script>
 
 <Popover label={LABEL} align="end" width="26rem" testid="questions">
-  {#snippet trigger(props)}<IconButton
-      {...props}
-      icon={CircleQuestionMark}
-      label={LABEL}
-    />{/snippet}
+  {#snippet trigger(props)}
+    <IconButton {...props} icon={CircleQuestionMark} label={LABEL} />
+  {/snippet}
   <h2 class="muted small">{LABEL}</h2>
   {#each commonQuestions(voterCount) as { question, answer, tryIt } (question)}
     <details name={group}>

@@ -28,7 +28,9 @@
 
 {#if reason.rule !== '' || reason.facts.length > 0 || hasSource}
   <div class="evidence small">
-    {#if reason.rule !== ''}<p><GlossaryText text={reason.rule} /></p>{/if}
+    {#if reason.rule !== ''}
+      <p><GlossaryText text={reason.rule} /></p>
+    {/if}
     <dl>
       {#each reason.facts as { label, value } (label)}
         <dt>{label}</dt>

@@ -50,7 +50,11 @@
       onpointerleave={({ currentTarget }) => currentTarget.matches(':focus-within') || release()}
       onfocusout={release}
     >
-      {#each heldLines ?? group.lines as line, index (line.replay?.kind === 'write' ? line.replay.zxid : index)}
+      {#each
+        heldLines ?? group.lines as line, index (line.replay?.kind === 'write'
+          ? line.replay.zxid
+          : index)
+      }
         <p>
           <span class="grow" translate={line.messages ? 'no' : undefined}>{line.text}</span>
           {@render links(line)}

@@ -89,11 +89,9 @@
     },
   ]}
 >
-  {#if hasOffers}<ReplayOffers
-      {replays}
-      moreItems={menuItems}
-      isMenuOnly={hasCountdown || isCountingDown}
-    />{/if}
+  {#if hasOffers}
+    <ReplayOffers {replays} moreItems={menuItems} isMenuOnly={hasCountdown || isCountingDown} />
+  {/if}
   <p>
     <span
       aria-live="polite"

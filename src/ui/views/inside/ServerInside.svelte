@@ -79,10 +79,9 @@
       </p>
       <span class="small">Lesson: <LessonLink id="request-processors" /></span>
     </header>
-    {#if processors !== null}<ProcessorChain
-        queues={processors}
-        hasCounts={reader !== undefined}
-      />{/if}
+    {#if processors !== null}
+      <ProcessorChain queues={processors} hasCounts={reader !== undefined} />
+    {/if}
   </section>
   {#if election.length > 0}
     <section data-testid="inside-election">

@@ -61,7 +61,11 @@
   {#if content !== null}
     <table>
       <thead>
-        <tr><th scope="col">Field</th><th scope="col">Value</th><th scope="col">Bytes</th></tr>
+        <tr>
+          <th scope="col">Field</th>
+          <th scope="col">Value</th>
+          <th scope="col">Bytes</th>
+        </tr>
       </thead>
       <tbody translate="no">
         {#each content.fields as { name, text, start, end, depth }, index (index)}

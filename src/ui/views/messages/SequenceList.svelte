@@ -107,9 +107,11 @@
     tabindex="0"
     aria-label="Messages and events, oldest first"
     aria-busy={visible.length === 0}
-    aria-activedescendant={sequence.selectedIndex >= from && sequence.selectedIndex < to
-      ? `${uid}-${sequence.selectedIndex}`
-      : undefined}
+    aria-activedescendant={
+      sequence.selectedIndex >= from && sequence.selectedIndex < to
+        ? `${uid}-${sequence.selectedIndex}`
+        : undefined
+    }
     data-testid="sequence-rows"
     {onkeydown}
     {onclick}

@@ -80,17 +80,19 @@
   data-presence={absence === null ? 'here' : ABSENCES[absence].presence}
   data-state={role ?? 'ABSENT'}
 >
-  {#snippet badge()}<RoleBadge
+  {#snippet badge()}
+    <RoleBadge
       state={role}
       isFrozen={absence === 'frozen'}
       fallback={absence === null ? 'Running' : ABSENCES[absence].label}
-    />{/snippet}
+    />
+  {/snippet}
   {#snippet roundOrEpoch()}
-    {#if role === 'LOOKING' && round !== null}<span class="round muted" data-testid="round">
-        round {round}
-      </span>{:else if role !== null && epoch !== null && epoch >= 0n}<span class="round muted">
-        epoch {epoch}
-      </span>{/if}
+    {#if role === 'LOOKING' && round !== null}
+      <span class="round muted" data-testid="round">round {round}</span>
+    {:else if role !== null && epoch !== null && epoch >= 0n}
+      <span class="round muted">epoch {epoch}</span>
+    {/if}
   {/snippet}
   <div class="title">
     <strong>Server {sid}</strong>
@@ -100,11 +102,13 @@
     {#if !isCompact}<div class="role">{@render badge()}{@render roundOrEpoch()}</div>{/if}
     <div class="role">
       <p class="muted" data-testid="vote">
-        {#if timeout !== undefined}{@render timeout()}{:else if role === 'LOOKING' && choice !== undefined}
+        {#if timeout !== undefined}
+          {@render timeout()}
+        {:else if role === 'LOOKING' && choice !== undefined}
           votes for
-          {#each isCompact ? [] : votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}<s>
-              S{old}
-            </s>{/each}
+          {#each isCompact ? [] : votes.slice(0, -1).slice(-MAX_OLD_VOTE_COUNT) as old, at (at)}
+            <s>S{old}</s>
+          {/each}
           <b>
             {choice === sid
               ? 'itself'

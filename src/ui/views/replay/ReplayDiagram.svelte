@@ -244,34 +244,33 @@
         {#each links as { key, from, to, state } (key)}
           <line class={state} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
         {/each}
-        {#if client !== null}<line
-            x1={client.box.x}
-            y1={client.box.y}
-            x2={client.home.x}
-            y2={client.home.y}
-          />{/if}
+        {#if client !== null}
+          <line x1={client.box.x} y1={client.box.y} x2={client.home.x} y2={client.home.y} />
+        {/if}
       </svg>
       <Strands {strands} labels={strandLabels} />
-      {#each tags as tag, index (index)}<span
-          class="tag danger"
-          style={boxStyle(tag)}
-          data-testid="cut"
-        >
+      {#each tags as tag, index (index)}
+        <span class="tag danger" style={boxStyle(tag)} data-testid="cut">
           {tag.label}
-        </span>{/each}
-      {#if client !== null}<span
+        </span>
+      {/each}
+      {#if client !== null}
+        <span
           class={['tag client', { accent: client.hasReply }]}
           style={boxStyle(client.box)}
           data-testid="replay-client"
         >
           {client.hasReply ? 'Client has reply' : 'Client waits'}
-        </span>{/if}
+        </span>
+      {/if}
       <div aria-hidden="true">
-        {#if clientPill !== null}<MessagePill
+        {#if clientPill !== null}
+          <MessagePill
             pill={clientPill.pill}
             kind="request"
             {@attach move(clientPill.start, clientPill.pill)}
-          />{/if}
+          />
+        {/if}
         {#each pills as { pill, start, kind, title }, index (index)}
           <MessagePill {pill} {kind} {title} data-testid="message" {@attach move(start, pill)} />
         {/each}
@@ -287,8 +286,9 @@
             {box}
             servers={step.servers}
             voters={replay.voters}
-            isSelf={player.cluster.playhead.hasPresent &&
-              server.sid === player.cluster.timeline.self}
+            isSelf={
+              player.cluster.playhead.hasPresent && server.sid === player.cluster.timeline.self
+            }
             isActing={step.sids.includes(server.sid)}
             isCompact={layout.isCompact}
           />

@@ -23,25 +23,29 @@
 </script>
 
 {#snippet methodName()}
-  {#if method}<code
+  {#if method}
+    <code
       class="method muted"
       translate="no"
       title="Where Apache ZooKeeper does this"
       data-testid="step-method"
     >
       {method}
-    </code>{/if}
+    </code>
+  {/if}
 {/snippet}
 
 <div class={['evidence', { beside: isBeside }]} data-testid="replay-evidence">
   {#if evidence.kind === 'logs'}
-    {#if evidence.reason !== undefined}<div class="reason">
+    {#if evidence.reason !== undefined}
+      <div class="reason">
         <header>
           <h2>{evidence.reason.heading}</h2>
           {@render methodName()}
         </header>
         <p class="remark">{evidence.reason.text}</p>
-      </div>{/if}
+      </div>
+    {/if}
     <TransactionLogs
       isBare={evidence.reason !== undefined}
       cluster={player.cluster}
@@ -78,9 +82,11 @@
           <tbody>
             {#each evidence.rows as cells, row (row)}
               <tr>
-                {#each cells as cell, at (at)}<td class={{ wins: evidence.columns[at]?.isResult }}>
+                {#each cells as cell, at (at)}
+                  <td class={{ wins: evidence.columns[at]?.isResult }}>
                     {cell}
-                  </td>{/each}
+                  </td>
+                {/each}
               </tr>
             {/each}
           </tbody>
@@ -97,11 +103,8 @@
                   {#if deciding < 0}
                     {name} <span class="meaning">({meaning})</span>
                   {:else}
-                    {at + 1}. {name}: {at < deciding
-                      ? 'tied'
-                      : at === deciding
-                        ? 'decides'
-                        : 'not needed'}
+                    {at + 1}. {name}:
+                    {at < deciding ? 'tied' : at === deciding ? 'decides' : 'not needed'}
                   {/if}
                 </th>
               {/each}
@@ -114,9 +117,11 @@
                 {#each FIELDS as { field }, at (field)}
                   {const wins = $derived(at === deciding && row === evidence.rows.length - 1)}
                   <td class={{ wins, muted: deciding >= 0 && at > deciding }}>
-                    {#if field === 'zxid'}<Zxid value={vote.zxid} />{:else}{field === 'sid'
-                        ? vote.leader
-                        : vote.peerEpoch}{/if}
+                    {#if field === 'zxid'}
+                      <Zxid value={vote.zxid} />
+                    {:else}
+                      {field === 'sid' ? vote.leader : vote.peerEpoch}
+                    {/if}
                     {#if wins}{field === 'zxid' ? 'wins' : 'is higher'}{/if}
                   </td>
                 {/each}

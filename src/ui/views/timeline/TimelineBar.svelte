@@ -115,7 +115,8 @@
 
 <section aria-label="Timeline" data-testid="ribbon">
   <div class={['bar', { live: hasLiveLayout, short: pageSize.isShort }]}>
-    {#if !isReplaying}<div class="buttons">
+    {#if !isReplaying}
+      <div class="buttons">
         <IconButton
           icon={ChevronLeft}
           label="Previous step"
@@ -154,16 +155,19 @@
         onseek={seek}
       />
     {/key}
-    {#if !isReplaying}<div class="status">
+    {#if !isReplaying}
+      <div class="status">
         {#if hasLiveLayout}
           <span class={['badge', { past: !playhead.isLive }]}>Live</span>
         {:else}
           <span class="time muted">
             <span class="mono" translate="no" data-testid="time">{momentText}</span>
             <span
-              title={controls.isSlowed === true
-                ? 'The room was in slow motion at this moment.'
-                : 'Playback jumps over periods in which nothing happens.'}
+              title={
+                controls.isSlowed === true
+                  ? 'The room was in slow motion at this moment.'
+                  : 'Playback jumps over periods in which nothing happens.'
+              }
             >
               {controls.isSlowed === true ? 'in slow motion' : 'skips idle time'}
             </span>

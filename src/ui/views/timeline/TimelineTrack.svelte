@@ -158,7 +158,8 @@
     {marks}
     {isDisabled}
     onchange={(position) =>
-      onseek(position >= 1 || track === null ? null : track.scale.timeAt(position))}
+      onseek(position >= 1 || track === null ? null : track.scale.timeAt(position))
+    }
   />
 </div>
 

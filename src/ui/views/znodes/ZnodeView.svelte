@@ -37,10 +37,9 @@
   {:else}
     <HexColumns hex={decoded === null ? text : null}>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
-      <pre tabindex="0" translate="no" data-testid="node-at-data">{text.slice(
-          0,
-          MAX_TEXT_LENGTH,
-        )}</pre>
+      <pre tabindex="0" translate="no" data-testid="node-at-data">{
+        text.slice(0, MAX_TEXT_LENGTH)
+      }</pre>
     </HexColumns>
   {/if}
   {#if hiddenCount > 0}

@@ -110,16 +110,21 @@
                   <td class="muted truncate" title="This server has no data in memory">down</td>
                 {:else}
                   <td class={['truncate', { minority: isMinority(value, data) }]} title={value}>
-                    {#if value === null}<i>none</i>
-                    {:else}<span class="mono" translate="no">
+                    {#if value === null}
+                      <i>none</i>
+                    {:else}
+                      <span class="mono" translate="no">
                         {value === '' ? '""' : value}
-                      </span>{/if}
+                      </span>
+                    {/if}
                   </td>
                 {/if}
               {/each}
             </tr>
           {:else}
-            <tr><td class="empty muted" colspan={sids.length + 1}>{emptyText}</td></tr>
+            <tr>
+              <td class="empty muted" colspan={sids.length + 1}>{emptyText}</td>
+            </tr>
           {/each}
         </tbody>
       </table>

@@ -89,14 +89,23 @@
       {/if}
       {#if rows.length > 0}
         <table data-testid="side-by-side">
-          <thead><tr><th>Request</th><th>Without the rule</th><th>With it</th></tr></thead>
+          <thead>
+            <tr>
+              <th>Request</th>
+              <th>Without the rule</th>
+              <th>With it</th>
+            </tr>
+          </thead>
           <tbody>
             {#each rows as { id, text, cells } (id)}
               <tr>
                 <th scope="row" translate="no">{text}</th>
                 {#each cells as cell, at (at)}
-                  {#if cell === undefined}<td class="muted">not run yet</td>
-                  {:else}<td>{cell.reply ?? 'waiting'}</td>{/if}
+                  {#if cell === undefined}
+                    <td class="muted">not run yet</td>
+                  {:else}
+                    <td>{cell.reply ?? 'waiting'}</td>
+                  {/if}
                 {/each}
               </tr>
             {/each}

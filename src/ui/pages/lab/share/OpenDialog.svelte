@@ -83,7 +83,8 @@
       rows="4"
       spellcheck="false"
       placeholder={EXAMPLE}
-      data-testid="paste-run"></textarea>
+      data-testid="paste-run"
+    ></textarea>
   </label>
   {#if error !== null}<ErrorText>{error}</ErrorText>{/if}
   {#snippet footer()}

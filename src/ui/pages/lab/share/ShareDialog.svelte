@@ -97,7 +97,8 @@
         rows="8"
         value={text}
         aria-label="The run as text"
-        data-testid="run-text"></textarea>
+        data-testid="run-text"
+      ></textarea>
     </details>
   {:catch error}
     <ErrorText>The run cannot be shared. {errorMessage(error)}</ErrorText>

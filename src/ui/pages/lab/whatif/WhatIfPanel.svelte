@@ -68,8 +68,8 @@
       <ErrorText>The simulation failed. {whatIf.error}</ErrorText>
     {:else if !whatIf.isPaused}
       <p class="muted">
-        <button class="link" onclick={() => ask(whatIf.fault)}>Pause</button> to see how this moment could
-        continue.
+        <button class="link" onclick={() => ask(whatIf.fault)}>Pause</button> to see how this moment
+        could continue.
       </p>
     {:else if continuations.length === 0}
       <p class="muted">Simulating…</p>
@@ -94,9 +94,11 @@
   <section class="padded stack">
     <div class="row">
       <h2 class="grow">When the last write became safe</h2>
-      {#if write !== null}<span class="small muted truncate" translate="no">
+      {#if write !== null}
+        <span class="small muted truncate" translate="no">
           {describeWrite(write.command)}
-        </span>{/if}
+        </span>
+      {/if}
     </div>
     {#if write === null}
       <p class="muted">Create a znode first. You can then replay its write in close-up.</p>
@@ -132,8 +134,11 @@
               {#if branch.fork === null}
                 <strong>Original run</strong>
               {:else}
-                {#if command === null}<strong class="grow">No further commands</strong>
-                {:else}<strong class="mono grow truncate" translate="no">{command}</strong>{/if}
+                {#if command === null}
+                  <strong class="grow">No further commands</strong>
+                {:else}
+                  <strong class="mono grow truncate" translate="no">{command}</strong>
+                {/if}
                 <span class="muted small">at {virtualTimeText(branch.fork.position.timeMs)}</span>
               {/if}
             </span>

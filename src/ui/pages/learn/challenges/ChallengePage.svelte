@@ -76,11 +76,15 @@
   ];
 </script>
 
-<svelte:head><title>{challenge.name} · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>{challenge.name} · Tabkeeper</title>
+</svelte:head>
 
-{#snippet data(isActive: boolean)}<div class="scroll">
+{#snippet data(isActive: boolean)}
+  <div class="scroll">
     <ServerData {lab} {isActive} />
-  </div>{/snippet}
+  </div>
+{/snippet}
 {#snippet messages(isActive: boolean)}<MessagesPanel {cluster} {isActive} />{/snippet}
 {#snippet script(isActive: boolean)}<ScriptPanel {lab} {isActive} />{/snippet}
 

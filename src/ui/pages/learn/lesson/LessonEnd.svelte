@@ -30,8 +30,8 @@
 <div class="stack" data-testid="lesson-end">
   {#if score !== null}
     <h2 data-testid="score">
-      You got {score.questionCount - score.missed.length} of {score.questionCount} right on the first
-      try.
+      You got {score.questionCount - score.missed.length} of {score.questionCount} right on the
+      first try.
     </h2>
     {#if reviews.length > 0}
       <ul class="reviews" data-testid="missed">

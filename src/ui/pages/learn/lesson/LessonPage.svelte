@@ -125,7 +125,9 @@
   });
 </script>
 
-<svelte:head><title>{lesson.title} · Tabkeeper</title></svelte:head>
+<svelte:head>
+  <title>{lesson.title} · Tabkeeper</title>
+</svelte:head>
 
 {#snippet board(part: 'servers' | 'clients' | 'all')}
   {#if reader.snapshot !== null && reader.step !== undefined}
@@ -157,7 +159,9 @@
       <LessonPanel bind:this={panel} {lesson} {entry} {reader} {stepFragment} {isEmbedded}>
         {#if pageSize.isNarrow}{@render board('clients')}{/if}
         {#if isChainInPanel}{@render chain()}{/if}
-        {#if hasLogs && areLogsInPanel}<div class="logs"><TransactionLogs {cluster} /></div>{/if}
+        {#if hasLogs && areLogsInPanel}
+          <div class="logs"><TransactionLogs {cluster} /></div>
+        {/if}
       </LessonPanel>
     {/snippet}
     {#snippet headline()}
@@ -170,9 +174,11 @@
       {/if}
       <div class={['picture', { loading: reader.scene === null }]}>
         <div class="cluster"><LabCluster {lab} controls="none" {promptOf} {linesOf} /></div>
-        {#if resource !== null && !pageSize.isNarrow}<div class="resource">
+        {#if resource !== null && !pageSize.isNarrow}
+          <div class="resource">
             <ResourceCard {resource} />
-          </div>{/if}
+          </div>
+        {/if}
       </div>
       {#if resource !== null && pageSize.isNarrow}<ResourceCard {resource} isCompact />{/if}
       {#if !isChainInPanel}{@render chain()}{/if}

@@ -122,11 +122,9 @@
       />
     {/if}
   {/if}
-  {#if reader.isOver}<LessonEnd
-      {lesson}
-      entry={isEmbedded ? null : entry}
-      score={reader.score}
-    />{/if}
+  {#if reader.isOver}
+    <LessonEnd {lesson} entry={isEmbedded ? null : entry} score={reader.score} />
+  {/if}
   <div class="views">{@render children()}</div>
 
   {#snippet footer()}

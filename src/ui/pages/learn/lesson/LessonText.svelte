@@ -41,7 +41,9 @@
 </script>
 
 {#snippet part({ text, kind }: Part)}
-  {#if kind === 'plain'}{text}{:else if kind === 'code'}
+  {#if kind === 'plain'}
+    {text}
+  {:else if kind === 'code'}
     <code translate="no">{text}</code>
   {:else if kind === 'bold'}
     <strong>{text}</strong>

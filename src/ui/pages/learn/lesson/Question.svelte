@@ -31,7 +31,9 @@
       <span class="grow">{answer.text.replaceAll('`', '')}</span>
       {#if isRevealed}
         <Check role="img" aria-label="(right answer)" />
-      {:else if answer === chosen}<X />{/if}
+      {:else if answer === chosen}
+        <X />
+      {/if}
     </button>
   {/each}
   <div aria-live="polite">

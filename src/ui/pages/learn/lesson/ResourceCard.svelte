@@ -38,7 +38,9 @@
     <p class={{ error: use.result === 'lost' || use.result === 'duplicate' }}>
       {#if use.result === 'lost'}
         <del>{describeUse(resource, use)}</del> <span class="tag danger">lost</span>
-      {:else}{describeUse(resource, use)}{/if}
+      {:else}
+        {describeUse(resource, use)}
+      {/if}
       {#if resource.kind === 'fencedFile' && use.token !== null}<Zxid value={use.token} />{/if}
     </p>
   {:else}

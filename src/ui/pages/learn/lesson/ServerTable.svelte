@@ -77,7 +77,11 @@
           {/each}
         </tr>
       {:else}
-        {#if hasData}<tr><td class="muted" colspan={servers.length + 1}>No znodes</td></tr>{/if}
+        {#if hasData}
+          <tr>
+            <td class="muted" colspan={servers.length + 1}>No znodes</td>
+          </tr>
+        {/if}
       {/each}
       {#each variables as name, index (index)}
         <tr data-variable={name}>

@@ -157,8 +157,9 @@
     </label>
   </div>
   <p class="muted small">
-    Create and Delete apply to children. For <code>digest</code>, enter <code>user:password</code>
-    as the id. <code>auth</code> stands for every user this tab is signed in as.
+    Create and Delete apply to children. For <code>digest</code>, enter
+    <code>user:password</code> as the id. <code>auth</code> stands for every user this tab is signed
+    in as.
   </p>
   <form class="field" onsubmit={signIn}>
     <label for="{uid}-credential">Sign this tab in as a user</label>

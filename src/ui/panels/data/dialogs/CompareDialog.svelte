@@ -62,7 +62,11 @@
   </form>
   <table>
     <thead>
-      <tr><th scope="col">Server</th><th scope="col">Data</th><th scope="col">Last change</th></tr>
+      <tr>
+        <th scope="col">Server</th>
+        <th scope="col">Data</th>
+        <th scope="col">Last change</th>
+      </tr>
     </thead>
     <tbody>
       {#each rows as { sid, copy } (sid)}

@@ -90,8 +90,8 @@
   <code translate="no">{pathText(path)}</code>
   {#if change !== null}
     <Notice role="alert" data-testid="delete-changed">
-      <strong>{CHANGE_TEXTS[change]}</strong> If you continue, children that are added from now on are
-      deleted too.
+      <strong>{CHANGE_TEXTS[change]}</strong> If you continue, children that are added from now on
+      are deleted too.
     </Notice>
   {/if}
   <p data-testid="delete-count">
@@ -104,7 +104,8 @@
     {:else if descendantCount === 1}
       This also deletes its only child. You can undo this.
     {:else}
-      This also deletes the {descendantCount.toLocaleString('en')} znodes under it. You can undo this.
+      This also deletes the {descendantCount.toLocaleString('en')} znodes under it. You can undo
+      this.
     {/if}
   </p>
   {#if totalCount > 1}

@@ -153,10 +153,12 @@
       </p>
       {#if plan.steps.length > 0}
         <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
-        <pre tabindex="0" translate="no">{plan.steps
+        <pre tabindex="0" translate="no">{
+          plan.steps
             .slice(0, MAX_SHOWN_STEPS)
             .map(({ kind, path }) => `${COMMANDS[kind]} ${pathText(path)}`)
-            .join('\n')}</pre>
+            .join('\n')
+        }</pre>
       {/if}
       {#if plan.steps.length > MAX_SHOWN_STEPS}
         <p class="muted">… and {plan.steps.length - MAX_SHOWN_STEPS} more</p>
@@ -167,13 +169,21 @@
     <button onclick={onclose}>Cancel</button>
     <button
       class={['primary', { danger: count('delete') > 0 }]}
-      disabled={isBusy ||
+      disabled={
+        isBusy ||
         file === null ||
-        (plan !== null && (plan.steps.length === 0 || plan.blockers.length > 0))}
+        (plan !== null && (plan.steps.length === 0 || plan.blockers.length > 0))
+      }
       onclick={plan === null ? preview : apply}
       data-testid={plan === null ? 'import-preview' : 'import-apply'}
     >
-      {#if plan === null}Preview{:else if plan.steps.length === 0}Nothing to import{:else}Import{/if}
+      {#if plan === null}
+        Preview
+      {:else if plan.steps.length === 0}
+        Nothing to import
+      {:else}
+        Import
+      {/if}
     </button>
   {/snippet}
 </Dialog>

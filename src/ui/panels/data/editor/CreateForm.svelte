@@ -161,7 +161,9 @@
     >
       {note}
     </p>
-    {#if creation !== null && hasOutcome}<div class="full"><CreationNotice {creation} /></div>{/if}
+    {#if creation !== null && hasOutcome}
+      <div class="full"><CreationNotice {creation} /></div>
+    {/if}
     <label for="{uid}-data">Data</label>
     <textarea
       id="{uid}-data"
@@ -170,7 +172,8 @@
       autocapitalize="off"
       spellcheck="false"
       bind:value={data}
-      data-testid="create-data"></textarea>
+      data-testid="create-data"
+    ></textarea>
     {#if isTTL(mode)}
       <label class="full check">
         Time to live, in seconds
@@ -187,9 +190,8 @@
     <p id="{uid}-hint" class="full muted small" hidden={mode === CreateMode.PERSISTENT}>
       {MODES.find(([value]) => value === mode)?.[2]}
       {#if isTTL(mode)}
-        The leader checks once a minute. Apache ZooKeeper needs <code>
-          extendedTypesEnabled=true
-        </code> for this mode.
+        The leader checks once a minute. Apache ZooKeeper needs
+        <code>extendedTypesEnabled=true</code> for this mode.
       {/if}
     </p>
     <label for="{uid}-mode">Mode</label>

@@ -76,9 +76,11 @@
 
 <p data-testid="owner">
   <GlossaryText
-    text={owner === ownSession
-      ? 'This ephemeral znode belongs to this tab’s session,'
-      : 'This ephemeral znode belongs to session'}
+    text={
+      owner === ownSession
+        ? 'This ephemeral znode belongs to this tab’s session,'
+        : 'This ephemeral znode belongs to session'
+    }
   />
   <code translate="no">{zxidToString(zxid(owner))}</code>.
   {status.text}
