@@ -3,7 +3,6 @@
 import type { TxnEvent } from '../../../../core/ports/probe.ts';
 import { errorName } from '../../../../core/wire/errorCodes.ts';
 import { epochOf, type Sid, type Zxid } from '../../../../core/wire/ids.ts';
-import { OpCode } from '../../../../core/wire/opCodes.ts';
 import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Commit, Timeline } from '../../../../events/timeline/timeline.ts';
 import { type ServerLog, showsCommit } from '../../../../events/txns/txnLogs.ts';
@@ -88,7 +87,7 @@ export class WriteOutcomes {
     const first = this.firstEventOf(commit);
     if (first?.type === 'proposed' && first.errorCode !== undefined)
       return { kind: 'refused', error: errorName(first.errorCode) };
-    const isError = first !== null && 'txnType' in first && first.txnType === OpCode.error;
+    const isError = this.#timeline.labels.find(zxid)?.isFailed === true;
     return isError ? { kind: 'refused', error: null } : { kind: 'committed' };
   }
 

@@ -288,6 +288,18 @@ test('a refused write or multi names its error, alone and in a run', async () =>
   });
 });
 
+test('a multi reads as refused also if its leader reports no error, as in 1.8.0', async () => {
+  const room = await open();
+  await room.fault(1, 'crash 3');
+  const multi = connect(room).multi([Op.create('/a'), Op.delete('/absent')]);
+  const refused = expect(multi).rejects.toThrow(/NoNode/);
+  await room.room.run(500);
+  await refused;
+  for (const { record } of room.page(1).timeline.entries)
+    if (record.event.type === 'proposed') Reflect.deleteProperty(record.event, 'errorCode');
+  expect(lastWriteOf(room)?.detail).toMatch(/^Refused\. The error was logged/);
+});
+
 test('a tab that was frozen lists a missed write as a part of its catch-up', async () => {
   const room = await open();
   await room.fault(1, 'freeze 3');
