@@ -5,11 +5,13 @@ import type { Timeline } from '../../../events/timeline/timeline.ts';
 
 /** Those that already had data at their first recorded start, and those with data that this tab has never met. */
 export function findUnrecordedServers(
-  { explained }: Timeline,
+  timeline: Timeline,
   { seats }: EnsemblePicture,
 ): readonly number[] {
   return [...seats].flatMap(([sid, { presence, disk }]) => {
-    const first = explained.find(
+    // A watch-only guest's events are not listed, so none are missing if it returns with its data.
+    if (timeline.seats.isWatcher(sid, -Infinity)) return [];
+    const first = timeline.explained.find(
       ({ record }) => record.event.type === 'loaded' && Number(record.sid) === sid,
     )?.record.event;
     const hasRunBefore =

@@ -92,6 +92,18 @@ test('a reopened tab has an older tab’s rows, replays, marks and messages, als
   for (const sid of [1, 3]) expect(readViews(room, sid, untilMs)).toEqual(first);
 });
 
+test('nothing is called missing of a guest that watched before it joined as a server', async () => {
+  const room = await open();
+  const watcher = room.openWatcher();
+  await room.room.run(3_000);
+  watcher.close();
+  await room.room.run(1_000);
+  room.room.open(watcher.browser, { observer: true }, { lastSid: 4 });
+  await room.room.run(3_000);
+  await replace(room, 3);
+  expect(readViews(room, 3).caveats).toEqual([null, []]);
+});
+
 test.each(Array.from({ length: sampleSize(2, 20) }, (_, index) => TEST_SEED + index))(
   'without faults, all tabs have the same rows (seed %i)',
   checkUserWithoutFaults,
