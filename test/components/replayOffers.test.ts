@@ -44,6 +44,20 @@ test.each([
   expect(page.getByRole('button', { name: /^Watch/ }).element()).toHaveTextContent(label);
 });
 
+test('an old election does not pass for a server’s return after a change of voters', async () => {
+  const endMs = (): number => 4 * STEP_MS;
+  const cluster = new ClusterState(0, Membership.ofCount(3), endMs, endMs);
+  const records = recordRun(['@1000 stop 1', '@3000 start 1', '@6000 demote 2'], {
+    settings: 'reconfig=on',
+    untilMs: endMs(),
+  });
+  cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
+  cluster.playhead.show(5_000);
+  await expect.poll(() => cluster.replays.comeback).toMatchObject({ kind: 'join', sid: 1 });
+  cluster.playhead.show(endMs());
+  await expect.poll(() => cluster.replays.comeback).toBeNull();
+});
+
 /** Server 1's tab after server 2 has taken over at 1 s. `addLate` delivers the new leader's last events. */
 function openTab(): { cluster: ClusterState; addLate: () => void } {
   const cluster = new ClusterState(1, Membership.ofCount(3), () => STEP_MS);

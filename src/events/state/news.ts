@@ -27,7 +27,7 @@ export type News =
 
 type Before = Pick<
   EnsemblePicture,
-  'news' | 'servers' | 'membership' | 'faults' | 'link' | 'isLateKeepAlive'
+  'news' | 'servers' | 'members' | 'membership' | 'faults' | 'link' | 'isLateKeepAlive'
 >;
 
 /** Writes do not replace the news of a network change for this long, so that the user has time to read it. */
@@ -62,7 +62,10 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
         : news;
     case 'membership': {
       const { version } = event.active;
-      return version > membership.version && counterOf(version) !== 0n && isLeading(before, sid)
+      // A learner's report of the same change can be ordered before the leader's.
+      const isNew =
+        version > membership.version || before.members.knownTo(sid).next?.version === version;
+      return isNew && counterOf(version) !== 0n && isLeading(before, sid)
         ? { kind: 'voters' }
         : news;
     }

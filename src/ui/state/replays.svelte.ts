@@ -84,9 +84,12 @@ export class Replays {
 
   /** How a server came back, if that is the latest news and has not been watched: by a join, or else by an election. */
   readonly comeback = $derived.by(() => {
-    const last = this.#finished.joins.at(-1);
-    if (last === undefined || last.untilMs !== this.#synced?.atMs) return this.election;
-    return last.isReturn ? this.join : null;
+    const { election, joins } = this.#finished;
+    const last = joins.at(-1);
+    if (last === undefined) return this.election;
+    if (last.untilMs === this.#synced?.atMs) return last.isReturn ? this.join : null;
+    // A server also synchronizes when its role changes, which does not make an earlier election news again.
+    return last.fromMs > (election?.untilMs ?? Infinity) ? null : this.election;
   });
 
   /** The last election, catch-up and write up to the shown moment, watched or not. */

@@ -5,6 +5,7 @@ import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../../src/core/wire/ids.ts';
 import { describeCluster } from '../../../../../src/ui/views/headline/describeCluster.ts';
 import { Membership } from '../../../../../src/events/membership.ts';
+import { EnsemblePicture } from '../../../../../src/events/state/ensemblePicture.ts';
 import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
 import { eventTimes, momentAt, playRun, recordRun } from '../../../events/labRun.ts';
 
@@ -57,4 +58,15 @@ it('the election does not come back after the voters have changed', () => {
 it('a voter that joined after the election is reported when it goes down', () => {
   const timeline = playRun(['@0 crash 1', '@1000 start 1', '@2000 crash 1'], { untilMs: 3_000 });
   expect(lastDetail(timeline)).toBe('Server 1 is down. 2 of 3 servers are still a quorum.');
+});
+
+it('the change is the news also if the other servers’ reports of it are ordered before the leader’s', () => {
+  const records = recordRun(['@1000 demote 1'], OPTIONS);
+  const activation = records.findLast(
+    (each) => each.sid === sid(3) && each.event.type === 'membership',
+  );
+  const picture = new EnsemblePicture(0, true, Membership.ofCount(3));
+  for (const isLate of [false, true])
+    for (const record of records) if ((record === activation) === isLate) picture.read(record);
+  expect(picture.news).toEqual({ kind: 'voters' });
 });
