@@ -94,6 +94,20 @@ test('each role has its own link and QR code, with only that role’s secrets', 
   expect(codes.size).toBe(4);
 });
 
+test('the roles beside the QR code stay under the pointer when one of them is chosen', async () => {
+  await page.viewport(1366, 681);
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'watch' });
+  await menu.click();
+  const tops = new Set<number>();
+  for (const name of ['Watch only', 'Can join as a server', 'Audience', 'Full control']) {
+    await choose(name);
+    tops.add(
+      page.getByLabelText('Watch only', { exact: true }).element().getBoundingClientRect().top,
+    );
+  }
+  expect([...tops]).toHaveLength(1);
+});
+
 test('projector mode starts with the watch-only link', async () => {
   setProjector(true);
   invite(`${LAN}/${ROOM}&control=${SECRET}`);

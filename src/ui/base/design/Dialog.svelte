@@ -12,6 +12,8 @@
     /** Ignores clicks outside, so that a stray click cannot discard input or cancel work. */
     isSticky?: boolean;
     isWide?: boolean;
+    /** Keeps its top in place when its height changes, so that no control moves under the pointer. */
+    growsDown?: boolean;
     testid?: string;
     children: Snippet;
     /** Buttons, which stay in view while the content scrolls. */
@@ -23,6 +25,7 @@
     onclose,
     isSticky = false,
     isWide = false,
+    growsDown = false,
     testid,
     children,
     footer,
@@ -36,7 +39,7 @@
     </Dialog.Overlay>
     <Dialog.Content interactOutsideBehavior={isSticky ? 'ignore' : 'close'}>
       {#snippet child({ props })}
-        <div {...props} class={['dialog', { isWide }]} data-testid={testid}>
+        <div {...props} class={['dialog', { isWide, growsDown }]} data-testid={testid}>
           <Dialog.Title level={2} class="title">{title}</Dialog.Title>
           <div class="body stack">{@render children()}</div>
           {#if footer !== undefined}<div class="footer row">{@render footer()}</div>{/if}
@@ -72,6 +75,13 @@
     outline: none;
     background: var(--surface);
     box-shadow: var(--shadow-lg);
+  }
+
+  .growsDown {
+    --top: max(var(--space-4), 50dvh - 22rem);
+
+    max-height: calc(100dvh - var(--top) - var(--space-4));
+    margin-top: var(--top);
   }
 
   .isWide {
