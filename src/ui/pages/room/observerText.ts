@@ -11,6 +11,6 @@ export function describeObserver(members: readonly Member[], right: RoomRight): 
   if (right === 'control')
     return 'This tab is an observer: it copies the data but has no vote. You can make it a voter in its ⋯ menu.';
   return areSeatsTaken(members)
-    ? 'Every voting seat is taken, so this tab is an observer: it copies the data but has no vote.'
+    ? 'This tab is an observer: it copies the data but has no vote. Every voting seat is taken.'
     : 'This tab is an observer: it copies the data but has no vote.';
 }

@@ -226,7 +226,7 @@ it('an observer is told why it has no vote, but only a reason that holds', () =>
   expect(describeObserver(room(voter, voter, voter, self), 'watch')).toBeNull();
   expect(describeObserver(room(voter, voter, voter, self), 'control')).toContain('make it a voter');
   expect(describeObserver(room(voter, voter, unused, self), 'vote')).toMatch(
-    /^This tab is an observer/,
+    /^This tab is an observer: [^.]+\.$/,
   );
   expect(describeObserver(room(leader, { kind: 'observer' }), 'vote')).toBeNull();
 });
