@@ -35,8 +35,14 @@ interface Limits {
 const widthOf = ({ fromMs, toMs, onlyProven }: Limits): number =>
   onlyProven === undefined ? toMs - fromMs : ONE_WAY_WIDTH_MS;
 
+/** Such wide bounds prove that a message was delayed, and need no offset. A guess, which assumes no delay, must not overrule them. */
+const isExplainedByDelay = ({ fromMs, toMs }: Limits): boolean =>
+  fromMs <= 0 && toMs >= 0 && toMs - fromMs > 2 * SHARED_MS;
+
 /** Of two guesses, the later one wins if the earlier one would have its message arrive before it was sent. */
 function isBetter(limits: Limits, own: Estimate, known: Estimate): boolean {
+  if (own.widthMs === ONE_WAY_WIDTH_MS && isExplainedByDelay(limits)) return true;
+  if (limits.onlyProven !== undefined && own.isExplainedByDelay === true) return false;
   if (limits.onlyProven === undefined || own.widthMs !== ONE_WAY_WIDTH_MS)
     return widthOf(limits) < own.widthMs;
   const aheadMs = known.clock.offsetMs - own.clock.offsetMs;
@@ -89,6 +95,7 @@ interface Estimate {
   readonly server: number;
   readonly clock: ServerClock;
   readonly widthMs: number;
+  readonly isExplainedByDelay?: boolean;
 }
 
 function refine(
@@ -105,6 +112,7 @@ function refine(
   return {
     server: own.server,
     widthMs: widthOf(limits),
+    isExplainedByDelay: isExplainedByDelay(limits),
     clock: {
       offsetMs: Math.round(known.clock.offsetMs - aheadMs),
       uncertaintyMs: Math.round((known.clock.uncertaintyMs ?? 0) + ownMs),

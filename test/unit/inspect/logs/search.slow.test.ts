@@ -109,6 +109,16 @@ test.for([
   ['an election ends in the millisecond in which the leader was lost', 'restart', 51],
   ['an observer has votes from an earlier election', 'rollingRestart', 51],
   ['a partition delays the only vote between two servers', 'isolation', 86],
+  [
+    'one peer has only a delayed vote, and two have votes in both directions',
+    'isolation',
+    32153031554,
+  ],
+  [
+    'two peers have only a delayed vote, and one has votes in both directions',
+    'isolation',
+    32153031570,
+  ],
 ] as const)('the diagnosis is right if %s', async ([, incident, seed]) => {
   expect(await check(incident, seed)).toEqual([]);
 });
