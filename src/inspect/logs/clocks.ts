@@ -12,11 +12,10 @@ import type { ServerLane, FactWithFile } from './lanes.ts';
  * Width of the range assumed for a clock offset when the logs show messages in only one direction.
  */
 const FASTEST_MS = 500;
-/**
- * Such a range is only a guess: a vote that a partition held for 20 s looks like an offset of 20 s. So it ranks as if it
- * were this wide, behind the bounds from a quick exchange in both directions.
- */
+/** Such a range is only a guess. So it ranks as if it were this wide, behind the bounds from a quick exchange in both directions. */
 const ONE_WAY_WIDTH_MS = 2_000;
+/** The longest time that a partition or a pause is assumed to hold a message. Time zones differ by more. */
+const MAX_DELAY_MS = 600_000;
 /** A line is written slightly after its event, so smaller differences are noise. */
 const LINE_DELAY_MS = 300;
 /** All servers log a new session within this time of each other, even on busy machines. */
@@ -28,21 +27,19 @@ const MAX_REFERENCE_COUNT = 16;
 interface Limits {
   readonly fromMs: number;
   readonly toMs: number;
-  /** With messages in only one direction, the bound that they prove. The other is assumed. */
+  /** If only one direction counts, the bound that it proves. The other is assumed. */
   readonly onlyProven?: 'from' | 'to';
+  /** A delay explains those messages as well as an offset does, so any other evidence ranks higher. */
+  readonly mayBeDelay?: boolean;
 }
 
-const widthOf = ({ fromMs, toMs, onlyProven }: Limits): number =>
-  onlyProven === undefined ? toMs - fromMs : ONE_WAY_WIDTH_MS;
-
-/** Such wide bounds prove that a message was delayed, and need no offset. A guess, which assumes no delay, must not overrule them. */
-const isExplainedByDelay = ({ fromMs, toMs }: Limits): boolean =>
-  fromMs <= 0 && toMs >= 0 && toMs - fromMs > 2 * SHARED_MS;
+function widthOf({ fromMs, toMs, onlyProven, mayBeDelay }: Limits): number {
+  if (mayBeDelay === true) return Number.MAX_VALUE;
+  return onlyProven === undefined ? toMs - fromMs : ONE_WAY_WIDTH_MS;
+}
 
 /** Of two guesses, the later one wins if the earlier one would have its message arrive before it was sent. */
 function isBetter(limits: Limits, own: Estimate, known: Estimate): boolean {
-  if (own.widthMs === ONE_WAY_WIDTH_MS && isExplainedByDelay(limits)) return true;
-  if (limits.onlyProven !== undefined && own.isExplainedByDelay === true) return false;
   if (limits.onlyProven === undefined || own.widthMs !== ONE_WAY_WIDTH_MS)
     return widthOf(limits) < own.widthMs;
   const aheadMs = known.clock.offsetMs - own.clock.offsetMs;
@@ -95,7 +92,6 @@ interface Estimate {
   readonly server: number;
   readonly clock: ServerClock;
   readonly widthMs: number;
-  readonly isExplainedByDelay?: boolean;
 }
 
 function refine(
@@ -112,7 +108,6 @@ function refine(
   return {
     server: own.server,
     widthMs: widthOf(limits),
-    isExplainedByDelay: isExplainedByDelay(limits),
     clock: {
       offsetMs: Math.round(known.clock.offsetMs - aheadMs),
       uncertaintyMs: Math.round((known.clock.uncertaintyMs ?? 0) + ownMs),
@@ -130,12 +125,42 @@ function limitsBetween(known: readonly Mark[], other: readonly Mark[]): Limits |
 }
 
 function limitsOfSent(known: readonly Mark[], other: readonly Mark[]): Limits | null {
-  const toMs = fastest(known, other) + LINE_DELAY_MS;
-  const fromMs = -fastest(other, known) - LINE_DELAY_MS;
+  const [outgoing, incoming] = [messagesBetween(known, other), messagesBetween(other, known)];
+  const toMs = (outgoing[0]?.lagMs ?? Infinity) + LINE_DELAY_MS;
+  const fromMs = -(incoming[0]?.lagMs ?? Infinity) - LINE_DELAY_MS;
   if (toMs === Infinity && fromMs === -Infinity) return null;
-  if (toMs === Infinity) return { fromMs, toMs: fromMs + FASTEST_MS, onlyProven: 'from' };
-  if (fromMs === -Infinity) return { fromMs: toMs - FASTEST_MS, toMs, onlyProven: 'to' };
+  // Wide bounds mean that one direction was delayed. Their middle would be off by half of that delay.
+  const isOnlyPrompt = (messages: readonly Message[], opposite: readonly Message[]): boolean =>
+    toMs - fromMs > ONE_WAY_WIDTH_MS && werePrompt(messages) && !werePrompt(opposite);
+  if (toMs === Infinity || isOnlyPrompt(incoming, outgoing)) {
+    const mayBeDelay = mayHaveBeenHeld(incoming);
+    return { fromMs, toMs: mayBeDelay ? 0 : fromMs + FASTEST_MS, onlyProven: 'from', mayBeDelay };
+  }
+  if (fromMs === -Infinity || isOnlyPrompt(outgoing, incoming)) {
+    const mayBeDelay = mayHaveBeenHeld(outgoing);
+    return { fromMs: mayBeDelay ? 0 : toMs - FASTEST_MS, toMs, onlyProven: 'to', mayBeDelay };
+  }
   return fromMs <= toMs ? { fromMs, toMs } : { fromMs: toMs, toMs: fromMs };
+}
+
+/** A vote that a partition held for 20 s looks like an offset of 20 s. */
+function mayHaveBeenHeld(messages: readonly Message[]): boolean {
+  const lagMs = messages[0]?.lagMs ?? 0;
+  return lagMs > ONE_WAY_WIDTH_MS && lagMs <= MAX_DELAY_MS && !werePrompt(messages);
+}
+
+/**
+ * Whether there is evidence that the fastest messages were not held. A sync answers a handshake that has just
+ * succeeded. Held messages arrive together, so they do not show the same lag at two times.
+ */
+function werePrompt(messages: readonly Message[]): boolean {
+  const [fastest] = messages;
+  if (fastest === undefined) return false;
+  return messages.some(
+    ({ lagMs, receivedMs, isSync }) =>
+      lagMs - fastest.lagMs <= FASTEST_MS &&
+      (isSync || Math.abs(receivedMs - fastest.receivedMs) > ONE_WAY_WIDTH_MS),
+  );
 }
 
 /** Uses the median difference, since a busy or paused server logs some events much later. */
@@ -150,14 +175,24 @@ function limitsOfShared(known: readonly Mark[], other: readonly Mark[]): Limits 
   return { fromMs: middleMs - SHARED_MS, toMs: middleMs + SHARED_MS };
 }
 
-/** Returns the smallest difference between a message's receive and send timestamps. */
-function fastest(from: readonly Mark[], to: readonly Mark[]): number {
+interface Message {
+  readonly isSync: boolean;
+  readonly receivedMs: number;
+  /** The receiver's timestamp minus the sender's: the time in transit plus the clock offset. */
+  readonly lagMs: number;
+}
+
+/** Returns the messages that appear in both logs, the fastest first. */
+function messagesBetween(from: readonly Mark[], to: readonly Mark[]): readonly Message[] {
   const sent = firstTimes(from, 'sent');
-  let shortest = Infinity;
-  for (const [key, timeMs] of firstTimes(to, 'received')) {
-    shortest = Math.min(shortest, timeMs - (sent.get(key) ?? -Infinity));
-  }
-  return shortest;
+  return [...firstTimes(to, 'received')]
+    .flatMap(([key, receivedMs]) => {
+      const sentMs = sent.get(key);
+      return sentMs === undefined
+        ? []
+        : { isSync: key.startsWith('sync'), receivedMs, lagMs: receivedMs - sentMs };
+    })
+    .sort((one, another) => one.lagMs - another.lagMs);
 }
 
 /**

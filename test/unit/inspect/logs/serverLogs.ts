@@ -78,6 +78,6 @@ export const START: readonly (readonly Line[])[] = [
   ],
 ];
 
-function vote(time: string, peer: number, leader: number): Line {
+export function vote(time: string, peer: number, leader: number): Line {
   return `${time} INFO [WorkerReceiver[myid=1]] Notification: my state:LOOKING; n.sid:${peer}, n.state:LOOKING, n.leader:${leader}, n.round:0x1, n.peerEpoch:0x0, n.zxid:0x0, message format version:0x2, n.config version:0x0`;
 }
