@@ -108,6 +108,21 @@ test('the roles beside the QR code stay under the pointer when one of them is ch
   expect([...tops]).toHaveLength(1);
 });
 
+test('before the room is shared, warnings do not move the options, and outlast them', async () => {
+  await page.viewport(1366, 681);
+  invite(`http://127.0.0.1:8080/${ROOM}&control=${SECRET}`);
+  await showMoreOptions();
+  const tops = new Set<number>();
+  for (const name of ['Can join as a server', 'Audience', 'Full control', 'Watch only']) {
+    await choose(name);
+    tops.add(page.getByTestId('invite-watch').element().getBoundingClientRect().top);
+  }
+  expect([...tops]).toHaveLength(1);
+  await expect.element(page.getByTestId('edit-warning')).toBeInViewport();
+  await showMoreOptions();
+  await expect.element(page.getByTestId('edit-warning')).toBeInViewport();
+});
+
 test('projector mode starts with the watch-only link', async () => {
   setProjector(true);
   invite(`${LAN}/${ROOM}&control=${SECRET}`);

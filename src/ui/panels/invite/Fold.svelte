@@ -11,13 +11,19 @@
     label: string;
     /** Draws the button like a `<select>`. */
     isField?: boolean;
+    isOpen?: boolean;
     children: Snippet;
   }
 
-  const { label, isField = false, children, ...attributes }: Props = $props();
+  let {
+    label,
+    isField = false,
+    isOpen = $bindable(false),
+    children,
+    ...attributes
+  }: Props = $props();
   const uid = $props.id();
 
-  let isOpen = $state(false);
   /** Closed content is inert only while Tab is held down, because Playwright does not scroll to an inert element. */
   let isTabDown = $state(false);
 </script>
