@@ -46,11 +46,13 @@ export class MessagePairs {
   readonly #firsts = new Map<bigint, ProbeRecord>();
   /** The latest events in which a leader has dropped a learner. */
   #drops: readonly { readonly record: ProbeRecord; readonly learner: bigint }[] = [];
+  /** `<receiver> <sender>` of packets that seem to have arrived before their sender started. A later drop can disprove such a pair. */
+  readonly #earlyPairs = new Set<string>();
 
   #hasBeenSlowed = false;
 
-  /** Call with every event. */
-  note(record: ProbeRecord): void {
+  /** Call with every event. Returns whether the messages should be paired again. */
+  note(record: ProbeRecord): boolean {
     if (record.event.type === 'learnerDropped')
       this.#drops = [...this.#drops, { record, learner: record.event.learner }].slice(
         -MAX_DROP_COUNT,
@@ -60,11 +62,13 @@ export class MessagePairs {
     if (event.type === 'loaded')
       this.#starts.set(sid, [...(this.#starts.get(sid) ?? []), record].slice(-MAX_START_COUNT));
     if (event.topic !== 'room' && !this.#firsts.has(sid)) this.#firsts.set(sid, record);
+    return event.type === 'learnerDropped' && this.#earlyPairs.delete(`${sid} ${event.learner}`);
   }
 
   /** Forgets all messages, so that they can be paired again. */
   clear(): void {
     this.#unpaired.clear();
+    this.#earlyPairs.clear();
   }
 
   /** Adds one end of a message and pairs it if possible. `timeOf` returns a record's time on the common clock. */
@@ -112,6 +116,11 @@ export class MessagePairs {
     if (unpaired !== undefined && partner !== undefined) {
       const isUnique = kind !== 'vote';
       partner[end] = record;
+      const start = this.#starts.get(BigInt(from))?.at(-1);
+      const isSinceStart = (each: ProbeRecord | null): boolean =>
+        start !== undefined && each !== null && timeOf(each) >= timeOf(start);
+      if (kind === 'sync' && isSinceStart(partner.sent) && !isSinceStart(partner.received))
+        this.#earlyPairs.add(`${to} ${from}`);
       unpaired.splice(at, 1);
       if (unpaired.length === 0) this.#unpaired.delete(key);
       return { row: partner, isPaired: true, isUnique };

@@ -19,7 +19,7 @@ export class TimelineMessages {
   readonly #pairs = new MessagePairs();
   /** The messages that `takeFresh` has not returned yet. */
   #fresh = new Set<MessageRow>();
-  /** The largest change of a clock offset since `takeClockChange`. */
+  /** The largest change of a clock offset since `takeClockChange`. Infinity forces a new pairing. */
   #clockChangeMs = 0;
   #nextId: number;
 
@@ -35,7 +35,7 @@ export class TimelineMessages {
 
   /** Call with every event before its time is used. */
   readClock(record: ProbeRecord): void {
-    this.#pairs.note(record);
+    if (this.#pairs.note(record) && !this.#isLab) this.#clockChangeMs = Infinity;
     if (!this.#isLab) this.#clockChangeMs = Math.max(this.#clockChangeMs, this.clocks.read(record));
   }
 
