@@ -30,9 +30,10 @@ const KEPT_SEEDS = [
 const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 50, 57];
 /**
  * These had untrue rows in Events. 4: a frozen tab has missed a change of voters. 6 and 79: an election is known only from a late follower.
- * 37 and 98: a tab has missed that the leader stepped down. 74: a crashed leader's tab closes.
+ * 37 and 98: a tab has missed that the leader stepped down. 74: a crashed leader's tab closes. 409195033: a frozen tab has missed that the leader stopped.
+ * 409195070: a reloaded learner's events arrive before its leader's.
  */
-const ROW_SEEDS = [4, 6, 37, 74, 79, 98];
+const ROW_SEEDS = [4, 6, 37, 74, 79, 98, 409195033, 409195070];
 const STEP_COUNT = 8;
 
 /** Does one thing that a tab's menus or the browser offer. */

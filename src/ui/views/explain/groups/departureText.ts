@@ -41,8 +41,10 @@ function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): 
   // In a tab that has opened since the election, only the followers' events may name the leader.
   const isFollowed = servers.some((each) => each.serving && each.facts.leader === sid);
   const hasLed = state === null ? isFollowed : state === 'LEADING' && isSynced;
-  // A frozen tab learns only from the seat that a leader has stepped down.
-  const role = picture.seats.get(sid)?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
+  // A frozen tab learns only from the seat that a leader has stopped or stepped down.
+  const seat = picture.seats.get(sid);
+  if (seat?.presence === 'here' && seat.state === null && seat.logEnd !== undefined) return false;
+  const role = seat?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
   const isLeading = (role ?? 'LEADING') === 'LEADING';
   return (
     picture.facts.lastLeader === sid && hasLed && isLeading && !hasStopped && departure === null
