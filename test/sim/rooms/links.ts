@@ -12,6 +12,8 @@ const ROUND_COUNT = 3;
 const SHORT_GAP_MS = 5_000;
 const SHORT_STALL_MS = 3_500;
 const LONG_GAP_MS = 12_000;
+/** Sockets leave the relay within a few round trips after WebRTC has connected. */
+const MOVE_MS = 100;
 /** Longer than the longest pause between two attempts at WebRTC. */
 const LIMIT_MS = 330_000;
 
@@ -42,6 +44,9 @@ const listLinks = ({ tabs }: SimRoom) =>
 const isLinked = (room: SimRoom): boolean =>
   room.tabs.every(({ isServing }) => isServing) &&
   listLinks(room).every(({ link }) => link?.state === 'up');
+
+const isRelayed = (room: SimRoom): boolean =>
+  listLinks(room).some(({ link }) => link?.relayed === true);
 
 const usesBestLinks = (room: SimRoom): boolean =>
   listLinks(room).every(
@@ -99,7 +104,9 @@ export async function runLinks(seed: number): Promise<RoomRun> {
       if (reloads) tab.reload();
       await writeAndRun(plan.between(0, plan.pick([50, 1_000, 6_000])));
     }
-    await room.run(2 * LONG_GAP_MS);
+    await room.run(2 * LONG_GAP_MS - MOVE_MS);
+    const wasRelayed = isRelayed(room);
+    await room.run(MOVE_MS);
     await waitFor(isLinked, 'stuck: a link or a server does not return');
 
     const hasStopped = ({ server }: SimTab) => server.run?.peer?.status().serving !== true;
@@ -109,7 +116,7 @@ export async function runLinks(seed: number): Promise<RoomRun> {
         violations.push(`interrupted: ${String(tab)} at ${room.time.nowMs} ms`);
     };
     // Sockets need the relay until they have moved.
-    const usesRelay = listLinks(room).some(({ link }) => link?.relayed === true);
+    const usesRelay = wasRelayed || isRelayed(room);
     if (plan.chance(0.5)) {
       const browser = plan.pick(room.browsers);
       note(`${browser.name} moves to a network with WebRTC`);

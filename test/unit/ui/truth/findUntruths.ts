@@ -1,6 +1,8 @@
 /** Compares one tab's settled screen with the memory of the servers themselves. */
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
+import { OpCode } from '../../../../src/core/wire/opCodes.ts';
+import { findJoinMs } from '../../../../src/events/timeline/joinTime.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
 import { checkRowClaims } from './rowClaims.ts';
@@ -8,6 +10,7 @@ import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
 const MAX_SHIFT_MS = 100;
+const REPORTED_WRITE_COUNT = 16;
 
 export function findUntruths(room: WatchedRoom, viewer: number): string[] {
   const screen = room.page(viewer).read();
@@ -90,6 +93,7 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
         : ['absent', 'removed'];
       if (!allowed.includes(stateOf(zxid))) yield `${row.name} shows ${path} as ${stateOf(zxid)}`;
       const label = room.page(viewer).timeline.labels.find(toZxid(zxid));
+      if (label === null && isTooOldForLabel(room, viewer, zxid)) continue;
       if (reported.has(zxid) && label?.path !== path) yield `${path} has no label`;
     }
     const own = inMemory(row.sid ?? 0);
@@ -103,6 +107,18 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
           yield `${row.name} shows 0x${zxid.toString(16)} as ${stateOf(zxid)}`;
     }
   }
+}
+
+/** A tab that has inherited no past knows of earlier writes only from the servers' reports, which name the latest ones. */
+function isTooOldForLabel(room: WatchedRoom, viewer: number, zxid: bigint) {
+  const { timeline } = room.page(viewer);
+  const joinMs = findJoinMs(timeline) ?? -Infinity;
+  const laterWrites = room.history
+    .list('proposed')
+    .filter((txn) => txn.zxid > zxid && txn.atMs < joinMs)
+    .filter(({ txnType }) => txnType !== OpCode.createSession && txnType !== OpCode.closeSession)
+    .filter((txn) => room.history.outcomeOf(txn.zxid) === 'committed');
+  return timeline.inheritance === null && laterWrites.length >= REPORTED_WRITE_COUNT;
 }
 
 function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: number) {
