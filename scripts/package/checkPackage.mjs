@@ -50,6 +50,7 @@ const LATER_RELEASES = [
   '9eb33f8',
   '9c77ebf',
   '8be322d',
+  '966fe96',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

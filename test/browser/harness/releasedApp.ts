@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 
-/** Recorded by each release's `record.mjs`. */
+/** Recorded by each release's `record.mjs`, or by `recordRelease.mjs`. */
 const KEPT = {
   '365a8b7': new URL('../../package/released/365a8b7/app.json.br', import.meta.url),
   baacdfc: new URL('../../package/released/baacdfc/data/app.json.br', import.meta.url),
@@ -14,6 +14,7 @@ const KEPT = {
   '9eb33f8': new URL('../../package/released/9eb33f8/data/app.json.br', import.meta.url),
   '9c77ebf': new URL('../../package/released/9c77ebf/data/app.json.br', import.meta.url),
   '8be322d': new URL('../../package/released/8be322d/data/app.json.br', import.meta.url),
+  '966fe96': new URL('../../package/released/966fe96/data/app.json.br', import.meta.url),
 };
 
 /** Runs `use` with a folder that contains the released pages. */

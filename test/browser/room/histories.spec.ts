@@ -84,6 +84,8 @@ for (const [release, starter] of [
   ['9c77ebf', 'this version'],
   ['8be322d', 'that release'],
   ['8be322d', 'this version'],
+  ['966fe96', 'that release'],
+  ['966fe96', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,

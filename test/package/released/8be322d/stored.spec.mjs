@@ -1,4 +1,4 @@
-/** What release 8be322d stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release 8be322d stored opens intact. `../recordRelease.mjs` wrote the files in `data`. Do not adapt this test. */
 
 import { expect, TabEnsemble, test } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';

@@ -1,22 +1,24 @@
 /**
- * Records what release 8be322d (1.8.0) stores: `node test/package/released/8be322d/record.mjs <its built clone>` writes the
- * folder `data` beside this file. It has the browser profile of a room whose third server lacks a write, a film, and the room's page.
+ * Records what a release from 1.8.0 on stores: `node test/package/released/recordRelease.mjs <its built clone> <its folder here>` writes
+ * `data` in that folder. It has the browser profile of a room whose third server lacks a write, a film, and the room's page.
  * Set `CHROMIUM_PATH`, because looking for Chromium would load a second Playwright.
  */
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
-import { ensureChromium } from '../../../../scripts/setup/chromium.mjs';
-import { openBlankPage } from '../11b265f/helpers.mjs';
-import { exportProfile } from '../profile.mjs';
-import { startSharedServer } from '../507b058/sharedServer.mjs';
+import { ensureChromium } from '../../../scripts/setup/chromium.mjs';
+import { openBlankPage } from './11b265f/helpers.mjs';
+import { exportProfile } from './profile.mjs';
+import { startSharedServer } from './507b058/sharedServer.mjs';
 
 const release = resolve(process.argv[2]);
+const folder = resolve(process.argv[3]);
+const { version } = JSON.parse(readFileSync(join(release, 'package.json'), 'utf8'));
 const program = join(release, 'bin/tabkeeper.js');
-const data = join(import.meta.dirname, 'data');
+const data = join(folder, 'data');
 const load = (entry) => import(pathToFileURL(join(release, `dist/node/${entry}.js`)));
 const { chromium } = createRequire(program)('playwright-core');
 const { closeTab, newLink, openTab, serving, write } = await load('playwright');
@@ -34,7 +36,7 @@ async function recordRoom(browser, { appUrl }) {
   await write(tabs[2], '/before', 'on all');
   await closeTab(tabs.pop());
   for (const tab of tabs) await serving(tab);
-  await write(tabs[0], '/release', '1.8.0');
+  await write(tabs[0], '/release', version);
   const blank = await openBlankPage(context, appUrl);
   for (const tab of tabs) await closeTab(tab);
   save('room.json', { fragment, profile: await blank.evaluate(exportProfile) });
@@ -44,13 +46,13 @@ async function recordFilm() {
   const ensemble = await Ensemble.start({ servers: 3, tickTimeMs: 500, filmData: true });
   try {
     const zk = await ensemble.connect();
-    await zk.create('/release', '1.8.0');
+    await zk.create('/release', version);
     const former = await ensemble.leader();
     await ensemble.kill(former);
     await ensemble.waitForQuorum();
     await ensemble.restart(former);
     await ensemble.waitForQuorum();
-    await ensemble.saveFilm(join(data, 'test.film.gz'), 'a film of 8be322d');
+    await ensemble.saveFilm(join(data, 'test.film.gz'), `a film of ${basename(folder)}`);
     save('film.json', { leader: await ensemble.leader() });
   } finally {
     await ensemble.close();
