@@ -6,6 +6,8 @@ export interface Clock {
    * and intervals.
    */
   now(): number;
+  /** The Unix time at which `now` was 0, by the wall clock when the process started. Absent if that is `performance.timeOrigin`. */
+  readonly originMs?: number;
   /** Unix time in integer milliseconds. Only for `ctime`, `mtime` and transaction headers. */
   wallTime(): number;
   /** Calls `task` once, after at least `delayMs`. Never calls it synchronously. */

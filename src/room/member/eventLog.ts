@@ -3,6 +3,7 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { ProbeRecord, RoomEvent, ServerRecord } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
+import { readEventClock } from '../session/eventClock.ts';
 import type { EventSubscriptions } from '../session/eventSubscriptions.ts';
 
 /** Beyond this number the oldest events are dropped. */
@@ -24,7 +25,7 @@ export class EventLog {
 
   /** The time by the events' clock. */
   get nowMs(): number {
-    return performance.timeOrigin + this.#clock.now();
+    return readEventClock(this.#clock);
   }
 
   get records(): readonly ServerRecord[] {

@@ -21,6 +21,7 @@ import type { ServerParts } from '../../faults/serverInstance.ts';
 import { roomConfig } from '../membership/roomConfig.ts';
 import type { OwnStatus } from '../membership/signalling/serverReport.ts';
 import { BatchingProbe } from '../session/batchingProbe.ts';
+import { readEventClock } from '../session/eventClock.ts';
 import { type Pipe, type PipeHandler, unreachablePipe } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
 import { PipeNetwork } from '../transport/pipeNetwork.ts';
@@ -115,7 +116,7 @@ export class HostedRun implements ServerParts {
 
   /** By the clock of the server's events. */
   get #nowMs(): number {
-    return performance.timeOrigin + this.#context.clock.now();
+    return readEventClock(this.#context.clock);
   }
 
   get isClosed(): boolean {

@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import { isHeartbeat, isRare, EventSampler } from '../../events/thinning.ts';
 import type { Sid } from '../../core/wire/ids.ts';
+import { readEventClock } from './eventClock.ts';
 
 /** Maximum delay of a batch. It is shorter than an animation frame, so that views do not visibly lag. */
 const BATCH_MS = 15;
@@ -68,7 +69,7 @@ export class BatchingProbe implements Probe {
     }
     this.#records.push({
       sid: this.#sid,
-      timeMs: performance.timeOrigin + nowMs,
+      timeMs: readEventClock(this.#clock),
       wallTimeMs: this.#clock.wallTime(),
       sequence: ++this.#sequence,
       event,

@@ -36,9 +36,14 @@ const NO_SEALER = {
   open: (text: string) => text,
 } as unknown as Sealer;
 
+/** As in a real tab, the events' clock starts at its machine's wall time, and ignores later changes of that. */
+class TabClock extends SimClock {
+  readonly originMs = this.wallTime() - Math.floor(this.now());
+}
+
 export class SimTab {
   readonly id: string;
-  readonly clock: SimClock;
+  readonly clock: TabClock;
   readonly browser: SimBrowser;
   readonly link: RoomLink;
   readonly session: RoomSession;
@@ -59,7 +64,7 @@ export class SimTab {
     isNewRoom: boolean,
   ) {
     const { random, network } = room;
-    const clock = new SimClock(room.time, browser.clockSettings);
+    const clock = new TabClock(room.time, browser.clockSettings);
     this.#room = room;
     this.id = newId(random);
     this.clock = clock;

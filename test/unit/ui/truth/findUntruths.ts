@@ -2,7 +2,8 @@
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
-import { findJoinMs } from '../../../../src/events/timeline/joinTime.ts';
+import { isRoomFault } from '../../../../src/events/state/recordedFaults.ts';
+import { witnessOf } from '../../../../src/events/timeline/witness.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
 import { checkRowClaims } from './rowClaims.ts';
@@ -109,16 +110,15 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
   }
 }
 
-/** A tab that has inherited no past knows of earlier writes only from the servers' reports, which name the latest ones. */
+/** A tab that had no donor, or did not ask for the past, knows of earlier writes only from the servers' reports, which name the latest ones. */
 function isTooOldForLabel(room: WatchedRoom, viewer: number, zxid: bigint) {
-  const { timeline } = room.page(viewer);
-  const joinMs = findJoinMs(timeline) ?? -Infinity;
+  const page = room.page(viewer);
   const laterWrites = room.history
     .list('proposed')
-    .filter((txn) => txn.zxid > zxid && txn.atMs < joinMs)
+    .filter((txn) => txn.zxid > zxid && txn.atMs < page.openedMs)
     .filter(({ txnType }) => txnType !== OpCode.createSession && txnType !== OpCode.closeSession)
     .filter((txn) => room.history.outcomeOf(txn.zxid) === 'committed');
-  return timeline.inheritance === null && laterWrites.length >= REPORTED_WRITE_COUNT;
+  return !room.mustHavePast(page) && laterWrites.length >= REPORTED_WRITE_COUNT;
 }
 
 function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: number) {
@@ -150,11 +150,12 @@ function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: numbe
   }
 }
 
-/** All simulated tabs have the same clock, so an event's own time is the true one. */
 function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
-  const late = room
-    .page(viewer)
-    .timeline.explained.find(({ atMs, record }) => atMs - record.timeMs > MAX_SHIFT_MS);
-  if (late !== undefined)
-    yield `"${late.why?.sentence}" is listed ${Math.round(late.atMs - late.record.timeMs)} ms late`;
+  for (const { atMs, record, why } of room.page(viewer).timeline.explained) {
+    // Each tab records the room's faults by its own clock.
+    const recorder = isRoomFault(record.event) ? witnessOf(record, viewer) : Number(record.sid);
+    const lateMs = atMs - room.skewMsOf(viewer) - (record.timeMs - room.skewMsOf(recorder));
+    if (lateMs > MAX_SHIFT_MS + room.clockErrorMs)
+      return yield `"${why?.sentence}" is listed ${Math.round(lateMs)} ms late`;
+  }
 }

@@ -1,12 +1,10 @@
-/** What really happened in a simulated room, recorded at the servers themselves. */
+/** What really happened in a simulated room, recorded at the servers themselves. Times are the simulation's. */
 
 import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
 type Recorded<Type> = Extract<ProbeEvent, { type: Type }> & { sid: number; atMs: number };
-
-const nowOf = (tab: SimTab) => tab.seated.parts.events.nowMs;
 
 export class RoomHistory {
   readonly departures: {
@@ -27,12 +25,16 @@ export class RoomHistory {
     const logEnds = new Map<SimTab, bigint>();
     room.room.onEvent = (tab, event) => {
       if (!this.#events.has(event.type)) this.#events.set(event.type, []);
-      this.#events.get(event.type)?.push({ ...event, sid: tab.sid, atMs: nowOf(tab) });
+      this.#events.get(event.type)?.push({ ...event, sid: tab.sid, atMs: this.#nowMs });
       if (event.type === 'state' && event.state === 'LEADING')
         logEnds.set(tab, tab.server.run?.peer?.status().loggedZxid ?? 0n);
       if (event.type === 'established')
         this.#epochStarts.push({ epoch: event.epoch, zxid: logEnds.get(tab) ?? 0n });
     };
+  }
+
+  get #nowMs(): number {
+    return this.#room.room.time.nowMs;
   }
 
   list<Type extends ProbeEvent['type']>(type: Type) {
@@ -51,7 +53,7 @@ export class RoomHistory {
     const { control } = tab.seated;
     const fault = control.fault.bind(control);
     control.fault = (line, ...rest) => {
-      this.faults.push({ line, atMs: nowOf(tab) });
+      this.faults.push({ line, atMs: this.#nowMs });
       return fault(line, ...rest);
     };
   }
@@ -62,7 +64,7 @@ export class RoomHistory {
     const voters = tab.session.roster.voters.sids;
     this.departures.push({
       sid,
-      atMs: nowOf(tab),
+      atMs: this.#nowMs,
       wasLeader: tab.isLeader,
       running: voters.filter((other) => other !== sid && this.#room.peer(other) !== null),
       voterCount: voters.length,

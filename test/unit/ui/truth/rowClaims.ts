@@ -37,7 +37,10 @@ export const readRowTexts = (...args: Parameters<typeof readRows>) =>
 
 export function checkRowClaims(room: WatchedRoom, viewer: number): string[] {
   const listed: { row: EventGroup; fact: Fact }[] = [];
-  function* checkRow(row: EventGroup) {
+  const { originMs } = room.page(viewer).tab.clock;
+  function* checkRow(shown: EventGroup) {
+    // The latest time of the simulation at which it may have happened.
+    const row = { ...shown, atMs: shown.atMs - originMs + room.clockErrorMs };
     for (const check of [checkElection, checkJoin, checkDeparture, checkFault, checkWrites]) {
       const fact = yield* check(row, room);
       if (fact === undefined) yield 'that never happened';
