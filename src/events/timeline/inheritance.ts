@@ -1,18 +1,23 @@
 /** What a timeline with another tab's past must remember: its extent, and the ids that the page has shown already. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 import { isRoomFault } from '../state/recordedFaults.ts';
 import type { Entry } from './causalOrder.ts';
 import { isDeparture } from './departures.ts';
-import { originOf } from './witness.ts';
+import { originOf, witnessOf } from './witness.ts';
 
 /** New rows and explanations count from here, so that they take no id of the timeline that is replaced. */
 export const FIRST_INHERITED_ID = 2 ** 28;
 /** Two tabs record the same fault within this time. */
 const SAME_FAULT_MS = 2_000;
 
-/** The times of a page's events and of its server's each increase, but the two arrive interleaved. */
-const streamOf = ({ sid, event }: ProbeRecord): string => `${sid} ${event.topic === 'room'}`;
+/** A seat's latest tab, and where the past ends in the events of its page and of its server, which arrive interleaved. */
+interface SeatEnd {
+  readonly tab?: string;
+  readonly room?: ProbeRecord;
+  readonly server?: ProbeRecord;
+}
 
 /** Equal for two copies of an event, and for two tabs' reports of the same fault or departure. */
 function keyOf({ sid, sequence, timeMs, event }: ProbeRecord): string {
@@ -27,7 +32,7 @@ export class Inheritance {
   readonly joinMs: number;
   readonly thinnedUntilMs: number;
   readonly lacksOlderTxns: boolean;
-  readonly #lastInherited = new Map<string, ProbeRecord>();
+  readonly #ends = new Map<Sid, SeatEnd>();
   readonly #formerIds = new Map<string, { readonly id: number; readonly atMs: number }[]>();
   /** Null while the past is being added. */
   #handoverMs: number | null = null;
@@ -43,17 +48,30 @@ export class Inheritance {
     this.#handoverMs = handoverMs;
   }
 
-  /** False for an event that the past covers. A server whose link comes up late still sends its earlier events and faults. */
-  admit(record: ProbeRecord): boolean {
+  /**
+   * False for an event that the past covers. A server whose link comes up late still sends its earlier events and faults.
+   * The past covers nothing of a seat's next tab, which counts from 1 again and may have another machine's clock.
+   */
+  admit(record: ProbeRecord, self: number): boolean {
+    const { sid, sequence, timeMs, event } = record;
+    const stream = event.topic === 'room' ? 'room' : 'server';
+    const isOfWitness = Number(sid) === witnessOf(record, self);
+    if (isOfWitness && event.type === 'presence' && event.tab !== undefined)
+      this.#noteTab(event.peer, event.tab);
     if (this.#handoverMs === null) {
-      if (record.sequence > 0 && originOf(record) !== undefined)
-        this.#lastInherited.set(streamOf(record), record);
+      if (sequence > 0 && originOf(record) !== undefined)
+        this.#ends.set(sid, { ...this.#ends.get(sid), [stream]: record });
       return true;
     }
-    if (record.sequence === 0)
-      return !isRoomFault(record.event) || record.timeMs >= this.#handoverMs;
-    const last = this.#lastInherited.get(streamOf(record));
-    return last === undefined || record.sequence > last.sequence || record.timeMs > last.timeMs;
+    if (sequence === 0) return !isRoomFault(event) || timeMs >= this.#handoverMs;
+    const last = isOfWitness ? undefined : this.#ends.get(sid)?.[stream];
+    // The time tells the two tabs apart if the past does not name the earlier one.
+    return last === undefined || sequence > last.sequence || timeMs > last.timeMs;
+  }
+
+  #noteTab(sid: Sid, tab: string): void {
+    const end = this.#ends.get(sid);
+    this.#ends.set(sid, (end?.tab ?? tab) === tab ? { ...end, tab } : { tab });
   }
 
   /** A row of Events stays open only while its explanation keeps its id. */

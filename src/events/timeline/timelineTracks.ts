@@ -6,7 +6,7 @@ import { type Entry, sortCausally } from './causalOrder.ts';
 import { Checkpoints } from './checkpoints.ts';
 import type { EnsemblePicture } from '../state/ensemblePicture.ts';
 import { findIndexAtTime, type MessageRow, type TimelineRow } from './rows.ts';
-import { isRare } from '../thinning.ts';
+import { isHeartbeat, isRare } from '../thinning.ts';
 import { findBurstBoundaries } from './timelineScale.ts';
 import { EpochStarts } from '../txns/epochStarts.ts';
 import { TxnLogs } from '../txns/txnLogs.ts';
@@ -26,6 +26,7 @@ export interface Commit {
 }
 
 interface TracksOwner {
+  readonly evictsPingsFirst: boolean;
   clockMs(record: ProbeRecord): number;
   messageEvicted(row: MessageRow): void;
   /** Only rare events remain before this time. */
@@ -40,6 +41,8 @@ interface TracksOwner {
 const SLACK_FRACTION = 1 / 2;
 /** Extra capacity for old rows of rare events, as a fraction of the total capacity. */
 const RARE_FRACTION = 1 / 4;
+/** When old pings are evicted, those among this many of the newest rows stay, as a fraction of the capacity. */
+const PING_FRACTION = 1 / 4;
 /** Number of events to store per row. A message has two events, and some events have no row. */
 const EVENTS_PER_ROW_COUNT = 3;
 /** The interval at which old quorum checks are kept. Each holds on to a checkpoint of the whole state. */
@@ -126,27 +129,49 @@ export class TimelineTracks {
     }
   }
 
-  /** Enforces the capacity. Evicts per-write events first, so that a burst of writes does not push out an election. */
+  /** Enforces the capacity. Evicts pings and then per-write events, so that an idle room keeps its writes, and a busy one its elections. */
   #evictOldEvents(): void {
-    const [rowCount, entryCount] = [this.rows.length, this.entries.length];
+    const rowCount = this.rows.length;
     const capacity = this.#capacityCount;
+    const entryCapacity = EVENTS_PER_ROW_COUNT * capacity;
     const isFull = rowCount > capacity * (1 + SLACK_FRACTION);
-    if (!isFull && entryCount <= 2 * EVENTS_PER_ROW_COUNT * capacity) return;
-    const oldest = isFull
-      ? this.rows.at(-capacity)
-      : this.entries.at(-EVENTS_PER_ROW_COUNT * capacity);
-    const fromMs = oldest?.atMs ?? Infinity;
-    this.thinnedUntilMs = fromMs;
-    this.rows = this.rows.filter((row) => {
-      const record = row.type === 'mark' ? row.record : (row.sent ?? row.received);
-      const stays = row.atMs >= fromMs || (record !== null && isRare(record.event));
-      if (!stays && row.type === 'message') this.#owner.messageEvicted(row);
-      return stays;
-    });
-    const old = new Set(
-      selectLasting(this.entries.slice(0, findIndexAtTime(this.entries, fromMs))),
+    if (!isFull && this.entries.length <= 2 * entryCapacity) return;
+    if (this.#owner.evictsPingsFirst) this.#evictPings();
+    const oldest = isFull ? this.rows.at(-capacity) : this.entries.at(-entryCapacity);
+    if (oldest !== undefined) this.#thinUntil(oldest.atMs);
+    this.forgottenCount += rowCount - this.rows.length;
+  }
+
+  #evictPings(): void {
+    const recentCount = Math.ceil(this.#capacityCount * PING_FRACTION);
+    const fromMs = Math.max(
+      this.rows.at(-recentCount)?.atMs ?? -Infinity,
+      this.entries.at(-EVENTS_PER_ROW_COUNT * recentCount)?.atMs ?? -Infinity,
     );
-    const stays = (entry: Entry): boolean => entry.atMs >= fromMs || old.has(entry);
+    const lasting = selectLasting(this.entries, fromMs);
+    // The event after a gap is its only record.
+    const isIdle = (entry: Entry): boolean =>
+      entry.atMs < fromMs &&
+      entry.missed === null &&
+      isHeartbeat(entry.record.event) &&
+      !lasting.has(entry);
+    const rows = new Set(this.entries.filter((entry) => !isIdle(entry)).map(({ row }) => row));
+    this.#evict(
+      fromMs,
+      (row) => rows.has(row),
+      (entry) => (entry.row === null ? !isIdle(entry) : rows.has(entry.row)),
+    );
+  }
+
+  /** Evicts what does not stay. The checkpoints keep the effects of the events before `fromMs`. */
+  #evict(
+    fromMs: number,
+    rowStays: (row: TimelineRow) => boolean,
+    stays: (entry: Entry) => boolean,
+  ): void {
+    for (const row of this.rows)
+      if (row.type === 'message' && !rowStays(row)) this.#owner.messageEvicted(row);
+    this.rows = this.rows.filter(rowStays);
     for (const checkpoints of [this.pictures, this.logs]) {
       // Replays the events that are about to go, in case no view has asked for them.
       checkpoints.stateAfter(this.entries, findIndexAtTime(this.entries, fromMs));
@@ -154,6 +179,20 @@ export class TimelineTracks {
     }
     this.entries = this.entries.filter(stays);
     this.explained = this.explained.filter(stays);
+  }
+
+  #thinUntil(fromMs: number): void {
+    const capacity = this.#capacityCount;
+    this.thinnedUntilMs = fromMs;
+    const lasting = selectLasting(this.entries, fromMs);
+    this.#evict(
+      fromMs,
+      (row) => {
+        const record = row.type === 'mark' ? row.record : (row.sent ?? row.received);
+        return row.atMs >= fromMs || (record !== null && isRare(record.event));
+      },
+      (entry) => entry.atMs >= fromMs || lasting.has(entry),
+    );
     this.gaps = since(this.gaps, fromMs);
     const marks = new Set(findBurstBoundaries(this.commits));
     this.commits = this.commits
@@ -166,7 +205,6 @@ export class TimelineTracks {
     // Some rare events have no row, such as the leader's periodic quorum check.
     const oldCount = findIndexAtTime(this.entries, fromMs);
     if (oldCount > capacity) this.#dropUntil(this.entries[oldCount >> 1]?.atMs ?? fromMs);
-    this.forgottenCount += rowCount - this.rows.length;
     this.#owner.thinnedUntil(fromMs);
   }
 
@@ -187,15 +225,18 @@ export class TimelineTracks {
 }
 
 /** The rare events, with only a few of the leader's periodic quorum checks: the first after any other event, and one a minute. */
-function selectLasting(entries: readonly Entry[]): readonly Entry[] {
+function selectLasting(entries: readonly Entry[], beforeMs: number): ReadonlySet<Entry> {
   let checkedAtMs = -Infinity;
-  return entries.filter(({ atMs, record: { event } }) => {
-    if (!isRare(event)) return false;
-    const isCheck = event.type === 'pingCheck';
-    if (isCheck && atMs - checkedAtMs < OLD_CHECK_INTERVAL_MS) return false;
-    checkedAtMs = isCheck ? atMs : -Infinity;
-    return true;
-  });
+  const lasting = entries
+    .slice(0, findIndexAtTime(entries, beforeMs))
+    .filter(({ atMs, record: { event } }) => {
+      if (!isRare(event)) return false;
+      const isCheck = event.type === 'pingCheck';
+      if (isCheck && atMs - checkedAtMs < OLD_CHECK_INTERVAL_MS) return false;
+      checkedAtMs = isCheck ? atMs : -Infinity;
+      return true;
+    });
+  return new Set(lasting);
 }
 
 const since = <Each extends { readonly atMs: number }>(track: Each[], fromMs: number): Each[] =>

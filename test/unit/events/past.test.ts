@@ -96,6 +96,21 @@ test.each([
   expect([finish(heir.past.take(parts, HANDOVER)), heir.times()]).toEqual([false, []]);
 });
 
+test('the past covers the late events of a seat’s tab, and none of its next tab, whose clock is behind', () => {
+  const [donor, heir] = [openTab(1), openTab(2)];
+  const here = { topic: 'room', type: 'presence', peer: 3n, state: 'here' };
+  donor.add(1, 1, 1_000, { ...here, tab: 'first' });
+  for (const sequence of [1, 2]) donor.warn(3, sequence, 50_000 + sequence);
+  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER));
+  const countEvents = () => heir.timeline.entries.filter(({ record }) => record.sid === 3n).length;
+  heir.add(2, 1, 100_000, { ...here, tab: 'first' });
+  heir.warn(3, 1, 50_001);
+  expect(countEvents()).toBe(2);
+  heir.add(2, 2, 101_000, { ...here, tab: 'second' });
+  heir.warn(3, 1, 20_000);
+  expect(countEvents()).toBe(3);
+});
+
 test('a timeline that is full inherits nothing', () => {
   const [donor, heir] = [openTab(1), openTab(2, 10)];
   donor.warn(1, 1, 1_000);

@@ -50,6 +50,7 @@ it.each<[string, (index: number) => ProbeEvent]>([
   ['writes', (index) => unanswered(PacketType.PROPOSAL, index)],
   ['isolated writes', applied],
   ['rare messages', (index) => unanswered(PacketType.NEWLEADER, index)],
+  ['pings', (index) => unanswered(PacketType.PING, index)],
   ['quorum checks', () => ({ topic: 'zab', type: 'pingCheck', synced: [], voterCount: 3 })],
 ])('a timeline stays bounded under endless %s', (_, eventOf) => {
   const membership = Membership.ofCount(3);
@@ -90,6 +91,25 @@ it('steady writes leave little behind once the timeline is full', () => {
   expect(timeline.countAt(timeline.thinnedUntilMs - 1)).toBeLessThanOrEqual(20);
   expect(timeline.labels.size).toBeLessThanOrEqual(2_500);
   expect([timeline.txn(nth(5_000)), timeline.txn(nth(11_000))?.paths]).toEqual([null, ['/x']]);
+});
+
+it('the pings and quorum checks of an idle room push out no writes', () => {
+  const membership = Membership.ofCount(3);
+  const timeline = new Timeline({ self: 1, membership, capacityCount: CAPACITY_COUNT });
+  const check: ProbeEvent = { topic: 'zab', type: 'pingCheck', synced: [], voterCount: 3 };
+  for (let index = 1; index <= 20 * CAPACITY_COUNT; index++) {
+    const events =
+      index <= 30
+        ? [unanswered(PacketType.PROPOSAL, index), applied(index)]
+        : [unanswered(PacketType.PING, index), check];
+    const records = events.map((event) => recordAt(index * 1_000, event));
+    timeline.add({ sid: sid(1), records, missedCount: 0 });
+    timeline.takeFresh();
+  }
+  const kinds = timeline.rows.flatMap((row) => (row.type === 'message' ? row.kind : []));
+  expect(kinds.filter((kind) => kind === 'proposal')).toHaveLength(30);
+  expect(kinds.at(-1)).toBe('ping');
+  expect([timeline.commits.length, timeline.thinnedUntilMs]).toEqual([30, -Infinity]);
 });
 
 it('checkpoints go with the events that they cover', () => {

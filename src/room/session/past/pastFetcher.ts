@@ -109,7 +109,10 @@ export class PastFetcher {
     else if (!this.#world.isBusy()) this.#ask(transfer);
   }
 
-  /** A follower wins a tie, because a busy leader's page would delay the whole room. */
+  /**
+   * Only a tab of this browser passes on values. One that was frozen or offline has fewer commits. A follower wins a tie,
+   * because a busy leader's page would delay the whole room.
+   */
   #chooseDonor(): Candidate | undefined {
     const world = this.#world;
     return [...this.#candidates.values()]
@@ -117,9 +120,9 @@ export class PastFetcher {
       .sort(
         (one, other) =>
           one.silenceCount - other.silenceCount ||
+          Number(world.isSameBrowser(other.tab)) - Number(world.isSameBrowser(one.tab)) ||
           other.commitCount - one.commitCount ||
           Number(world.isLeader(one.sid)) - Number(world.isLeader(other.sid)) ||
-          Number(world.isSameBrowser(other.tab)) - Number(world.isSameBrowser(one.tab)) ||
           one.openedMs - other.openedMs,
       )[0];
   }

@@ -6,6 +6,7 @@ import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { TimelinePast } from '../../../../src/events/past/timelinePast.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
+import { isRare } from '../../../../src/events/thinning.ts';
 import { findJoinMs } from '../../../../src/events/timeline/joinTime.ts';
 import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
 import { originOf } from '../../../../src/events/timeline/witness.ts';
@@ -14,6 +15,7 @@ import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
 import { RowSelection } from '../../../../src/ui/state/rowSelection.ts';
 import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
+import { findUntruths } from './findUntruths.ts';
 import { checkUserWithoutFaults } from './randomUser.ts';
 import { readRows, readRowTexts } from './rowClaims.ts';
 import { SimPage } from './simPage.ts';
@@ -76,6 +78,13 @@ function tap(room: WatchedRoom, change = (text: string, _from: number): string |
   }
   const parts = () => sent.filter(({ text }) => isPart(text));
   return { sent, parts, donors: () => [...new Set(parts().map(({ from }) => from))] };
+}
+
+function findSecrets({ timeline }: SimPage) {
+  const payloads = timeline.entries.map(({ record: { event } }) =>
+    event.topic === 'packet' ? Buffer.from(event.data ?? []).toString('latin1') : '',
+  );
+  return [...new Set(payloads.join().match(/secret\d/g))].sort();
 }
 
 const isPart = (text: string) => text.startsWith('{"past"');
@@ -248,18 +257,76 @@ test('the handover keeps the ids of the rows, and the selected message', async (
   expect(page.selectedRow).toHaveProperty('key', vote?.type === 'message' && vote.key);
 });
 
-test('a guest whose clock is an hour ahead has the same rows', async () => {
+test.each([3_600_000, -3_600_000])(
+  'a guest whose clock is off by %i ms has the same rows',
+  async (skewMs) => {
+    const room = await open();
+    await replace(room, 2);
+    room.setGuestSkew(skewMs);
+    const { timeline, tab } = await room.open(4, { isGuest: true });
+    await room.write(1, 'after');
+    await room.room.run(3_000);
+    expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
+    const ages = readRows(room, 4).map(
+      ({ record }) => tab.clock.wallTime() - timeline.wallTimeOf(record),
+    );
+    expect(ages.filter((ageMs) => ageMs < 0 || ageMs > 60_000)).toEqual([]);
+  },
+);
+
+test('after a takeover from a guest whose clock was ahead, every heir records the new server’s events', async () => {
+  const room = new WatchedRoom(1);
+  room.frameMs = 1_000;
+  room.setGuestSkew(300_000);
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
+  await room.room.run(5_000);
+  await room.open(4);
+  room.close(3);
+  await room.room.run(10_000);
+  await room.open(5);
+  const fromMs = nowOf(room);
+  await room.open(3, { takesOver: true });
+  await room.room.run(5_000);
+  expect([3, 4, 5].map((sid) => room.page(sid).timeline.inheritance)).not.toContain(null);
+  room.close(2);
+  const untilMs = nowOf(room) + 3_000;
+  await room.room.run(5_000);
+  const listEvents = (viewer: number) =>
+    room
+      .page(viewer)
+      .timeline.entries.filter(({ record }) => record.sid === 3n && isRare(record.event))
+      .filter(({ record }) => record.timeMs > fromMs && record.timeMs < untilMs)
+      .map(({ record }) => record.sequence)
+      .sort((one, other) => one - other);
+  expect(listEvents(1).length).toBeGreaterThan(10);
+  for (const sid of [3, 4, 5]) expect(listEvents(sid), `tab ${sid}`).toEqual(listEvents(1));
+});
+
+test('a missing label is excused only in a tab that had no donor or did not ask', async () => {
   const room = await open();
-  await replace(room, 2);
-  Object.assign(room.room.browsers[1]?.clockSettings ?? {}, { wallOffsetMs: 3_600_000 });
-  const { timeline, tab } = await room.open(4, { isGuest: true });
-  await room.write(1, 'after');
-  await room.room.run(3_000);
-  expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 1));
-  const ages = readRows(room, 4).map(
-    ({ record }) => tab.clock.wallTime() - timeline.wallTimeOf(record),
-  );
-  expect(ages.filter((ageMs) => ageMs < 0 || ageMs > 60_000)).toEqual([]);
+  for (let count = 0; count < 20; count++) await room.write(1, `w${count}`);
+  for (const sid of [1, 2, 3]) await replace(room, sid);
+  tap(room, (text) => (isPart(text) ? null : text));
+  await room.open(4);
+  await room.open(5, { getsPast: false });
+  await room.settle();
+  expect(findUntruths(room, 4)).toContain('tab 4: /hello has no label');
+  expect(findUntruths(room, 5)).toEqual([]);
+});
+
+test('a host’s reopened tab inherits from its own browser, and so keeps the values', async () => {
+  const room = new WatchedRoom(1);
+  room.frameMs = 1_000;
+  room.topics = ['packet', 'txn'];
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 1 });
+  void connect(room).create('/vault', 'secret1');
+  await room.room.run(2_000);
+  room.close(3);
+  await room.room.run(2_000);
+  const { donors } = tap(room);
+  const page = await room.open(3);
+  // The guest's tab is older, and a follower.
+  expect([room.leader?.sid, donors(), findSecrets(page)]).toEqual([2, [2], ['secret1']]);
 });
 
 test('only a tab of the donor’s browser inherits values and ACLs', async () => {
@@ -275,12 +342,6 @@ test('only a tab of the donor’s browser inherits values and ACLs', async () =>
   void client.setACL('/vault', acl);
   void client.delete('/vault');
   await room.room.run(1_000);
-  const findSecrets = ({ timeline }: SimPage) => {
-    const payloads = timeline.entries.map(({ record: { event } }) =>
-      event.topic === 'packet' ? Buffer.from(event.data ?? []).toString('latin1') : '',
-    );
-    return [...new Set(payloads.join().match(/secret\d/g))].sort();
-  };
   expect(findSecrets(await room.open(4))).toEqual(['secret1', 'secret2', 'secret3', 'secret4']);
   const guest = await room.open(5, { isGuest: true });
   expect(findSecrets(guest)).toEqual([]);
