@@ -158,7 +158,7 @@ const PUBLIC_MODULES = {
     'txnLabels',
     'txnLogs',
   ],
-  'events/past': ['past', 'timelinePast'],
+  'events/past': ['past', 'timelinePast', 'withoutValues'],
   'events/film': ['film', 'filmOpening', 'filmRecorder'],
   'inspect/data': [
     'aclText',

@@ -3,7 +3,7 @@
  * user was invited. Only packets contain any. Pure.
  */
 
-import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { PacketEvent, ProbeRecord } from '../../core/ports/probe.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { TXN_HEADER_BYTES } from '../../core/wire/txns.ts';
 import { isRare } from '../thinning.ts';
@@ -17,9 +17,58 @@ const HEADER_BYTES: ReadonlyMap<number, number> = new Map([
 ]);
 const INT_BYTES = 4;
 
+/** The types of events that contain no value or ACL of a room's znodes. Check a new type before you add it here. */
+interface TypesWithoutValues {
+  peer: 'state' | 'membership' | 'zabState' | 'serving' | 'stopped' | 'warning' | 'logged';
+  election:
+    | 'roundStarted'
+    | 'roundAdopted'
+    | 'voteChanged'
+    | 'notificationSent'
+    | 'notificationReceived'
+    | 'quorumOfVotes'
+    | 'decided'
+    | 'timedOut'
+    | 'ignored'
+    | 'notReached';
+  connection: 'opened' | 'closed';
+  zab:
+    | 'learnerRegistered'
+    | 'epochProposed'
+    | 'epochAccepted'
+    | 'epochAcked'
+    | 'syncChosen'
+    | 'synchronizing'
+    | 'newLeaderAcked'
+    | 'established'
+    | 'upToDate'
+    | 'learnerDropped'
+    | 'pingCheck';
+  txn: 'proposed' | 'acked' | 'committed' | 'appended' | 'flushed' | 'applied';
+  storage:
+    | 'loaded'
+    | 'tailCut'
+    | 'snapshotStarted'
+    | 'snapshotTaken'
+    | 'snapshotRejected'
+    | 'snapshotInstalled'
+    | 'digestMismatch'
+    | 'truncated'
+    | 'purged'
+    | 'epochWritten'
+    | 'failed';
+  session: 'opened' | 'reattached' | 'expired' | 'closing' | 'closed' | 'moved' | 'disconnected';
+  request: 'received' | 'replied' | 'watchFired';
+  room: 'link' | 'presence' | 'deed' | 'note' | 'cable' | 'seat' | 'signalling' | 'problem';
+}
+
+type EventWithoutValues = {
+  [Topic in keyof TypesWithoutValues]: { topic: Topic; type: TypesWithoutValues[Topic] };
+}[keyof TypesWithoutValues];
+
 /** Cuts the payload after its path. That also removes the tree's digest, from which a short value could be guessed. */
 export function withoutValues(record: ProbeRecord): ProbeRecord {
-  const { event } = record;
+  const event = record.event satisfies PacketEvent | EventWithoutValues;
   if (event.topic !== 'packet' || event.data === null || isRare(event)) return record;
   const data = event.data.subarray(0, findPathEnd(event.packetType, event.data));
   return { ...record, event: { ...event, data } };

@@ -47,6 +47,7 @@ class Page {
       now: () => pages.nowMs,
       linked: () =>
         new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
+      isSameBrowser: () => true,
       send: (to, text) => pages.deliver(this, to, text),
       close: (from) => this.closed.push(from),
       watch: (topics, perSecondCount) => {

@@ -7,6 +7,7 @@ import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { TimelinePast } from '../../../../src/events/past/timelinePast.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import { isRare } from '../../../../src/events/thinning.ts';
+import type { Entry } from '../../../../src/events/timeline/causalOrder.ts';
 import { findJoinMs } from '../../../../src/events/timeline/joinTime.ts';
 import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
 import { originOf } from '../../../../src/events/timeline/witness.ts';
@@ -80,10 +81,12 @@ function tap(room: WatchedRoom, change = (text: string, _from: number): string |
   return { sent, parts, donors: () => [...new Set(parts().map(({ from }) => from))] };
 }
 
-function findSecrets({ timeline }: SimPage) {
-  const payloads = timeline.entries.map(({ record: { event } }) =>
-    event.topic === 'packet' ? Buffer.from(event.data ?? []).toString('latin1') : '',
-  );
+function findSecrets({ timeline }: SimPage, isWanted = (_entry: Entry) => true) {
+  const payloads = timeline.entries
+    .filter(isWanted)
+    .map(({ record: { event } }) =>
+      event.topic === 'packet' ? Buffer.from(event.data ?? []).toString('latin1') : '',
+    );
   return [...new Set(payloads.join().match(/secret\d/g))].sort();
 }
 
@@ -351,6 +354,49 @@ test('only a tab of the donor’s browser inherits values and ACLs', async () =>
   );
   const replay = lines[1]?.replay && buildReplay(guest.timeline, lines[1].replay);
   expect(replay?.steps.map(({ kind }) => kind)).toContain('forward');
+});
+
+/** Server 3 gets a deleted znode by DIFF, after a guest has joined as server 4. */
+async function catchUpBesideGuest(prepare = (_page: SimPage) => {}) {
+  const room = await open();
+  room.close(3);
+  const client = connect(room);
+  const id = { scheme: 'digest', id: 'secret2:hash' };
+  void client.create('/vault', 'secret1');
+  void client.setACL('/vault', [{ perms: 31, id }]);
+  void client.delete('/vault');
+  await room.room.run(2_000);
+  await room.open(4, { isGuest: true });
+  prepare(room.page(2));
+  await room.open(3);
+  expect(room.history.list('syncChosen').at(-1)).toMatchObject({ learner: 3n, sync: 'DIFF' });
+  return { room, client };
+}
+
+test('another browser sees a catch-up without its values and ACLs, and later writes with them', async () => {
+  const { room, client } = await catchUpBesideGuest();
+  const toServer3 = room
+    .page(4)
+    .timeline.rows.filter(
+      (row) => row.type === 'message' && row.to === 3 && row.kind === 'proposal',
+    );
+  expect(toServer3.length).toBeGreaterThan(3);
+  expect(findSecrets(room.page(4))).toEqual([]);
+  void client.create('/open', 'secret3');
+  await room.room.run(1_000);
+  expect(findSecrets(room.page(4))).toEqual(['secret3']);
+  for (const sid of [1, 2, 3]) {
+    const ofCatchUp = ({ record, row }: Entry) =>
+      row?.type === 'message' && row.to === 3 && record.sid === 3n && !originOf(record);
+    expect(findSecrets(room.page(sid), ofCatchUp)).toEqual(['secret1', 'secret2', 'secret3']);
+  }
+});
+
+test('a tab whose test films the data sends a catch-up’s values to all pages', async () => {
+  const { room } = await catchUpBesideGuest(({ tab }) =>
+    tab.seated.eventSharing.watchAlways(['packet', 'txn']),
+  );
+  expect(findSecrets(room.page(4))).toEqual(['secret1', 'secret2']);
 });
 
 async function writeSlowly(room: WatchedRoom, count: number, nameLength = 1) {

@@ -270,6 +270,7 @@ async function watchingPage(): Promise<WatchingPage> {
     sid: result.seat.sid,
     now: () => performance.now(),
     linked: () => links.linked(),
+    isSameBrowser: (tab) => links.isSameBrowser(tab),
     send: (tab, text) => links.sendEvents(tab, text),
     close: (tab) => links.closeEvents(tab),
     watch: () => {},
