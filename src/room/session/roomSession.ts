@@ -213,6 +213,12 @@ export class RoomSession {
     return typeof this.#contact === 'number';
   }
 
+  /** Whether any of the tabs that the room server has counted has yet to answer. */
+  get awaitsReplies(): boolean {
+    const answeredCount = this.roster.answeredCount + this.#otherBuilds.size;
+    return typeof this.#contact === 'number' && answeredCount < this.#contact;
+  }
+
   /** Why the room server is unusable, phrased to fit into a sentence. Null if it is usable. */
   get serverProblem(): string | null {
     return typeof this.#contact === 'number' ? null : (this.#contact ?? NO_ANSWER_REASON);

@@ -41,9 +41,14 @@ export class PastExchange {
     return { openForMs, commitCount: this.#store.countCommits() };
   }
 
+  /** Where the past that this tab waits for ends, by the events' clock. Null if it waits for none. */
+  get loadingUntilMs(): number | null {
+    return this.#fetcher.isLoading ? this.#fetcher.openedMs : null;
+  }
+
+  /** Call for each subscription, also if it has no offer. */
   offered(tab: TabId, sid: number, json: unknown): void {
-    const offer = readOrNull(offerField, json);
-    if (offer !== null) this.#fetcher.offered(tab, sid, offer);
+    this.#fetcher.offered(tab, sid, readOrNull(offerField, json));
   }
 
   received(tab: TabId, json: unknown): void {

@@ -45,6 +45,9 @@ export class PastFetcher {
   readonly openedMs: number;
   readonly #world: PastWorld;
   readonly #candidates = new Map<TabId, Candidate>();
+  /** The tabs that have made an offer, or shown that they have none. */
+  readonly #heard = new Set<TabId>();
+  #isLoading: boolean;
   #store: PastStore | null = null;
   #stage: 'fetching' | 'merging' | 'done' = 'fetching';
   #transfer: Transfer | null = null;
@@ -53,6 +56,12 @@ export class PastFetcher {
   constructor(world: PastWorld) {
     this.#world = world;
     this.openedMs = world.nowMs();
+    this.#isLoading = world.awaitsReplies() || world.listTabsWithPast().length > 0;
+  }
+
+  /** True until this tab has the past, or expects none. Never true again after that, nor in a new room. */
+  get isLoading(): boolean {
+    return this.#isLoading;
   }
 
   /** Whether this tab expects to inherit a past soon. */
@@ -64,9 +73,13 @@ export class PastFetcher {
   start(store: PastStore): void {
     this.#store = store;
     this.#checkSoon();
+    this.#watchLoading();
   }
 
-  offered(tab: TabId, sid: number, { openForMs, commitCount }: Offer): void {
+  offered(tab: TabId, sid: number, offer: Offer | null): void {
+    this.#heard.add(tab);
+    if (offer === null) return;
+    const { openForMs, commitCount } = offer;
     const openedMs = this.#world.nowMs() - openForMs;
     const known = this.#candidates.get(tab);
     if (known !== undefined) known.commitCount = commitCount;
@@ -78,6 +91,7 @@ export class PastFetcher {
   }
 
   tabGone(tab: TabId): void {
+    this.#heard.delete(tab);
     this.#candidates.delete(tab);
     if (this.#transfer?.donor.tab === tab) this.#transfer = null;
   }
@@ -127,6 +141,23 @@ export class PastFetcher {
       )[0];
   }
 
+  #watchLoading(): void {
+    if (!this.#isLoading) return;
+    if (!this.isPending && !this.#awaitsOffers()) return this.#endLoading();
+    this.#world.clock.after(CHECK_MS, () => this.#watchLoading());
+  }
+
+  #awaitsOffers(): boolean {
+    const world = this.#world;
+    if (world.nowMs() - this.openedMs > GIVE_UP_MS && !world.isBusy()) return false;
+    return world.awaitsReplies() || world.listTabsWithPast().some((tab) => !this.#heard.has(tab));
+  }
+
+  #endLoading(): void {
+    this.#isLoading = false;
+    this.#world.changed();
+  }
+
   #checkSoon(): void {
     if (this.#isCheckDue || this.#store === null || this.#chooseDonor() === undefined) return;
     this.#isCheckDue = true;
@@ -172,8 +203,9 @@ export class PastFetcher {
     const isSameClock = minShiftMs <= CLOCK_PRECISION_MS && maxShiftMs >= -CLOCK_PRECISION_MS;
     const shiftMs = isSameClock ? 0 : (minShiftMs + maxShiftMs) / 2;
     runSliced(this.#world, this.#store.take(parts, { shiftMs, atMs: this.openedMs }), (isValid) => {
-      if (isValid) this.#stage = 'done';
-      else this.#reject(donor);
+      if (!isValid) return this.#reject(donor);
+      this.#stage = 'done';
+      this.#endLoading();
     });
   }
 

@@ -240,6 +240,25 @@ test('a tab without a leader waits 8 s before it fetches the past', async () => 
   expect(readRowTexts(room, 4).join()).toContain('create /hello');
 });
 
+test('the past is loading until it has come, or no tab offers one, and never in a new room', async () => {
+  const room = new WatchedRoom(1);
+  room.frameMs = 100;
+  const openAndList = async (sid: number) => {
+    const states = new Set<unknown>();
+    const onscreen = () =>
+      states.add(room.page(sid).tab.seated.eventSharing.past?.loadingUntilMs !== null);
+    await room.open(sid, { onscreen });
+    return [...states];
+  };
+  expect([await openAndList(1), await openAndList(2)]).toEqual([[false], [false]]);
+  expect(await openAndList(3)).toEqual([true, false]);
+  room.passNoPastOn();
+  expect(await openAndList(4)).toEqual([true, false]);
+  for (const sid of [1, 2, 3, 4]) room.close(sid);
+  await room.room.run(1_000);
+  expect(await openAndList(1)).toEqual([false]);
+});
+
 test('the handover keeps the ids of the rows, and the selected message', async () => {
   const room = await open();
   await room.fault(1, 'break 1 3');
