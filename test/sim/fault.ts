@@ -9,7 +9,7 @@ import { blackout, crash, restart, stop } from './faults/crashes.ts';
 import { bitFlip, wipe } from './faults/damage.ts';
 import { diskError, slowDisk, stall } from './faults/disks.ts';
 import type { FaultRandom, DrawnFaultKind, FaultKind } from './faults/faultKind.ts';
-import { halfOpen, heldLink, refuse, reset, slowLink, slowReader } from './faults/links.ts';
+import { halfOpen, heldLink, proxy, refuse, reset, slowLink, slowReader } from './faults/links.ts';
 import { loneCandidate } from './faults/loneCandidate.ts';
 import { repairAll } from './faults/faultContext.ts';
 import { partition } from './faults/partition.ts';
@@ -34,6 +34,7 @@ const KINDS = {
   slowLink,
   slowReader,
   clientLink,
+  proxy,
   muteLeader,
   singleAck,
   loneCandidate,

@@ -60,6 +60,8 @@ export interface ElectionOutcome {
   readonly kind: 'elected' | 'joined';
   /** The servers whose votes decided the election, in ascending order. */
   readonly supporters: readonly Sid[];
+  /** Whether the leader's last notification had an older configuration. A leader refuses a learner with a later one. */
+  readonly leaderHasOlderConfig?: boolean;
   readonly tookMs: number;
 }
 

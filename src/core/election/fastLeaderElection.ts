@@ -79,6 +79,8 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
   readonly #channel: ElectionChannel;
   readonly #config: ElectionConfig;
   readonly #messenger: Messenger;
+  /** The voters whose last notification had an older configuration than this server had then. */
+  readonly #outdated = new Set<Sid>();
   readonly #electorate: Electorate;
   readonly #tally: Tally;
   readonly #shortcuts: Shortcuts;
@@ -321,7 +323,8 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
       });
     }
     const own = ownVote(vote, vote.electionEpoch);
-    election.done({ vote: own, state, kind, supporters, tookMs });
+    const leaderHasOlderConfig = this.#outdated.has(vote.id);
+    election.done({ vote: own, state, kind, supporters, leaderHasOlderConfig, tookMs });
   }
 
   // Our own vote (`updateProposal`, `sendNotifications`).
@@ -360,6 +363,9 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     if (newer !== null || !looking) this.#messenger.reportReceipt();
     if (newer !== null && looking && this.#peer.configReceived(newer, from)) return null;
     this.#shortcuts.heard(received, looking);
+    if (this.#electorate.isVoter(from) && this.#messenger.hasOlderConfig(received))
+      this.#outdated.add(from);
+    else this.#outdated.delete(from);
     if (!this.#electorate.isVoter(from)) this.#replyToNonVoter(received);
     else if (looking) this.#receiveWhileLooking(received);
     else if (received.notification.state === 'LOOKING') this.#replyToLookingVoter(received);

@@ -91,7 +91,13 @@ export type CloseReason =
   /** The peer closed the connection gracefully. */
   | { readonly kind: 'ended' }
   /** The connection broke: reset, lost link, or a message over a limit. */
-  | { readonly kind: 'broken'; readonly message: string; readonly tlsFailure?: TlsFailure }
+  | {
+      readonly kind: 'broken';
+      readonly message: string;
+      readonly tlsFailure?: TlsFailure;
+      /** The peer completed our TLS handshake and sent nothing. In TLS 1.3, it may have rejected our certificate. */
+      readonly followsTlsHandshake?: true;
+    }
   /** The SASL handshake failed, so this side closed the connection. */
   | { readonly kind: 'authFailed'; readonly message: string }
   /** The connection never opened: no listener, no such server, or a connect timeout. */

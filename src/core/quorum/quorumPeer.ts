@@ -75,7 +75,7 @@ type Lifecycle =
   | { readonly kind: 'stopping' }
   | { readonly kind: 'stopped' };
 
-type RoleChoice = Pick<ElectionOutcome, 'vote' | 'state' | 'supporters'>;
+type RoleChoice = Pick<ElectionOutcome, 'vote' | 'state' | 'supporters' | 'leaderHasOlderConfig'>;
 
 export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   readonly sid: Sid;
@@ -228,9 +228,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       case 'LEADING':
         return new Leader(this, outcome, ended);
       case 'FOLLOWING':
-        return new Follower(this, outcome.vote, ended);
+        return new Follower(this, outcome, ended);
       case 'OBSERVING':
-        return new Observer(this, outcome.vote, ended);
+        return new Observer(this, outcome, ended);
     }
   }
 

@@ -83,6 +83,7 @@ export class QuorumStream implements ConnectionHandler {
   /** Packets written while a batch is open. */
   readonly #unsent = new JuteWriter();
   #connection: Connection | null = null;
+  #closeReason: CloseReason | null = null;
   #open = true;
   #held = false;
   #isFull = false;
@@ -123,6 +124,11 @@ export class QuorumStream implements ConnectionHandler {
 
   get connection(): Connection | null {
     return this.#connection;
+  }
+
+  /** Why the network closed the connection. Null while it is open, and if this side closed it. */
+  get closeReason(): CloseReason | null {
+    return this.#closeReason;
   }
 
   resetStats(): void {
@@ -283,6 +289,7 @@ export class QuorumStream implements ConnectionHandler {
     // Deliver the packets that arrived before the close.
     if (this.#resumeTimer !== null && !this.#held) this.#dispatch(Infinity);
     if (!this.#open) return;
+    this.#closeReason = reason;
     const text = reason.kind === 'ended' ? 'the other side closed the connection' : reason.message;
     this.#end(text, isFailedHandshake(reason) ? 'fault' : 'them');
     this.#owner.closed(text);

@@ -25,6 +25,9 @@ const WINDOW_BYTES = 256 * 1024;
 /** The connection breaks if its writer ignores back-pressure and queues more than this. */
 const MAX_BUFFERED_BYTES = 256 * 1024 * 1024;
 
+/** How long a proxy takes to find that its server refuses. */
+const PROXY_DIAL_MS = [0.05, 2] as const;
+
 /** The window size for a slow reader. */
 const SLOW_READ_BYTES = 256;
 /**
@@ -276,6 +279,7 @@ export class SimConnection implements Connection {
     if (target === null || accept === undefined) {
       const back = network.route(this.remoteHost, name);
       if (back.isBlocked) return;
+      if (!isRefused && network.hasProxy(this.remoteHost)) return this.#acceptAndClose(back);
       network.time.schedule(network.drawLatencyMs(back), () => {
         if (this.#unanswered) {
           this.#refuse(
@@ -289,6 +293,21 @@ export class SimConnection implements Connection {
       if (!this.#unanswered) return;
       this.#establish(target, accept);
     });
+  }
+
+  /** Acts as a proxy whose server refuses. A proxy that closes with unread data resets the connection. */
+  #acceptAndClose(back: SimRoute): void {
+    const { network, clock } = this.#host;
+    const deliver = (delayMs: number, segment: Segment): unknown =>
+      network.time.schedule(delayMs, () => clock.run(() => this.#arrive(segment)));
+    const acceptedMs = network.drawLatencyMs(back);
+    deliver(acceptedMs, { kind: 'accepted' });
+    deliver(
+      acceptedMs + network.random.between(...PROXY_DIAL_MS),
+      network.random.chance(0.5)
+        ? { kind: 'end' }
+        : { kind: 'reset', message: 'connection reset by peer' },
+    );
   }
 
   #establish(target: SimHost, accept: Accept): void {

@@ -62,6 +62,7 @@ export class SimNetwork {
   #options: SimNetworkOptions;
   readonly #hosts = new Map<string, SimHost>();
   readonly #placed = new Set<string>();
+  readonly #proxied = new Set<string>();
   /** By sender, then by receiver. */
   readonly #routes = new Map<string, Map<string, SimRoute>>();
   readonly #slow = new Set<SimConnection>();
@@ -179,6 +180,18 @@ export class SimNetwork {
   /** Refuses new connections from `from` to `to`, as a firewall would. Existing ones stay open. */
   refuse(from: string, to: string): void {
     this.route(from, to).isRefused = true;
+  }
+
+  /**
+   * Puts a TCP proxy in front of the machine's ports, as a sidecar is. Where nobody listens, it accepts a connection
+   * and then closes it. It outlasts the machine's processes and {@link heal}.
+   */
+  addProxy(name: string): void {
+    this.#proxied.add(name);
+  }
+
+  hasProxy(name: string): boolean {
+    return this.#proxied.has(name);
   }
 
   /**

@@ -1,4 +1,4 @@
-/** Faults on the link between two servers. Partitions are in `partition.ts`. */
+/** Faults on the links between servers. Partitions are in `partition.ts`. */
 
 import {
   msText,
@@ -7,6 +7,7 @@ import {
   type DrawnFaultKind,
   type Repair,
   type FaultKind,
+  type ScatteredFaultKind,
 } from './faultKind.ts';
 import type { FaultContext } from './faultContext.ts';
 
@@ -51,6 +52,22 @@ export const refuse: DrawnFaultKind<Link> = {
   inject: (link, context) =>
     injectOnLink(link, context, (left, right) => context.network.refuse(left, right)),
   repair: healNetwork,
+};
+
+/** A proxy is never removed, so the ensemble must also recover behind it. */
+export const proxy: ScatteredFaultKind<{ readonly server: Target | 'all' }> = {
+  text: ({ server }) =>
+    `${server === 'all' ? 'every server' : nameOf(server)} is put behind a TCP proxy`,
+  stream: 'proxies',
+  draw: ({ random, anyTarget }) => ({ server: random.chance(0.5) ? 'all' : anyTarget() }),
+  inject: ({ server }, context) => {
+    const { ensemble, network } = context;
+    const targets = server === 'all' ? ensemble.sids : [context.find(server)];
+    const sids = targets.filter((sid) => sid !== null);
+    for (const sid of sids) network.addProxy(ensemble.machine(sid).name);
+    return sids.length > 0;
+  },
+  repair: null,
 };
 
 interface SlowLink extends Link {

@@ -46,7 +46,7 @@ export class PossibleFollowers {
     this.#connected.add(handler);
   }
 
-  /** A learner never reconnects without another election. */
+  /** A learner that has lost its connection usually starts another election, so the leader does not wait for it. */
   learnerClosed(handler: LearnerHandler): void {
     this.#connected.delete(handler);
   }

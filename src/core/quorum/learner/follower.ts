@@ -3,7 +3,6 @@
  * (`Follower`).
  */
 
-import type { Vote } from '../../election/vote.ts';
 import type { Request } from '../../server/request.ts';
 import { follows } from '../../storage/zxidOrder.ts';
 import { zxid as asZxid, zxidToString, type Zxid } from '../../wire/ids.ts';
@@ -11,7 +10,7 @@ import { decodeDesignatedLeader } from '../../wire/learnerPayloads.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../../wire/quorumPackets.ts';
 import { saveProposedConfig } from '../configNode.ts';
 import { FollowerZooKeeperServer } from './followerZooKeeperServer.ts';
-import { Learner } from './learner.ts';
+import { type ChosenLeader, Learner } from './learner.ts';
 import type { LearnerHandler } from '../leader/learnerHandler.ts';
 import { readProposal, SyncError, type LearnerSync } from '../sync/learnerSync.ts';
 import { ObserverMaster } from './observerMaster.ts';
@@ -24,8 +23,8 @@ export class Follower extends Learner {
   /** Null until the follower is up to date. Stays null if `observerMasterPort` is not set. */
   #observerMaster: ObserverMaster | null = null;
 
-  constructor(peer: RolePeer, vote: Vote, ended: RoleEndCallback) {
-    super(peer, vote, { infoType: PacketType.FOLLOWERINFO, logs: true }, ended);
+  constructor(peer: RolePeer, leader: ChosenLeader, ended: RoleEndCallback) {
+    super(peer, leader, { infoType: PacketType.FOLLOWERINFO, logs: true }, ended);
     this.zk = new FollowerZooKeeperServer(peer, this, this.scope);
   }
 

@@ -8,6 +8,7 @@ import { getInitTimeoutMs } from '../../config/joinTimeouts.ts';
 import { Queue } from '../../base/queue.ts';
 import { isRuleOff } from '../../base/ruleSwitches.ts';
 import type { QuorumVerifier } from '../../config/quorumVerifier.ts';
+import type { ElectionOutcome } from '../../election/electionPeer.ts';
 import type { Vote } from '../../election/vote.ts';
 import type { StateCause } from '../../ports/probe.ts';
 import type { Request } from '../../server/request.ts';
@@ -68,6 +69,8 @@ interface Revalidation {
   readonly answered: (valid: boolean) => void;
 }
 
+export type ChosenLeader = Pick<ElectionOutcome, 'vote' | 'leaderHasOlderConfig'>;
+
 /** The differences between a follower and an observer. */
 export interface LearnerKind {
   readonly infoType: typeof PacketType.FOLLOWERINFO | typeof PacketType.OBSERVERINFO;
@@ -91,9 +94,15 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   /** Whether the election connection to the leader has closed since the election. */
   #leaderMayHaveRestarted = false;
 
-  constructor(peer: RolePeer, vote: Vote, kind: LearnerKind, ended: RoleEndCallback) {
+  /** Whether the leader is gone, has withdrawn or will refuse this server. That explains a closed connection. */
+  #expectsRefusal: boolean;
+  /** Whether a connection has closed before the leader's first packet. */
+  #wasInterrupted = false;
+
+  constructor(peer: RolePeer, leader: ChosenLeader, kind: LearnerKind, ended: RoleEndCallback) {
     this.peer = peer;
-    this.#vote = vote;
+    this.#vote = leader.vote;
+    this.#expectsRefusal = leader.leaderHasOlderConfig === true;
     this.#kind = kind;
     this.#ended = ended;
     this.scope = new RoleScope(peer.world, (error) => {
@@ -141,6 +150,12 @@ export abstract class Learner implements Role, QuorumStreamOwner {
         this.#stream = stream;
         this.#register(stream);
       },
+      interrupted: () => {
+        if (this.#expectsRefusal || this.#phase.kind === 'ended') return false;
+        this.#phase = { kind: 'connecting' };
+        this.#wasInterrupted = true;
+        return true;
+      },
       failed: (reason) => {
         this.end(reason);
       },
@@ -154,34 +169,42 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     return master?.address === leader?.quorumAddress;
   }
 
+  /** Whether `sid` is this server's leader, and its first packet is still to come. */
+  #isAwaiting(sid: Sid): boolean {
+    const { kind } = this.#phase;
+    return (kind === 'connecting' || kind === 'awaitingLeaderInfo') && sid === this.#vote.id;
+  }
+
   /**
-   * Whether this server is still dialling `sid` as its leader, and may give up early. A candidate that has withdrawn
-   * will never open its quorum port. ZooKeeper uses up all its connection attempts.
+   * Stops dialling, because a candidate that has withdrawn will never open its quorum port. Without `finalizeEarly`,
+   * this server uses up the attempts that ZooKeeper would make, and those end with the first connection that opens.
    */
-  #isDialling(sid: Sid): boolean {
-    const { finalizeEarly } = this.peer.config;
-    return finalizeEarly && this.#phase.kind === 'connecting' && sid === this.#vote.id;
+  #leaderWithdrew(reason: string): void {
+    this.#expectsRefusal = true;
+    const mayGiveUp = this.peer.config.finalizeEarly || this.#wasInterrupted;
+    if (mayGiveUp && this.#phase.kind === 'connecting') this.end(reason);
   }
 
   reportLookingSid(sid: Sid, vote: Vote): void {
-    if (!this.#isDialling(sid)) return;
+    if (!this.#isAwaiting(sid)) return;
     const round = this.#vote.electionEpoch;
     // A vote from an earlier round is stale, unless the server has restarted, which resets its round.
     if (vote.electionEpoch < round && !this.#leaderMayHaveRestarted) return;
-    if (vote.id !== sid) this.end(`server ${sid} now votes for server ${vote.id}`);
-    else if (vote.electionEpoch !== round) this.end(`server ${sid} has started another election`);
+    if (vote.id !== sid) this.#leaderWithdrew(`server ${sid} now votes for server ${vote.id}`);
+    else if (vote.electionEpoch !== round)
+      this.#leaderWithdrew(`server ${sid} has started another election`);
   }
 
   reportFollowingSid(sid: Sid, leader: Sid): void {
-    if (this.#isDialling(sid)) this.end(`server ${sid} now follows server ${leader}`);
+    if (this.#isAwaiting(sid)) this.#leaderWithdrew(`server ${sid} now follows server ${leader}`);
   }
 
   reportDisconnectedSid(sid: Sid): void {
-    if (!this.#isDialling(sid)) return;
+    if (!this.#isAwaiting(sid)) return;
     this.#leaderMayHaveRestarted = true;
     this.scope.world.clock.after(RECONNECT_GRACE_MS, () => {
-      if (!this.#isDialling(sid) || this.peer.connectedToPeer(sid)) return;
-      this.end(`server ${sid} closed the connection to its election port`);
+      if (!this.#isAwaiting(sid) || this.peer.connectedToPeer(sid)) return;
+      this.#leaderWithdrew(`server ${sid} closed the connection to its election port`);
     });
   }
 

@@ -1,12 +1,15 @@
 /**
  * Connects to the leader, with retries and an overall timeout, because a newly elected leader may
  * not be listening yet (`Learner.LeaderConnector`).
+ *
+ * A TCP proxy accepts a connection first, and closes it if the server behind it refuses. So unlike
+ * in ZooKeeper, an attempt has succeeded only when the leader's first packet arrives.
  */
 
 import { getExtraTimeMs } from '../../config/joinTimeouts.ts';
 import type { PeerConfig } from '../../config/peerConfig.ts';
 import type { Timer } from '../../ports/clock.ts';
-import type { Address } from '../../ports/network.ts';
+import { type Address, type CloseReason, isFailedHandshake } from '../../ports/network.ts';
 import type { Sid } from '../../wire/ids.ts';
 import { maxFieldBytes } from '../../wire/jute.ts';
 import type { RoleScope } from '../roleScope.ts';
@@ -38,6 +41,11 @@ const MAX_BACKOFF_MS = 200;
 
 export interface ConnectorOutcome {
   connected(stream: QuorumStream): void;
+  /**
+   * The stream has closed before the leader's first packet. Returns false if another attempt is
+   * pointless, in which case the owner receives the close.
+   */
+  interrupted(): boolean;
   failed(reason: string): void;
   /**
    * Whether the two servers have an election connection, which suggests that the leader is only
@@ -53,9 +61,15 @@ export interface LeaderAddress {
   readonly address: Address;
 }
 
+/** Whether a proxy may have closed an open connection. A server that has answered a TLS handshake was listening. */
+const mayComeFromProxy = (reason: CloseReason | null): boolean =>
+  reason !== null &&
+  !isFailedHandshake(reason) &&
+  !(reason.kind === 'broken' && reason.followsTlsHandshake === true);
+
 /**
- * Calls either `outcome.connected` or `outcome.failed` exactly once, unless the scope closes first.
- * Once connected, `owner` receives the stream's events.
+ * Calls `outcome.connected` for each connection that opens, and `outcome.failed` if it gives up.
+ * `owner` receives the stream's events, except for a close that `outcome.interrupted` accepts.
  */
 export function connectToLeader(
   scope: RoleScope,
@@ -84,12 +98,11 @@ export function connectToLeader(
       retryDelayMs,
       Math.min(INITIAL_BACKOFF_MS * 2 ** (attempt - MAX_ATTEMPTS), MAX_BACKOFF_MS),
     );
+  /** Why the last connection that had opened was closed. */
+  let interruption: string | null = null;
   const dial = (attempt: number, backoffMs: number): void => {
-    let isConnected = false;
-    let isDone = false;
+    let progress: 'dialling' | 'open' | 'answered' = 'dialling';
     const retryOrFail = (reason: string): void => {
-      if (isDone) return;
-      isDone = true;
       checkTimer.cancel();
       const counts = backoffMs >= retryDelayMs;
       const isUsedUp = attempt >= MAX_ATTEMPTS && !mayStillElect();
@@ -104,13 +117,12 @@ export function connectToLeader(
     const stream = new QuorumStream(
       {
         opened: () => {
-          if (isDone) return;
-          isConnected = true;
-          isDone = true;
+          progress = 'open';
           checkTimer.cancel();
           outcome.connected(stream);
         },
         packet: (packet) => {
+          progress = 'answered';
           owner.packet(packet);
         },
         raw: (bytes) => {
@@ -120,14 +132,26 @@ export function connectToLeader(
           owner.drained();
         },
         closed: (reason, timeoutMs) => {
-          if (isConnected) owner.closed(reason, timeoutMs);
-          else retryOrFail(reason);
+          if (progress === 'dialling') dialFailed(reason);
+          else if (progress === 'open' && mayRetry() && outcome.interrupted()) {
+            interruption = reason;
+            retryOrFail(reason);
+          } else owner.closed(reason, timeoutMs);
         },
       },
       context,
       'dialled',
       leader.sid,
     );
+    const mayRetry = (): boolean =>
+      mayComeFromProxy(stream.closeReason) && clock.now() < deadlineMs;
+    const dialFailed = (reason: string): void => {
+      if (interruption === null || stream.closeReason?.kind !== 'refused')
+        return retryOrFail(reason);
+      // A proxy would have accepted again, so it was the leader that closed, and it no longer listens.
+      checkTimer.cancel();
+      outcome.failed(interruption);
+    };
     const giveUp = (reason: string): void => {
       stream.close(reason);
       retryOrFail(reason);

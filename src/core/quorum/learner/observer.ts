@@ -1,13 +1,12 @@
 /** The observer role: receives committed transactions and does not vote (`Observer`). */
 
 import { observersKeepLog } from '../../config/makePeerConfig.ts';
-import type { Vote } from '../../election/vote.ts';
 import type { Request } from '../../server/request.ts';
 import { follows } from '../../storage/zxidOrder.ts';
 import { zxid as asZxid, zxidToString, type Zxid } from '../../wire/ids.ts';
 import { decodeDesignatedLeader } from '../../wire/learnerPayloads.ts';
 import { PacketType, packetTypeName, type QuorumPacket } from '../../wire/quorumPackets.ts';
-import { Learner } from './learner.ts';
+import { type ChosenLeader, Learner } from './learner.ts';
 import type { LeaderAddress } from './learnerConnector.ts';
 import {
   extractInformTxn,
@@ -22,10 +21,10 @@ export class Observer extends Learner {
   protected readonly zk: ObserverZooKeeperServer;
   #lastCommitted: Zxid = asZxid(0n);
 
-  constructor(peer: RolePeer, vote: Vote, ended: RoleEndCallback) {
+  constructor(peer: RolePeer, leader: ChosenLeader, ended: RoleEndCallback) {
     super(
       peer,
-      vote,
+      leader,
       { infoType: PacketType.OBSERVERINFO, logs: observersKeepLog(peer.config) },
       ended,
     );

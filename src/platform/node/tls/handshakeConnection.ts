@@ -186,7 +186,12 @@ function explainingRefusal(handler: ConnectionHandler, socket: Socket): Connecti
       if (hasReceived) handler.closed(reason);
       else if (failure instanceof TlsMismatchError)
         handler.closed(handshakeFailure('broken', failure));
-      else handler.closed({ kind: 'broken', message: CLOSED_AFTER_HANDSHAKE });
+      else
+        handler.closed({
+          kind: 'broken',
+          message: CLOSED_AFTER_HANDSHAKE,
+          followsTlsHandshake: true,
+        });
     },
   };
 }

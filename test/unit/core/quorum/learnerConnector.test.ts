@@ -2,12 +2,14 @@
 
 import { describe, expect, it } from 'vitest';
 import type { PeerConfig } from '../../../../src/core/config/peerConfig.ts';
-import type { ConnectionHandler } from '../../../../src/core/ports/network.ts';
+import type { CloseReason, ConnectionHandler } from '../../../../src/core/ports/network.ts';
 import { connectToLeader } from '../../../../src/core/quorum/learner/learnerConnector.ts';
 import { RoleScope } from '../../../../src/core/quorum/roleScope.ts';
 import { SendBatch } from '../../../../src/core/quorum/sendBatch.ts';
+import { createQuorumPacket } from '../../../../src/core/quorum/leader/broadcast.ts';
+import { encodeQuorumPacket, PacketType } from '../../../../src/core/wire/quorumPackets.ts';
 import { Simulation } from '../../../../src/platform/sim/simWorld.ts';
-import { sid } from '../../../../src/core/wire/ids.ts';
+import { sid, zxid } from '../../../../src/core/wire/ids.ts';
 
 const LEADER = { sid: sid(2), address: 'tab-2:2888' };
 const LIMITS = {
@@ -42,9 +44,10 @@ function dial(
     new SendBatch(),
     config,
     LEADER,
-    { ...owner, closed: () => {} },
+    { ...owner, closed: (reason) => record(`closed: ${reason}`) },
     {
       connected: () => record('connected'),
+      interrupted: () => true,
       failed: record,
       hasElectionConnection,
       isLeader,
@@ -129,6 +132,96 @@ describe('a follower whose leader is not listening yet', () => {
     simulation.time.runFor(1_000);
     expect(outcomes.map(({ outcome }) => outcome)).toEqual([
       expect.stringMatching(/server 2 did not answer in 1 try:/),
+    ]);
+  });
+});
+
+describe('a connection that closes before the leader’s first packet', () => {
+  function behindProxy(): Simulation {
+    const simulation = new Simulation(1);
+    simulation.machine('tab-2', sid(2)).boot();
+    simulation.network.addProxy('tab-2');
+    return simulation;
+  }
+
+  it.each([
+    { finalizeEarly: false, isLeader: true, withinMs: 650, tries: 5 },
+    { finalizeEarly: true, isLeader: false, withinMs: 650, tries: 5 },
+    { finalizeEarly: true, isLeader: true, withinMs: 3_250, tries: 20 },
+  ])('counts as a failed attempt: %o', ({ finalizeEarly, isLeader, withinMs, tries }) => {
+    const simulation = behindProxy();
+    const outcomes = dial(simulation, () => true, { ...LIMITS, finalizeEarly }, isLeader);
+    simulation.time.runFor(withinMs);
+    expect(outcomes.filter(({ outcome }) => outcome !== 'connected')).toMatchObject([
+      { outcome: expect.stringContaining(`did not answer in ${tries} tries`) },
+    ]);
+  });
+
+  it.each<CloseReason>([
+    { kind: 'broken', message: 'it rejected our certificate', tlsFailure: 'mismatch' },
+    { kind: 'broken', message: 'it may not trust our certificate', followsTlsHandshake: true },
+  ])('is final after a TLS handshake: $message', (reason) => {
+    const simulation = behindProxy();
+    simulation.network.interceptDial = (_host, _port, _connection, handler) => ({
+      ...noopHandler,
+      opened: () => handler.opened(),
+      closed: () => handler.closed(reason),
+    });
+    const outcomes = dial(simulation);
+    simulation.time.runFor(1_000);
+    expect(outcomes.map(({ outcome }) => outcome)).toEqual([
+      'connected',
+      expect.stringMatching(/^closed: it .* our certificate$/),
+    ]);
+  });
+
+  it('is final if the next one is refused, which a proxy would not do', () => {
+    const simulation = new Simulation(1);
+    const { network } = simulation.machine('tab-2', sid(2)).boot();
+    const listener = network.listen(
+      'quorum',
+      LEADER.address,
+      (connection) => {
+        connection.close();
+        listener.close();
+        return noopHandler;
+      },
+      () => {},
+    );
+    const outcomes = dial(simulation);
+    simulation.time.runFor(10);
+    expect(outcomes.map(({ outcome }) => outcome)).toEqual([
+      'connected',
+      'the other side closed the connection',
+    ]);
+  });
+
+  const LEADERINFO = encodeQuorumPacket(createQuorumPacket(PacketType.LEADERINFO, zxid(0n), null));
+
+  it.each([
+    ['after that packet', LEADERINFO, 0],
+    ['after initLimit', new Uint8Array(0), LIMITS.initLimit * LIMITS.tickTimeMs],
+  ])('is retried, but not one that closes %s', (_, bytes, closeMs) => {
+    const simulation = new Simulation(1);
+    const { clock, network } = simulation.machine('tab-2', sid(2)).boot();
+    let acceptedCount = 0;
+    network.listen(
+      'quorum',
+      LEADER.address,
+      (connection) => {
+        const isFirst = ++acceptedCount === 1;
+        if (!isFirst) connection.write(bytes);
+        clock.after(isFirst ? 0 : closeMs, () => connection.close());
+        return noopHandler;
+      },
+      () => {},
+    );
+    const outcomes = dial(simulation);
+    simulation.time.runFor(closeMs + 1_000);
+    expect(outcomes.map(({ outcome }) => outcome)).toEqual([
+      'connected',
+      'connected',
+      'closed: the other side closed the connection',
     ]);
   });
 });
