@@ -123,6 +123,8 @@ export function encodeFrame(
     writer.int(codeOf(operation));
     writeBody(writer, operation, place);
   });
+  // A patch could give that session a timeout such as -2, and each ensemble would expire it on its own tick.
+  if (damage.kind === 'patch' && codeOf(operation) === OpCode.createSession) return framed(content);
   return framed(damaged(content, damage), damage.kind === 'length' ? damage.value : null);
 }
 
