@@ -441,11 +441,22 @@ const TABLE = {
     cause: 'The election port works, but the quorum port is blocked or the leader did not open it.',
     remedy: 'Open the first port of the server.N lines (usually 2888), and read the leader’s log.',
   },
+  followersAbsent: {
+    kind: 'failedSync',
+    certainty: 'likely',
+    // No data is transferred before the epoch is agreed, so a longer timeout would only prolong the outage.
+    patterns: [/Timeout while waiting for epoch/],
+    title: '{servers} won the election, but too few followers connected and accepted its epoch.',
+    cause:
+      'The followers could not reach the quorum port, or gave up. A TCP proxy causes that if it accepts a connection before the leader listens, and then closes it.',
+    remedy:
+      'Check the quorum port (usually 2888), and read the followers’ logs. If they lost the leader right after the election, let that port bypass any proxy or sidecar.',
+  },
   followersLate: {
     kind: 'failedSync',
     certainty: 'likely',
     patterns: [
-      /Timeout while waiting for (?:epoch|NEWLEADER)|Perhaps the initTicks need|Waiting for a quorum of followers/,
+      /Timeout while waiting for NEWLEADER|Perhaps the initTicks need|Waiting for a quorum of followers/,
     ],
     title: '{servers} won the election, but too few followers synchronized within initLimit.',
     cause: 'The followers could not reach the quorum port, or needed too long to load the data.',

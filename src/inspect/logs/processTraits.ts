@@ -8,6 +8,10 @@ const SERVER_MESSAGE =
   /^(?:Server environment:|Established session 0x|Expiring session 0x|LOOKING$)/;
 const CLIENT_LOGGER =
   /\bClientCnxn|\bZooKeeper(?:Client)?$|\bZkClient|\.curator\.|ConnectionStateManager|^kazoo\./;
+/** Kafka is a client too, but most of its log files never mention ZooKeeper. */
+const KAFKA_LOGGER = /^(?:kafka\.|org\.apache\.kafka\.|state\.change\.logger$)/;
+/** A trailing logger with two parts or a line number stays in the message. */
+const KAFKA_MESSAGE = / \((?:org\.apache\.)?kafka\.[\w.$]+(?::\d+)?\)$/;
 const CLIENT_MESSAGE =
   /^(?:Client environment:|Initiating client connection|Opening socket connection to server|Session establishment complete|Client session timed out|Session 0x\w+ for se)/;
 /** A member, or a standalone server, has opened its client ports by the time it logs this. */
@@ -34,7 +38,11 @@ export class ProcessTraits {
       SERVER_MESSAGE.test(message);
     if (this.#hasServerLines) return;
     this.#hasClientLines ||=
-      thread.includes('-SendThread(') || CLIENT_LOGGER.test(logger) || CLIENT_MESSAGE.test(message);
+      thread.includes('-SendThread(') ||
+      CLIENT_LOGGER.test(logger) ||
+      CLIENT_MESSAGE.test(message) ||
+      KAFKA_LOGGER.test(logger) ||
+      KAFKA_MESSAGE.test(message);
   }
 
   /** Whether this entry shows that the server runs without any client port. */

@@ -40,6 +40,9 @@ export function mergeSpans(spans: readonly Span[]): Span | null {
   }));
 }
 
+/** Kafka's scripts put this beside ZooKeeper's log, but a broker's pauses are not the server's. */
+const KAFKA_GC_LOG = /(?:^|\/)kafkaServer-gc\.log[^/]*$/;
+
 export interface Owner {
   readonly server: number | null;
   readonly reason: string;
@@ -92,6 +95,8 @@ export class FileOwners {
       const chosen = this.#lanes.find(({ myid }) => myid === chosenMyid);
       return { server: chosen?.server ?? null, reason: 'you said so' };
     }
+    if (KAFKA_GC_LOG.test(path))
+      return { server: null, reason: 'it has the name of Kafka’s GC log' };
     const named = this.#byStem.get(stem(path)) ?? null;
     if (named !== null) return { server: named, reason: 'it has the name of this server’s log' };
     const beside = this.#byFolder.get(folder(path)) ?? null;

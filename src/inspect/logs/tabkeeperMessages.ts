@@ -157,6 +157,11 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     () => 'Shutdown called. For the reason Timeout while waiting for epoch from quorum',
   ],
   [
+    /^Stepping down: .*\(synchronizing a quorum took more than /,
+    () =>
+      'Shutdown called. For the reason Timeout while waiting for NEWLEADER to be acked by quorum',
+  ],
+  [
     /^Stepping down: the zxid counter is exhausted/,
     () => 'Shutdown called. For the reason zxid lower 32 bits have rolled over',
   ],

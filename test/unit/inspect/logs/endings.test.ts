@@ -90,6 +90,27 @@ test.each([
   expect(incident.finding.summary).toMatch(NOBODY);
 });
 
+test.each([
+  ['waiting for the epochs of a quorum', /TCP proxy/, /initLimit/],
+  ['synchronizing a quorum', /raise initLimit/, /proxy/],
+])('a leader that timed out while %s gets advice for that phase', async (phase, advice, other) => {
+  const { finding } = await analyse(
+    ownLog(
+      1,
+      'INFO QuorumPeer: Following server 2, elected by servers 1, 2',
+      'WARN Learner: Lost the leader, server 2: the other side closed the connection',
+    ),
+    ownLog(
+      2,
+      'INFO QuorumPeer: Elected leader by servers 1, 2',
+      `WARN Leader: Stepping down: no quorum accepted the new epoch (${phase} took more than 20000 ms)`,
+    ),
+  );
+  const texts = finding.causes.flatMap(({ title, text, remedy }) => [title, text, remedy]).join();
+  expect(texts).toMatch(advice);
+  expect(texts).not.toMatch(other);
+});
+
 describe('a standalone server that joins an ensemble', () => {
   const join = (zxid: string, elected: string, sync: string) => [
     '03:05:00.000 INFO Starting quorum peer, myid=1',

@@ -138,9 +138,14 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
       'Exception when following the leader | java.io.IOException: Failed connect to zk3/10.0.0.3:2888',
     ),
   ],
-  followersLate: [
+  followersAbsent: [
     warn(
       'Unexpected exception | java.lang.InterruptedException: Timeout while waiting for epoch from quorum',
+    ),
+  ],
+  followersLate: [
+    warn(
+      'Unexpected exception | java.lang.InterruptedException: Timeout while waiting for NEWLEADER to be acked by quorum',
     ),
   ],
   endlessSync: [looking('INFO Getting a snapshot from leader 0x500000001')],

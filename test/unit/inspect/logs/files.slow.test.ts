@@ -217,3 +217,28 @@ test.each([
   expect((await read(client, file('zk.log', LOG))).finding.outcome).toBe('nothingWrong');
   expect((await read(file('embedded.log', `${line}\n${LOG}`))).servers).toHaveLength(1);
 });
+
+test('Kafka’s log folder has one server, and that server has only its own GC log', async () => {
+  const line = (text: string, logger: string): string =>
+    `[2026-12-22 03:00:00,000] INFO ${text} (${logger})\n`;
+  const pause = '[2026-12-22T03:00:03.000+0000][gc] GC(1) Pause Full (G1) 9M->3M(64M) 9000.000ms\n';
+  const { servers, files } = await read(
+    file('logs/zookeeper.out', line('LOOKING', 'org.apache.zookeeper.server.quorum.QuorumPeer')),
+    file('logs/zookeeper-gc.log', pause),
+    file('logs/kafkaServer-gc.log.0', pause),
+    file('logs/server.log.2026-12-22-02', line('Rolled new log segment', 'kafka.log.LocalLog')),
+    file(
+      'logs/controller.log',
+      line('[Controller id=0] Ready', 'kafka.controller.KafkaController'),
+    ),
+    file('logs/state-change.log', line('[Broker id=0] Finished', 'state.change.logger')),
+    file('logs/log-cleaner.log', line('Starting the log cleaner', 'kafka.log.LogCleaner')),
+    file('logs/kafkaServer.out', line('Exiting Kafka', 'kafka.Kafka$')),
+    file('logs/connect.log', line('Started', 'org.apache.kafka.connect.runtime.Connect:57')),
+  );
+  expect(servers).toHaveLength(1);
+  expect(files.filter(({ server }) => server !== null)).toMatchObject([
+    { path: 'logs/zookeeper.out', kind: 'log' },
+    { path: 'logs/zookeeper-gc.log', kind: 'collector' },
+  ]);
+});
