@@ -69,7 +69,7 @@ interface Revalidation {
   readonly answered: (valid: boolean) => void;
 }
 
-export type ChosenLeader = Pick<ElectionOutcome, 'vote' | 'leaderHasOlderConfig'>;
+export type ChosenLeader = Pick<ElectionOutcome, 'vote' | 'supporters' | 'leaderHasOlderConfig'>;
 
 /** The differences between a follower and an observer. */
 export interface LearnerKind {
@@ -85,6 +85,8 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   protected abstract readonly zk: LearnerZooKeeperServer;
   readonly #kind: LearnerKind;
   readonly #vote: Vote;
+  /** False if a reconfiguration has designated the leader. The two servers then need no election connection. */
+  readonly #isElected: boolean;
   readonly #ended: RoleEndCallback;
   /** Session revalidations sent to the leader, which replies in order. */
   readonly #pendingRevalidations = new Queue<Revalidation>();
@@ -102,6 +104,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
   constructor(peer: RolePeer, leader: ChosenLeader, kind: LearnerKind, ended: RoleEndCallback) {
     this.peer = peer;
     this.#vote = leader.vote;
+    this.#isElected = leader.supporters.length > 0;
     this.#expectsRefusal = leader.leaderHasOlderConfig === true;
     this.#kind = kind;
     this.#ended = ended;
@@ -154,6 +157,9 @@ export abstract class Learner implements Role, QuorumStreamOwner {
         if (this.#expectsRefusal || this.#phase.kind === 'ended') return false;
         this.#phase = { kind: 'connecting' };
         this.#wasInterrupted = true;
+        // A winner that died during this server's finalize wait has disconnected before this role began.
+        if (this.#isElected && !this.peer.connectedToPeer(master.sid))
+          this.reportDisconnectedSid(master.sid);
         return true;
       },
       failed: (reason) => {

@@ -242,13 +242,17 @@ export class RoleBench {
   follow(leader: number, ofEpoch = 0): this {
     const vote = { ...voteFor(leader), peerEpoch: epoch(ofEpoch) };
     this.ended = null;
-    this.role = new Follower(this.peer, { vote }, (cause) => (this.ended = cause));
+    this.role = new Follower(this.peer, { vote, supporters: [] }, (cause) => (this.ended = cause));
     this.role.start();
     return this;
   }
 
   observe(leader: number): this {
-    this.role = new Observer(this.peer, { vote: voteFor(leader) }, (cause) => (this.ended = cause));
+    this.role = new Observer(
+      this.peer,
+      { vote: voteFor(leader), supporters: [] },
+      (cause) => (this.ended = cause),
+    );
     this.role.start();
     return this;
   }
