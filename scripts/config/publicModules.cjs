@@ -107,6 +107,7 @@ const PUBLIC_MODULES = {
   ],
   'events/text': [
     'candidates',
+    'clientNames',
     'explainServerState',
     'messageLabels',
     'pathText',

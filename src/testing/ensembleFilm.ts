@@ -13,6 +13,7 @@ import type { Fault } from '../core/ports/command.ts';
 import type { ProbeRecord, ProbeTopic, RoomEvent } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { filmCommand } from '../platform/node/filmCommand.ts';
+import { SessionLabels } from './shared/sessionLabels.ts';
 import { TestHistory } from './shared/testHistory.ts';
 
 /** The context that Vitest or `node:test` gives a test. */
@@ -53,9 +54,10 @@ const MAX_NAME_LENGTH = 100;
 const compress = promisify<string, Buffer>(gzip);
 
 export class EnsembleFilm {
+  readonly labels = new SessionLabels();
   readonly #recorder: FilmRecorder;
   readonly #voterCount: number;
-  readonly #history = new TestHistory();
+  readonly #history = new TestHistory(this.labels.all);
   readonly #startMs = nodeClock.now();
   #hasEnded = false;
 
@@ -104,7 +106,7 @@ export class EnsembleFilm {
 
   /** Drops the oldest events if the file would exceed 10 MB. */
   async save(file: string, title: string): Promise<void> {
-    const head = { title, voterCount: this.#voterCount, self: 0 };
+    const head = { title, voterCount: this.#voterCount, self: 0, clientNames: this.labels.all };
     for (let share = 1; ; share /= 2) {
       const rareShare = Math.min(1, share / CUT_RARE_BELOW_SHARE);
       const film = await compress([...this.#recorder.lines(head, share, rareShare)].join('\n'));

@@ -4,8 +4,8 @@ import { expect, test } from 'tabkeeper/playwright';
 test('a leader in the minority cannot commit', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
   const former = await ensemble.leader();
-  const minority = await ensemble.connect({ server: former });
-  const zk = await ensemble.connect({ sessionTimeoutMs: 30_000 }); // outlasts the failover
+  const minority = await ensemble.connect({ name: 'minority', server: former });
+  const zk = await ensemble.connect({ name: 'majority', sessionTimeoutMs: 30_000 }); // outlasts the failover
 
   await ensemble.partition([former]);
   await expect(minority.create('/minority')).rejects.toMatchObject({

@@ -12,9 +12,14 @@ import {
 import { Membership } from '../membership.ts';
 import { recordFromJson, recordToJson } from '../eventCodec.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import { type Sid, sid } from '../../core/wire/ids.ts';
+import { type SessionId, sessionIdToString, type Sid, sid } from '../../core/wire/ids.ts';
+import { tryParseSessionId } from '../../faults/sessionNames.ts';
+import { type ClientNames, type NamedRecord, nameRecord } from '../text/clientNames.ts';
 
-const FILM_FORMAT = 1;
+/** A film without named clients keeps this format, so that older versions play it. */
+const FIRST_FORMAT = 1;
+/** Adds `clients` to the header: the name of each named session, by its id in hex. */
+const NAMED_FORMAT = 2;
 
 export interface FilmHeader {
   /** A title for display, such as the name of the test. */
@@ -25,19 +30,28 @@ export interface FilmHeader {
   readonly self: number;
   /** The number of events that were dropped to keep the file small. */
   readonly missedCount: number;
+  readonly clientNames?: ClientNames;
 }
 
-export interface Film extends FilmHeader {
+export interface Film extends Omit<FilmHeader, 'clientNames'> {
   /** The membership at the start. */
   readonly membership: Membership;
   /** In chronological order, with times starting at 0. */
-  readonly records: readonly ProbeRecord[];
+  readonly records: readonly NamedRecord[];
   /** The number of lines that this version cannot read as events. */
   readonly unreadCount: number;
 }
 
-export const formatFilmHeader = (head: FilmHeader): string =>
-  JSON.stringify({ film: FILM_FORMAT, ...head });
+export function formatFilmHeader({ clientNames, ...head }: FilmHeader): string {
+  const clients = [...(clientNames ?? [])].map(
+    ([id, name]) => [sessionIdToString(id), name] as const,
+  );
+  return JSON.stringify(
+    clients.length === 0
+      ? { film: FIRST_FORMAT, ...head }
+      : { film: NAMED_FORMAT, ...head, clients: Object.fromEntries(clients) },
+  );
+}
 
 /** Serializes a record as one line. Returns null if the event is too large for the format. */
 export function formatFilmRecord(record: ProbeRecord): string | null {
@@ -65,13 +79,14 @@ export function formatFilmNote(
 export function readFilm(text: string): Film {
   const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
   const head = readHeader(lines[0] ?? '');
-  const found: ProbeRecord[] = [];
+  const found: NamedRecord[] = [];
   let unreadCount = 0;
   for (const line of head === null ? lines : lines.slice(1)) {
     if (line === '') continue;
     const record = readOrNull({ read: recordFromJson }, tryParseJson(line));
     if (record === null) unreadCount += 1;
-    else found.push(record);
+    else
+      found.push(head?.clientNames === undefined ? record : nameRecord(record, head.clientNames));
   }
   if (found.length === 0) throw new Error('There is no event of an ensemble in this file.');
   const records = shiftToZero(found);
@@ -87,21 +102,34 @@ export function readFilm(text: string): Film {
 function readHeader(line: string): FilmHeader | null {
   const head = tryParseJson(line);
   if (typeof head !== 'object' || head === null || !('film' in head)) return null;
-  if (head.film !== FILM_FORMAT) {
+  if (head.film !== FIRST_FORMAT && head.film !== NAMED_FORMAT) {
     throw new Error(
-      `This film was made by a newer Tabkeeper (format ${String(head.film)}, this one plays ${FILM_FORMAT}). Update this one.`,
+      `This film was made by a newer Tabkeeper (format ${String(head.film)}, this one plays up to ${NAMED_FORMAT}). Update this one.`,
     );
   }
-  const { title, voterCount, self, missedCount } = head as Readonly<Record<string, unknown>>;
+  const { title, voterCount, self, missedCount, clients } = head as Readonly<
+    Record<string, unknown>
+  >;
   return {
     title: typeof title === 'string' ? title : '',
     voterCount: readOrNull(nonNegative, voterCount) ?? 1,
     self: readOrNull(nonNegative, self) ?? 0,
     missedCount: readOrNull(nonNegative, missedCount) ?? 0,
+    clientNames: readClientNames(clients),
   };
 }
 
-function shiftToZero(records: readonly ProbeRecord[]): readonly ProbeRecord[] {
+function readClientNames(clients: unknown): ClientNames {
+  const names = new Map<SessionId, string>();
+  if (typeof clients !== 'object' || clients === null) return names;
+  for (const [text, name] of Object.entries(clients)) {
+    const id = tryParseSessionId(text);
+    if (id !== null && typeof name === 'string') names.set(id, name);
+  }
+  return names;
+}
+
+function shiftToZero(records: readonly NamedRecord[]): readonly NamedRecord[] {
   const sorted = [...records].sort((one, other) => one.timeMs - other.timeMs);
   const firstMs = sorted[0]?.timeMs ?? 0;
   return sorted.map((record) => ({ ...record, timeMs: record.timeMs - firstMs }));

@@ -3,6 +3,7 @@
 import type { DirectedLink, DiskCondition, EnsembleCommand } from '../../core/ports/command.ts';
 import type { PresenceVerb, RoomEvent } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
+import { withClientName } from './clientNames.ts';
 import {
   makeSentence,
   type Sentence,
@@ -37,10 +38,15 @@ export const processSentence = (verb: PresenceVerb, sid: Sid): Sentence =>
 export function commandSentence(
   event: Extract<RoomEvent, { type: 'deed' }>,
   self: Sid,
+  clientName?: string,
 ): Sentence | null {
-  const { parsed, command, faults, by } = event;
-  if (parsed === undefined)
+  const { command, faults, by } = event;
+  if (event.parsed === undefined)
     return command === '' ? null : makeSentence('step', `You ran “${command}”.`, 'none');
+  const parsed =
+    'client' in event.parsed
+      ? { ...event.parsed, client: withClientName(event.parsed.client, clientName) }
+      : event.parsed;
   const who = by === Number(self) ? 'You' : `The user of server ${by}`;
   const text =
     faults === undefined

@@ -1,7 +1,7 @@
 /** Describes probe events in sentences. It uses only the probe's types, never the server's internals. Pure. */
 
 import { unreachable } from '../../core/base/assert.ts';
-import type { ProbeRecord, RoomEvent, SessionEvent, StorageEvent } from '../../core/ports/probe.ts';
+import type { RoomEvent, SessionEvent, StorageEvent } from '../../core/ports/probe.ts';
 import { countWithoutRoot } from '../../core/tree/paths.ts';
 import { sessionIdToString, type Sid } from '../../core/wire/ids.ts';
 import { commandSentence, processSentence } from './commandSentences.ts';
@@ -17,6 +17,7 @@ import {
   withReason,
 } from './sentence.ts';
 import { sessionEndText } from '../state/sessionEnd.ts';
+import { type NamedRecord, withClientName } from './clientNames.ts';
 import { pathText } from './pathText.ts';
 import { zxidText } from './zxidText.ts';
 
@@ -25,7 +26,7 @@ import { zxidText } from './zxidText.ts';
  * is the membership that the server knew before the event, which makes sentences about a reconfiguration more exact.
  */
 export function narrate(
-  { event, sid }: ProbeRecord,
+  { event, sid, clientName }: NamedRecord,
   known: Membership | null = null,
 ): Sentence | null {
   switch (event.topic) {
@@ -48,14 +49,14 @@ export function narrate(
     case 'storage':
       return storageSentence(event, sid);
     case 'session':
-      return sessionSentence(event, sid);
+      return sessionSentence(event, sid, clientName);
     case 'room':
-      return roomSentence(event, sid);
+      return roomSentence(event, sid, clientName);
     case 'request':
       if (event.type !== 'watchFired') return null;
       return makeSentence(
         'detail',
-        `Server ${sid} fired a watch on ${pathText(event.path)} for session ${sessionIdToString(event.sessionId)}.`,
+        `Server ${sid} fired a watch on ${pathText(event.path)} for session ${withClientName(sessionIdToString(event.sessionId), clientName)}.`,
         'WatchManager',
       );
     case 'connection':
@@ -151,10 +152,10 @@ function loadedText(event: Extract<StorageEvent, { type: 'loaded' }>, self: Sid)
     : `Server ${self} loaded ${snapshot} and replayed ${replayed} up to ${zxidText(zxid)}, restoring ${znodes}.`;
 }
 
-function sessionSentence(event: SessionEvent, self: Sid): Sentence | null {
+function sessionSentence(event: SessionEvent, self: Sid, clientName?: string): Sentence | null {
   const source = 'SessionTrackerImpl';
   const detail = (text: string): Sentence => makeSentence('detail', text, source);
-  const id = sessionIdToString(event.sessionId);
+  const id = withClientName(sessionIdToString(event.sessionId), clientName);
   switch (event.type) {
     case 'opened':
       return detail(`Server ${self} opened session ${id} with a timeout of ${event.timeoutMs} ms.`);
@@ -187,7 +188,7 @@ function sessionSentence(event: SessionEvent, self: Sid): Sentence | null {
   }
 }
 
-function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
+function roomSentence(event: RoomEvent, self: Sid, clientName?: string): Sentence | null {
   const name = reporterName(self);
   switch (event.type) {
     case 'link': {
@@ -212,7 +213,7 @@ function roomSentence(event: RoomEvent, self: Sid): Sentence | null {
     case 'problem':
       return makeSentence('turn', withReason(`${name} warned`, event.message), 'room');
     case 'deed':
-      return commandSentence(event, self);
+      return commandSentence(event, self, clientName);
     case 'note':
       if (event.failpoint !== undefined) return makeSentence('turn', event.text, 'none');
       return makeSentence(

@@ -5,6 +5,7 @@ import { sid as sidOf } from '../../core/wire/ids.ts';
 import { formatFilmRecord } from '../../events/film/film.ts';
 import { isCrashOf } from '../../events/film/filmOpening.ts';
 import { FilmRecorder } from '../../events/film/filmRecorder.ts';
+import { SessionLabels } from '../shared/sessionLabels.ts';
 import { TestHistory } from '../shared/testHistory.ts';
 
 type Presence = 'here' | 'closed' | 'crashed';
@@ -16,7 +17,8 @@ const PRESENCE_VERBS = { here: 'reopened', closed: 'closed', crashed: 'crashed' 
  * taken from one, the narrator.
  */
 export class TabFilm {
-  readonly history = new TestHistory();
+  readonly labels = new SessionLabels();
+  readonly history = new TestHistory(this.labels.all);
   // Only tabs with `filmData` report payloads that can contain znode data.
   readonly #recorder = new FilmRecorder(true);
   /** The time of the last event of each server that has or had a tab. */
@@ -80,7 +82,7 @@ export class TabFilm {
       return formatFilmRecord(record) ?? [];
     });
     const faults = this.#datedFaults().flatMap((record) => formatFilmRecord(record) ?? []);
-    const lines = this.#recorder.lines({ title, voterCount, self });
+    const lines = this.#recorder.lines({ title, voterCount, self, clientNames: this.labels.all });
     return [...lines, ...faults, ...presences].join('\n');
   }
 

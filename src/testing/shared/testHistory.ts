@@ -3,6 +3,7 @@
 import type { EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
 import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
+import { type ClientNames, withClientName } from '../../events/text/clientNames.ts';
 import { isClientDelay } from '../../faults/fault.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
 
@@ -29,6 +30,12 @@ export class TestHistory {
   /** Kept apart, so that many sessions do not displace the faults. */
   readonly #opened: { readonly timeMs: number; readonly id: SessionId }[] = [];
   readonly #tabSessions = new Set<SessionId>();
+  readonly #names: ClientNames;
+
+  /** `names` may still grow: a session's first events come before its name. */
+  constructor(names: ClientNames = new Map()) {
+    this.#names = names;
+  }
 
   /** A closed tab's sessions always expire. That is listed only if it deletes a znode, or if a fault has named the session. */
   addTabSession(id: SessionId): void {
@@ -40,7 +47,7 @@ export class TestHistory {
     if (event.topic === 'session' && event.type === 'opened') {
       if (this.#opened.push({ timeMs, id: event.sessionId }) > MAX_KEPT_COUNT) this.#opened.shift();
     }
-    const text = describeEvent(Number(sid), event);
+    const text = describeEvent(Number(sid), event, this.#names);
     if (text === null) return;
     if (event.type === 'deed') return this.addText(text, timeMs, event.parsed);
     if (event.topic !== 'session') return this.addText(text, timeMs);
@@ -58,7 +65,10 @@ export class TestHistory {
   }
 
   addText(text: string, timeMs: number, command?: EnsembleCommand): void {
-    this.#push({ timeMs, text, command });
+    const client = command !== undefined && 'client' in command ? command.client : '';
+    const session = tryParseSessionId(client);
+    const named = withClientName(client, session === null ? undefined : this.#names.get(session));
+    this.#push({ timeMs, text: text.replace(client, () => named), command });
   }
 
   /** Lists what happened since `startMs`, with times counted from then. */
@@ -89,7 +99,7 @@ export class TestHistory {
         ({ timeMs, id }) => timeMs >= entry.timeMs && timeMs < endMs && !held.has(id),
       );
       if (held.size === 0 || fresh[0] === undefined) return [entry];
-      const ids = listSome(fresh.map(({ id }) => sessionIdToString(id)));
+      const ids = listSome(fresh.map(({ id }) => describeSession(id, this.#names)));
       const text =
         fresh.length === 1
           ? `session ${ids} opened during a hold, and is not held`
@@ -120,7 +130,10 @@ function trackHolds(held: Set<SessionId>, command: EnsembleCommand): void {
   else held.delete(session);
 }
 
-function describeEvent(server: number, event: ProbeEvent): string | null {
+const describeSession = (id: SessionId, names: ClientNames): string =>
+  withClientName(sessionIdToString(id), names.get(id));
+
+function describeEvent(server: number, event: ProbeEvent, names: ClientNames): string | null {
   if (event.type === 'established')
     return `server ${server} became the leader of epoch ${event.epoch}`;
   if (event.type === 'deed') return event.command === '' ? null : event.command;
@@ -128,7 +141,7 @@ function describeEvent(server: number, event: ProbeEvent): string | null {
     return `server ${server} reached the failpoint ${event.failpoint}`;
   }
   if (event.topic !== 'session' || event.type !== 'closed' || event.expired !== true) return null;
-  const expiry = `session ${sessionIdToString(event.sessionId)} expired`;
+  const expiry = `session ${describeSession(event.sessionId, names)} expired`;
   return event.ephemerals.length === 0
     ? `${expiry}, without ephemeral znodes`
     : `${expiry}, which deleted ${listSome(event.ephemerals)}`;

@@ -9,7 +9,10 @@ const LOCK_WAIT_MS = 3_000;
 test('two clients hold one lock', async ({ openEnsemble }) => {
   const startMs = Date.now();
   const ensemble = await openEnsemble({ servers: 1, ui: false });
-  const [waiter, holder] = await Promise.all([ensemble.connect(), ensemble.connect()]);
+  const [waiter, holder] = await Promise.all([
+    ensemble.connect(),
+    ensemble.connect({ name: 'billing' }),
+  ]);
   await ensemble
     .tab(1)
     .evaluate(

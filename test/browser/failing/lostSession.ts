@@ -5,7 +5,7 @@ import { expect, test } from '../../../src/testing/playwright/fixtures.ts';
 
 test('the owner stays', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble({ ui: false, autoHeal: false });
-  const zk = await ensemble.connect({ sessionTimeoutMs: 6_000 });
+  const zk = await ensemble.connect({ name: 'owner', sessionTimeoutMs: 6_000 });
   for (const path of ['/app', '/app/config']) await zk.create(path);
   await zk.create('/app/owner', '', { mode: CreateMode.EPHEMERAL });
   await ensemble.holdClient(zk.sessionId);

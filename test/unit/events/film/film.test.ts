@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { readFilm } from '../../../../src/events/film/film.ts';
 import { FilmRecorder } from '../../../../src/events/film/filmRecorder.ts';
 import type { ProbeEvent, ProbeRecord } from '../../../../src/core/ports/probe.ts';
-import { sid, zxid } from '../../../../src/core/wire/ids.ts';
+import { sessionId, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';
 
 const record = (timeMs: number, event: ProbeEvent, of = 1): ProbeRecord => ({
@@ -41,6 +41,41 @@ const packet = (packetType: number, data: Uint8Array): ProbeEvent => ({
 const head = { title: 'keeps the lock', voterCount: 3, self: 2 };
 const textOf = (recorder: FilmRecorder, share = 1): string =>
   [...recorder.lines(head, share)].join('\n');
+
+describe('a film with named clients', () => {
+  const expired = (id: bigint): ProbeEvent => ({
+    topic: 'session',
+    type: 'closed',
+    sessionId: sessionId(id),
+    expired: true,
+    ephemerals: [],
+  });
+  const recorder = new FilmRecorder();
+  for (const id of [-7n, 8n]) recorder.add(record(0, expired(id)));
+  const namesIn = (lines: readonly string[]) =>
+    readFilm(lines.join('\n')).records.map(({ clientName }) => clientName);
+
+  test('has format 2, and names only those sessions', () => {
+    const clientNames = new Map([[sessionId(-7n), '"a" <b>']]);
+    const lines = [...recorder.lines({ ...head, clientNames })];
+    expect(lines[0]).toMatch(/^\{"film":2,/);
+    expect(namesIn(lines)).toEqual(['"a" <b>', undefined]);
+  });
+
+  test('is written as before if there are none, and that format opens', () => {
+    const lines = [...recorder.lines({ ...head, clientNames: new Map() })];
+    expect(lines[0]).toBe(
+      '{"film":1,"title":"keeps the lock","voterCount":3,"self":2,"missedCount":0}',
+    );
+    expect(namesIn(lines)).toEqual([undefined, undefined]);
+  });
+
+  test('skips names that it cannot read', () => {
+    const [, ...events] = recorder.lines(head);
+    const header = '{"film":2,"clients":{"0xfffffffffffffff9":{},"x":"y","0x8":"b"}}';
+    expect(namesIn([header, ...events])).toEqual([undefined, 'b']);
+  });
+});
 
 describe('a film', () => {
   test('replays the events in their order, starting at 0', () => {
@@ -98,7 +133,7 @@ describe('a film', () => {
   });
 
   test('gets a clear error if its format is newer or it has no events', () => {
-    expect(() => readFilm('{"film":2}\n')).toThrow('newer Tabkeeper');
+    expect(() => readFilm('{"film":3}\n')).toThrow('newer Tabkeeper');
     expect(() => readFilm('hello')).toThrow('no event');
   });
 });

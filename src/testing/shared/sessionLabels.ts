@@ -1,0 +1,46 @@
+/** The names that a test gives its clients with `connect({ name })`. They are for reports, and never reach the servers. */
+
+import type { SessionId } from '../../core/wire/ids.ts';
+import type { ClientNames } from '../../events/text/clientNames.ts';
+import { wrongArgument } from './arguments.ts';
+
+const MAX_NAME_LENGTH = 40;
+/** Controls, line breaks, lone surrogates and direction marks could forge or garble a line of a report. */
+const NOT_PLAIN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
+const VISIBLE = /[^\s\p{Default_Ignorable_Code_Point}]/u;
+/** The oldest names are forgotten, so that a film's header stays small. */
+const MAX_LABEL_COUNT = 10_000;
+
+/** @throws ArgumentError unless the name is undefined or plain text of an allowed length */
+export function checkClientName(name: unknown): void {
+  if (name === undefined) return;
+  const isPlain = typeof name === 'string' && VISIBLE.test(name) && !NOT_PLAIN.test(name);
+  if (isPlain && Array.from(name).length <= MAX_NAME_LENGTH) return;
+  const accepted = `one line of plain text with 1 to ${MAX_NAME_LENGTH} characters, such as 'billing'`;
+  throw wrongArgument("a client's name", accepted, name);
+}
+
+export class SessionLabels {
+  readonly #labels = new Map<SessionId, string>();
+  /** The number of this test's sessions with each name. */
+  readonly #counts = new Map<string, number>();
+
+  get all(): ClientNames {
+    return this.#labels;
+  }
+
+  /** Later sessions with the same name become `billing (2)` and so on. A resumed session keeps its label. */
+  add(id: SessionId, name: string | undefined): void {
+    if (name === undefined || this.#labels.has(id)) return;
+    const count = (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, count);
+    this.#labels.set(id, count === 1 ? name : `${name} (${count})`);
+    const [oldest] = this.#labels.keys();
+    if (oldest !== undefined && this.#labels.size > MAX_LABEL_COUNT) this.#labels.delete(oldest);
+  }
+
+  /** For the next test in a shared room. The labels stay, because a session of the last test may still expire. */
+  restartNumbering(): void {
+    this.#counts.clear();
+  }
+}
