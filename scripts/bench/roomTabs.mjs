@@ -77,6 +77,13 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
   return pages;
 }
 
+/** Opens Invite, and returns the link for watch-only guests. */
+export async function inviteWatchers(host) {
+  await host.getByTestId('share').click();
+  await host.getByTestId('invite-watch').check();
+  return host.getByTestId('room-link').inputValue();
+}
+
 /** The leader's tab, and those of followers. */
 export async function splitByLeader(pages) {
   const states = await Promise.all(

@@ -53,7 +53,7 @@ async function openInTurn(browser, url, tabCount) {
 }
 
 /** Starts counting, and returns a function for the browser's CPU seconds since then. */
-async function countCpuOf(browser) {
+export async function countCpuOf(browser) {
   const session = await browser.newBrowserCDPSession();
   const cpuSeconds = async () => {
     const { processInfo } = await session.send('SystemInfo.getProcessInfo');
