@@ -3,6 +3,8 @@
 import { expect, it } from 'vitest';
 import { Op, type ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
+import { sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
+import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import { recordFromJson, recordToJson } from '../../../src/events/eventCodec.ts';
 import { isRare } from '../../../src/events/thinning.ts';
 import { formatTxnLabel, TxnLabels } from '../../../src/events/txns/txnLabels.ts';
@@ -65,3 +67,19 @@ it.each(['/greeting', '/a-name-that-is-far-too-long'])(
     expect(fitLabel(await labelOf([Op.create(path, '')]), 7.7)).toMatch(/^create \//);
   },
 );
+
+it('decodes a label once, and again when a later event reveals more', () => {
+  const labels = new TxnLabels();
+  const txn = {
+    topic: 'txn',
+    zxid: zxid(1n),
+    sessionId: sessionId(1n),
+    txnType: OpCode.create,
+  } as const;
+  const read = (event: ProbeRecord['event']) =>
+    labels.read({ sid: sid(1), timeMs: 1, wallTimeMs: 1, sequence: 1, event });
+  read({ ...txn, type: 'applied', path: null });
+  expect(labels.find(txn.zxid)).toBe(labels.find(txn.zxid) ?? expect.fail());
+  read({ ...txn, type: 'applied', path: '/a' });
+  expect(labels.find(txn.zxid)?.path).toBe('/a');
+});
