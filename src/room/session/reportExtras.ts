@@ -1,6 +1,6 @@
 /**
  * The parts of a server's report that are too large for every keep-alive: its outline, its peer links, and the sessions
- * that a voter forwards between observers. Each peer link carries them once after it comes up, and again when they change.
+ * and zxids that voters forward between observers. Each peer link carries them once after it comes up, and again when they change.
  * They are optional fields of a keep-alive, which older versions ignore.
  */
 
@@ -39,6 +39,11 @@ export interface Extras {
   readonly forwarded?: readonly ForwardedSessions[] | undefined;
 }
 
+interface OwnExtras extends Extras {
+  /** The fields of `forwardedZxids.ts`. */
+  readonly zxids?: object | undefined;
+}
+
 const extrasField = shape<Extras>({
   outline: maybe(outlineField),
   links: maybe(
@@ -73,6 +78,7 @@ const shapeOf = (
 export class SentExtras {
   #outline = '';
   #links = '';
+  #zxids = '';
   readonly #sessions = new Map<TabId, SessionsReport>();
   #isHeard = false;
 
@@ -82,9 +88,13 @@ export class SentExtras {
   }
 
   /** Returns the fields for the next keep-alive, as JSON. */
-  takeChanges({ outline, links, forwarded = [] }: Extras, isServing: boolean): object {
+  takeChanges(
+    { outline, links, forwarded = [], zxids = {} }: OwnExtras,
+    isServing: boolean,
+  ): object {
     const outlineKey = outline === undefined ? '' : shapeOf(outline, isServing);
     const linksKey = JSON.stringify(links);
+    const zxidsKey = JSON.stringify(zxids);
     const sessions = forwarded
       .filter((each) => each.sessions !== this.#sessions.get(each.tab))
       .slice(0, MAX_FORWARDED_COUNT);
@@ -92,9 +102,10 @@ export class SentExtras {
       outline: outline && outlineKey !== this.#outline ? outlineField.write(outline) : undefined,
       links: linksKey === this.#links ? undefined : links,
       forwarded: sessions.length === 0 ? undefined : sessions,
+      ...(zxidsKey !== this.#zxids && zxids),
     };
     if (this.#isHeard) {
-      [this.#outline, this.#links] = [outlineKey, linksKey];
+      [this.#outline, this.#links, this.#zxids] = [outlineKey, linksKey, zxidsKey];
       for (const each of sessions) this.#sessions.set(each.tab, each.sessions);
     }
     return changes;
