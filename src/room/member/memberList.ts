@@ -23,6 +23,7 @@ export class MemberList {
   /** Since when others have reported a link to each voter that this tab takes for gone. */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
+  readonly #watcherSids = new Set<number>();
 
   constructor(sid: number, session: RoomSession, right: RoomRight) {
     this.#right = right;
@@ -54,6 +55,15 @@ export class MemberList {
     return this.#session.roster.voters.sids.map((sid) =>
       sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null, false),
     );
+  }
+
+  /** See {@link Member.isWatcher}. An empty seat keeps its last answer, since a guest's last events come after its goodbye. */
+  isWatcher(sid: number): boolean {
+    const holder = this.#session.roster.holderOf(sid);
+    if (holder === null && sid !== this.#sid) return this.#watcherSids.has(sid);
+    if (this.#isWatcher(sid, holder)) this.#watcherSids.add(sid);
+    else this.#watcherSids.delete(sid);
+    return this.#watcherSids.has(sid);
   }
 
   /**
@@ -106,7 +116,7 @@ export class MemberList {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
       isSelf: true,
-      ...this.#markWatcher(this.#sid, this.#right !== 'watch'),
+      ...(this.#isWatcher(this.#sid, null) && { isWatcher: true }),
       presence: 'here',
       disk: 'here',
       ...own,
@@ -129,7 +139,7 @@ export class MemberList {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
       isSelf: false,
-      ...(member !== null && this.#markWatcher(sid, member.state.proof !== undefined)),
+      ...(this.#isWatcher(sid, member) && { isWatcher: true }),
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk: this.#session.diskOf(sid),
       presence: this.#presence(sid, member),
@@ -145,9 +155,12 @@ export class MemberList {
     };
   }
 
-  #markWatcher(sid: number, hasProof: boolean): Pick<Member, 'isWatcher'> {
-    const isWatcher = !hasProof && this.#right !== 'unguarded' && this.#kindOf(sid) === 'observer';
-    return isWatcher ? { isWatcher } : {};
+  #isWatcher(sid: number, holder: RosterMember | null): boolean {
+    const lacksProof =
+      sid === this.#sid
+        ? this.#right === 'watch'
+        : holder !== null && holder.state.proof === undefined;
+    return lacksProof && this.#right !== 'unguarded' && this.#kindOf(sid) === 'observer';
   }
 
   #kindOf(sid: number): Member['kind'] {

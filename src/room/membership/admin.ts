@@ -91,6 +91,8 @@ export interface RoomEvents {
   watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
   /** Subscribes to these topics permanently, regardless of later calls to `watch`. */
   watchAlways(topics: readonly ProbeTopic[]): void;
+  /** A watch-only guest gets the messages and connections of the other guests only while this is set. Other tabs always do. */
+  showWatchers(isShown: boolean): void;
 }
 
 export type { SnapshotRequestResult as SnapshotAnswer } from '../../core/quorum/runningPeer.ts';

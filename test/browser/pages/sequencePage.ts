@@ -51,7 +51,9 @@ export async function showSequence(messageCount: number): Promise<number> {
       resolve();
       return () => undefined;
     };
-    cluster.listen(Promise.resolve({ listen, watch: () => undefined }));
+    cluster.listen(
+      Promise.resolve({ listen, watch: () => undefined, showWatchers: () => undefined }),
+    );
   });
   await heard;
   Object.assign(document.body.style, { display: 'flex', height: '40rem' });

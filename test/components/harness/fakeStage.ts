@@ -16,6 +16,8 @@ const DRAW_TIMEOUT_MS = 5_000;
 export class FakeStage {
   /** On the events' clock. */
   nowMs = 0;
+  /** Whether the views have asked for the messages of other watch-only guests. */
+  showsWatchers = false;
   readonly cluster: ClusterState;
   readonly #seats = new Seats(sid(1));
   #listener: ((batch: Batch) => void) | null = null;
@@ -33,6 +35,7 @@ export class FakeStage {
           return () => undefined;
         },
         watch: () => undefined,
+        showWatchers: (isShown) => (told.showsWatchers = isShown),
       }),
     );
     await Promise.resolve();

@@ -54,6 +54,9 @@ export interface Endpoint {
   readonly browser: Machine;
 }
 
+/** What a tab receives besides its server's sockets. */
+export type Traffic = 'signalling' | 'keepAlive' | 'events';
+
 export class RoomNetwork {
   /** The messages for which a real room server would have disconnected their sender. */
   overLimitCount = 0;
@@ -63,6 +66,8 @@ export class RoomNetwork {
   hasFallbacks = false;
   /** When the last tab reconnects after the room server's latest restart. */
   restartedAtMs = 0;
+  /** Gets each message that a tab receives from the room server or a peer link. */
+  onReceived: ((tab: Endpoint, traffic: Traffic, message: string | Uint8Array) => void) | undefined;
   readonly #time: SimTime;
   readonly #random: SimRandom;
   readonly #handlers = new Map<Endpoint, RoomServerHandler>();
@@ -97,7 +102,13 @@ export class RoomNetwork {
   }
 
   roomServer(tab: Endpoint, handler: RoomServerHandler): RoomServerChannel {
-    this.#handlers.set(tab, handler);
+    this.#handlers.set(tab, {
+      ...handler,
+      received: (sealed, identified) => {
+        this.onReceived?.(tab, 'signalling', sealed);
+        handler.received(sealed, identified);
+      },
+    });
     this.#reconnect(tab);
     /** When the bytes sent so far are paid off at the allowed rate. */
     let paidMs = 0;
@@ -205,7 +216,17 @@ export class RoomNetwork {
     const isOnlyWay = kind === 'broadcast' && tab.browser.connection === 'offline';
     if (kind !== 'webrtc' && !this.hasFallbacks && !isOnlyWay)
       return { refused: 'this room has only WebRTC' };
-    const link = this.#makeLink(tab, kind, id, opens, handler);
+    const link = this.#makeLink(tab, kind, id, opens, {
+      ...handler,
+      control: (text) => {
+        this.onReceived?.(tab, 'keepAlive', text);
+        handler.control(text);
+      },
+      events: (text) => {
+        this.onReceived?.(tab, 'events', text);
+        handler.events(text);
+      },
+    });
     if (!this.carriesEvents) link.closeEvents();
     return link;
   }

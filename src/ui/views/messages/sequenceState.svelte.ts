@@ -39,6 +39,10 @@ export class SequenceState {
       (sid) => (this.#showsAllSids || usual.includes(sid)) !== this.#toggledSids.has(sid),
     );
   });
+  /** Whether the user has asked for the lane of any other watcher. */
+  readonly showsWatchers = $derived(
+    this.#showsAllSids || this.#watchers.some((sid) => this.shownSids.includes(sid)),
+  );
   readonly filter: SequenceFilter = $derived.by(() => {
     const scope = this.cluster.messageScope;
     return {

@@ -14,6 +14,7 @@ import { addWatchers } from '../../../../src/ui/views/cluster/faults.ts';
 import { drawnRoomLinks } from '../../../../src/ui/views/cluster/peerLinks.ts';
 import { layOutRoom, listCardServers } from '../../../../src/ui/views/cluster/roomLayout.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
+import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
 import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
@@ -245,4 +246,45 @@ test('a room without rights has no watchers', async () => {
   }
   for (const { seated } of room.tabs)
     expect(seated.members().map(({ isWatcher }) => isWatcher)).toEqual([undefined, undefined]);
+});
+
+/** Returns what a watcher sees while another one comes, writes, follows a failover and leaves. */
+async function watchClassmate(showsWatchers: boolean) {
+  const room = await openRoom({ isSlow: false, frameMs: 100 });
+  const own = room.openWatcher();
+  await room.room.run(3_000);
+  const page = new SimPage(own, true, 100, ['packet', 'txn']);
+  own.seated.eventSharing.showWatchers(showsWatchers);
+  const moments: unknown[] = [];
+  const lookAfter = async (durationMs: number) => {
+    await room.room.run(durationMs);
+    const { snapshot, cards, rows } = page.read();
+    moments.push({ ...draw(snapshot), cards, rows: rows.map(({ name }) => name) });
+  };
+  const other = room.openWatcher();
+  await lookAfter(3_000);
+  void other.write('classmate');
+  await lookAfter(2_000);
+  const zxid = room.peer(1)?.db.tree.getNode('/classmate')?.czxid ?? expect.fail();
+  room.close(2);
+  await lookAfter(8_000);
+  other.close();
+  await lookAfter(3_000);
+  const { timeline } = page;
+  const { fromMs } = findLastElection(timeline.notable) ?? expect.fail();
+  const replays = [
+    buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }),
+    buildReplay(timeline, { kind: 'election', fromMs }),
+  ].map(({ steps, caveats }) => [
+    steps.map(({ title, detail, sids }) => [title, detail, sids]),
+    caveats,
+  ]);
+  const events = groupEvents(timeline, Infinity, { nameWrite: null, clientNames: new Map() });
+  return { moments, replays, events: events.map(({ text }) => text) };
+}
+
+test('a watcher’s page tells the same story without the messages of the other watchers', async () => {
+  const complete = await watchClassmate(true);
+  expect(complete.events.join()).toMatch(/came to watch.*\/classmate.*left/);
+  expect(await watchClassmate(false)).toEqual(complete);
 });

@@ -271,6 +271,7 @@ async function watchingPage(): Promise<WatchingPage> {
     now: () => performance.now(),
     linked: () => links.linked(),
     isSameBrowser: (tab) => links.isSameBrowser(tab),
+    isWatcher: () => false,
     send: (tab, text) => links.sendEvents(tab, text),
     close: (tab) => links.closeEvents(tab),
     watch: () => {},

@@ -1,0 +1,30 @@
+/**
+ * Decides how much a watch-only guest is sent about the other guests. Each of n guests would otherwise get every ping
+ * and INFORM of all n, although its page hides them. Pure.
+ */
+
+import type { ProbeEvent } from '../../core/ports/probe.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { isRare } from '../../events/thinning.ts';
+import { isMessage } from '../../events/timeline/messages.ts';
+import { parseSeatAddress } from '../membership/seats/seats.ts';
+
+/** `later` events travel with the next batch or keep-alive, and so wake no tab by themselves. */
+export type Delivery = 'now' | 'later' | 'never';
+
+/** The other server that the event is about, if any. */
+export function findSubject(event: ProbeEvent): number | null {
+  if ('learner' in event) return Number(event.learner);
+  if ('peer' in event && event.peer !== undefined && event.peer >= 0n) return Number(event.peer);
+  // A learner names itself only in its first packet, but its address already has its seat.
+  const isBetweenServers = event.topic === 'connection' && event.port !== 'client';
+  return isBetweenServers && event.remote !== undefined ? parseSeatAddress(event.remote) : null;
+}
+
+/** For an event about another guest. A guest's page still lists the visits, and says whose server forwarded a write. */
+export function chooseDelivery(event: ProbeEvent): Delivery {
+  if (event.topic === 'packet' && event.packetType === PacketType.REQUEST) return 'now';
+  if (isMessage(event) || event.topic === 'connection') return 'never';
+  // Only rare events are stored, so only they can be sent later.
+  return isRare(event) ? 'later' : 'now';
+}
