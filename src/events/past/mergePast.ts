@@ -6,12 +6,14 @@
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { isRoomFault } from '../state/recordedFaults.ts';
+import type { WallOffset } from '../timeline/serverClocks.ts';
 import { isSameEvent, type MaybeInherited, type Origin } from '../timeline/witness.ts';
 import type { PastEvent, Sliced } from './past.ts';
 
 export interface MergedEvent {
   readonly record: MaybeInherited;
   readonly missedCount: number;
+  readonly wallOffset?: WallOffset | undefined;
 }
 
 export interface Handover {

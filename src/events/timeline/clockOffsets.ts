@@ -133,7 +133,7 @@ export class ClockOffsets {
 }
 
 /** Returns the first `preferred` value within the bounds. Falls back to their midpoint, or to the only finite bound. */
-function between(earliest: number, latest: number, preferred: readonly number[]): number {
+export function between(earliest: number, latest: number, preferred: readonly number[]): number {
   const fitting = preferred.find((each) => each >= earliest && each <= latest);
   if (fitting !== undefined) return fitting;
   if (earliest === -Infinity) return latest;

@@ -13,6 +13,7 @@ import type { Sid, Zxid } from '../../core/wire/ids.ts';
 import type { RoomRight } from './invites/roomLink.ts';
 import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
+import type { WallOffset } from '../../events/timeline/timeline.ts';
 
 /** The current status of this tab's own server. */
 export interface TabServerStatus extends Omit<ReportedStatus, 'loggedZxid'> {
@@ -77,6 +78,8 @@ export interface EventBatch {
   readonly records: readonly ProbeRecord[];
   /** The number of events dropped before these, because of the rate limit or a full channel. */
   readonly missedCount: number;
+  /** Absent for this tab's own events, and for those of 1.9.0 and older. */
+  readonly wallOffset?: WallOffset | undefined;
 }
 
 /** The probe events of all servers that share them, including servers that have left. */

@@ -46,6 +46,7 @@ class Page {
     this.sharing = new EventSharing({
       sid,
       now: () => pages.nowMs,
+      wallTime: () => pages.nowMs,
       linked: () =>
         new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
       isSameBrowser: () => true,

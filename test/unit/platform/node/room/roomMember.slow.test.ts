@@ -269,6 +269,7 @@ async function watchingPage(): Promise<WatchingPage> {
   sharing = new EventSharing({
     sid: result.seat.sid,
     now: () => performance.now(),
+    wallTime: () => Date.now(),
     linked: () => links.linked(),
     isSameBrowser: (tab) => links.isSameBrowser(tab),
     isWatcher: () => false,
