@@ -7,6 +7,7 @@ import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { sessionId, sid } from '../../src/core/wire/ids.ts';
 import EventList from '../../src/ui/views/explain/EventList.svelte';
 import Headline from '../../src/ui/views/headline/Headline.svelte';
+import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
@@ -97,6 +98,33 @@ test('the list names a server whose tab closed before this one opened', async ()
   await expect.element(note).toHaveTextContent('Earlier events of server 3 are missing.');
   await page.getByTestId('whose').selectOptions('2');
   await expect.element(note).not.toBeInTheDocument();
+});
+
+test('while the past is loading, the list says so, calls nothing missing, and has only live events', async () => {
+  const fake = await afterElection();
+  const follow = (loadingUntilMs: number | null) =>
+    fake.cluster.followRoom({
+      snapshot: snapshotOf([], { timeline: fake.cluster.timeline, loadingUntilMs }),
+      update: () => undefined,
+    });
+  const status = { state: null, serving: false, zxid: null, loggedZxid: null, epoch: null };
+  const seat = { ...status, kind: 'participant', presence: 'absent', disk: 'here' } as const;
+  await fake.addEvents([at(50_000, { topic: 'room', type: 'seat', peer: sid(4), seat })]);
+  follow(50_000);
+  show(EventList, { cluster: fake.cluster });
+  const log = page.getByRole('log');
+  await expect.element(log).toHaveTextContent(/^Loading earlier events…$/);
+  await fake.addEvents([
+    at(60_000, { topic: 'peer', type: 'warning', message: 'its disk is slow' }),
+  ]);
+  await expect.element(page.getByTestId('reason')).toHaveTextContent('Its disk is slow.');
+  await page.getByTestId('steps').click();
+  await expect.poll(() => rows()).toHaveLength(1);
+  expect(page.getByTestId('unrecorded').query()).toBeNull();
+  await page.getByTestId('steps').click();
+  follow(null);
+  await expect.element(log).toHaveTextContent('Server 3 was elected');
+  await expect.element(log).not.toHaveTextContent('Loading');
 });
 
 test('“Why?” marks the value that decided the election, and keeps the rule under “Details”', async () => {

@@ -298,9 +298,9 @@ test('a row says missing only for a committed write that an absent server is kno
   await expect.poll(readRow).toEqual(['transaction', '?', 'missing', '']);
 });
 
-test('a live room draws no commit on one server alone', async () => {
-  const { fake } = await showLogs();
-  const members = [2, 1, 1].map((count, index): Member => ({
+/** Server 1 leads, and each server has this many transactions. */
+const report = (...counts: readonly number[]) =>
+  counts.map((count, index): Member => ({
     sid: sid(index + 1),
     kind: 'participant',
     isSelf: index === 0,
@@ -314,8 +314,33 @@ test('a live room draws no commit on one server alone', async () => {
     clientCount: 0,
     link: null,
   }));
-  fake.cluster.followRoom({ snapshot: snapshotOf(members), update: () => undefined });
+
+test('a live room draws no commit on one server alone', async () => {
+  const { fake } = await showLogs();
+  fake.cluster.followRoom({ snapshot: snapshotOf(report(2, 1, 1)), update: () => undefined });
   await expect.poll(() => statesOf(1)).toEqual(['committed', 'logged']);
+});
+
+test('a live room draws no follower ahead of its leader', async () => {
+  const { fake } = await showLogs();
+  fake.cluster.followRoom({ snapshot: snapshotOf(report(1, 2, 1)), update: () => undefined });
+  await expect.poll(() => statesOf(2)).toEqual(['committed']);
+});
+
+test('the logs claim no lack of transactions while the past or the disk is loading', async () => {
+  const { fake } = await showLogs();
+  const logs = page.getByTestId('logs');
+  const follow = (options: Parameters<typeof snapshotOf>[1]) =>
+    fake.cluster.followRoom({
+      snapshot: snapshotOf(report(0, 0, 0), options),
+      update: () => undefined,
+    });
+  follow({ loadingUntilMs: 0 });
+  await expect.element(logs).toHaveTextContent('Loading earlier events…');
+  follow({ status: { isLoading: true } });
+  await expect.element(logs).not.toHaveTextContent(/Loading|yet/);
+  follow({});
+  await expect.element(logs).toHaveTextContent('No transactions yet');
 });
 
 test('a failed write has a cross, and not its epoch’s colour', async () => {

@@ -102,6 +102,9 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
   const isLost = presence === 'silent' || presence === 'cutOff';
   const standing = picture.members.standingOf(sid);
   const isVoter = standing === 'voter';
+  const isLoading = isReachable && seat?.isLoading === true && (server?.state ?? null) === null;
+  // A server reports epoch 0 until it has read its disk.
+  const reportedEpoch = seat?.isLoading === true ? null : realEpoch(seat?.epoch);
   const willVote = picture.membership.next?.isVoter(sid) ?? isVoter;
   return {
     sid,
@@ -114,11 +117,11 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     presence,
     halt,
     isLastKnown: picture.isLastKnown(sid),
-    isLoading: isReachable && seat?.isLoading === true && (server?.state ?? null) === null,
+    isLoading,
     disk: seat?.disk ?? 'none',
     state: isReachable ? state : null,
     lastState: halt !== null || (isLost && !isSelf) ? state : null,
-    epoch: newest(realEpoch(server?.epoch), realEpoch(seat?.epoch)),
+    epoch: isLoading ? null : newest(realEpoch(server?.epoch), reportedEpoch),
     saved: newest(
       txnZxid(server?.loggedZxid),
       txnZxid(seat?.loggedZxid),

@@ -19,13 +19,22 @@ export interface CommitAges {
 export function trackCommits(
   servers: readonly SnapshotServer[],
   nowMs: number,
+  previous?: CommitAges,
+): CommitAges {
+  const zxid = servers
+    .filter(({ state }) => state === 'LEADING')
+    .reduce((newest, { applied }) => maxZxid(newest, applied ?? NO_ZXID), NO_ZXID);
+  return trackAges(zxid, nowMs, previous);
+}
+
+/** `zxid` is the newest one at `nowMs`. */
+export function trackAges(
+  zxid: Zxid,
+  nowMs: number,
   previous: CommitAges = { due: NO_ZXID, recent: [] },
 ): CommitAges {
   const due = previous.recent.findLast(({ dueMs }) => dueMs <= nowMs)?.zxid ?? previous.due;
   const recent = previous.recent.filter(({ dueMs }) => dueMs > nowMs);
-  const zxid = servers
-    .filter(({ state }) => state === 'LEADING')
-    .reduce((newest, { applied }) => maxZxid(newest, applied ?? NO_ZXID), NO_ZXID);
   const isKnown = zxid === (recent.at(-1)?.zxid ?? due);
   return { due, recent: isKnown ? recent : [...recent, { zxid, dueMs: nowMs + REPORT_DELAY_MS }] };
 }

@@ -24,6 +24,8 @@ export interface RoomInput {
   readonly slowMotion: SlowMotion;
   readonly circumstances: Circumstances;
   readonly action?: OwnAction | null;
+  /** Set while the tab waits to inherit the events before this time. */
+  readonly loadingUntilMs?: number | null;
   /** By the clock of the tab's events. */
   readonly nowMs: number;
 }

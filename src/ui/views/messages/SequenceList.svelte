@@ -148,7 +148,9 @@
   </div>
   {#if sequence.count === 0}
     <div class="empty">
-      {#if sequence.totalCount === 0}
+      {#if sequence.totalCount === 0 && sequence.cluster.loadingUntilMs !== null}
+        <EmptyState title="Loading earlier messages…" />
+      {:else if sequence.totalCount === 0}
         <EmptyState title="No messages yet">Messages between servers appear here.</EmptyState>
       {:else}
         <EmptyState title="No messages match">Change or clear the filters.</EmptyState>

@@ -20,6 +20,7 @@ interface Options {
   readonly previous?: RoomSnapshot;
   readonly isSlowed?: boolean;
   readonly nowMs?: number;
+  readonly loadingUntilMs?: number | null;
 }
 
 /** Without a member that `isSelf`, the viewer is an observer that looks for a leader. */
@@ -49,6 +50,7 @@ export function snapshotOf(members: readonly Member[], options: Options = {}): R
       faults: shown,
       slowMotion: { isOn: options.isSlowed ?? false, olderVoters: [] },
       circumstances,
+      loadingUntilMs: options.loadingUntilMs ?? null,
       nowMs,
     },
     previous,

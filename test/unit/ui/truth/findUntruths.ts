@@ -45,7 +45,8 @@ function* checkHeadline(
   const isServed = caption.sids?.some((sid) => room.peer(sid)?.status().serving);
   if (caption.topic === 'missing' && isServed) yield `"${headline}", but it serves`;
   const { isServing } = room.page(viewer).tab;
-  const { health, isCurrent } = snapshot.room;
+  const { health, isCurrent, loadingUntilMs } = snapshot.room;
+  if (loadingUntilMs !== null && isServing) yield 'its past is still loading';
   if ((health.kind === 'serving') !== isServing) yield `its standing is ${health.kind}`;
   if (isCurrent !== isServing) yield `its data is ${isServing ? 'called stale' : 'not marked'}`;
 }

@@ -1,6 +1,7 @@
 /** Checks every screen of every tab, also while the room changes: against itself, and against what the servers have just done. */
 
 import type { QuorumPeer } from '../../../../src/core/quorum/quorumPeer.ts';
+import { watchPastClaims } from './pastClaims.ts';
 import type { Screen, SimPage } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
@@ -192,6 +193,8 @@ export class FrameChecker {
   watch(page: SimPage): void {
     const told: string[] = [];
     const openedMs = this.#room.room.time.nowMs;
+    const checkPastClaims = watchPastClaims(this.#room, page);
+    let checked: Screen | null = null;
     const check = (screen: Screen) => {
       const news = nameNews(screen);
       const isOld = Boolean(news) && told.at(-1) !== news && told.includes(news ?? '');
@@ -206,6 +209,9 @@ export class FrameChecker {
       this.frameCount++;
       this.#sample();
       for (const untruth of findContradictions(screen)) report(untruth);
+      // A screen that is polled is older than the timeline.
+      if (screen !== checked) for (const untruth of checkPastClaims(screen)) report(untruth);
+      checked = screen;
       if (isOld) report('that is old news');
       // A new tab has yet to hear of the faults.
       if (

@@ -14,6 +14,7 @@ import { originOf } from '../../../../src/events/timeline/witness.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
 import { RowSelection } from '../../../../src/ui/state/rowSelection.ts';
+import { withoutLoadingPast } from '../../../../src/ui/views/explain/loadingPast.ts';
 import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { findUntruths } from './findUntruths.ts';
@@ -259,6 +260,27 @@ test('the past is loading until it has come, or no tab offers one, and never in 
   expect(await openAndList(1)).toEqual([false]);
 });
 
+test('a loading tab shows no election that only its own catch-up dates', async () => {
+  const room = await open();
+  room.frameMs = 0;
+  room.close(3);
+  await room.write(1, 'missed');
+  room.close(2);
+  await room.room.run(2_000);
+  tap(room, () => null);
+  const [shown, hidden] = [new Set<string>(), new Set<string>()];
+  await room.open(3, {
+    onscreen: ({ snapshot: { room: facts } }) => {
+      if (facts.loadingUntilMs === null) return;
+      const all = readRows(room, 3);
+      const rows = withoutLoadingPast(all, room.page(3).timeline, facts.loadingUntilMs);
+      for (const row of all) (rows.includes(row) ? shown : hidden).add(row.text);
+    },
+  });
+  expect([...hidden]).toEqual(['Server 1 became the leader']);
+  expect([...shown]).toEqual(['Server 3 began looking for a leader']);
+});
+
 test('the handover keeps the ids of the rows, and the selected message', async () => {
   const room = await open();
   await room.fault(1, 'break 1 3');
@@ -295,6 +317,19 @@ test.each([3_600_000, -3_600_000])(
     expect(ages.filter((ageMs) => ageMs < 0 || ageMs > 60_000)).toEqual([]);
   },
 );
+
+test('the events of a guest’s stopped server are dated by the tabs’ own comparison of clocks', async () => {
+  const room = new WatchedRoom(1);
+  room.frameMs = 1_000;
+  room.setGuestSkew(300_000);
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
+  await room.fault(1, 'stop 3');
+  room.passNoPastOn();
+  await room.open(4);
+  await room.settle();
+  expect(room.page(4).timeline.explained.some(({ record }) => record.sid === 3n)).toBe(true);
+  expect(findUntruths(room, 4)).toEqual([]);
+});
 
 test('after a takeover from a guest whose clock was ahead, every heir records the new server’s events', async () => {
   const room = new WatchedRoom(1);

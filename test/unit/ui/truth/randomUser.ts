@@ -35,6 +35,10 @@ const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 
  */
 const ROW_SEEDS = [4, 6, 37, 74, 79, 98, 409195033, 409195070];
 const STEP_COUNT = 8;
+const GUEST_SKEWS_MS = [0, 40, -3_000, 300_000, -3_600_000];
+
+/** Its own random source keeps the steps of the kept seeds. */
+const pickGuestSkew = (seed: number) => new SimRandom(seed, 'clocks').pick(GUEST_SKEWS_MS);
 
 /** Does one thing that a tab's menus or the browser offer. */
 async function act(room: WatchedRoom, random: SimRandom): Promise<unknown> {
@@ -180,6 +184,7 @@ export async function checkRandomUser(seed: number): Promise<void> {
   const voterCount = countVoters(seed);
   const room = new WatchedRoom(seed, voterCount);
   Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
+  room.setGuestSkew(pickGuestSkew(seed));
   const tabCount = voterCount + random.pick([0, 0, 1, 2]);
   for (let sid = 1; sid <= tabCount; sid++)
     await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
@@ -238,6 +243,7 @@ export async function checkUserWithoutFaults(seed: number): Promise<void> {
   const room = new WatchedRoom(seed);
   room.frameMs = 1_000;
   Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
+  room.setGuestSkew(pickGuestSkew(seed));
   for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
   for (let step = 0; step < STEP_COUNT; step++) {
     await room.room.run(15_000);

@@ -35,14 +35,30 @@ export const readRowTexts = (...args: Parameters<typeof readRows>) =>
     `${text} | ${detail}`.replace(/^(You|The user of server \d+)/, 'Someone'),
   );
 
+const listChecks = () => [checkElection, checkJoin, checkDeparture, checkFault, checkWrites];
+
+/** With the latest time of the simulation at which it may have happened. */
+const inSimulationTime = (row: EventGroup, room: WatchedRoom, viewer: number): EventGroup => ({
+  ...row,
+  atMs: row.atMs - room.page(viewer).tab.clock.originMs + room.clockErrorMs,
+});
+
+/** When the subject of the row really happened, if that is recorded. */
+export function findRowFactMs(room: WatchedRoom, viewer: number, row: EventGroup) {
+  for (const check of listChecks()) {
+    const untruths = check(inSimulationTime(row, room, viewer), room);
+    let step = untruths.next();
+    while (step.done !== true) step = untruths.next();
+    if (step.value) return step.value.atMs;
+  }
+  return null;
+}
+
 export function checkRowClaims(room: WatchedRoom, viewer: number): string[] {
   const listed: { row: EventGroup; fact: Fact }[] = [];
-  const { originMs } = room.page(viewer).tab.clock;
-  function* checkRow(shown: EventGroup) {
-    // The latest time of the simulation at which it may have happened.
-    const row = { ...shown, atMs: shown.atMs - originMs + room.clockErrorMs };
-    for (const check of [checkElection, checkJoin, checkDeparture, checkFault, checkWrites]) {
-      const fact = yield* check(row, room);
+  function* checkRow(row: EventGroup) {
+    for (const check of listChecks()) {
+      const fact = yield* check(inSimulationTime(row, room, viewer), room);
       if (fact === undefined) yield 'that never happened';
       if (!fact) continue;
       if (listed.some((other) => other.fact === fact)) yield 'it is listed twice';

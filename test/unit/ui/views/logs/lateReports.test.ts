@@ -5,6 +5,7 @@ import { epoch, makeZxid, sid } from '../../../../../src/core/wire/ids.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
 import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
 import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
+import { holdEarlyWrites } from '../../../../../src/ui/views/logs/holdEarlyWrites.ts';
 import { chooseRows, findRowCell, holdCommits } from '../../../../../src/ui/views/logs/logRows.ts';
 import { snapshotOf } from '../../snapshot/snapshotOf.ts';
 
@@ -64,6 +65,51 @@ describe('the leader’s fifth write', () => {
     );
     expect(stateOf(members)).toBe('committed');
   });
+});
+
+describe('a write that a follower reports before its leader', () => {
+  const endsOf = ({ servers, txnLogs, room }: RoomSnapshot) =>
+    holdEarlyWrites(chooseRows(servers, txnLogs.logs), room.earlyWrites.shownUpTo).map(
+      ({ log }) => log?.runs.at(-1)?.last,
+    );
+  const previous = snapshotOf(report(4, 5, 4));
+
+  it('waits for the leader’s row', () => {
+    expect(endsOf(previous)).toEqual([4, 4, 4].map(nth));
+    expect(endsOf(snapshotOf(report(5, 6, 4), { previous, nowMs: 100 }))).toEqual(
+      [5, 5, 4].map(nth),
+    );
+  });
+
+  it('waits two seconds at most, also if nothing else happens', () => {
+    const waiting = snapshotOf(report(4, 6, 4), { previous, nowMs: 1_999 });
+    expect([endsOf(waiting), waiting.room.expiresMs]).toEqual([[4, 4, 4].map(nth), 2_000]);
+    const due = snapshotOf(report(4, 6, 4), { previous: waiting, nowMs: 2_000 });
+    expect([endsOf(due), due.room.expiresMs]).toEqual([[4, 5, 4].map(nth), 3_999]);
+  });
+
+  it('is drawn at once under a fault of a server, and stays when that ends', () => {
+    const faults = [{ server: 1, kind: 'disk', state: 'slow' }] as const;
+    const slow = snapshotOf(report(4, 5, 4), { faults });
+    expect(endsOf(slow)).toEqual([4, 5, 4].map(nth));
+    expect(endsOf(snapshotOf(report(4, 5, 4), { previous: slow }))).toEqual(endsOf(slow));
+  });
+
+  it('still waits while only a client is cut off', () => {
+    const faults = [{ server: 1, kind: 'cutOff', client: '0x1' }] as const;
+    expect(endsOf(snapshotOf(report(4, 5, 4), { faults }))).toEqual([4, 4, 4].map(nth));
+  });
+
+  it('is drawn at once if it is of an earlier epoch', () => {
+    const members = report(4, 5, 4).map((one) => ({ ...one, epoch: epoch(2) }));
+    expect(endsOf(snapshotOf(members))).toEqual([4, 5, 4].map(nth));
+  });
+});
+
+it('a server that has not read its disk has no epoch', () => {
+  const loading = { state: 'LOOKING', serving: false, isLoading: true, epoch: epoch(0) } as const;
+  const members = report(4, 4, 0).map((one) => (one.sid === 3n ? { ...one, ...loading } : one));
+  expect(snapshotOf(members).servers.map((server) => server.epoch)).toEqual([1n, 1n, null]);
 });
 
 describe('a follower’s card', () => {

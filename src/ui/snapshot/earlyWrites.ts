@@ -1,0 +1,47 @@
+/**
+ * Decides how far the logs of a live room are drawn. A follower can report a write before its leader does, and would then
+ * seem to be ahead of it. Pure.
+ */
+
+import type { ActiveFault } from '../../core/ports/command.ts';
+import { makeZxid, type Zxid } from '../../core/wire/ids.ts';
+import { maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
+import type { TxnLogs } from '../../events/txns/txnLogs.ts';
+import { type CommitAges, trackAges } from './commitAges.ts';
+import type { SnapshotServer } from './servers.ts';
+
+export interface EarlyWrites {
+  /** Later transactions wait for the leader's row. Null if none does. */
+  readonly shownUpTo: Zxid | null;
+  /** When the first of them stops waiting. */
+  readonly expiresMs: number;
+  /** For the next snapshot. */
+  readonly ages: CommitAges;
+}
+
+interface Sources {
+  readonly leader: SnapshotServer | null;
+  readonly txnLogs: TxnLogs;
+}
+
+const isOfClient = ({ kind }: ActiveFault): boolean => kind === 'cutOff' || kind === 'clientDelay';
+
+export function trackEarlyWrites(
+  { leader, txnLogs: { logs } }: Sources,
+  faults: readonly ActiveFault[],
+  nowMs: number,
+  previous: EarlyWrites | undefined,
+): EarlyWrites {
+  const newest = [...logs.values()].map(({ hasUpTo }) => hasUpTo).reduce(maxZxid, NO_ZXID);
+  const shownAtOnce = { shownUpTo: null, expiresMs: Infinity, ages: { due: newest, recent: [] } };
+  const own = leader === null || leader.isLastKnown ? undefined : logs.get(leader.sid);
+  const epoch = leader?.epoch ?? null;
+  // A fault of a server, such as a slow disk, can really put a follower ahead.
+  if (own === undefined || epoch === null || !faults.every(isOfClient)) return shownAtOnce;
+  const ages = trackAges(newest, nowMs, previous?.ages);
+  // A write of an earlier epoch that the leader lacks is about to be truncated.
+  const shownUpTo = [own.hasUpTo, ages.due, makeZxid(epoch, 0n)].reduce(maxZxid);
+  if (newest <= shownUpTo) return shownAtOnce;
+  const expiresMs = ages.recent.find(({ zxid }) => zxid > shownUpTo)?.dueMs ?? Infinity;
+  return { shownUpTo, expiresMs, ages };
+}
