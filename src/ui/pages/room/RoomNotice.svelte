@@ -74,6 +74,15 @@
     The browser allows this tab no more WebRTC connections ({webRtcRefusal}). If peer links are slow
     or missing, close the tab and open the room’s link again.
   </Notice>
+{:else if room.voterChangeProblem !== null}
+  <Notice
+    tone="danger"
+    ondismiss={() => (room.voterChangeProblem = null)}
+    data-testid="voter-change-failed"
+  >
+    <strong>The change of voters was not confirmed.</strong>
+    {room.voterChangeProblem}
+  </Notice>
 {:else if room.roomServerProblem !== null && !room.isRoomServerNoticeDismissed}
   <RoomServerNotice
     url={signallingUrl}

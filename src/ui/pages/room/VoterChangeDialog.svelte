@@ -1,5 +1,6 @@
 <!-- Shows what a change of the voters does to the quorum, and asks for confirmation. -->
 <script lang="ts">
+  import { onDestroy } from 'svelte';
   import type { MembershipCommand } from '../../../core/ports/command.ts';
   import { FaultError } from '../../../faults/fault.ts';
   import { formatMembershipCommand } from '../../../faults/membershipCommand.ts';
@@ -20,6 +21,7 @@
   /** The preview that the user confirmed. It stays in view while the room changes. */
   let confirmed: VoterChangePreview | null = $state.raw(null);
   let refusal: string | null = $state(null);
+  let isClosed = false;
 
   const { title, effect } = $derived(describeCommand(command));
   /** Null if the command no longer applies, because somebody else has changed the voters. */
@@ -42,13 +44,18 @@
   async function confirm(): Promise<void> {
     confirmed = preview;
     refusal = null;
-    refusal = await room.server.roomControl.fault(formatMembershipCommand(command));
-    if (refusal === null) onclose();
-    else confirmed = null;
+    room.voterChangeProblem = null;
+    const result = await room.server.roomControl.fault(formatMembershipCommand(command));
+    // `onclose` would close whichever change the user has opened since.
+    if (isClosed) room.voterChangeProblem ??= result;
+    else if (result === null) onclose();
+    else [refusal, confirmed] = [result, null];
   }
+
+  onDestroy(() => (isClosed = true));
 </script>
 
-<Dialog {title} {onclose} testid="voter-change">
+<Dialog {title} {onclose} isSticky={confirmed !== null} testid="voter-change">
   <p>{effect}</p>
   {#if preview !== null}
     {const outlooks = $derived([preview.before, preview.after])}
@@ -86,7 +93,11 @@
     <Notice data-testid="voter-change-risk">{risk}</Notice>
   {/if}
   {#snippet footer()}
-    <span class="grow muted small">Clients keep their sessions.</span>
+    <span class="grow muted small" role="status">
+      {confirmed === null
+        ? 'Clients keep their sessions.'
+        : 'The change continues if you close this.'}
+    </span>
     <button
       class="primary"
       disabled={obstacle !== null || confirmed !== null}

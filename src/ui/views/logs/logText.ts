@@ -55,7 +55,8 @@ export function fitLabel(
   otherPaths: readonly string[] = [],
 ): string {
   const { action, value, excerpt, laterCount = 0 } = label;
-  if (label.path === null) return action;
+  if (label.path === null)
+    return label.changeNames?.find((text) => textWidth(text, 1) <= maxWidth) ?? action;
   const path = pathText(label.path);
   const name = nameOf(path);
   const others = otherPaths.map((other) => nameOf(pathText(other)));

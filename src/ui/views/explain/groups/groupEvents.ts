@@ -1,7 +1,9 @@
 /** Turns a room's events into one row for each thing that happened. Pure. */
 
+import type { Zxid } from '../../../../core/wire/ids.ts';
+import { zxidText } from '../../../../events/text/zxidText.ts';
 import { describeMarkRow } from '../../../../events/text/messageLabels.ts';
-import { counted, type Heading, idList } from '../../../../events/text/sentence.ts';
+import { counted, type Heading, idList, serverList } from '../../../../events/text/sentence.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
 import { findLandmarks } from '../../../../events/timeline/landmarks.ts';
 import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
@@ -9,6 +11,7 @@ import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import { witnessOf } from '../../../../events/timeline/witness.ts';
 import {
   type EventGroup,
+  type EventLine,
   type Explained,
   isExplained,
   isMain,
@@ -72,7 +75,7 @@ function listSingleEvents(
             text: `The voters changed to ${idList(voters)}`,
             detail: `They had been ${idList(why.membership.voters)}.`,
             sids: [...why.membership.voters, ...voters.map(Number)],
-            lines: toLines([entry]),
+            lines: [...describeDetour(timeline, version), ...toLines([entry])],
           },
         ];
       }
@@ -83,6 +86,26 @@ function listSingleEvents(
         return [{ ...group, kind: event.topic === 'storage' ? 'fault' : 'other' }];
     }
   });
+}
+
+/** The steps that a promotion needed because too few voters were in sync. */
+function describeDetour({ labels }: Timeline, version: Zxid): readonly EventLine[] {
+  const detour = labels.reconfigs.findDetour(version);
+  if (detour?.promotion !== version) return [];
+  const { refused, removal, removed } = detour;
+  const explainRefusal = (zxid: Zxid): string =>
+    zxid < removal
+      ? `The leader refused the first attempt (${zxidText(zxid)}). Too few of the new voters were in sync, because an observer acknowledges no writes.`
+      : `The leader refused another attempt (${zxidText(zxid)}), because ${serverList(removed)} did not follow it yet.`;
+  return [...refused, removal]
+    .sort((one, other) => Number(one - other))
+    .map((zxid) => ({
+      text:
+        zxid === removal
+          ? `The room removed ${serverList(removed)} from the observers (${zxidText(zxid)}). A removed server follows without a vote, and so counts towards the new quorum.`
+          : explainRefusal(zxid),
+      messages: { zxids: [zxid] },
+    }));
 }
 
 /** The event's heading. A fault for a worker of the demo gets that worker's name in place of its session id. */

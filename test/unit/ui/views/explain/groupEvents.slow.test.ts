@@ -5,6 +5,7 @@ import { Op } from '../../../../../src/client/zooKeeper.ts';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
 import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
+import { formatTxnLabel } from '../../../../../src/events/txns/txnLabels.ts';
 import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';
 import type { Names } from '../../../../../src/ui/views/explain/groups/writeGroups.ts';
 import { checkRowClaims } from '../../truth/rowClaims.ts';
@@ -359,4 +360,53 @@ test('a guest that was offline lists a crash before the election that it caused'
   await room.room.run(20_000);
   expect(textsOf(room, 3).filter((text) => text.includes('crashed'))).toHaveLength(1);
   expect(checkRowClaims(room, 3)).toEqual([]);
+});
+
+const labelsOf = (room: WatchedRoom, sid = 1) => {
+  const { commits, labels } = room.page(sid).timeline;
+  return commits
+    .map(({ zxid }) => labels.find(zxid) ?? expect.fail())
+    .filter(({ session }) => session === null)
+    .map(formatTxnLabel);
+};
+
+test('a promotion while a voter is closed is one row, which explains its steps, also in a reopened tab', async () => {
+  const room = await open();
+  await room.open(4);
+  room.close(3);
+  await room.room.run(3_000);
+  expect(await room.fault(1, 'promote 4')).toBeFalsy();
+  await room.room.run(5_000);
+  await room.open(3);
+  for (const sid of [1, 3, 4]) {
+    expect(textsOf(room, sid).slice(4, -1)).toEqual([
+      'Server 3 was closed',
+      'The voters changed to 1, 2, 3 and 4',
+    ]);
+    expect(
+      rowsOf(room, sid)[5]
+        ?.lines.map(({ text }) => text)
+        .join(' '),
+    ).toMatch(
+      /^The leader refused the first attempt .* The room removed server 4 from the observers .* adopted/,
+    );
+    expect(labelsOf(room, sid).slice(1)).toEqual([
+      'refused',
+      'reconfig: server 4 removed',
+      'reconfig: server 4 votes',
+    ]);
+  }
+});
+
+test('a user’s refused reconfig stays a failed write, also right before a change of voters', async () => {
+  const room = await open();
+  const request = { joiningServers: null, leavingServers: '3', newMembers: null, curConfigId: -1n };
+  const refusal = connect(room)
+    .reconfigure(request)
+    .catch((error) => error.code);
+  await room.room.run(1_000);
+  expect(await refusal).toBeLessThan(0);
+  await room.fault(1, 'demote 3');
+  await room.room.run(5_000);
+  expect(labelsOf(room).slice(1)).toEqual(['failed write', 'reconfig: server 3 observes']);
 });

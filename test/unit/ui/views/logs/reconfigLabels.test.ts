@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { zxid } from '../../../../../src/core/wire/ids.ts';
+import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
+import { formatTxnLabel, TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
+import { fitLabel } from '../../../../../src/ui/views/logs/logText.ts';
+
+/** The voters, then the observers. */
+const [START, REMOVED, PROMOTED] = ['123 45', '123 5', '1234 5'];
+
+function parse(members: string) {
+  const [voters, observers] = members.split(' ').map((sids) => Array.from(sids, Number));
+  return { voters, observers };
+}
+
+/** The labels of one session's requests. Null is a refused one. */
+function play(steps: readonly (string | null)[], isRoom = true) {
+  const labels = new TxnLabels();
+  const read = (event: object) => labels.read({ sid: 1, timeMs: 0, event } as never);
+  if (isRoom) read({ type: 'seat', seat: null });
+  let active = { version: 1n << 32n, ...parse(START) };
+  const zxids = steps.map((members, index) => {
+    const version = zxid((1n << 32n) + BigInt(index + 1));
+    const txnType = members === null ? OpCode.error : OpCode.reconfig;
+    read({ topic: 'txn', type: 'proposed', zxid: version, sessionId: 7n, txnType });
+    if (members === null) return version;
+    const next = { version, ...parse(members) };
+    read({ type: 'membership', active, next });
+    active = next;
+    return version;
+  });
+  return zxids.map((each) => labels.find(each) ?? expect.fail());
+}
+
+it.each([
+  [PROMOTED, 'server 4 votes', 'server 4 votes'],
+  [REMOVED, 'server 4 removed', 'S4 removed'],
+  ['12 345', 'server 3 observes', 'S3 observes'],
+  ['12345 ', 'servers 4 and 5 vote', 'S4, S5 vote'],
+  ['124 5', 'server 4 votes, server 3 removed', 'voters 1,2,4'],
+])('names a change to %j by what it does, also in a narrow cell', (members, name, short) => {
+  const [label = expect.fail()] = play([members]);
+  expect([formatTxnLabel(label), fitLabel(label, 7.7)]).toEqual([`reconfig: ${name}`, short]);
+});
+
+it('counts a refusal as a step of a promotion only if a room completes it', () => {
+  const read = (...args: Parameters<typeof play>) =>
+    play(...args).flatMap(({ isFailed, action }) => (isFailed ? action : []));
+  expect(read([null, REMOVED, null, PROMOTED])).toEqual(['refused', 'refused']);
+  expect(read([null])).toEqual(['failed write']);
+  expect(read([null, REMOVED, null, START])).toEqual(['failed write', 'failed write']);
+  expect(read([null, REMOVED, PROMOTED], false)).toEqual(['failed write']);
+});
