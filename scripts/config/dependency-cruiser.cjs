@@ -132,7 +132,7 @@ module.exports = {
       {
         path: [
           '^src/ui/views/headline/[^/]+\\.ts$',
-          '^src/ui/views/cluster/(cardText|memberTexts|peerLinks|strands)\\.ts$',
+          '^src/ui/views/cluster/(cardText|memberTexts|peerLinks|roomLinks|strands)\\.ts$',
           '^src/ui/views/cluster/(ServerCard|Strands)\\.svelte$',
           '^src/ui/panels/(guide/hintSteps|demo/(story|suggestions))\\.ts$',
           '^src/ui/pages/room/(ownServer\\.ts|roleIcon\\.ts|OwnServer\\.svelte)$',

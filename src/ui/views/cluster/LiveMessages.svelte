@@ -20,13 +20,13 @@
     steppedFraction,
   } from './flights.ts';
   import type { DirectionOf } from './faults.ts';
-  import { pointAt } from './geometry.ts';
+  import { listWaypoints, pointAt } from './geometry.ts';
   import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
   import { isBetween, type ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { isOutdated } from './outdatedMessages.ts';
   import { isSlowKind } from './slowFlights.ts';
-  import { findMessageAside, type StrandedLink } from './strands.ts';
+  import { findMessageCourse, type StrandedLink } from './strands.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -127,7 +127,7 @@
       from,
       to,
       isCut,
-      aside: findMessageAside(row, links),
+      ...findMessageCourse(row, links),
       labels: hasLabel ? pillLabels(row) : [],
     };
     // Without smooth motion a pill is not where its plan says, so it must not share a link with another label.
@@ -156,8 +156,11 @@
         // All pills step together, so that nothing is painted in between.
         const { flightStepMs: stepMs } = frameBudget.allowance;
         const easing = `steps(${Math.max(2, Math.round(FLIGHT_MS / stepMs))}, jump-none)`;
-        const translate = path.map(({ x, y }) => `${x}rem ${y}rem`);
-        const animation = element.animate({ translate }, { duration: FLIGHT_MS, easing });
+        const keyframes = listWaypoints(path).map(({ x, y, fraction }) => ({
+          translate: `${x}rem ${y}rem`,
+          offset: fraction,
+        }));
+        const animation = element.animate(keyframes, { duration: FLIGHT_MS, easing });
         const delayMs = flight.startMs - performance.now();
         const startMs = Number(document.timeline.currentTime) + delayMs;
         animation.startTime = Math.ceil(startMs / stepMs) * stepMs;

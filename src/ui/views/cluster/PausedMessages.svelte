@@ -5,12 +5,12 @@
   import { counted } from '../../../events/text/sentence.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
-  import { type Pill, pillLabels, placePill, type Space } from './labelLayout.ts';
+  import { type Pill, pillLabels, placePill, type Route, type Space } from './labelLayout.ts';
   import { isBetween, type Layout } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
   import { pausedFlights } from './pausedFlights.ts';
   import type { ClientMark } from './types.ts';
-  import { findMessageAside, type StrandedLink } from './strands.ts';
+  import { findMessageCourse, type StrandedLink } from './strands.ts';
   import { isSlowKind } from './slowFlights.ts';
 
   interface Props {
@@ -37,10 +37,10 @@
       [from, to]: readonly (Box | undefined)[],
       labels: readonly string[],
       fraction: number,
-      aside = 0,
+      course: Pick<Route, 'aside' | 'line'> = {},
     ): Pill | null {
       if (from === undefined || to === undefined) return null;
-      const pill = placePill({ from, to, labels, aside }, fraction, {
+      const pill = placePill({ from, to, labels, ...course }, fraction, {
         area: space.area,
         obstacles,
       });
@@ -66,7 +66,7 @@
       return {
         row,
         isQueue,
-        pill: place(ends, hasLabel ? labels : [], fraction, findMessageAside(row, links)),
+        pill: place(ends, hasLabel ? labels : [], fraction, findMessageCourse(row, links)),
       };
     });
     const client = (focus === null ? clients : []).flatMap(({ id, server, messages }) =>

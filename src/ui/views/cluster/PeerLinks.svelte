@@ -1,6 +1,15 @@
 <!-- The lines between servers. Each is a button that opens the link's details. -->
 <script lang="ts">
-  import { angleOf, boxAt, boxStyle, distance, pathBetween, pointAt } from './geometry.ts';
+  import {
+    angleOf,
+    boxAt,
+    boxStyle,
+    distance,
+    pathBetween,
+    pointAt,
+    type Segment,
+    splitPath,
+  } from './geometry.ts';
   import type { Pill } from './labelLayout.ts';
   import type { DrawnLink } from './peerLinks.ts';
 
@@ -14,40 +23,50 @@
   const { links, tags, onselect }: Props = $props();
 
   const TARGET_HEIGHT = 1.5;
+
+  /** The longest part comes first, and is the button. */
+  function listParts({ from, to, line }: DrawnLink): readonly Segment[] {
+    const path = line ?? pathBetween(from, to);
+    return path === null ? [] : splitPath(path).toSorted((a, b) => distance(...b) - distance(...a));
+  }
+
+  function formatStyle(part: Segment): string {
+    const box = boxAt(pointAt(part, 0.5), { width: distance(...part), height: TARGET_HEIGHT });
+    return `${boxStyle(box)};rotate:${angleOf(part)}rad`;
+  }
 </script>
 
 {#each links as link (`${link.from.sid}-${link.to.sid}`)}
   {const { from, to, state, fault } = $derived(link)}
-  {const path = $derived(pathBetween(from, to))}
   {const tag = $derived(tags.get(link))}
-  {#if path !== null}
-    {const box = $derived(
-      boxAt(pointAt(path, 0.5), { width: distance(...path), height: TARGET_HEIGHT }),
-    )}
-    {const style = $derived(`${boxStyle(box)};rotate:${angleOf(path)}rad`)}
-    {#if state === null}
-      <span class={['line', 'missing', { faulty: fault !== null }]} {style}></span>
-    {:else}
-      <button
-        class={[
-          'line',
-          state,
-          { faulty: fault !== null, slow: fault === 'slow', leader: link.hasLeader },
-          state === 'up' &&
-            fault === null &&
-            link.connections &&
-            (link.connections.length > 0 ? 'stranded' : 'idle'),
-        ]}
-        {style}
-        aria-label="Link between servers {from.sid} and {to.sid}: {fault ?? state}"
-        aria-haspopup="dialog"
-        onclick={() => onselect(from.sid, to.sid)}
-        data-testid="link"
-        data-state={state}
-        data-ends="{from.sid}-{to.sid}"
-      ></button>
-    {/if}
-  {/if}
+  {const classes = $derived([
+    'line',
+    state ?? 'missing',
+    { faulty: fault !== null, thin: link.isThin, quiet: link.isHidden },
+    state !== null && { slow: fault === 'slow', leader: link.hasLeader },
+    state === 'up' &&
+      fault === null &&
+      link.connections &&
+      (link.connections.length > 0 ? 'stranded' : 'idle'),
+  ])}
+  <div>
+    {#each listParts(link) as part, index (index)}
+      {#if state === null || index > 0}
+        <span class={classes} style={formatStyle(part)}></span>
+      {:else}
+        <button
+          class={classes}
+          style={formatStyle(part)}
+          aria-label="Link between servers {from.sid} and {to.sid}: {fault ?? state}"
+          aria-haspopup="dialog"
+          onclick={() => onselect(from.sid, to.sid)}
+          data-testid="link"
+          data-state={state}
+          data-ends="{from.sid}-{to.sid}"
+        ></button>
+      {/if}
+    {/each}
+  </div>
   {#if tag !== undefined}
     <span class={['tag', { danger: fault !== null }]} style={boxStyle(tag)} aria-hidden="true">
       {tag.label}
@@ -89,6 +108,24 @@
     --thickness: 0.15rem;
   }
 
+  .thin:not(.missing, .faulty) {
+    --color: color-mix(in srgb, var(--observer) 60%, transparent);
+    --thickness: 0.1rem;
+  }
+
+  span.line {
+    pointer-events: none;
+  }
+
+  /* Below the drawn links, so that it takes no click from them. */
+  .quiet {
+    z-index: -1;
+  }
+
+  div:not(:hover, :focus-within) > .quiet::before {
+    opacity: 0;
+  }
+
   .stranded {
     --color: transparent;
   }
@@ -101,8 +138,6 @@
   .missing {
     --dash: 0.1875rem;
     --gap: 0.375rem;
-
-    pointer-events: none;
   }
 
   .connecting {
@@ -126,7 +161,7 @@
     --gap: 0rem;
   }
 
-  button:hover {
+  div:hover > .line:is(button, span) {
     --color: var(--accent);
     --thickness: 0.2rem;
   }

@@ -10,7 +10,7 @@
   import Zxid from '../../base/design/Zxid.svelte';
   import BallotBox from './BallotBox.svelte';
   import { boxStyle } from './geometry.ts';
-  import { isCardShaped, type ServerBox } from './layout.ts';
+  import { isCardShaped, isSlim, type ServerBox } from './layout.ts';
   import SeatButton from './SeatButton.svelte';
   import type { CardText } from './cardText.ts';
   import type { SeatAction } from './types.ts';
@@ -59,6 +59,7 @@
   const MAX_SHORT_LABEL_LENGTH = 7;
 
   const isCard = $derived(isCardShaped(box));
+  const hasIcon = $derived(!isCard && !isSlim(box));
   const role = $derived(status.role === null ? null : ROLES[status.role]);
   const label = $derived(role?.label ?? status.label);
   const isActionWide = $derived(
@@ -71,8 +72,18 @@
   const needsEpoch = $derived(
     epochText !== '' && !shownLines.some((line) => line.includes(epochText)),
   );
+  /** A slim card has room for this tag only while its line has nothing unusual to say. */
+  const hasSelfTag = $derived(
+    box.place !== undefined &&
+      server.isSelf &&
+      status.isRunning &&
+      status.fault === null &&
+      timeout === undefined &&
+      (!isSlim(box) || (status.role === 'OBSERVING' && status.chipLine === undefined)),
+  );
   const chipLine = $derived.by(() => {
     if (!status.isRunning) return label;
+    if (hasSelfTag || isSlim(box)) return status.chipLine ?? label;
     return (
       lines[0] ??
       status.chipLine ??
@@ -105,6 +116,7 @@
 <li
   class={[
     `as-${box.shape}`,
+    { observer: box.place !== undefined, slim: isSlim(box) },
     { leader: status.role === 'LEADING', self: server.isSelf, absent: !status.isRunning },
     { highlight: isHighlighted, faulty: status.fault !== null, frozen: status.isFrozen },
   ]}
@@ -124,8 +136,8 @@
       onclick={onselect}
       data-testid="explain-server"
     >
-      {#if role !== null && !isCard}<role.icon />{/if}
-      {#if status.isFrozen && !isCard}<Snowflake />{/if}
+      {#if role !== null && hasIcon}<role.icon />{/if}
+      {#if status.isFrozen && hasIcon}<Snowflake />{/if}
       <span>
         <span class={{ 'visually-hidden': box.shape === 'dot' || hasEpochInTitle }}>Server</span>
         {server.sid}
@@ -182,11 +194,15 @@
     <p class="caption">
       {#if status.fault !== null}
         <span class="error" data-testid="disk">{status.fault}</span>
-      {:else if !isActionWide}
+      {:else if hasSelfTag && role !== null && isSlim(box)}
+        <role.icon />
+      {:else if !isActionWide && !(isSlim(box) && action !== null)}
         <span class="truncate">{chipLine}</span>
       {/if}
       {#if action !== null}
         <SeatButton sid={server.sid} {action} class="link" />
+      {:else if hasSelfTag}
+        <span class="tag accent">this tab</span>
       {:else}
         {@render ring()}
       {/if}
@@ -380,7 +396,27 @@
     background: var(--role-soft, var(--surface));
   }
 
+  .as-chip.observer:not(.absent, .frozen) {
+    background: color-mix(in srgb, var(--role-soft, var(--surface)) 45%, var(--surface));
+  }
+
+  .as-chip.slim .title {
+    gap: 0;
+    height: 1.5rem;
+    padding-right: 0;
+  }
+
+  .caption .tag {
+    height: 1rem;
+    line-height: 1rem;
+  }
+
+  .caption > :global(svg) {
+    color: var(--role);
+  }
+
   .caption {
+    align-items: center;
     display: flex;
     gap: 0.25rem;
     justify-content: space-between;

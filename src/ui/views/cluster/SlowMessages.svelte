@@ -8,7 +8,7 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
   import type { DirectionOf } from './faults.ts';
-  import { pointAt } from './geometry.ts';
+  import { listWaypoints, type Path, pointAt } from './geometry.ts';
   import type { MovingPill, Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';
   import MessagePill from './MessagePill.svelte';
@@ -19,7 +19,7 @@
     planSlowFlight,
     planSlowFlightBeside,
   } from './slowFlights.ts';
-  import { findMessageAside, type StrandedLink } from './strands.ts';
+  import { findMessageCourse, type StrandedLink } from './strands.ts';
 
   interface Props {
     cluster: ClusterState;
@@ -56,7 +56,7 @@
       const among = voters.includes(row.from) && voters.includes(row.to) ? voters : servers;
       const isLabelled = among.length < CROWDED_COUNT || row.from === focus || row.to === focus;
       const isCut = directionOf(row.from, row.to) === 'held';
-      const route = { from, to, isCut, aside: findMessageAside(row, links) };
+      const route = { from, to, isCut, ...findMessageCourse(row, links) };
       const onLink = planSlowFlight(flight, route, isLabelled, space);
       const pill =
         isLabelled && !onLink?.label
@@ -75,15 +75,16 @@
   const animate =
     ({ path, startMs }: MovingPill, delayMs: number): Attachment<HTMLElement> =>
     (element) => {
-      const points = prefersReducedMotion.current ? [pointAt(path, 0.5), pointAt(path, 0.5)] : path;
-      const [start, end] = points.map(({ x, y }) => `${x}rem ${y}rem`);
+      const middle = pointAt(path, 0.5);
+      const course: Path = prefersReducedMotion.current ? [middle, middle] : path;
       const duration = delayMs + LINGER_MS;
+      const keyframes = listWaypoints(course).map(({ x, y, fraction }) => ({
+        translate: `${x}rem ${y}rem`,
+        opacity: 1,
+        offset: (fraction * delayMs) / duration,
+      }));
       const animation = element.animate(
-        [
-          { translate: start ?? '', opacity: 1 },
-          { translate: end ?? '', opacity: 1, offset: delayMs / duration },
-          { translate: end ?? '', opacity: 0 },
-        ],
+        [...keyframes, { ...keyframes.at(-1), opacity: 0, offset: 1 }],
         { duration },
       );
       animation.currentTime = Math.max(0, cluster.nowMs - startMs);

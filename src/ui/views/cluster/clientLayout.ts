@@ -40,7 +40,12 @@ interface Surroundings {
   readonly area: Size;
   readonly corner: Box;
   readonly watchers?: Box | undefined;
-  readonly servers: readonly (Box & { readonly sid: number; readonly isOnPolygon: boolean })[];
+  readonly servers: readonly (Box & {
+    readonly sid: number;
+    readonly isOnPolygon: boolean;
+    readonly shape?: string;
+    readonly place?: object;
+  })[];
 }
 
 const GAP = 0.3;
@@ -85,13 +90,17 @@ function placeAll(
   // Inside the polygon a client would look like a part of the cluster.
   const isOutside = (box: Box): boolean =>
     polygon.length < 3 || links.some((link) => intersect(link, [middle, box]));
+  // A room's observer has clients too, unless it is a dot.
+  const hosts = servers.filter(
+    (box) => box.isOnPolygon || (box.place !== undefined && box.shape !== 'dot'),
+  );
   const taken: Box[] = corner.width === 0 ? [...servers] : [corner, ...servers];
   if (watchers !== undefined) taken.push(watchers);
   const lines: Segment[] = [];
   const boxes = new Map<string, Box>();
   let isCrowded = false;
   for (const slot of slots) {
-    const server = polygon.find(({ sid }) => sid === slot.server);
+    const server = hosts.find(({ sid }) => sid === slot.server);
     if (server === undefined) continue;
     const places = candidates(server, sizeOf(slot, shape), area);
     let box = places.find(
@@ -122,7 +131,7 @@ function placeAll(
   }
   const isComplete =
     !isCrowded &&
-    slots.every(({ id, server }) => boxes.has(id) || !polygon.some(({ sid }) => sid === server));
+    slots.every(({ id, server }) => boxes.has(id) || !hosts.some(({ sid }) => sid === server));
   return { shape, boxes, isComplete };
 }
 

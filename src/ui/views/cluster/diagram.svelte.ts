@@ -7,8 +7,10 @@ import { pageSize } from '../../base/util/pageSize.svelte.ts';
 import { directionIn, type DirectionOf } from './faults.ts';
 import type { Box, Size } from './geometry.ts';
 import type { Space } from './labelLayout.ts';
-import { BALLOTS_HEIGHT, layOut, type Layout, type LayoutInput } from './layout.ts';
-import { drawnLinks, drawnRoomLinks, placeLinkTags } from './peerLinks.ts';
+import { BALLOTS_HEIGHT, layOut, type Layout } from './layout.ts';
+import { drawnLinks, placeLinkTags } from './peerLinks.ts';
+import { drawnRoomLinks } from './roomLinks.ts';
+import { keepPlaces, type KeptPlaces } from './observerPlaces.ts';
 import { type CardText, describeCard } from './cardText.ts';
 import {
   hasRoomForStrands,
@@ -17,7 +19,7 @@ import {
   requestPortLabels,
 } from './strands.ts';
 import type { AbsenceLabels, ClientMark, PeerLink, ShownFault } from './types.ts';
-import { layOutRoom, listCardServers } from './roomLayout.ts';
+import { layOutRoom, listCardServers, type RoomLayoutInput } from './roomLayout.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
 
 interface DiagramInput {
@@ -49,6 +51,10 @@ export class Diagram {
   cornerHeight = $state(0);
   /** The servers whose election connections are drawn even among many voters. */
   selectedSids: readonly number[] = $state.raw([]);
+  /** In a room, the server under the pointer shows all its links too. */
+  hoveredSid: number | null = $state(null);
+
+  #keptPlaces: KeptPlaces = new Map();
 
   readonly #getInput: () => DiagramInput;
   readonly #getClients: () => readonly ClientMark[];
@@ -83,7 +89,7 @@ export class Diagram {
   /** False for a film of a room. */
   readonly #isRoom = $derived(this.#input.cluster.playhead.hasPresent);
 
-  readonly #layoutInput: LayoutInput = $derived.by(() => {
+  readonly #layoutInput: RoomLayoutInput = $derived.by(() => {
     const inRem = (width: number, height: number): Size => ({
       width: width / pageSize.rem,
       height: height / pageSize.rem,
@@ -115,7 +121,10 @@ export class Diagram {
   readonly #plan: Layout = $derived.by(() => {
     void this.#layoutKey;
     const input = untrack(() => this.#layoutInput);
-    return this.#isRoom ? layOutRoom(input, this.#hasWatchers) : layOut(input);
+    if (!this.#isRoom) return layOut(input);
+    const layout = layOutRoom(input, this.#hasWatchers, this.#keptPlaces);
+    this.#keptPlaces = keepPlaces(this.#keptPlaces, layout);
+    return layout;
   });
 
   /** Text, so that the layout changes only when a ballot box comes or goes. */
@@ -129,7 +138,7 @@ export class Diagram {
     if (!this.#plan.hasBallots) return this.#plan;
     const voting = this.#votingKey.split(',').map(Number);
     const servers = this.#plan.servers.map((box) =>
-      voting.includes(box.sid) || box.isAside === true
+      voting.includes(box.sid) || box.place !== undefined
         ? box
         : { ...box, height: box.height - BALLOTS_HEIGHT },
     );
@@ -139,7 +148,10 @@ export class Diagram {
   readonly links = $derived.by(() => {
     const { servers, area } = this.layout;
     const context = { ...this.#context, selectedSids: this.selectedSids };
-    if (this.#isRoom) return drawnRoomLinks(this.layout, context);
+    if (this.#isRoom) {
+      const selectedSids = this.selectedSids.concat(this.hoveredSid ?? []);
+      return drawnRoomLinks(this.layout, { ...context, selectedSids });
+    }
     return drawnLinks(
       servers,
       context,

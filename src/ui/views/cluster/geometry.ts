@@ -1,5 +1,7 @@
 /** Points, boxes and line segments of the cluster view. Lengths are in rem. Pure. */
 
+import { assert } from '../../../core/base/assert.ts';
+
 export interface Point {
   readonly x: number;
   readonly y: number;
@@ -15,6 +17,9 @@ export interface Box extends Point, Size {}
 
 export type Segment = readonly [from: Point, to: Point];
 
+/** A line that may have bends. */
+export type Path = readonly [Point, ...Point[], Point];
+
 /** Keeps rounding errors from turning boxes that touch into boxes that overlap. */
 const EPSILON = 1e-6;
 
@@ -24,10 +29,51 @@ export const distance = (a: Point, b: Point): number => Math.hypot(b.x - a.x, b.
 
 export const angleOf = ([from, to]: Segment): number => Math.atan2(to.y - from.y, to.x - from.x);
 
-export const pointAt = ([from, to]: Segment, fraction: number): Point => ({
-  x: from.x + (to.x - from.x) * fraction,
-  y: from.y + (to.y - from.y) * fraction,
-});
+export const splitPath = ([first, ...rest]: Path): readonly Segment[] =>
+  rest.map((to, index) => [rest[index - 1] ?? first, to]);
+
+export const measurePath = (path: Path): number =>
+  splitPath(path).reduce((sum, part) => sum + distance(...part), 0);
+
+export function reversePath([first, ...rest]: Path): Path {
+  const [last = first, ...bends] = rest.toReversed();
+  return [last, ...bends, first];
+}
+
+/** Each point of the path, with the fraction of its length at which it lies. */
+export function listWaypoints(path: Path): readonly (Point & { readonly fraction: number })[] {
+  const length = measurePath(path);
+  let covered = 0;
+  return path.map((point, index) => {
+    covered += distance(path[index - 1] ?? point, point);
+    const isLast = index === path.length - 1;
+    return { x: point.x, y: point.y, fraction: isLast ? 1 : covered / (length || 1) };
+  });
+}
+
+/** The straight part of the path that contains `fraction` of its length, and the fraction of that part. */
+export function findPart(path: Path, fraction: number): readonly [Segment, number] {
+  if (path.length === 2) return [[path[0], path[1]], fraction];
+  const points = listWaypoints(path);
+  const index = points
+    .slice(0, -1)
+    .findLastIndex((point, at) => at === 0 || point.fraction <= fraction);
+  const [from, to] = points.slice(index);
+  assert(from !== undefined && to !== undefined, 'a path has two ends');
+  return [[from, to], (fraction - from.fraction) / (to.fraction - from.fraction)];
+}
+
+export function pointAt(path: Path, fraction: number): Point {
+  const [[from, to], within] = findPart(path, fraction);
+  return { x: from.x + (to.x - from.x) * within, y: from.y + (to.y - from.y) * within };
+}
+
+/** The part of the path between two fractions of its length. */
+export const slicePath = (path: Path, start: number, end: number): Path => [
+  pointAt(path, start),
+  ...listWaypoints(path).filter(({ fraction }) => fraction > start && fraction < end),
+  pointAt(path, end),
+];
 
 export function distanceToSegment(point: Point, segment: Segment): number {
   const [from, to] = segment;
@@ -53,7 +99,12 @@ export const isInside = ({ x, y, width, height }: Box, area: Size, margin = 0): 
 /** Whether the segment passes through the box. */
 export function crosses([from, to]: Segment, box: Box): boolean {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const bounds = boxAt(pointAt([from, to], 0.5), { width: Math.abs(dx), height: Math.abs(dy) });
+  const bounds = {
+    x: from.x + dx / 2,
+    y: from.y + dy / 2,
+    width: Math.abs(dx),
+    height: Math.abs(dy),
+  };
   const offset = Math.abs(dx * (box.y - from.y) - dy * (box.x - from.x));
   const reach = (Math.abs(dx) * box.height + Math.abs(dy) * box.width) / 2;
   return overlaps(bounds, box) && offset <= reach;

@@ -11,14 +11,17 @@ import {
   type Box,
   boxAt,
   crosses,
-  distance,
   inflate,
+  findPart,
   isInside,
+  measurePath,
+  type Path,
+  slicePath,
+  splitPath,
   overlaps,
   pathBetween,
   type Point,
   pointAt,
-  type Segment,
   type Size,
   stepAside,
 } from './geometry.ts';
@@ -32,6 +35,8 @@ export interface Route {
   readonly isCut?: boolean;
   /** How far its strand is to the right of the link's middle. */
   readonly aside?: number;
+  /** The course of its link, if that does not run straight between the centres. */
+  readonly line?: Path | undefined;
 }
 
 export interface Space {
@@ -49,7 +54,7 @@ export interface Pill extends Box {
 
 /** A pill that travels along `path`, starting at `startMs`. Its box is at the start of the path. */
 export interface MovingPill extends Pill {
-  readonly path: Segment;
+  readonly path: Path;
   readonly startMs: number;
 }
 
@@ -84,19 +89,47 @@ export const sizeOfPill = (label: string | null): Size =>
     ? DOT
     : { width: textWidth(label, FONT_SIZE) + LABEL_EXTRA_WIDTH, height: LABEL_HEIGHT };
 
-function pathOf({ from, to, aside }: Route, label: string | null): Segment | null {
+/** Where a pill can travel without touching an end. On a line that passes other cards, a label also avoids those of `space`. */
+function pathOf(
+  { from, to, aside, line }: Route,
+  label: string | null,
+  space?: Space,
+): Path | null {
   const { width, height } = sizeOfPill(label);
-  const path = pathBetween(from, to, { width: width + 2 * GAP, height: height + 2 * GAP }, aside);
-  return path !== null && label !== null && distance(...path) < MIN_TRAVEL ? null : path;
+  const size = { width: width + 2 * GAP, height: height + 2 * GAP };
+  const others = label === null ? undefined : space;
+  const obstacles = [from, to, ...(others?.obstacles ?? [])];
+  const isFree = (box: Box): boolean =>
+    (others === undefined || isInside(box, others.area)) &&
+    !obstacles.some((other) => overlaps(box, other));
+  const path =
+    line === undefined
+      ? pathBetween(from, to, size, aside)
+      : findLongestRun(line, (point) => isFree(boxAt(point, size)));
+  return path !== null && label !== null && measurePath(path) < MIN_TRAVEL ? null : path;
 }
+
+/** The longest part of a line whose points all pass the test. */
+function findLongestRun(line: Path, isFree: (point: Point) => boolean): Path | null {
+  const count = Math.ceil(measurePath(line) / (2 * GAP));
+  let [start, bestStart, bestEnd] = [0, 0, 0];
+  for (let step = 0; step <= count; step++) {
+    if (!isFree(pointAt(line, step / count))) start = step + 1;
+    else if (step - start > bestEnd - bestStart) [bestStart, bestEnd] = [start, step];
+  }
+  return bestEnd > bestStart ? slicePath(line, bestStart / count, bestEnd / count) : null;
+}
+
+const findDirection = (path: Path, fraction: number): number =>
+  angleOf(findPart(path, fraction)[0]);
 
 /** Places a pill that stands at `fraction` of its route. Returns null if not even a dot fits near there. */
 export function placePill(route: Route, fraction: number, { area, obstacles }: Space): Pill | null {
-  const angle = angleOf([route.from, route.to]);
   for (const label of [...route.labels, null]) {
     const path = pathOf(route, label);
     if (path === null) continue;
-    const margin = route.aside ? Math.min(STRAND_END / distance(...path), 0.3) : 0;
+    const angle = findDirection(path, fraction);
+    const margin = route.aside ? Math.min(STRAND_END / measurePath(path), 0.3) : 0;
     const point = pointAt(path, margin + fraction * (1 - 2 * margin));
     const size = sizeOfPill(label);
     for (const aside of SIDESTEPS) {
@@ -117,11 +150,11 @@ export function planFlight(
   others: readonly MovingPill[],
   { area, obstacles }: Space,
 ): MovingPill | null {
-  const angle = angleOf([route.from, route.to]);
   for (const label of [...route.labels, null]) {
-    const whole = pathOf(route, label);
+    const whole = pathOf(route, label, { area, obstacles });
     if (whole === null) continue;
-    const path: Segment = route.isCut === true ? [whole[0], pointAt(whole, CUT_FRACTION)] : whole;
+    const path = route.isCut === true ? slicePath(whole, 0, CUT_FRACTION) : whole;
+    const angle = findDirection(path, 0.5);
     const size = sizeOfPill(label);
     const pill = { ...boxAt(path[0], size), label, angle, path, startMs };
     // Dots pass behind whatever is in their way.
@@ -138,18 +171,18 @@ export function planFlight(
  * if there is none.
  */
 export function planFlightBeside(
-  { from, to, labels, isCut }: Route,
+  { from, to, labels, isCut, line }: Route,
   startMs: number,
   { area, obstacles }: Space,
 ): MovingPill | null {
-  const angle = angleOf([from, to]);
-  const link: Segment = [from, to];
+  const [link] = findPart(line ?? [from, to], 0.5);
+  const angle = angleOf(link);
   for (const label of labels) {
     const size = sizeOfPill(label);
     for (const aside of LANES) {
       for (const reach of LANE_REACHES) {
         const at = (fraction: number): Point => stepAside(pointAt(link, fraction), angle, aside);
-        const path: Segment = [at(0.5 - reach), at(isCut === true ? 0.5 - reach / 2 : 0.5 + reach)];
+        const path: Path = [at(0.5 - reach), at(isCut === true ? 0.5 - reach / 2 : 0.5 + reach)];
         if (isClear(path, size, { area, obstacles }))
           return { ...boxAt(path[0], size), label, angle, path, startMs };
       }
@@ -158,9 +191,9 @@ export function planFlightBeside(
   return null;
 }
 
-const isClear = (path: Segment, size: Size, { area, obstacles }: Space): boolean =>
+const isClear = (path: Path, size: Size, { area, obstacles }: Space): boolean =>
   path.every((end) => isInside(boxAt(end, size), area)) &&
-  !obstacles.some((other) => crosses(path, inflate(other, size)));
+  !obstacles.some((other) => splitPath(path).some((part) => crosses(part, inflate(other, size))));
 
 function collide(a: MovingPill, b: MovingPill, durationMs: number): boolean {
   const fromMs = Math.max(a.startMs, b.startMs);

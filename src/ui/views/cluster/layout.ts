@@ -22,10 +22,19 @@ export type Shape = 'card' | 'tile' | 'chip' | 'dot';
 export interface ServerBox extends Box {
   readonly sid: number;
   readonly shape: Shape;
-  /** False for the observers in the rows below the polygon. */
+  /** False for the observers in the rows below the polygon, and for those of a room. */
   readonly isOnPolygon: boolean;
-  /** A room's observer in the free space around the voters. Unless it is a dot, it has links like a server on the polygon. */
-  readonly isAside?: boolean;
+  /** Set for a room's observer, which is in the free space around the voters. */
+  readonly place?: PlaceId;
+}
+
+/** Names an observer's place in a way that survives a change of the voters or of the window's size. */
+export interface PlaceId {
+  readonly shape: Shape;
+  /** One of the area's four corners. */
+  readonly corner: number;
+  /** The first place of a corner is the outermost. */
+  readonly rank: number;
 }
 
 export interface LayoutInput {
@@ -39,6 +48,8 @@ export interface LayoutInput {
   readonly clients: readonly ClientSlot[];
   /** The size of what the page shows in the top left corner. */
   readonly corner: Size;
+  /** Turns a polygon of four or six so that one vertex is on top, which leaves the area's corners free. */
+  readonly hasFreeCorners?: boolean;
 }
 
 interface ServerLayout {
@@ -85,6 +96,9 @@ const EMERGENCY_SCALES = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
 export const isCardShaped = ({ shape }: ServerBox): boolean => shape === 'card' || shape === 'tile';
 
+/** Narrower than its shape usually is, to fit a phone. It has no icon. */
+export const isSlim = ({ shape, width }: ServerBox): boolean => width < sizeOf(shape, 1).width;
+
 /** Whether both ends of a message are drawn. Watchers are not, and their messages must not crowd out the others. */
 export const isBetween = (
   { from, to }: { readonly from: number; readonly to: number },
@@ -96,6 +110,13 @@ export function sizeOf(shape: Shape, lineCount: number): Size {
   if (shape === 'tile') return { width: 9.75, height: 3.25 + lineCount };
   return shape === 'chip' ? { width: 8.25, height: 2.875 } : { width: 2.625, height: 1.5 };
 }
+
+/** The least space that a polygon leaves above and below itself. */
+const findVerticalMargin = (height: number): number => MIN_MARGIN + 0.1 * Math.max(0, height - 17);
+
+/** How much of an area's bottom no polygon uses, whatever its scale. */
+export const findSpareHeight = (height: number): number =>
+  findVerticalMargin(Math.min(height, NATURAL_AREA.height)) - 0.3;
 
 export function layOut(input: LayoutInput): Layout {
   let fallback: Layout | null = null;
@@ -168,7 +189,7 @@ function firstFit(input: LayoutInput, plan: Plan): ServerLayout | null {
 }
 
 function arrange(
-  { voters, observers, lineCount }: LayoutInput,
+  { voters, observers, lineCount, hasFreeCorners }: LayoutInput,
   { shape, rowShape, hasBallots }: Plan,
   area: Size,
   origin: Point,
@@ -186,17 +207,18 @@ function arrange(
   // The polygon takes the whole width, so that messages have room. Margins grow with the area.
   const isSmall = sids.length <= 3;
   const spanX = width - size.width - 2 * (MIN_MARGIN + 0.03 * Math.max(0, width - 26));
-  const spanY = Math.min(
-    free - size.height - 2 * (MIN_MARGIN + 0.1 * Math.max(0, free - 17)),
-    isSmall ? 16 : 22,
-  );
+  const spanY = Math.min(free - size.height - 2 * findVerticalMargin(free), isSmall ? 16 : 22);
   const minOffset = (size.width + GAPS[shape]) / 2;
   const polygon = sids.map((sid, index): ServerBox => {
-    const { x, y } = vertex(index, sids.length, hasEvenRows);
+    const { x, y } = vertex(index, sids.length, hasEvenRows, hasFreeCorners);
     // The base of a low pentagon fits between its sides.
     const isLowBase = sids.length === 5 && y > 0.25 && spanY < 2.5 * size.height;
-    const maxOffset = isLowBase ? spanX / 2 - size.width - LINK_GAP.width : Infinity;
-    const offset = Math.sign(x) * Math.max(Math.min(Math.abs(x) * spanX, maxOffset), minOffset);
+    // Its links to the sides get their full length, unless that leaves the base itself a shorter one.
+    const maxOffset = isLowBase
+      ? Math.max(spanX / 2 - size.width - LINK_GAP.width, spanX / 6)
+      : Infinity;
+    const side = Math.abs(x) < 1e-9 ? 0 : Math.sign(x);
+    const offset = side * Math.max(Math.min(Math.abs(x) * spanX, maxOffset), minOffset);
     const centre = { x: centreX + offset, y: origin.y + free / 2 + y * Math.max(0, spanY) };
     return { ...boxAt(centre, size), sid, shape, isOnPolygon: true };
   });
@@ -204,14 +226,14 @@ function arrange(
 }
 
 /**
- * A vertex of a polygon with a flat base, clockwise from the top, stretched to the range from -0.5 to 0.5. Even rows
- * need less height than a regular polygon does.
+ * A vertex of a polygon, clockwise from the top, stretched to the range from -0.5 to 0.5. It has a flat base, unless it
+ * must have a tip. Even rows need less height than a regular polygon does.
  */
-export function vertex(index: number, count: number, hasEvenRows: boolean): Point {
+export function vertex(index: number, count: number, hasEvenRows: boolean, hasTip = false): Point {
   if (count <= 2) return { x: count === 1 ? 0 : index - 0.5, y: 0 };
   const angles = Array.from(
     { length: count },
-    (_, each) => (2 * Math.PI * (each - (count % 2 === 0 ? 0.5 : 0))) / count,
+    (_, each) => (2 * Math.PI * (each - (count % 2 === 0 && !hasTip ? 0.5 : 0))) / count,
   );
   const heightOf = (angle: number): number =>
     hasEvenRows ? Math.acos(Math.cos(angle)) : -Math.cos(angle);

@@ -6,8 +6,8 @@ import type { Scene, SnapshotServer } from '../../snapshot/servers.ts';
 import { type DirectionOf, hasFault } from './faults.ts';
 import { type Box, crosses, pairsOf, type Size } from './geometry.ts';
 import { type Pill, placePill } from './labelLayout.ts';
-import { isCardShaped, type Layout, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
-import { chooseConnections, hasRoomForStrands, type StrandedLink } from './strands.ts';
+import { isCardShaped, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
+import { chooseConnections, listDrawnParts, type StrandedLink } from './strands.ts';
 import type { PeerLink, ShownFault } from './types.ts';
 
 export interface LinkContext {
@@ -30,9 +30,12 @@ export interface DrawnLink extends StrandedLink {
   readonly fault: string | null;
   readonly isRelayed: boolean;
   readonly hasLeader: boolean;
+  /** The line of a room's observer. */
+  readonly isThin?: boolean;
 }
 
-type TaggedLink = Pick<DrawnLink, 'fault' | 'isRelayed'> & Readonly<Record<'from' | 'to', Box>>;
+type TaggedLink = Pick<DrawnLink, 'fault' | 'isRelayed' | 'line' | 'isHidden'> &
+  Readonly<Record<'from' | 'to', Box>>;
 
 const TAG_FRACTIONS = [0.5, 0.25, 0.75, 0.1, 0.9];
 
@@ -52,56 +55,62 @@ function faultOf(a: number, b: number, { directionOf, faults }: LinkContext): st
   return forward === 'slow' || back === 'slow' ? 'slow' : null;
 }
 
+/** Null if the two servers neither have nor need a link. */
+export function describeLink(
+  from: ServerBox,
+  to: ServerBox,
+  context: LinkContext,
+  hasStrands = false,
+): DrawnLink | null {
+  const { picture, servers, links, selectedSids = [] } = context;
+  const ends = servers.filter(({ sid }) => sid === from.sid || sid === to.sid);
+  const isReported = ends.some(({ condition }) => condition !== 'unknown');
+  const known = isReported && ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
+  const given = links?.find((link) => link.from === from.sid && link.to === to.sid);
+  const state = (links === undefined ? known : given)?.state ?? null;
+  // Observers do not connect to each other, and a page that supplies links knows of no others.
+  const isExpected = links === undefined && ends.some(({ kind }) => kind === 'participant');
+  if (state === null && !isExpected) return null;
+  const fault = faultOf(from.sid, to.sid, context) ?? (state === 'down' ? 'down' : null);
+  const hasLeader = ends.some((end) => end.state === 'LEADING');
+  const connections = chooseConnections(
+    hasStrands && state !== null ? picture.connectionsBetween(from.sid, to.sid) : null,
+    picture.membership.allVoters.length,
+    ends.some((end) => end.state === 'LOOKING' || selectedSids.includes(end.sid)),
+  );
+  return { from, to, state, fault, connections, isRelayed: known?.relayed === true, hasLeader };
+}
+
+const areFewCards = (boxes: readonly ServerBox[]): boolean =>
+  boxes.length <= MAX_CARD_COUNT && boxes.some((box) => box.isOnPolygon && isCardShaped(box));
+
+/** Every link between the servers on the polygon. */
+export function listLinks(
+  boxes: readonly ServerBox[],
+  context: LinkContext,
+  wantsStrands: boolean,
+): readonly DrawnLink[] {
+  const polygon = boxes.filter(({ isOnPolygon }) => isOnPolygon);
+  const hasStrands =
+    wantsStrands &&
+    context.links === undefined &&
+    (areFewCards(boxes) || (polygon.length <= 3 && polygon[0]?.shape === 'chip'));
+  return pairsOf(polygon.toSorted((a, b) => a.sid - b.sid)).flatMap(
+    (ends) => describeLink(...ends, context, hasStrands) ?? [],
+  );
+}
+
 /** With few servers, all links. With many, those of the leader, and faulty ones unless they would fill the picture. */
 export function drawnLinks(
   boxes: readonly ServerBox[],
   context: LinkContext,
   wantsStrands = false,
 ): readonly DrawnLink[] {
-  const { picture, servers, links, selectedSids = [] } = context;
-  const polygon = boxes.filter(({ isOnPolygon }) => isOnPolygon);
-  const hasCards = boxes.length <= MAX_CARD_COUNT && polygon.some(isCardShaped);
-  const hasStrands =
-    wantsStrands &&
-    links === undefined &&
-    (hasCards || (polygon.length <= 3 && polygon[0]?.shape === 'chip'));
-  const all = pairsOf(polygon.toSorted((a, b) => a.sid - b.sid)).flatMap(([from, to]) => {
-    const ends = servers.filter(({ sid }) => sid === from.sid || sid === to.sid);
-    const isReported = ends.some(({ condition }) => condition !== 'unknown');
-    const known = isReported && ends.every(hasProcess) ? picture.link(from.sid, to.sid) : null;
-    const given = links?.find((link) => link.from === from.sid && link.to === to.sid);
-    const state = (links === undefined ? known : given)?.state ?? null;
-    // Observers do not connect to each other, and a page that supplies links knows of no others.
-    const isExpected = links === undefined && ends.some(({ kind }) => kind === 'participant');
-    if (state === null && !isExpected) return [];
-    const fault = faultOf(from.sid, to.sid, context) ?? (state === 'down' ? 'down' : null);
-    const hasLeader = ends.some((end) => end.state === 'LEADING');
-    const connections = chooseConnections(
-      hasStrands && state !== null ? picture.connectionsBetween(from.sid, to.sid) : null,
-      picture.membership.allVoters.length,
-      ends.some((end) => end.state === 'LOOKING' || selectedSids.includes(end.sid)),
-    );
-    return [{ from, to, state, fault, connections, isRelayed: known?.relayed === true, hasLeader }];
-  });
-  if (hasCards || polygon.length <= 3) return all;
-  const showsFaults = all.filter(({ fault }) => fault !== null).length < polygon.length;
+  const all = listLinks(boxes, context, wantsStrands);
+  const count = boxes.filter(({ isOnPolygon }) => isOnPolygon).length;
+  if (areFewCards(boxes) || count <= 3) return all;
+  const showsFaults = all.filter(({ fault }) => fault !== null).length < count;
   return all.filter(({ hasLeader, fault }) => hasLeader || (showsFaults && fault !== null));
-}
-
-/** In a room, the links between the voters are drawn as if there were no other server. */
-export function drawnRoomLinks(
-  { servers, area }: Layout,
-  context: LinkContext,
-): readonly DrawnLink[] {
-  const isVoter = ({ sid }: ServerBox): boolean =>
-    context.picture.membership.allVoters.includes(sid);
-  const among = (boxes: readonly ServerBox[]): readonly DrawnLink[] =>
-    drawnLinks(boxes, context, hasRoomForStrands(boxes, area));
-  const others = servers.every(isVoter) ? [] : among(servers);
-  return [
-    ...among(servers.filter(isVoter)),
-    ...others.filter(({ from, to }) => !isVoter(from) || !isVoter(to)),
-  ];
 }
 
 /** Places a tag on each faulty or relayed link that has room for one: in the middle, unless another link passes there. */
@@ -113,10 +122,11 @@ export function placeLinkTags<Link extends TaggedLink>(
   const tags = new Map<Link, Pill>();
   for (const link of links) {
     const text = link.fault ?? (link.isRelayed ? 'relay' : null);
-    if (text === null) continue;
+    if (text === null || link.isHidden === true) continue;
     const route = {
       from: link.from,
       to: link.to,
+      line: link.line,
       labels: [text, text.replace('connections ', '')],
     };
     const space = { area, obstacles: [...boxes, ...tags.values()] };
@@ -124,7 +134,9 @@ export function placeLinkTags<Link extends TaggedLink>(
       (fraction) => placePill(route, fraction, space) ?? [],
     ).filter(({ label }) => label !== null);
     const isClear = (pill: Pill): boolean =>
-      links.every((other) => other === link || !crosses([other.from, other.to], pill));
+      links.every(
+        (other) => other === link || !listDrawnParts(other).some((part) => crosses(part, pill)),
+      );
     const pill = pills.find(isClear) ?? pills[0];
     if (pill !== undefined) tags.set(link, pill);
   }

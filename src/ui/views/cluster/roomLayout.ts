@@ -1,92 +1,106 @@
 /**
- * Lays out a room's diagram around its voters. Observers shrink before the voters do, and the watchers' button takes
- * only space that is free anyway. Lengths are in rem. Pure.
+ * Lays out a room's diagram around its voters. Observers and the watchers' button take only space that is free anyway.
+ * Lengths are in rem. Pure.
  */
 
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { placeClients } from './clientLayout.ts';
 import { type Box, boxAt, crosses, inflate, overlaps, pairsOf, type Size } from './geometry.ts';
-import {
-  layOut,
-  type Layout,
-  type LayoutInput,
-  MAX_CARD_COUNT,
-  type ServerBox,
-  type Shape,
-  sizeOf,
-} from './layout.ts';
+import { findSpareHeight, layOut, type Layout, type LayoutInput } from './layout.ts';
+import { assignPlaces, type KeptPlaces, listCardPlaces, listDotPlaces } from './observerPlaces.ts';
+
+export interface RoomLayoutInput extends LayoutInput {
+  /** This tab's server. */
+  readonly self?: number | undefined;
+}
 
 /** Fits beside the top card on a phone. */
 const WATCHERS_SIZE: Size = { width: 6, height: 2.125 };
 const GAP = 0.25;
 const STEP = 0.5;
+const SHRINK = 1.2;
 /** Keeps boxes this far from the voters' links, where labels travel. */
 const LINK_CLEARANCE: Size = { width: 1, height: 1 };
-const SHAPES: readonly Shape[] = ['card', 'tile', 'chip', 'dot'];
 
 /** The servers that get a place of their own: all but the watchers. */
 export function listCardServers({
   servers,
   membership,
-}: ClusterSnapshot): Pick<LayoutInput, 'voters' | 'observers'> {
+}: ClusterSnapshot): Pick<RoomLayoutInput, 'voters' | 'observers' | 'self'> {
   const voters = membership.allVoters;
   const observers = servers.filter(({ sid, isWatcher }) => !isWatcher && !voters.includes(sid));
-  return { voters, observers: observers.map(({ sid }) => sid) };
+  const self = servers.find(({ isSelf }) => isSelf)?.sid;
+  return { voters, observers: observers.map(({ sid }) => sid), self };
 }
 
-export function layOutRoom(input: LayoutInput, hasWatchers: boolean): Layout {
+export function layOutRoom(
+  input: RoomLayoutInput,
+  hasWatchers: boolean,
+  kept: KeptPlaces = new Map(),
+): Layout {
   // Clients move during an election and are not drawn in the past, so in slow motion they must not resize the cards.
-  const layout = placeServers(input.wantsBallots === true ? { ...input, clients: [] } : input);
-  if (!hasWatchers && input.clients.length === 0) return layout;
-  const watchers = hasWatchers ? placeWatchers(layout) : undefined;
+  const clients = input.wantsBallots === true ? [] : input.clients;
+  const voters = layOut({ ...input, clients, observers: [], hasFreeCorners: true });
+  const layout =
+    input.observers.length === 0 ? voters : addObservers(voters, input, hasWatchers, kept);
+  if (layout === null) {
+    // A tiny area, as below the quorums of a change of voters on a phone, shrinks the whole drawing.
+    const enlarge = ({ width, height }: Size): Size => ({
+      width: SHRINK * width,
+      height: SHRINK * height,
+    });
+    const area = enlarge({
+      width: Math.max(1, input.area.width),
+      height: Math.max(1, input.area.height),
+    });
+    const larger = layOutRoom({ ...input, area, corner: enlarge(input.corner) }, hasWatchers, kept);
+    return { ...larger, scale: larger.scale / SHRINK };
+  }
+  const watchers = hasWatchers ? (layout.watchers ?? placeWatchers(layout)) : undefined;
+  if (!hasWatchers && input.clients.length === 0) return { ...layout, watchers };
   return { ...layout, watchers, clients: placeClients(input.clients, { ...layout, watchers }) };
 }
 
-function placeServers(input: LayoutInput): Layout {
-  const { voters, observers } = input;
-  const shared = layOut(input);
-  if (observers.length === 0) return shared;
-  const alone = layOut({ ...input, observers: [] });
-  const shapeIn = ({ servers }: Layout): Shape =>
-    servers.find(({ sid }) => sid === voters[0])?.shape ?? 'dot';
-  const polygonCount = shared.servers.filter(({ isOnPolygon }) => isOnPolygon).length;
-  // On a larger polygon, the lines between a few voters would pass behind other cards.
-  const hidesLines = voters.length <= MAX_CARD_COUNT && polygonCount > MAX_CARD_COUNT;
-  if (shapeIn(shared) === shapeIn(alone) && shared.hasBallots === alone.hasBallots && !hidesLines)
-    return shared;
-  for (const shape of SHAPES.slice(SHAPES.indexOf(shapeIn(alone)))) {
-    const boxes = placeObservers(input, shape, alone);
-    if (boxes !== null) return { ...alone, servers: [...alone.servers, ...boxes] };
+/** As many as possible get a card, and always this tab's own. Null if not even that fits. */
+function addObservers(
+  alone: Layout,
+  { observers, self, area }: RoomLayoutInput,
+  hasWatchers: boolean,
+  kept: KeptPlaces,
+): Layout | null {
+  // The observers' row in the logs takes the empty margin below the voters.
+  const height = alone.area.height - findSpareHeight(area.height) / alone.scale;
+  const voters = { ...alone, area: { ...alone.area, height } };
+  const findPriority = (sid: number): number =>
+    sid === self ? 2 : Number(kept.get(sid)?.shape === 'chip');
+  const sids = observers.toSorted((a, b) => findPriority(b) - findPriority(a));
+  const places = listCardPlaces(voters);
+  const minCount = sids[0] === self ? 1 : 0;
+  for (let count = Math.min(places.length, sids.length); count >= minCount; count--) {
+    const usable = count === sids.length ? places : places.slice(0, count);
+    const cards = assignPlaces(sids.slice(0, count), usable, kept);
+    const servers = [...voters.servers, ...cards];
+    // The button's place stays free without watchers too, so that the first watcher moves nothing. It never costs a card, though.
+    const watchers = placeWatchers({ ...voters, servers });
+    if (hasWatchers && count > minCount && servers.some((box) => overlaps(box, watchers))) continue;
+    const dots = listDotPlaces(sids.length - count, voters, [...cards, watchers]);
+    if (dots !== null)
+      return {
+        ...voters,
+        watchers,
+        servers: [...servers, ...assignPlaces(sids.slice(count), dots, kept)],
+      };
   }
-  return shared;
-}
-
-/** Null unless all of them fit around the voters. */
-function placeObservers(
-  { observers, lineCount }: LayoutInput,
-  shape: Shape,
-  layout: Layout,
-): readonly ServerBox[] | null {
-  // The button's place stays free without watchers too, so that the first watcher moves nothing.
-  const button = placeWatchers(layout);
-  const places = listPlaces(sizeOf(shape, lineCount), layout).filter(
-    (place) => isOffLinks(place, layout) && !overlaps(place, button, GAP),
-  );
-  const boxes: ServerBox[] = [];
-  for (const sid of observers) {
-    const place = places.findLast((each) => boxes.every((box) => !overlaps(each, box, GAP)));
-    if (place === undefined) return null;
-    boxes.push({ ...place, sid, shape, isOnPolygon: shape !== 'dot', isAside: true });
-  }
-  return boxes;
+  return null;
 }
 
 /** In the top right corner if that is free. In a full diagram it covers a line rather than a card. */
 function placeWatchers(layout: Layout): Box {
   const { area } = layout;
   const places = listPlaces(WATCHERS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));
+  const links = pairsOf(layout.servers.filter(({ isOnPolygon }) => isOnPolygon));
   return (
-    places.find((place) => isOffLinks(place, layout)) ??
+    places.find((place) => !links.some((link) => crosses(link, inflate(place, LINK_CLEARANCE)))) ??
     places[0] ??
     boxAt({ x: area.width / 2, y: area.height / 2 }, WATCHERS_SIZE)
   );
@@ -106,8 +120,3 @@ function listPlaces(size: Size, { area, corner, servers }: Layout): readonly Box
     .flatMap((y) => columns.map((x) => boxAt({ x, y }, size)))
     .filter((place) => taken.every((box) => !overlaps(place, box, GAP)));
 }
-
-const isOffLinks = (box: Box, { servers }: Layout): boolean =>
-  !pairsOf(servers.filter(({ isOnPolygon, isAside }) => isOnPolygon && isAside !== true)).some(
-    (link) => crosses(link, inflate(box, LINK_CLEARANCE)),
-  );

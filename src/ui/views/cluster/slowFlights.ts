@@ -10,7 +10,7 @@ import {
   type MessageRow,
   type TimelineRow,
 } from '../../../events/timeline/rows.ts';
-import { angleOf, type Box, distanceToSegment, pairsOf, pointAt } from './geometry.ts';
+import { angleOf, distanceToSegment, pairsOf, pointAt, splitPath } from './geometry.ts';
 import {
   type MovingPill,
   planFlight,
@@ -104,7 +104,7 @@ export function findSlowFlights(
 /** Votes cross on their way, so each keeps to the right of its strand if there is room. */
 export function planSlowFlight(
   { row, sentMs, labels }: SlowFlight,
-  route: { readonly from: Box; readonly to: Box; readonly aside: number; readonly isCut: boolean },
+  route: Omit<Route, 'labels'> & { readonly aside: number },
   isLabelled: boolean,
   space: Space,
 ): MovingPill | null {
@@ -135,8 +135,12 @@ export function planSlowFlightBeside(
   const pill = planFlightBeside(route, sentMs, space);
   if (pill === null) return null;
   const middle = pointAt(pill.path, 0.5);
-  const own = distanceToSegment(middle, [from, to]);
-  const isAmbiguous = pairsOf(servers)
+  const own = Math.min(
+    ...splitPath(route.line ?? [from, to]).map((part) => distanceToSegment(middle, part)),
+  );
+  const isAmbiguous = pairsOf(
+    servers.filter((box) => box.place === undefined || box === from || box === to),
+  )
     .filter((link) => !(link.includes(from) && link.includes(to)))
     .some((link) => distanceToSegment(middle, link) <= own);
   if (!isAmbiguous) return pill;

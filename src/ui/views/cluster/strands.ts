@@ -12,13 +12,16 @@ import {
   isInside,
   overlaps,
   pairsOf,
+  type Path,
   pathBetween,
   pointAt,
+  reversePath,
   type Segment,
+  splitPath,
   type Size,
   stepAside,
 } from './geometry.ts';
-import type { Space } from './labelLayout.ts';
+import type { Route, Space } from './labelLayout.ts';
 import { MAX_CARD_COUNT } from './layout.ts';
 
 type End = Box & { readonly sid: number };
@@ -31,6 +34,10 @@ export interface StrandedLink {
   /** The open ones. Null draws a single line. */
   readonly connections: readonly { readonly port: StrandKind; readonly opener: number }[] | null;
   readonly fault: string | null;
+  /** Its course from `from` to `to`. Without one, it runs straight between their centres. */
+  readonly line?: Path;
+  /** It shows only under the pointer or with the focus. */
+  readonly isHidden?: boolean;
 }
 
 export interface Strand {
@@ -55,7 +62,7 @@ export interface LabelRequest {
 
 const ASIDE = 0.35;
 /** With more voters, all election connections together would hide the quorum connections. */
-const MAX_FULL_MESH_COUNT = 3;
+export const MAX_FULL_MESH_COUNT = 3;
 const MIN_AREA: Size = { width: 30, height: 13 };
 /** The opener's dot and a bit of line. */
 const MIN_LENGTH = 1;
@@ -100,21 +107,29 @@ export const layOutStrands = (links: readonly StrandedLink[]): readonly Strand[]
     }),
   );
 
-/** The `aside` of a message's route, which puts it on the strand of its port. */
-export function findMessageAside(
+export const listDrawnParts = ({
+  from,
+  to,
+  line,
+  isHidden,
+}: Pick<StrandedLink, 'line' | 'isHidden'> &
+  Readonly<Record<'from' | 'to', Box>>): readonly Segment[] =>
+  isHidden === true ? [] : splitPath(line ?? [from, to]);
+
+/** Puts a message on its link's line, or on the strand of its port. */
+export function findMessageCourse(
   { from, to, sent, received }: MessageRow,
   links: readonly StrandedLink[],
-): number {
+): Pick<Route, 'line'> & { readonly aside: number } {
   const link = links.find(
     (each) => each.from.sid === Math.min(from, to) && each.to.sid === Math.max(from, to),
   );
-  if (!link?.connections?.length) return 0;
+  if (link?.line !== undefined)
+    return { aside: 0, line: from < to ? link.line : reversePath(link.line) };
+  if (!link?.connections?.length) return { aside: 0 };
   const event = (sent ?? received)?.event;
-  return findAside(
-    event?.topic === 'packet' && !event.onElectionPort ? 'quorum' : 'election',
-    from,
-    to,
-  );
+  const kind = event?.topic === 'packet' && !event.onElectionPort ? 'quorum' : 'election';
+  return { aside: findAside(kind, from, to) };
 }
 
 export const requestPortLabels = (strands: readonly Strand[]): readonly LabelRequest[] =>
@@ -130,10 +145,7 @@ export function placeStrandLabels(
   { area, obstacles }: Space,
 ): readonly StrandLabel[] {
   const labels: StrandLabel[] = [];
-  const lines = [
-    ...layOutStrands(links).map(({ path }) => path),
-    ...links.map(({ from, to }) => [from, to] as const),
-  ];
+  const lines = [...layOutStrands(links).map(({ path }) => path), ...links.flatMap(listDrawnParts)];
   const slopeOf = ({ path }: Strand): number => Math.abs(Math.sin(angleOf(path)));
   const isClear = (box: Box): boolean =>
     isInside(box, area) &&

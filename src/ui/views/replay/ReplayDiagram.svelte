@@ -16,7 +16,7 @@
   import MessagePill from '../cluster/MessagePill.svelte';
   import { placeLinkTags } from '../cluster/peerLinks.ts';
   import {
-    findMessageAside,
+    findMessageCourse,
     hasRoomForStrands,
     chooseConnections,
     layOutStrands,
@@ -183,7 +183,7 @@
       const fraction = route.isDelivered ? 1 : isTwoWay || isCut(route.ends) ? 0.15 : 0.5;
       const { labels } = route;
       const space = { area: layout.area, obstacles };
-      const aside = findMessageAside(route.row, links);
+      const { aside } = findMessageCourse(route.row, links);
       const onLink = placePill({ from, to, labels, aside }, fraction, space);
       // Between cards that are close together, a label fits only beside the link.
       const beside = placePill(

@@ -11,7 +11,7 @@ import {
 import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
 import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
 import { addWatchers } from '../../../../src/ui/views/cluster/faults.ts';
-import { drawnRoomLinks } from '../../../../src/ui/views/cluster/peerLinks.ts';
+import { drawnRoomLinks } from '../../../../src/ui/views/cluster/roomLinks.ts';
 import { layOutRoom, listCardServers } from '../../../../src/ui/views/cluster/roomLayout.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
 import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';

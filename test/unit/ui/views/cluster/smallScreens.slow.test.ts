@@ -12,20 +12,9 @@ import { isCardShaped, layOut, type Layout } from '../../../../../src/ui/views/c
 import { divideHeight } from '../../../../../src/ui/views/workspace/heights.ts';
 import { layOutRoom } from '../../../../../src/ui/views/cluster/roomLayout.ts';
 import { planSlowFlightBeside } from '../../../../../src/ui/views/cluster/slowFlights.ts';
+import { SMALL_SCREENS } from './roomAreas.ts';
 
-const NARROW = { isNarrow: true, isShort: false, hasWindow: true };
-const WIDE = { isNarrow: false, isShort: true, hasWindow: true };
-
-/** The cluster's panel below the headline, in rem. */
-describe.each([
-  { name: '1366×650', ...WIDE, width: 53.8, height: 28.5, isShort: false, hasWindow: false },
-  { name: 'a projector', ...WIDE, width: 67.6, height: 22.6 },
-  { name: 'a projector with the side panel', ...WIDE, width: 43.4, height: 22.6, hasWindow: false },
-  { name: '911×433', ...WIDE, width: 56, height: 18 },
-  { name: '640×900', ...NARROW, width: 39.3, height: 46 },
-  { name: '500×650', ...NARROW, width: 30.5, height: 29.2 },
-  { name: '375×630', ...NARROW, width: 23.4, height: 28.2 },
-])('on $name', (screen) => {
+describe.each(SMALL_SCREENS)('on $name', (screen) => {
   function layoutOf(voterCount: number, observerCount: number): Layout {
     const sids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
     const { diagram } = divideHeight({ ...screen, voterCount, logRowCount: sids.length });

@@ -9,7 +9,7 @@ import { placePill } from '../../../../../src/ui/views/cluster/labelLayout.ts';
 import { layOut } from '../../../../../src/ui/views/cluster/layout.ts';
 import { describeCarriers, drawnLinks } from '../../../../../src/ui/views/cluster/peerLinks.ts';
 import {
-  findMessageAside,
+  findMessageCourse,
   hasRoomForStrands,
   layOutStrands,
   placeStrandLabels,
@@ -70,11 +70,7 @@ it('each message travels on the strand of its port, in both directions', () => {
   for (const row of rows) {
     const [from, to] = [servers[row.from - 1], servers[row.to - 1]];
     assert(from && to);
-    const pill = placePill(
-      { from, to, labels: [], aside: findMessageAside(row, links) },
-      0.5,
-      space,
-    );
+    const pill = placePill({ from, to, labels: [], ...findMessageCourse(row, links) }, 0.5, space);
     assert(pill);
     const under = strands.filter(({ path }) =>
       crosses(path, boxAt(pill, { width: 0.1, height: 0.1 })),

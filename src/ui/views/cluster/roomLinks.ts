@@ -1,0 +1,68 @@
+/** Chooses the lines of a room's diagram: those of the leader, and any other while it matters. Pure. */
+
+import type { SnapshotServer } from '../../snapshot/servers.ts';
+import { pairsOf } from './geometry.ts';
+import { type Layout, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
+import { findLine } from './linkRoutes.ts';
+import { MAX_OBSERVER_CARD_COUNT } from './observerPlaces.ts';
+import { describeLink, type DrawnLink, type LinkContext, listLinks } from './peerLinks.ts';
+import { hasRoomForStrands, MAX_FULL_MESH_COUNT } from './strands.ts';
+
+interface RoomLinkContext extends LinkContext {
+  readonly servers: readonly SnapshotServer[];
+}
+
+/**
+ * The links between the voters, as if there were no other server, and then those of the observers. Released programs
+ * look for every link among up to five servers, so such a link stays in the list while it is hidden.
+ */
+export function drawnRoomLinks(layout: Layout, context: RoomLinkContext): readonly DrawnLink[] {
+  const { selectedSids = [] } = context;
+  const boxes = layout.servers.toSorted((a, b) => a.sid - b.sid);
+  const voters = boxes.filter(({ place }) => place === undefined);
+  const servers = new Map(context.servers.map((server) => [server.sid, server]));
+  const isLooking = ({ sid }: ServerBox): boolean => servers.get(sid)?.state === 'LOOKING';
+  const isSelected = ({ sid }: ServerBox): boolean => selectedSids.includes(sid);
+  /** A frozen or unreachable leader has no role, but its learners stay connected to it. */
+  function leads(leader: ServerBox, learner: ServerBox): boolean {
+    if (servers.get(leader.sid)?.state === 'LEADING') return true;
+    const { state, facts } = servers.get(learner.sid) ?? {};
+    return (state === 'FOLLOWING' || state === 'OBSERVING') && facts?.leader === leader.sid;
+  }
+  const isLeaders = (a: ServerBox, b: ServerBox): boolean => leads(a, b) || leads(b, a);
+  const hide = (link: DrawnLink): DrawnLink => ({ ...link, isHidden: true, connections: null });
+
+  const hasFullMesh =
+    voters.length <= MAX_FULL_MESH_COUNT || !pairsOf(voters).some((ends) => isLeaders(...ends));
+  const amongVoters = listLinks(voters, context, hasRoomForStrands(voters, layout.area)).flatMap(
+    (link) => {
+      const ends = [link.from, link.to] as const;
+      const matters = link.fault !== null || ends.some(isLooking) || ends.some(isSelected);
+      if (hasFullMesh || matters || isLeaders(...ends)) return link;
+      return voters.length <= MAX_CARD_COUNT ? hide(link) : [];
+    },
+  );
+
+  const isCrowded = boxes.length - voters.length > MAX_OBSERVER_CARD_COUNT;
+  const isSmall = boxes.length <= MAX_CARD_COUNT;
+  const ofObservers = pairsOf(boxes).flatMap((ends) => {
+    const observers = ends.filter(({ place }) => place !== undefined);
+    if (observers.length === 0 || (observers.length === 2 && !isSmall)) return [];
+    // The lines of a crowd of dots would cover everything, so a dot has only its leader's, and on request.
+    const isInCrowd = isCrowded && observers.some(({ shape }) => shape === 'dot');
+    const isToLeader = isLeaders(...ends);
+    if (isInCrowd && !isToLeader) return [];
+    const link = describeLink(...ends, context);
+    if (link === null) return [];
+    // Observers do not ask each other for the leader.
+    const isAsking = observers.length === 1 && ends.some(isLooking);
+    const isShown =
+      link.fault !== null ||
+      (isInCrowd ? observers.some(isSelected) : isToLeader || isAsking || ends.some(isSelected));
+    if (!isShown && !isSmall && !isToLeader) return [];
+    const line = isShown || isSmall ? findLine(...ends, layout) : null;
+    const routed = { ...link, isThin: true, ...(line !== null && { line }) };
+    return isShown ? routed : hide(routed);
+  });
+  return [...amongVoters, ...ofObservers];
+}

@@ -1,0 +1,86 @@
+/** The lines of a room's diagram and its observers' cards, in simulated rooms. */
+
+import { expect, test } from 'vitest';
+import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { directionIn } from '../../../../../src/ui/views/cluster/faults.ts';
+import { listCardServers } from '../../../../../src/ui/views/cluster/roomLayout.ts';
+import { drawnRoomLinks } from '../../../../../src/ui/views/cluster/roomLinks.ts';
+import { openRoom } from '../../truth/stories.ts';
+import { layOutOn, range, SCREENS } from './roomAreas.ts';
+
+function draw(snapshot: RoomSnapshot, selectedSids: readonly number[] = []) {
+  const { faults } = snapshot.room;
+  const layout = layOutOn(SCREENS[0] ?? expect.fail(), listCardServers(snapshot));
+  const directionOf = (from: number, to: number) => directionIn(faults, from, to);
+  const links = drawnRoomLinks(layout, { ...snapshot, faults, directionOf, selectedSids });
+  const name = (isHidden: boolean) =>
+    links
+      .filter((link) => (link.isHidden === true) === isHidden)
+      .map(({ from, to }) => `${from.sid}-${to.sid}`)
+      .sort();
+  return { shown: name(false), hidden: name(true) };
+}
+
+test('an observer has one line, and the others appear when they matter', async () => {
+  const room = await openRoom({ frameMs: 100, isSlow: false });
+  await room.open(4);
+  const page = room.page(1);
+  const triangle = ['1-2', '1-3', '2-3'];
+  const settled = { shown: [...triangle, '2-4'], hidden: ['1-4', '3-4'] };
+  expect(draw(page.read().snapshot)).toEqual(settled);
+  expect(draw(page.read().snapshot, [4]).hidden).toEqual([]);
+  expect(draw(page.read().snapshot, [3]).hidden).toEqual(['1-4']);
+
+  await room.fault(1, 'hold 1 4');
+  expect(draw(page.read().snapshot).hidden).toEqual(['3-4']);
+  await room.fault(1, 'heal');
+  await room.fault(1, 'freeze 2');
+  expect(draw(page.read().snapshot).shown).toContain('2-4');
+  await room.fault(1, 'heal');
+  await room.settle();
+
+  await room.fault(1, 'stop 2');
+  await room.fault(1, 'stop 3');
+  await room.room.run(3_000);
+  expect(draw(page.read().snapshot).hidden).toEqual([]);
+});
+
+test('five voters draw the leader’s lines, and all of them in an election', async () => {
+  const room = await openRoom({ servers: 5 });
+  const page = room.page(1);
+  const leader = page.read().snapshot.leader?.sid ?? expect.fail();
+  const { shown, hidden } = draw(page.read().snapshot);
+  expect(shown.filter((ends) => ends.includes(`${leader}`))).toHaveLength(4);
+  expect([shown.length, hidden.length]).toEqual([4, 6]);
+  room.close(leader);
+  await room.room.run(500);
+  expect(draw(page.read().snapshot).shown).toHaveLength(10);
+});
+
+test('a crowd of dots has lines only on request', async () => {
+  const room = await openRoom({ frameMs: 5_000, isSlow: false });
+  for (const sid of range(9, 4)) await room.open(sid);
+  const { snapshot } = room.page(1).read();
+  expect(draw(snapshot).hidden).toEqual(['2-12']);
+  expect(draw(snapshot).shown).toHaveLength(3 + 8);
+  expect(draw(snapshot, [12]).hidden).toEqual([]);
+});
+
+test('an observer’s card says that it is cut off', async () => {
+  const room = await openRoom({ frameMs: 100, isSlow: false });
+  await room.open(4);
+  const readLine = () =>
+    room
+      .page(1)
+      .read()
+      .cards.find(({ sid }) => sid === 4)?.chipLine;
+  expect(readLine()).toBeUndefined();
+  await room.fault(1, 'hold 2 4');
+  await room.write(1, 'missed');
+  expect(readLine()).toBe('cut off');
+  await room.fault(1, 'heal');
+  await room.settle();
+  await room.fault(1, 'slow 2 4 3000');
+  await room.write(1, 'late');
+  expect(readLine()).toMatch(/^\d behind$/);
+});
