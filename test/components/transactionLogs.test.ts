@@ -359,3 +359,35 @@ test('a failed write has a cross, and not its epoch’s colour', async () => {
   expect(cells.map((cell) => getComputedStyle(cell, '::before').content)).toEqual(['"×"', 'none']);
   expect(new Set(cells.map((cell) => getComputedStyle(cell).backgroundColor)).size).toBe(2);
 });
+
+test.each(['50rem', '23rem'])(
+  'in %s, an epoch without writes has a bracket, and its column stays aligned',
+  async (width) => {
+    const { fake, host } = await showLogs(width);
+    const established = (number: number): ProbeRecord => ({
+      sid: sid(1),
+      timeMs: number,
+      wallTimeMs: number,
+      sequence: number,
+      event: {
+        topic: 'zab',
+        type: 'established',
+        epoch: epoch(number),
+        supporters: [sid(1), sid(2)],
+      } as never,
+    });
+    await fake.addEvents([
+      ...[1, 2, 3].map((server) => seatAt(0, server, 2)),
+      ...[1, 2, 4].map(established),
+      ...[1, 2, 3].map((server) =>
+        seatAt(5, server, 2, { epoch: epoch(4), ...(server === 1 && { state: 'LEADING' }) }),
+      ),
+    ]);
+    await expect
+      .poll(() => textsOf('[data-testid=log-epoch] b'))
+      .toEqual(['Epoch 1', 'Epoch 2', 'Epoch 4']);
+    const ends = select('tr').map((row) => row.lastElementChild?.getBoundingClientRect().left);
+    expect(new Set(ends).size).toBe(1);
+    expect(select('table')[0]?.offsetWidth).toBeLessThan(host.offsetWidth);
+  },
+);

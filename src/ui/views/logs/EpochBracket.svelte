@@ -1,25 +1,34 @@
-<!-- The heading above one epoch's columns of the logs. It names the leader as fully as its width allows. -->
+<!-- The heading above one epoch's columns of the logs, or of epochs that have none. It names the leader as fully as its width allows. -->
 <script lang="ts">
   import { epochColor } from '../../base/design/epochColor.ts';
   import LeaderStar from './LeaderStar.svelte';
 
   interface Props {
     epoch: bigint;
+    /** The end of a range of epochs. */
+    last?: bigint;
     leader: number | null;
     widthRem: number;
   }
 
-  const { epoch, leader, widthRem }: Props = $props();
+  const { epoch, last = epoch, leader, widthRem }: Props = $props();
 
-  const NAME_REM = { short: 6, full: 10 };
+  const NAME_REM = { word: 4, short: 6, full: 10 };
+
+  const [word, numbers] = $derived(
+    last === epoch ? ['Epoch', `${epoch}`] : ['Epochs', `${epoch}–${last}`],
+  );
+  const isNarrow = $derived(widthRem < NAME_REM.word);
 </script>
 
 <div
   style:color={epochColor(epoch)}
-  title={leader === null ? null : `Epoch ${epoch}, led by server ${leader}`}
+  class={{ narrow: isNarrow }}
+  style:flex-grow={widthRem}
+  title={leader === null ? `${word} ${numbers}` : `Epoch ${epoch}, led by server ${leader}`}
   data-testid="log-epoch"
 >
-  <b>Epoch {epoch}</b>
+  <b><span class={{ 'visually-hidden': isNarrow }}>{word}</span> {numbers}</b>
   {#if leader !== null && widthRem >= NAME_REM.full}
     led by server {leader}
   {:else if leader !== null && widthRem >= NAME_REM.short}
@@ -29,13 +38,19 @@
 
 <style>
   div {
+    position: relative;
     display: flex;
+    flex-basis: 0;
     gap: var(--space-1);
     align-items: center;
     padding-left: 0.125rem;
     font-size: var(--text-xs);
     font-weight: 400;
     line-height: 1rem;
+  }
+
+  .narrow {
+    gap: 0.125rem;
   }
 
   div::after {

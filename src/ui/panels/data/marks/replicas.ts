@@ -1,4 +1,4 @@
-/** Which voters have a znode's current version, according to their transaction logs. Pure. */
+/** Which servers have a znode's current version, according to their transaction logs. Pure. */
 
 import type { LogEnd } from '../../../../core/ports/serverStatus.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
@@ -11,6 +11,7 @@ import { isUp, sidsOf } from '../../../snapshot/servers.ts';
 /** In Zab, a log has every committed transaction up to its end. */
 export interface Replica extends LogEnd {
   readonly sid: number;
+  readonly isVoter: boolean;
   /** It gets every committed write, so it lacks one only for a moment. */
   readonly isInSync: boolean;
   /** False if `hasUpTo` is only the last that this tab has heard. */
@@ -19,26 +20,28 @@ export interface Replica extends LogEnd {
 
 type Version = Pick<Stat, 'czxid' | 'mzxid'>;
 
-/** The voters whose logs are known. None while this tab's own tree may be outdated. */
+/** The members whose logs are known, without other watch-only guests. None while this tab's own tree may be outdated. */
 export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
   if (!snapshot.room.isCurrent) return [];
   const { logs } = snapshot.txnLogs;
   return snapshot.servers.flatMap((server) => {
-    const { sid, isLastKnown } = server;
+    const { sid, isLastKnown, isSelf, isWatcher, standing } = server;
     const log = logs.get(sid);
-    if (log === undefined || !snapshot.membership.isVoter(sid)) return [];
+    const isVoter = snapshot.membership.isVoter(sid);
+    const isObserver = standing === 'observer' && (isSelf || !isWatcher);
+    if (log === undefined || !(isVoter || isObserver)) return [];
     const { hasUpTo, lacksAfter } = log;
     const isHeard = isUp(server) && !isLastKnown;
-    return { sid, hasUpTo, lacksAfter, isInSync: isInSync(server, snapshot), isHeard };
+    return { sid, isVoter, hasUpTo, lacksAfter, isInSync: isInSync(server, snapshot), isHeard };
   });
 }
 
 const listLacking = (replicas: readonly Replica[], { mzxid }: Version): readonly Replica[] =>
   replicas.filter((replica) => !replica.isInSync && lacksTxn(replica, mzxid));
 
-/** The mark of a row, if a voter that is away or catching up lacks this version. */
+/** The mark of a row, if a voter that is away or catching up lacks this version. A guest that has left would mark every row for good. */
 export function describeLag(replicas: readonly Replica[], version: Version): string | undefined {
-  const lacking = listLacking(replicas, version);
+  const lacking = listLacking(replicas, version).filter(({ isVoter }) => isVoter);
   if (lacking.length === 0) return undefined;
   const servers = serverList(sidsOf(lacking));
   return lacking.every((replica) => lacksTxn(replica, version.czxid))

@@ -111,3 +111,16 @@ test('the countdown of a closed tab’s znode stops without a leader, restarts w
   await room.room.run(1_000);
   expect(room.peer(1)?.db.tree.getNode('/lock')).toBeFalsy();
 });
+
+test('an observer counts among the servers that have a version, but marks no row once it has left', async () => {
+  const room = await openRoom({ isSlow: false });
+  await room.open(4);
+  room.openWatcher();
+  await room.room.run(3_000);
+  expect(readMarks(room, 1, 0)).toEqual({ selected: 'This version is on servers 1, 2, 3 and 4.' });
+  room.close(4);
+  await room.room.run(3_000);
+  await room.write(1, 'missed');
+  expect(readMarks(room, 1, 1).row).toBeUndefined();
+  expect(readMarks(room, 1, 1).selected).toMatch(/^This version is on servers 1, 2 and 3\./);
+});
