@@ -10,7 +10,7 @@ import type { Space } from './labelLayout.ts';
 import { BALLOTS_HEIGHT, layOut, type Layout } from './layout.ts';
 import { drawnLinks, placeLinkTags } from './peerLinks.ts';
 import { drawnRoomLinks } from './roomLinks.ts';
-import { keepPlaces, type KeptPlaces } from './observerPlaces.ts';
+import { keepPlaces, type KeptPlaces, NO_PLACES } from './observerPlaces.ts';
 import { type CardText, describeCard } from './cardText.ts';
 import {
   hasRoomForStrands,
@@ -54,7 +54,7 @@ export class Diagram {
   /** In a room, the server under the pointer shows all its links too. */
   hoveredSid: number | null = $state(null);
 
-  #keptPlaces: KeptPlaces = new Map();
+  #keptPlaces: KeptPlaces = NO_PLACES;
 
   readonly #getInput: () => DiagramInput;
   readonly #getClients: () => readonly ClientMark[];

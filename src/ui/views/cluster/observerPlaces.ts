@@ -15,6 +15,8 @@ import { type Layout, type PlaceId, type ServerBox, type Shape, sizeOf } from '.
 /** Where each observer was last drawn, by sid. */
 export type KeptPlaces = ReadonlyMap<number, PlaceId>;
 
+export const NO_PLACES: KeptPlaces = new Map();
+
 export interface Place extends Box {
   readonly id: PlaceId;
 }

@@ -7,7 +7,13 @@ import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { placeClients } from './clientLayout.ts';
 import { type Box, boxAt, crosses, inflate, overlaps, pairsOf, type Size } from './geometry.ts';
 import { findSpareHeight, layOut, type Layout, type LayoutInput } from './layout.ts';
-import { assignPlaces, type KeptPlaces, listCardPlaces, listDotPlaces } from './observerPlaces.ts';
+import {
+  assignPlaces,
+  type KeptPlaces,
+  listCardPlaces,
+  listDotPlaces,
+  NO_PLACES,
+} from './observerPlaces.ts';
 
 export interface RoomLayoutInput extends LayoutInput {
   /** This tab's server. */
@@ -33,11 +39,7 @@ export function listCardServers({
   return { voters, observers: observers.map(({ sid }) => sid), self };
 }
 
-export function layOutRoom(
-  input: RoomLayoutInput,
-  hasWatchers: boolean,
-  kept: KeptPlaces = new Map(),
-): Layout {
+export function layOutRoom(input: RoomLayoutInput, hasWatchers: boolean, kept = NO_PLACES): Layout {
   // Clients move during an election and are not drawn in the past, so in slow motion they must not resize the cards.
   const clients = input.wantsBallots === true ? [] : input.clients;
   const voters = layOut({ ...input, clients, observers: [], hasFreeCorners: true });
