@@ -1,7 +1,7 @@
 /** The Invite dialog: the roles that it offers, their links, and whether an audience can scan the QR code. */
 
 import type { ComponentProps } from 'svelte';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { getRoomRight, parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
 import InviteDialog from '../../src/ui/panels/invite/InviteDialog.svelte';
@@ -14,7 +14,7 @@ const LAN = 'http://192.168.1.7:8080';
 const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
 const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
-const menu = page.getByTestId('invite-role');
+const roles = page.getByRole('group', { name: 'What the link allows' });
 const choose = (name: string): Promise<void> => page.getByLabelText(name, { exact: true }).click();
 const showMoreOptions = (): Promise<void> =>
   page.getByText('More options', { exact: true }).click();
@@ -94,34 +94,57 @@ test('each role has its own link and QR code, with only that role’s secrets', 
   expect(codes.size).toBe(4);
 });
 
-test('the roles beside the QR code stay under the pointer when one of them is chosen', async () => {
-  await page.viewport(1366, 681);
-  invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'watch' });
-  await menu.click();
-  const tops = new Set<number>();
-  for (const name of ['Watch only', 'Can join as a server', 'Audience', 'Full control']) {
-    await choose(name);
-    tops.add(
-      page.getByLabelText('Watch only', { exact: true }).element().getBoundingClientRect().top,
-    );
-  }
-  expect([...tops]).toHaveLength(1);
+const ROLES = ['Watch only', 'Can join as a server', 'Audience', 'Full control'];
+
+describe.each([
+  ['a laptop', 1366, 650],
+  ['a phone', 375, 630],
+])('on %s', (_, width, height) => {
+  test.each(['http://127.0.0.1:8080', LAN, 'https://rooms.example'])(
+    'at %s, choosing a role moves no control and changes no setting',
+    async (origin) => {
+      await page.viewport(width, height);
+      const control = invite(`${origin}/${ROOM}&control=${SECRET}`, { areSeatsTaken: true });
+      await expect
+        .element(page.getByTestId('share-panel'))
+        .toHaveTextContent(/Works only|Shared on/);
+      const controls = ['input', 'button.ghost', '.settings', 'a'].flatMap((selector) => [
+        ...page.getByRole('dialog').element().querySelectorAll(selector),
+      ]);
+      const findPlaces = () =>
+        controls.map((each) => each.getBoundingClientRect()).map(({ x, y }) => [x, y]);
+      for (const isOpen of [false, true]) {
+        if (isOpen) await showMoreOptions();
+        page.getByTestId('invite-server').element().scrollIntoView();
+        const places = findPlaces();
+        for (const name of [...ROLES, ...ROLES]) {
+          await expect.element(page.getByLabelText(name, { exact: true })).toBeInViewport();
+          await choose(name);
+          expect(findPlaces(), name).toEqual(places);
+        }
+      }
+      expect(control).toMatchObject({ viewersCannotEdit: false, isDoorClosed: false });
+    },
+  );
 });
 
-test('before the room is shared, warnings do not move the options, and outlast them', async () => {
-  await page.viewport(1366, 681);
-  invite(`http://127.0.0.1:8080/${ROOM}&control=${SECRET}`);
-  await showMoreOptions();
-  const tops = new Set<number>();
-  for (const name of ['Can join as a server', 'Audience', 'Full control', 'Watch only']) {
+test.each(['Watch only', 'Audience'])(
+  '%s warns above the link while it can edit, until that is forbidden',
+  async (name) => {
+    const control = invite(`http://127.0.0.1:8080/${ROOM}&control=${SECRET}`);
     await choose(name);
-    tops.add(page.getByTestId('invite-watch').element().getBoundingClientRect().top);
-  }
-  expect([...tops]).toHaveLength(1);
-  await expect.element(page.getByTestId('edit-warning')).toBeInViewport();
-  await showMoreOptions();
-  await expect.element(page.getByTestId('edit-warning')).toBeInViewport();
-});
+    const warning = page.getByTestId('edit-warning');
+    await expect.element(warning).toHaveTextContent(/can change .*data\. They get no vote/);
+    const { top } = field.element().getBoundingClientRect();
+    expect(warning.element().getBoundingClientRect().bottom).toBeLessThanOrEqual(top);
+    await warning.getByRole('button', { name: 'Forbid editing' }).click();
+    await expect.element(page.getByTestId('link-allows')).toHaveTextContent('cannot change');
+    expect([control.viewersCannotEdit, field.element().getBoundingClientRect().top]).toEqual([
+      true,
+      top,
+    ]);
+  },
+);
 
 test('projector mode starts with the watch-only link', async () => {
   setProjector(true);
@@ -133,11 +156,13 @@ test('the dialog says whether viewers can edit, and names a voter that cannot st
   invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, [2]);
   await choose('Watch only');
   await expect.element(page.getByTestId('edit-warning')).toBeVisible();
-  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can still edit');
+  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can change its data');
   await expect.element(page.getByRole('alert')).not.toBeInTheDocument();
   await page.getByRole('button', { name: 'Forbid editing' }).click();
   await expect.element(page.getByRole('alert')).toHaveTextContent('Server 2 runs an older version');
-  await expect.element(page.getByRole('dialog')).not.toHaveTextContent('can still edit');
+  await expect
+    .element(page.getByTestId('edit-warning'))
+    .toHaveTextContent(/whenever an older server leads\. They get no vote\.$/);
 });
 
 test('a viewer is told that its link can edit, but cannot forbid that', async () => {
@@ -178,14 +203,13 @@ test('polls start only on request, after the dialog has named the znodes that th
 });
 
 test.each([
-  [`${ROOM}&vote=${SECRET}`, 'Runs a server and edits data', 3],
-  [`${ROOM}&observer`, 'Sees the cluster', 2],
-  [`#room=old&servers=3&key=${SECRET}`, 'every server’s page can delete', 3],
+  [`${ROOM}&vote=${SECRET}`, 'run a server, and can change data', 3],
+  [`${ROOM}&observer`, 'see the room', 2],
+  [`#room=old&servers=3&key=${SECRET}`, 'can change, delete and restore', 3],
 ])('the link %s offers no more rights than it has', async (link, first, count) => {
   invite(`${LAN}/${link}`);
-  await expect.element(menu).toHaveAccessibleDescription(new RegExp(first));
+  await expect.element(roles).toHaveAccessibleDescription(new RegExp(first));
   await expect.element(field).toHaveValue(`${LAN}/${link}`);
-  await menu.click();
   expect(page.getByRole('radio').elements()).toHaveLength(count);
 });
 
@@ -255,12 +279,11 @@ test.each([LAN, 'http://127.0.0.1:8080'])(
   },
 );
 
-test('the keyboard skips the roles until their menu is open', async () => {
+test('the keyboard chooses a role, and a program still finds it in `invite-role`', async () => {
   invite(`${LAN}/${ROOM}&vote=${SECRET}`);
-  await menu.click();
-  await userEvent.keyboard('{Tab}{ArrowDown}');
-  await expect.element(menu).toHaveTextContent('Watch only');
-  await menu.click();
+  await page.getByTestId('invite-role').click();
+  await userEvent.keyboard('{ArrowDown}');
+  await expect.element(page.getByTestId('invite-role')).toHaveTextContent('Watch only');
   await userEvent.tab();
   await expect.element(field).toHaveFocus();
 });
@@ -268,7 +291,7 @@ test('the keyboard skips the roles until their menu is open', async () => {
 test('at a public address, the first link is for the host’s own tabs, and one button gives the guests’', async () => {
   const link = `https://rooms.example/${ROOM}`;
   const control = invite(`${link}&control=${SECRET}`);
-  await expect.element(page.getByRole('dialog')).toHaveTextContent('For your own tabs');
+  await expect.element(page.getByRole('dialog')).toHaveTextContent('for your own tabs');
   await expect.element(field).toHaveValue(`${link}&control=${SECRET}`);
   await expect.element(code).not.toBeInTheDocument();
   expect(page.getByTestId(/warning/).elements()).toEqual([]);
@@ -291,9 +314,9 @@ test.each([true, false])(
   async (areSeatsTaken) => {
     invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'server', areSeatsTaken });
     await expect
-      .element(menu)
+      .element(roles)
       .toHaveAccessibleDescription(
-        areSeatsTaken ? /joins as an observer.*Make it a voter…/ : 'Runs a server and edits data.',
+        areSeatsTaken ? /no vote until.*Make it a voter…/ : /a vote while a seat is free/,
       );
   },
 );

@@ -2,7 +2,15 @@
 
 import type { Page } from '@playwright/test';
 import { invitationUrl, toObserverLink } from '../../../src/room/membership/invites/invitations.ts';
-import { openAtFollower, openRoom, openSingleServer, ready, write } from '../harness/ensemble.ts';
+import {
+  openAtFollower,
+  openRoom,
+  openSingleServer,
+  ready,
+  showViews,
+  write,
+} from '../harness/ensemble.ts';
+import { chooseRole } from '../harness/invite.ts';
 import { closeTab, openTab, openWithoutViews, seated, status } from '../harness/room.ts';
 import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -93,7 +101,10 @@ for (const [voterCount, znodeCount] of [
     context,
     appUrl,
   }) => {
-    const { url } = await openRoom(context, appUrl, voterCount);
+    const {
+      url,
+      pages: [host],
+    } = await openRoom(context, appUrl, voterCount);
     await using guests = await browser.newContext({
       viewport: { width: 390, height: 664 },
       hasTouch: true,
@@ -102,7 +113,7 @@ for (const [voterCount, znodeCount] of [
     const guest = await openTab(guests, invitationUrl(url, toObserverLink));
     await ready(guest);
     for (const path of ['/a', '/b', '/c']) await write(guest, path, 'value');
-    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
+    await expect(guest.getByTestId('who-am-i').getByText('Can edit')).toBeVisible();
     await expect(guest.getByTestId('my-state')).toHaveText('Observer');
     await expect(guest.getByTestId('my-state')).toHaveAttribute('data-state', 'OBSERVING');
     await expect(guest.getByTestId('notices')).toBeEmpty();
@@ -113,6 +124,13 @@ for (const [voterCount, znodeCount] of [
     await guest.setViewportSize({ width: 1366, height: 681 });
     await expect(guest.getByTestId('log-row').last()).toBeInViewport({ ratio: 1 });
     await saveScreenshot(guest, `guest-${voterCount}-laptop`);
+
+    if (host === undefined) throw new Error('The room has no tab.');
+    await showViews(host);
+    await host.getByTestId('share').click();
+    await chooseRole(host, 'watch');
+    await host.getByRole('button', { name: 'Forbid editing' }).click();
+    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
   });
 }
 

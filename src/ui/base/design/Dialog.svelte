@@ -84,6 +84,10 @@
     margin-top: var(--top);
   }
 
+  .growsDown .body {
+    scrollbar-gutter: stable;
+  }
+
   .isWide {
     width: min(52rem, 100vw - var(--space-4));
   }

@@ -166,7 +166,13 @@ export function createSearch(all: readonly Section[]): Search {
       : results.filter(
           (result) => !hasEnough(result) && result.queryTerms.some(({ length }) => length > 1),
         );
-    return [...results.filter(hasEnough), ...partial];
+    // A name of several words, such as "watch only", means its own section, however common its words are.
+    const isNamed = ({ id }: SearchResult): number =>
+      Number(
+        words.length > 1 &&
+          tokenize(sections.get(String(id))?.heading?.toLowerCase() ?? '').join() === words.join(),
+      );
+    return [...results.filter(hasEnough).sort((a, b) => isNamed(b) - isNamed(a)), ...partial];
   };
   return (query) =>
     find(query)

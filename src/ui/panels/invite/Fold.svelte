@@ -5,25 +5,16 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Snippet } from 'svelte';
-  import type { HTMLButtonAttributes } from 'svelte/elements';
 
-  interface Props extends HTMLButtonAttributes {
+  interface Props {
     label: string;
-    /** Draws the button like a `<select>`. */
-    isField?: boolean;
-    isOpen?: boolean;
     children: Snippet;
   }
 
-  let {
-    label,
-    isField = false,
-    isOpen = $bindable(false),
-    children,
-    ...attributes
-  }: Props = $props();
+  const { label, children }: Props = $props();
   const uid = $props.id();
 
+  let isOpen = $state(false);
   /** Closed content is inert only while Tab is held down, because Playwright does not scroll to an inert element. */
   let isTabDown = $state(false);
 </script>
@@ -36,8 +27,7 @@
 
 <div>
   <button
-    {...attributes}
-    class={isField ? 'wide' : 'ghost'}
+    class="ghost"
     aria-expanded={isOpen}
     aria-controls={uid}
     onclick={() => (isOpen = !isOpen)}
@@ -57,11 +47,6 @@
 </div>
 
 <style>
-  .wide {
-    justify-content: space-between;
-    width: 100%;
-  }
-
   .ghost {
     margin-left: calc(-1 * var(--space-2));
     padding-inline: var(--space-2);

@@ -3,28 +3,24 @@
   import type { Snippet } from 'svelte';
 
   interface Props {
-    title: string;
     action: string;
     isPrimary?: boolean;
     onclick: () => void;
     children: Snippet;
   }
 
-  const { title, action, isPrimary = false, onclick, children }: Props = $props();
+  const { action, isPrimary = false, onclick, children }: Props = $props();
   const uid = $props.id();
 
-  /** The dialog opens before the room server has answered, with the focus on a link that is not for guests. */
+  /** The dialog opens before the room server has answered, with the focus on a link or a role that is not for guests. */
   function takeFocus(button: HTMLElement): void {
     const { activeElement } = document;
-    if (activeElement?.matches('body, [role=dialog], input[readonly]') === true) button.focus();
+    if (activeElement?.matches('body, [role=dialog], input[readonly], input[type=radio]') === true)
+      button.focus();
   }
 </script>
 
-<div class="card row">
-  <div class="text">
-    <h3>{title}</h3>
-    <p id={uid} class="muted small">{@render children()}</p>
-  </div>
+<div class="offer">
   <button
     class={{ primary: isPrimary }}
     aria-describedby={uid}
@@ -33,19 +29,22 @@
   >
     {action}
   </button>
+  <p id={uid} class="muted small">{@render children()}</p>
 </div>
 
 <style>
-  .card {
-    column-gap: var(--space-4);
-    padding-block: var(--space-3);
-  }
-
-  .text {
-    flex: 100 1 13rem;
+  .offer {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--space-1) var(--space-3);
+    align-items: center;
   }
 
   button {
     flex: 1 0 11.5rem;
+  }
+
+  p {
+    flex: 100 1 13rem;
   }
 </style>

@@ -1,57 +1,71 @@
-<!-- Chooses what the invite link allows, and says what that means. Released programs check these radio buttons. -->
+<!-- Chooses what the invite link allows. Released programs check these radio buttons, and read the chosen one from `invite-role`. -->
 <script lang="ts">
-  import Fold from './Fold.svelte';
   import type { InviteRole } from './inviteRoles.ts';
 
   interface Props {
     roles: readonly InviteRole[];
     role: InviteRole;
-    /** Shows only the chosen role until it is clicked. */
-    isFolded?: boolean;
+    /** The id of the element that describes the chosen role. */
+    describedBy: string;
     onchoose: (id: InviteRole['id']) => void;
   }
 
-  const { roles, role, isFolded = false, onchoose }: Props = $props();
+  const { roles, role, describedBy, onchoose }: Props = $props();
   const uid = $props.id();
 </script>
 
-{#snippet choices()}
-  <fieldset class="field" aria-label="What the link allows" aria-describedby={uid}>
-    {#each roles as { id, label } (id)}
-      <label class="check">
-        <input
-          type="radio"
-          name={uid}
-          checked={id === role.id}
-          onchange={() => onchoose(id)}
-          data-testid="invite-{id}"
-        />
-        {label}
-      </label>
-    {/each}
-  </fieldset>
-{/snippet}
-
-<div class="field">
-  {#if isFolded}
-    <Fold label={role.label} isField aria-describedby={uid} data-testid="invite-role">
-      {@render choices()}
-    </Fold>
-  {:else}
-    {@render choices()}
-  {/if}
-  <p class="muted small">
-    <span class="name">{role.label}:</span> <span id={uid}>{role.description}</span>
-  </p>
-</div>
+<fieldset aria-describedby={describedBy}>
+  <legend><h3>What the link allows</h3></legend>
+  {#each roles as { id, label } (id)}
+    <label class="check" data-testid={id === role.id ? 'invite-role' : null}>
+      <input
+        type="radio"
+        name={uid}
+        checked={id === role.id}
+        onchange={() => onchoose(id)}
+        data-testid="invite-{id}"
+      />
+      {label}
+    </label>
+  {/each}
+</fieldset>
 
 <style>
-  label {
-    min-height: 1.5rem;
+  fieldset {
+    display: grid;
+    gap: var(--space-2);
   }
 
-  /* The name is needed only below the open list, where the text would seem to describe the last choice. */
-  .field:has(:global([aria-expanded='false'])) .name {
-    display: none;
+  legend {
+    margin-bottom: var(--space-2);
+    padding: 0;
+  }
+
+  label {
+    min-height: 2.375rem;
+    padding-inline: var(--space-3);
+    border: 1px solid var(--border);
+    border-radius: var(--radius);
+    cursor: pointer;
+  }
+
+  label:has(:checked) {
+    border-color: var(--accent);
+    background: var(--accent-soft);
+  }
+
+  /* Stacked below the QR code, they must leave the link in view. */
+  @media (width < 31rem) {
+    fieldset {
+      gap: 0.1875rem;
+    }
+
+    legend {
+      margin-bottom: var(--space-1);
+    }
+
+    label {
+      min-height: 1.875rem;
+    }
   }
 </style>

@@ -1,24 +1,30 @@
-<!-- The top of the Invite dialog once other devices can open the link: its QR code, and beside it the state and the role. -->
+<!-- The QR code of a link that other devices can open, or a cover of the same size. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import Offer from './Offer.svelte';
   import QrCode from './QrCode.svelte';
 
   interface Props {
-    title: string;
     link: string;
     /** Why the code appears only on request. Null shows it at once. */
     codeWarning: string | null;
-    children: Snippet;
+    /** Set while the link is the host's own. */
+    oninvite: (() => void) | null;
   }
 
-  const { title, link, codeWarning, children }: Props = $props();
+  const { link, codeWarning, oninvite }: Props = $props();
 
   /** The link whose QR code the user has asked for. */
   let revealedLink = $state('');
 </script>
 
 <div class="shared">
-  {#if codeWarning === null || revealedLink === link}
+  {#if oninvite !== null}
+    <div class="cover small">
+      <Offer action="Get a link for guests" isPrimary onclick={oninvite}>
+        Guests scan a code, and cannot edit. The link below is for your own tabs.
+      </Offer>
+    </div>
+  {:else if codeWarning === null || revealedLink === link}
     <QrCode text={link} />
   {:else}
     <div class="cover small">
@@ -26,34 +32,26 @@
       <button onclick={() => (revealedLink = link)}>Show QR code</button>
     </div>
   {/if}
-  <div class="stack">
-    <h3>{title}</h3>
-    {@render children()}
-  </div>
 </div>
 
 <style>
   .shared {
     --code-size: min(13rem, 32dvh);
 
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-3) var(--space-4);
-    align-items: start;
-    justify-content: center;
+    display: grid;
+    height: calc(max(var(--code-size), 8rem) + 1.25rem);
   }
 
-  .stack {
-    flex: 1 1 14rem;
-    gap: var(--space-2);
+  @media (width < 31rem) {
+    .shared {
+      --code-size: min(13rem, 25dvh);
+    }
   }
 
   .cover {
     display: grid;
     gap: var(--space-3);
     place-content: center;
-    width: max(var(--code-size), 10rem);
-    min-height: var(--code-size);
     padding: var(--space-3);
     border-radius: var(--radius);
     background: var(--surface-muted);

@@ -11,11 +11,7 @@
   const { hasFailed, onstart }: Props = $props();
 </script>
 
-<Offer
-  title="On a call"
-  action={hasFailed ? 'Try again' : 'Share on the internet'}
-  onclick={onstart}
->
+<Offer action={hasFailed ? 'Try again' : 'Share on the internet'} onclick={onstart}>
   Runs your <a href={docsUrl('sharing#on-a-call')} target="_blank">cloudflared</a>. Anybody with the
   address reaches this room server through Cloudflare.
 </Offer>

@@ -42,6 +42,10 @@ it('finds a Java name by its words', () => {
   ]);
 });
 
+it.each(['watch only', 'Watch-only'])('finds sharing first for "%s", and not watches', (query) => {
+  expect(findLinks(query)[0]).toBe('#docs/sharing#watch-only');
+});
+
 it('finds Wi-Fi with and without its hyphen', () => {
   expect(findLinks('wifi').join()).toContain('#docs/sharing');
   expect(findLinks('wifi')).toEqual(findLinks('Wi-Fi'));
