@@ -40,15 +40,21 @@ function create(options: Partial<SimEnsembleOptions>, hasProxies: boolean) {
   return { ensemble, simulation, failedJoins };
 }
 
-it('a proxy does not hold the followers of a winner that died during their finalize wait', async () => {
-  const { ensemble, simulation, failedJoins } = create({ participantCount: 5 }, true);
-  ensemble.start(1, 2, 3, 4);
-  await simulation.sleep(100);
-  ensemble.crash(4);
-  await ensemble.until(() => ensemble.status(1)?.leader === 4n, 'server 1 follows server 4');
-  await simulation.sleep(AT_ONCE_MS);
-  expect(failedJoins.map(({ server }) => server)).toContain(1);
-});
+it.each([true, false])(
+  'a proxy does not hold the followers of a winner that died during their finalize wait (finalizeEarly: %s)',
+  async (finalizeEarly) => {
+    const { ensemble, simulation, failedJoins } = create(
+      { participantCount: 5, config: { finalizeEarly } },
+      true,
+    );
+    ensemble.start(1, 2, 3, 4);
+    await simulation.sleep(100);
+    ensemble.crash(4);
+    await ensemble.until(() => ensemble.status(1)?.leader === 4n, 'server 1 follows server 4');
+    await simulation.sleep(AT_ONCE_MS);
+    expect(failedJoins.map(({ server }) => server)).toContain(1);
+  },
+);
 
 describe.each(SETTINGS)('a %s', (_, config) => {
   it('follows a new leader that it has dialled too early through a proxy', async () => {
