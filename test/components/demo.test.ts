@@ -76,13 +76,14 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
   }
   const clients = { clientWorld: worldOf(live) };
   const fault = vi.fn<(line: string) => Promise<string | null>>(() => Promise.resolve(null));
+  const endDemoFaults = vi.fn<() => Promise<null>>(() => Promise.resolve(null));
   const server = {
     sid: 1,
     right,
     running: true,
     clients,
     members: () => members,
-    roomControl: { fault },
+    roomControl: { fault, endDemoFaults },
   };
   const room = {
     server,
@@ -93,7 +94,7 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
   onTestFinished(() => state.director.close());
   showTab({ room: state.room, views, state, isExpected: true });
   await expect.element(page.getByTestId('demo-queue')).toHaveTextContent('Alice');
-  return { live, state, status, fault };
+  return { live, state, status, fault, endDemoFaults };
 }
 
 test('workers whose tabs were reloaded or are not back are shown as expiring', async () => {
@@ -170,7 +171,10 @@ test('the second click of a double click does not carry out the next suggestion'
   await expect.element(button).toBeEnabled();
   const follow = vi.spyOn(state, 'follow');
   button.element().dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 2 }));
-  expect([follow.mock.calls, fault.mock.calls]).toEqual([[], [['crash 1', 10_000]]]);
+  expect([follow.mock.calls, fault.mock.calls]).toEqual([
+    [],
+    [['crash 1', 10_000, { isDemo: true }]],
+  ]);
 });
 
 test('a click leaves no focus on the suggestion, so that Space can pause', async () => {
@@ -196,12 +200,42 @@ test('a suggestion that another tab has just brought up cannot be pressed at onc
     .toEqual([true, false].map((isDisabled) => ['Cut off the lock’s holder', isDisabled]));
 });
 
+test('a question stays until its answer has played, and the next button does not wait for that', async () => {
+  const { live, state, status } = await openPanel();
+  const [zk, panel] = [live.client(), page.getByTestId('demo')];
+  await zk.setData('/demo/step', '1');
+  await enter(live.client(), 'Bob', 'lock', { ...status, home: 2 });
+  await expect.element(panel).toHaveTextContent('Who gets the lock then?');
+  await zk.multi([
+    Op.setData('/demo/step', '2'),
+    Op.setData('/demo/workers/Alice', JSON.stringify({ ...status, isAbandoned: true })),
+  ]);
+  await expect.element(page.getByTestId('suggestion')).toHaveTextContent('Change the colour');
+  // The pause after a new step is over, so only the holder's absence keeps the question.
+  await expect.poll(() => state.canFollow({ ...HEAL, action: { colour: 'red' } })).toBe(true);
+  expect(textOf(panel.element())).toContain('Who gets the lock then?');
+  const path = state.snapshot?.queue[0]?.path ?? expect.fail();
+  await zk.multi([Op.delete(path), Op.delete('/demo/workers/Alice')]);
+  await expect.element(panel).toHaveTextContent('Who will see the change?');
+  await zk.setData('/demo/workers/Bob', JSON.stringify({ ...status, isAbandoned: true }));
+  await expect.element(page.getByTestId('suggestion')).toBeDisabled();
+  expect(textOf(panel.element())).toContain('Who will see the change?');
+});
+
+test('Stop ends the demo’s faults without waiting for a quorum', async () => {
+  const { live, endDemoFaults } = await openPanel();
+  await live.meanwhile(async () => {
+    await page.getByTestId('stop-demo').click();
+    expect(endDemoFaults).toHaveBeenCalledOnce();
+  });
+});
+
 test('healing does not wait for a suggestion that waits for the servers', async () => {
   const { live, state, fault } = await openPanel();
   await live.meanwhile(async () => {
     await page.getByTestId('suggestion').click();
     await state.follow(HEAL);
-    expect(fault.mock.calls).toEqual([['heal', Infinity]]);
+    expect(fault.mock.calls).toEqual([['heal', Infinity, { isDemo: true }]]);
   });
 });
 

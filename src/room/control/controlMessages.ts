@@ -35,6 +35,8 @@ export interface FaultOrder {
   readonly durationMs: number;
   /** Whether the sender chose that time. */
   readonly isTimed?: boolean | undefined;
+  /** A suggestion of the demo caused it, so it ends with the demo. Version 1.9.0 and older drop this. */
+  readonly isDemo?: boolean | undefined;
   /** The server ids that `line` may refer to. */
   readonly servers: readonly number[];
   /** See {@link FaultCommand.number}. It orders its sender's process orders and Heals. Versions before 1.2.0 do not send it. */
@@ -159,6 +161,7 @@ const faultField = shape<ReportedFault>({
   endsAtMs: number,
   leftMs: number,
   isTimed: maybe(flag),
+  isDemo: maybe(flag),
   delayMs: maybe(number),
   isNotice: maybe(flag),
   isSigned: maybe(flag),
@@ -193,6 +196,7 @@ const faultOrderFields = {
   line: anyText,
   durationMs: number,
   isTimed: maybe(flag),
+  isDemo: maybe(flag),
   servers: listOf(number, Infinity),
 };
 

@@ -125,6 +125,7 @@ export function listSharedFaults(shared: SharedFaults, server: number): readonly
       ...describeFault(fault),
       by: command.by,
       isTimed: command.isTimed,
+      isDemo: command.isDemo,
       isSigned: command.signed !== null,
       durationMs: command.durationMs,
       endsAtMs,

@@ -8,7 +8,7 @@ import { tryParseJson, readOrNull } from '../../core/wire/fieldCodec.ts';
 import type { Fault, MembershipCommand } from '../../core/ports/command.ts';
 import type { ReconfigRequest } from '../../core/wire/clientRequests.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { FaultError, isClientDelay, readFault } from '../../faults/fault.ts';
+import { FaultError, formatFault, isClientDelay, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand, toReconfigRequest } from '../../faults/membershipCommand.ts';
 import type { Bridge, ControlAdmin, RoomFault, SlowMotion, TabFault } from '../membership/admin.ts';
 import { ControlKey } from '../membership/invites/control.ts';
@@ -199,7 +199,32 @@ export class RoomControl implements ControlAdmin {
     return describeResult(`The bridge on ${host}`, await this.#orders.send(tab, order));
   }
 
-  async fault(line: string, wantedMs?: number): Promise<string | null> {
+  /** Ends the crashes and cuts that were injected with `isDemo`, from whichever tab. Resolves like {@link fault}. */
+  async endDemoFaults(): Promise<string | null> {
+    const faults = this.faults.flatMap(({ isDemo, active }) => (isDemo === true && active) || []);
+    if (faults.length === 0) return null;
+    const key = this.#key;
+    if (key === null) return NO_RIGHT;
+    const { sharedFaults, sid } = this.#world;
+    // Only Heal ends a cut, and with it every other fault. But a later command for the same client replaces the cut.
+    for (const client of new Set(
+      faults.flatMap((fault) => (fault.kind === 'cutOff' ? fault.client : [])),
+    )) {
+      const line = formatFault({ verb: 'cut', client });
+      const command = sharedFaults.prepare({
+        line,
+        by: sid,
+        durationMs: 0,
+        servers: sharedFaults.servers,
+      });
+      sharedFaults.add(command, key.sign(JSON.stringify(command)));
+      sharedFaults.announce(command);
+    }
+    const servers = faults.flatMap(({ kind, server }) => (kind === 'process' ? server : []));
+    return servers.length === 0 ? null : this.fault(formatFault({ verb: 'start', servers }));
+  }
+
+  async fault(line: string, wantedMs?: number, { isDemo = false } = {}): Promise<string | null> {
     if (this.#key === null) return NO_RIGHT;
     const durationMs = wantedMs === Infinity ? MAX_FAULT_MS : (wantedMs ?? FAULT_MS);
     const timed = Number.isFinite(wantedMs) ? { isTimed: true } : {};
@@ -214,7 +239,14 @@ export class RoomControl implements ControlAdmin {
       const fault = readFault(line, servers);
       if (fault.verb === 'wipe') this.wipeGuard.checkOrder(fault.servers);
       if (isClientDelay(fault)) this.#checkAllCanDelayClients();
-      const order = { line, by: this.#world.sid, durationMs, servers, ...timed };
+      const order = {
+        line,
+        by: this.#world.sid,
+        durationMs,
+        servers,
+        ...timed,
+        ...(isDemo && { isDemo }),
+      };
       return await this.#inject(fault, order, this.#key);
     } catch (error) {
       if (error instanceof FaultError) return error.message;

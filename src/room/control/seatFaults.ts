@@ -280,13 +280,13 @@ export class SeatFaults {
   }
 
   #lease(label: FaultLabel, order: FaultOrder, end: () => void): Lease {
-    const { by, durationMs, isTimed } = order;
+    const { by, durationMs, isTimed, isDemo } = order;
     const timer = this.#clock.after(durationMs, () => {
       end();
       this.#publish();
     });
     const endsAtMs = this.#clock.wallTime() + durationMs;
-    return { shown: { ...label, by, endsAtMs, durationMs, isTimed }, timer };
+    return { shown: { ...label, by, endsAtMs, durationMs, isTimed, isDemo }, timer };
   }
 
   #endProcessFault(): void {

@@ -108,7 +108,7 @@ export class SharedFaults {
   }
 
   /** Makes a command that comes after all known ones. It has no effect until it is added. */
-  prepare({ line, by, durationMs, isTimed, servers }: FaultOrder): FaultCommand {
+  prepare({ line, by, durationMs, isTimed, isDemo, servers }: FaultOrder): FaultCommand {
     const { tab, voters } = this.#roster;
     const fault = readFault(line, servers);
     const state = { servers, active: this.#inForce.map((each) => each.fault) };
@@ -119,7 +119,18 @@ export class SharedFaults {
       return voters.has(sid) || diskId === undefined ? [] : [{ sid, diskId }];
     });
     const number = this.nextNumber();
-    return { line, by, durationMs, isTimed, servers, tab, number, observers, clockOffsetMs };
+    return {
+      line,
+      by,
+      durationMs,
+      isTimed,
+      isDemo,
+      servers,
+      tab,
+      number,
+      observers,
+      clockOffsetMs,
+    };
   }
 
   /** Adds a command that was given just now. The caller has checked the right to give it. */

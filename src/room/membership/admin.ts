@@ -148,6 +148,8 @@ export interface TabFault {
   readonly endsAtMs: number;
   /** Whether it was given a duration of its own. Older versions do not say. */
   readonly isTimed?: boolean | undefined;
+  /** A suggestion of the demo caused it. Version 1.9.0 and older do not say. */
+  readonly isDemo?: boolean | undefined;
   /** The time from its start to `endsAtMs`. Older versions do not say. */
   readonly durationMs?: number | undefined;
   /** The fault as a typed value. A notice has none. */

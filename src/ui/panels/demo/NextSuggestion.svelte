@@ -11,7 +11,7 @@
 
   const { demo, hasText = true }: Props = $props();
 
-  const { suggestion, step } = $derived(demo);
+  const { suggestion, step, question } = $derived(demo);
 
   /** The second click of a double click would hit the button that has taken the place of the first. */
   const once =
@@ -41,5 +41,5 @@
       <span class="muted small">Try this · {step + 1} of {SUGGESTION_COUNT}</span>
     {/if}
   </div>
-  {#if hasText}<p>{suggestion.text}</p>{/if}
+  {#if hasText}<p>{question}</p>{/if}
 {/if}

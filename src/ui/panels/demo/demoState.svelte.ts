@@ -16,7 +16,7 @@ import { isInSync, isSessionCutOff, type RoomSnapshot } from '../../snapshot/clu
 import { toCssColour } from './colours.ts';
 import { RoamingClients } from './roamingClients.ts';
 import { type Absence, NewsTracker, type Scene, tellStory } from './story.ts';
-import { HEAL, suggest, type SuggestedAction, type Suggestion } from './suggestions.ts';
+import { HEAL, isAtRest, suggest, type SuggestedAction, type Suggestion } from './suggestions.ts';
 import { nameDemoWrite } from './writeNames.ts';
 
 /** A new suggestion cannot be pressed at once, since that click was meant for the one before, perhaps in another tab. */
@@ -47,6 +47,11 @@ export class DemoState {
   readonly #queuedNames = new SvelteMap<string, string>();
   #isBusy = $state(false);
   #settling: ReturnType<typeof setTimeout> | null = $state.raw(null);
+
+  /** The question of the suggestion that was followed last, until its answer has played. */
+  #question: string | null = null;
+  /** That of the suggestion which could be followed last. Its fault can reach this page before its step does. */
+  #offeredQuestion: string | null = null;
 
   /** The index of the next suggestion. */
   readonly step: number = $derived.by(() => this.snapshot?.step ?? 0);
@@ -115,6 +120,16 @@ export class DemoState {
       suggest(scene, { count: membership.voterCount, running, isRestarting }, this.step) ??
       (faults.length > 0 ? HEAL : null)
     );
+  });
+
+  /** The question to show: that of the last suggestion while its answer plays, and then the next one's. */
+  readonly question: string | null = $derived.by(() => {
+    const [scene, suggestion] = [this.#scene, this.suggestion];
+    if (suggestion !== HEAL && suggestion?.action) this.#offeredQuestion = suggestion.text;
+    const isUnderWay = this.#isBusy || this.#settling !== null;
+    // A later fault must not bring an answered question back.
+    if (!isUnderWay && scene !== null && isAtRest(scene)) this.#question = null;
+    return this.#question ?? suggestion?.text ?? null;
   });
 
   /** Unless its client reaches a quorum, the snapshot is only the last that this page has seen. */
@@ -216,7 +231,14 @@ export class DemoState {
 
   async stop(): Promise<void> {
     this.isStopping = true;
-    await this.attempt(() => this.director.stop());
+    await this.attempt(async () => {
+      // The demo's own crashes may be what keeps the quorum away that stopping needs.
+      const [refusal] = await Promise.all([
+        this.room.server.roomControl.endDemoFaults(),
+        this.director.stop(),
+      ]);
+      if (refusal !== null) throw new Error(refusal);
+    });
     this.isStopping = false;
   }
 
@@ -252,6 +274,7 @@ export class DemoState {
     const refusal = await this.room.server.roomControl.fault(
       formatFault(action.fault),
       action.durationMs,
+      { isDemo: true },
     );
     if (refusal !== null) throw new Error(refusal);
   }
@@ -279,6 +302,7 @@ export class DemoState {
 
   #show(snapshot: DemoSnapshot | null): void {
     if (this.snapshot !== null && this.snapshot.step !== snapshot?.step) {
+      this.#question = snapshot?.step === this.snapshot.step + 1 ? this.#offeredQuestion : null;
       clearTimeout(this.#settling ?? undefined);
       this.#settling = setTimeout(() => (this.#settling = null), SETTLE_MS);
     }

@@ -38,15 +38,20 @@ export const HEAL: Suggestion = {
   action: { fault: { verb: 'heal' }, durationMs: Infinity },
 };
 
+/** Whether a leader serves and a present worker holds the lock. Each suggestion's answer has played when that is so again. */
+export const isAtRest = ({ snapshot, leader, hasMajority, holderAbsence }: Scene): boolean =>
+  leader !== null && hasMajority && snapshot.queue.length > 0 && holderAbsence === null;
+
 /** Returns null when all have been tried. */
 export function suggest(
-  { snapshot, leader, hasMajority, holderAbsence, successor }: Scene,
+  scene: Scene,
   voters: Voters,
-  step = snapshot.step,
+  step = scene.snapshot.step,
 ): Suggestion | null {
+  const { snapshot, leader, hasMajority, successor } = scene;
   const [holder] = snapshot.queue;
   // While the holder is absent, the lock is about to move for another reason than the suggestion.
-  const isReady = leader !== null && hasMajority && holder !== undefined && holderAbsence === null;
+  const isReady = isAtRest(scene) && leader !== null && holder !== undefined;
   const colours = [...COLOURS.keys()];
   const colour = colours[(colours.indexOf(snapshot.colour ?? '') + 1) % colours.length] ?? '';
   const servers = voters.running.slice(0, voters.running.length - majorityOf(voters.count) + 1);
