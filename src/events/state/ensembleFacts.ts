@@ -33,6 +33,8 @@ export class EnsembleFacts {
   winningZxids: readonly Zxid[] = [];
   /** The SNAPs of learners whose last zxid lay within the leader's cached log. */
   forcedSnaps: readonly SyncChosen[] = [];
+  /** The voters' synchronizations since the last command, or since a voter last started. */
+  recentSyncs: readonly SyncChosen[] = [];
   reconfig: ReconfigFacts = NO_RECONFIG;
   /** The last server that is known to have led. */
   lastLeader: number | null = null;
@@ -58,6 +60,8 @@ export class EnsembleFacts {
     this.reconfig = reconfigFactsAfter(this.reconfig, why, this.eventCount);
     this.lastLeader = leaderIn(why) ?? this.lastLeader;
 
+    const hasStarted = event.type === 'state' && event.cause.kind === 'started';
+    if (event.type === 'deed' || (hasStarted && membership.isVoter(sid))) this.recentSyncs = [];
     if (event.type === 'upToDate') this.#change(sid, { isWiped: false });
     if (event.type === 'deed' && event.parsed?.verb === 'wipe')
       for (const server of event.parsed.servers) this.#change(server, { isWiped: true });
@@ -91,6 +95,7 @@ export class EnsembleFacts {
     )
       this.forcedSnaps = append(this.forcedSnaps, sync);
     if (!membership.allVoters.includes(Number(sync.learner))) return;
+    this.recentSyncs = append(this.recentSyncs, sync);
     const syncMethods = [...new Set([...this.of(leader).syncMethods, methodOf(sync)])];
     this.#change(leader, { catchUp: sync, syncMethods });
   }

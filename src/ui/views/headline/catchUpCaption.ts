@@ -2,11 +2,13 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import { findPrevious } from '../../../events/txns/logRuns.ts';
+import { findPrevious, lastZxid } from '../../../events/txns/logRuns.ts';
 import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
+import { type ServerLog, showsCommit } from '../../../events/txns/txnLogs.ts';
 import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
+import type { Caption } from './caption.ts';
 import { nameWrite } from './writeNames.ts';
 
 export interface CatchUpText {
@@ -25,12 +27,35 @@ export interface CatchUpText {
 export const isRollback = (sync: SyncChosen): boolean =>
   methodOf(sync) === 'TRUNC' || sync.cause === 'uncommitted';
 
+/** A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference. Its log shows it. */
+function endsBeforeLearner({ learnerZxid }: SyncChosen, leaderLog: ServerLog | undefined): boolean {
+  const runs = leaderLog?.runs ?? [];
+  const end = runs.findLast(({ last }) => epochOf(last) === epochOf(learnerZxid))?.last;
+  return end !== undefined && end < learnerZxid && epochOf(lastZxid(runs)) > epochOf(learnerZxid);
+}
+
+/** Of the servers that have just rejoined, as after a partition, one that has rolled back a known write. */
+export function describeLostWrite(
+  situation: Leading,
+  snapshot: ClusterSnapshot,
+): Pick<Caption, 'title' | 'detail' | 'sids' | 'why'> | null {
+  const logs = [...snapshot.txnLogs.logs.values()];
+  for (const sync of snapshot.picture.facts.recentSyncs) {
+    // After the loss of a majority's disks, even a committed write can be dropped.
+    if (logs.some((log) => showsCommit(log, sync.learnerZxid))) continue;
+    const text = describeCatchUp(situation, snapshot, sync);
+    if (text?.isMainNews === true)
+      return { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
+  }
+  return null;
+}
+
 /** Null if no server has had anything to catch up with since the last write. */
 export function describeCatchUp(
   { leader, followers }: Leading,
   snapshot: ClusterSnapshot,
+  sync = leader.facts.catchUp,
 ): CatchUpText | null {
-  const sync = leader.facts.catchUp;
   const sid = Number(sync?.learner);
   if (sync === null || !followers.some((one) => one.sid === sid)) return null;
   const { lastWrite } = snapshot.picture;
@@ -45,7 +70,9 @@ export function describeCatchUp(
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
   const { labels } = snapshot;
-  const dropped = isRollback(sync) ? findDropped(sync, snapshot) : null;
+  const hasRolledBack =
+    isRollback(sync) || endsBeforeLearner(sync, snapshot.txnLogs.logs.get(leader.sid));
+  const dropped = hasRolledBack ? findDropped(sync, snapshot) : null;
   const write = dropped === null ? null : labels.findEffect(dropped);
   const effect = dropped === null ? describeReceipt(sync, labels) : describeRollback(write);
   const namesWrite = dropped === null ? effect !== '' : write !== null;
@@ -56,7 +83,7 @@ export function describeCatchUp(
       ? `Server ${sid} caught up by ${method}, and not by ${wanted}.`
       : `Server ${sid} caught up by ${method}.`,
     effect: isOther && hasDiverged ? `${nameDivergence(sync, snapshot)} ${effect}` : effect,
-    isMainNews: wanted !== null || (isRollback(sync) && namesWrite),
+    isMainNews: wanted !== null || (hasRolledBack && namesWrite),
     why: hasDiverged
       ? `${nameDivergence(sync, snapshot)} The two logs then differed across two epochs. TRUNC cannot cross an epoch, so the leader sent a copy of its whole tree (SNAP).`
       : 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF), has it drop those that were never committed (TRUNC), or sends a snapshot (SNAP). Only then may the server answer clients.',

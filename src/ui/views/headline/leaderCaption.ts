@@ -10,6 +10,7 @@ import { isChangingRole } from '../../snapshot/phase.ts';
 import { sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import { type Caption, reasonsOf } from './caption.ts';
+import { describeLostWrite } from './catchUpCaption.ts';
 import { nonMembers, pendingChange, recentChange, WHY_HANDOVER } from './reconfigCaption.ts';
 
 /** A second sentence and its explanation. */
@@ -34,10 +35,15 @@ export function leaderCaption(
   // A room reports an election or a change of voters as news, so that it never returns to an older one.
   const hasNews = snapshot.scene !== 'room';
   const isFresh = hasNews && election !== null && isUnchangedSince(election, situation, snapshot);
+  // With a rule switched off, the write may have been committed.
+  const isOrdinaryLab = snapshot.scene === 'lab' && snapshot.disabledRule === null;
   const remark =
     findWarning(situation, snapshot) ??
     (isPaused ? pendingWrite(situation, snapshot) : null) ??
     (isFresh ? null : (joiners(situation, snapshot) ?? absentees(situation, snapshot))) ??
+    (isOrdinaryLab && followers.every(({ isSynced }) => isSynced)
+      ? describeLostWrite(situation, snapshot)
+      : null) ??
     (hasNews ? recentChange(leader, snapshot) : null) ??
     nonMembers(snapshot);
   return {

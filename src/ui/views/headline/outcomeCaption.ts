@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';
-import { type CatchUpText, describeCatchUp } from './catchUpCaption.ts';
+import { type CatchUpText, describeCatchUp, describeLostWrite } from './catchUpCaption.ts';
 import { describeVictory, explainLeader, findWarning, WHY_JOINING } from './leaderCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
 import { MAX_PATH_LENGTH, nameWrite } from './writeNames.ts';
@@ -65,7 +65,9 @@ function describeNews(news: News, situation: Leading, snapshot: ClusterSnapshot)
         (isComplete ? describeReturn(news, situation, snapshot) : null)
       );
     case 'healed':
-      return isComplete ? describeHeal(situation, snapshot) : null;
+      return isComplete
+        ? (describeLostWrite(situation, snapshot) ?? describeHeal(situation, snapshot))
+        : null;
     case 'network':
       return isComplete ? NETWORK_CHANGE : null;
     case 'voters':

@@ -180,3 +180,38 @@ test('a catch-up says why it cannot work now', async () => {
   await room.settle();
   expect(ask()).toEqual(all('cannot spare a voter'));
 });
+
+test.each([
+  { servers: 3, others: '', writeCount: 0, method: 'TRUNC' },
+  { servers: 3, others: '', writeCount: 600, method: 'SNAP' },
+  // Server 5 never got the write, and rejoins last.
+  { servers: 5, others: '5', writeCount: 0, method: 'TRUNC' },
+] as const)(
+  'a write that a user’s partition loses is the headline: %j',
+  async ({ servers, others, writeCount, method }) => {
+    const room = await openRoom({ isSlow: false, servers, frameMs: 1_000 });
+    const sid = room.page(1).read().snapshot.leader?.sid ?? expect.fail();
+    const connect = (to: number) =>
+      new ZooKeeper(room.page(to).tab.seated.clientWorld, {
+        addresses: [`tab-${to}`],
+        sessionTimeoutMs: 40_000,
+      });
+    const [client, other] = [connect(sid), connect(1)];
+    await room.room.run(500);
+    const majority = [1, 2, 3, 4].slice(0, servers).filter((each) => each !== sid);
+    await room.fault(1, `partition ${sid} | ${majority.join(' ')}`);
+    const lost = client.create('/lost').catch((error) => error.code);
+    await room.room.run(15_000);
+    for (let count = 0; count < writeCount; count++) void other.setData('/hello', 'x');
+    await room.room.run(1_000);
+    const healed = room.fault(1, 'heal');
+    if (others !== '') await room.stall(Number(others), 3_000);
+    await healed;
+    await room.room.run(15_000);
+    expect(await lost).toBeLessThan(0);
+    expect(room.page(1).read().caption).toMatchObject({
+      title: `Server ${sid} caught up by ${method}.`,
+      detail: 'It rolled back the creation of /lost, which was never committed.',
+    });
+  },
+);

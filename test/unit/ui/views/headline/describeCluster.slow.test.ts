@@ -20,6 +20,23 @@ const WRITES = ['@400 client Alice 2', '@450 create Alice /a 1'];
 
 describe('in the lab', () => {
   it.each([
+    [
+      ['@400 client Alice 3', '@500 partition 3 | 1 2', '@510 create Alice /lost 1', '@3000 heal'],
+      6_000,
+      'Server 3 caught up by TRUNC. It rolled back the creation of /lost, which was never committed.',
+    ],
+    [
+      [
+        '@400 client Alice 3',
+        '@500 partition 3 | 1 2',
+        '@510 create Alice /lost 1',
+        '@3000 heal',
+        '@6000 crash 1',
+        '@6100 start 1',
+      ],
+      8_000,
+      'Server 2 is the leader. Servers 1 and 3 follow it.',
+    ],
     [['@500 powerOff 3'], 1_520, 'No leader. Servers 1 and 2 are voting.'],
     [[], 400, 'Server 3 is the leader. The logs were all empty, so the highest id won.'],
     [
