@@ -213,5 +213,11 @@ test.each([
       title: `Server ${sid} caught up by ${method}.`,
       detail: 'It rolled back the creation of /lost, which was never committed.',
     });
+    if (method !== 'SNAP') return;
+    // A leader whose log on disk is too long to read gives no cause for its SNAP.
+    const { snapshot } = room.page(1).screen;
+    const { facts } = snapshot.picture;
+    facts.recentSyncs = facts.recentSyncs.map(({ cause: _, ...sync }) => sync);
+    expect(chooseHeadline(snapshot).detail).toMatch(/^It rolled back the creation of \/lost/);
   },
 );
