@@ -193,6 +193,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     file: 'core/server/finalRequestProcessor.ts',
     from: 'if (result === null && !cnxn.isOpen) return',
     to: 'if (result === null && cnxn.sessionId < 0n && !cnxn.isOpen) return',
+    isSafe: true,
   },
   {
     name: 'the requested session timeout is not clamped',

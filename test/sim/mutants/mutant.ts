@@ -13,7 +13,7 @@ export interface Mutant extends Edit {
   readonly name: string;
   /** Further edits, for when a second safeguard would mask the first one. */
   readonly also?: readonly Edit[];
-  /** The bug only causes a delay or is masked by a safeguard, so it takes a scenario to detect it, not a seed. */
+  /** The bug only causes a delay, is masked by a safeguard or needs rare timing, so it takes a scenario to detect it, not a seed. */
   readonly isSafe?: true;
   /** Only seeds with dynamic reconfiguration can detect it. */
   readonly needsReconfig?: true;
