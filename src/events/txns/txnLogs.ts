@@ -254,7 +254,8 @@ export class TxnLogs {
     if (!seat.serving && !this.#withEvents.has(server)) this.#update(server, stop);
     const known = this.#logs.get(server);
     const { loggedZxid, serving, presence } = seat;
-    if (loggedZxid === null) return;
+    // A server reports zxid 0 while it loads its disk.
+    if (loggedZxid === null || (seat.isLoading === true && loggedZxid === NO_ZXID)) return;
     if (known !== undefined && !serving && presence === 'here') return;
     if (known !== undefined && findRun(known.removed, loggedZxid) !== undefined) return;
     this.#setReported(server, this.#extend(known ?? UNKNOWN_LOG, loggedZxid, timeMs), seat);

@@ -229,7 +229,7 @@ test('Room leads from the lab back to the last room', async ({ page, appUrl }) =
   expect(room()).toBe(before);
 });
 
-test('a reopened tab offers to reopen a server that closed before it, and says that its events are missing', async ({
+test('a reopened tab offers to reopen a server that closed before it, and inherits that server’s events', async ({
   context,
   appUrl,
 }) => {
@@ -249,5 +249,8 @@ test('a reopened tab offers to reopen a server that closed before it, and says t
   const byReleasedName = card(reopened, closed).getByRole('link', { name: 'Open in a new tab' });
   await expect(byReleasedName).toHaveText('Reopen');
   await reopened.getByRole('tab', { name: 'Events' }).click();
-  await expect(reopened.getByTestId('unrecorded')).toContainText(String(closed));
+  await expect(reopened.getByTestId('reasons')).toContainText(
+    new RegExp(`Server ${closed}(, the leader,)? was closed`),
+  );
+  await expect(reopened.getByTestId('unrecorded')).toBeHidden();
 });

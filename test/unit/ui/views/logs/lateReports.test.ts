@@ -1,8 +1,11 @@
 /** The logs and cards of a live room whose tabs report at different times. */
 
 import { describe, expect, it } from 'vitest';
-import { epoch, makeZxid, sid } from '../../../../../src/core/wire/ids.ts';
+import { epoch, makeZxid, sid, zxid } from '../../../../../src/core/wire/ids.ts';
+import { Membership } from '../../../../../src/events/membership.ts';
+import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
+import { Seats } from '../../../../../src/ui/pages/room/seats.ts';
 import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
 import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
 import { holdEarlyWrites } from '../../../../../src/ui/views/logs/holdEarlyWrites.ts';
@@ -106,10 +109,21 @@ describe('a write that a follower reports before its leader', () => {
   });
 });
 
-it('a server that has not read its disk has no epoch', () => {
-  const loading = { state: 'LOOKING', serving: false, isLoading: true, epoch: epoch(0) } as const;
-  const members = report(4, 4, 0).map((one) => (one.sid === 3n ? { ...one, ...loading } : one));
-  expect(snapshotOf(members).servers.map((server) => server.epoch)).toEqual([1n, 1n, null]);
+it('a server that has not read its disk has no epoch, and lacks no write', () => {
+  const loading = { state: 'LOOKING', serving: false, isLoading: true } as const;
+  const empty = { epoch: epoch(0), zxid: zxid(0n), loggedZxid: zxid(0n) };
+  const members = report(4, 4, 0).map((one) =>
+    one.sid === 3n ? { ...one, ...loading, ...empty } : one,
+  );
+  const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
+  timeline.add(new Seats(sid(1)).changes(members, 0).batch ?? expect.fail());
+  const { servers, txnLogs } = snapshotOf(members, { timeline });
+  expect(servers.map((server) => server.epoch)).toEqual([1n, 1n, null]);
+  const logs = [...txnLogs.logs.values()];
+  const cells = chooseRows(servers, txnLogs.logs).map(
+    (row) => findRowCell(row, { kind: 'txn', zxid: nth(4) }, logs)?.state,
+  );
+  expect(cells).toEqual(['committed', 'committed', 'unknown']);
 });
 
 describe('a follower’s card', () => {
