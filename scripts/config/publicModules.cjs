@@ -118,6 +118,7 @@ const PUBLIC_MODULES = {
   ],
   'events/timeline': [
     'causalOrder',
+    'departures',
     'elections',
     'joinTime',
     'landmarks',

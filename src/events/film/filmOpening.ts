@@ -1,6 +1,7 @@
 /** Where the player opens a film, and what it says there. Pure. */
 
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
+import { readProcessCommand } from '../state/recordedFaults.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { captionFault } from '../timeline/landmarks.ts';
 import type { Film } from './film.ts';
@@ -41,10 +42,7 @@ export function findOpening({ records, self }: Film, entries: readonly Entry[] =
   };
 }
 
-/** A room records the crash of a server as a command, and Node as a change of its presence. */
-export const isCrashOf = (server: number, event: ProbeEvent): boolean =>
-  event.type === 'presence'
-    ? event.byHand === 'crash' && Number(event.peer) === server
-    : event.type === 'deed' &&
-      event.parsed?.verb === 'crash' &&
-      event.parsed.servers.includes(server);
+export function isCrashOf(server: number, event: ProbeEvent): boolean {
+  const command = readProcessCommand(event);
+  return command?.verb === 'crash' && command.servers.includes(server);
+}

@@ -2,6 +2,7 @@
 
 import type { ProcessVerb } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
+import { readProcessCommand } from '../state/recordedFaults.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { findLateKeepAlives } from '../timeline/lateKeepAlives.ts';
 import type { Absence } from './replay.ts';
@@ -52,11 +53,11 @@ export function findOutages(entries: readonly Entry[]): Outages {
   const late = findLateKeepAlives(entries);
   for (const entry of entries) {
     const { event } = entry.record;
-    if (event.type === 'deed' && event.faults && event.parsed && 'servers' in event.parsed) {
-      const absence = COMMANDS[event.parsed.verb];
-      const [sid] = event.parsed.servers;
-      if (sid !== undefined && event.parsed.verb === 'start' && down.delete(sid))
-        hasRun.delete(sid);
+    const command = readProcessCommand(event);
+    if (event.type === 'deed' && event.faults && command !== null) {
+      const absence = COMMANDS[command.verb];
+      const [sid] = command.servers;
+      if (sid !== undefined && command.verb === 'start' && down.delete(sid)) hasRun.delete(sid);
       if (absence === undefined || sid === undefined) continue;
       if (witnesses.get(sid)?.size) {
         down.delete(sid);
@@ -72,8 +73,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
       if (absence !== null) (absence === 'frozen' ? frozen : down).add(sid);
     } else if (event.type === 'presence' || event.type === 'seat') {
       const sid = Number(event.peer);
-      const command = event.type === 'presence' ? event.byHand : undefined;
-      const absence = command === undefined ? reportedAbsence(event) : COMMANDS[command];
+      const absence = command === null ? reportedAbsence(event) : COMMANDS[command.verb];
       if (event.type === 'presence' && event.state === 'here') {
         silences.delete(sid);
         witnesses.get(sid)?.add(entry.record.sid);
@@ -89,7 +89,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
       }
       outages.set(entry, { sid, absence });
       if (absence !== null && absence !== 'frozen') down.add(sid);
-      if (command !== undefined) continue;
+      if (command !== null) continue;
       unconfirmed.set(sid, entry);
       witnesses.set(sid, new Set());
     } else if (event.topic !== 'room') {

@@ -6,6 +6,7 @@
 import type { ProbeEvent, ProbeRecord, RoomEvent } from '../../core/ports/probe.ts';
 import { counterOf } from '../../core/wire/ids.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
+import { readDeparture } from '../timeline/departures.ts';
 import type { EnsemblePicture } from './ensemblePicture.ts';
 import { cutsLink, findHalt } from './recordedFaults.ts';
 
@@ -86,8 +87,7 @@ export function newsAfter(before: Before, record: ProbeRecord, self: number): Ne
         : news;
     case 'presence':
       if (event.state === 'here' || !membership.isVoter(event.peer)) return news;
-      if (event.state === 'closed' || event.state === 'crashed')
-        return newsAfterDeparture(before, Number(event.peer));
+      if (readDeparture(event)) return newsAfterDeparture(before, Number(event.peer));
       return sid === self && !before.isLateKeepAlive(sid, event)
         ? newsAfterLostContact(before, Number(event.peer))
         : news;

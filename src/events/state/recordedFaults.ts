@@ -1,6 +1,6 @@
 /** The injected faults that are active after an event. Pure. */
 
-import type { ActiveFault, ProcessState } from '../../core/ports/command.ts';
+import type { ActiveFault, Fault, ProcessState } from '../../core/ports/command.ts';
 import type { ProbeEvent, RoomEvent } from '../../core/ports/probe.ts';
 import { isFault } from '../../faults/command.ts';
 import { applyFault, getProcessState } from '../../faults/faultState.ts';
@@ -11,6 +11,13 @@ export type Halt = Exclude<ProcessState, 'running'>;
 
 export const isRoomFault = (event: ProbeEvent): boolean =>
   event.type === 'deed' && event.faults !== undefined;
+
+/** A room records such a command as a `deed`. The lab and Node record a change of presence, except for a wipe. */
+export function readProcessCommand(event: ProbeEvent): Extract<Fault, { servers: unknown }> | null {
+  if (event.type === 'presence' && event.byHand)
+    return { verb: event.byHand, servers: [Number(event.peer)] };
+  return event.type === 'deed' && event.parsed && 'servers' in event.parsed ? event.parsed : null;
+}
 
 /** Outside a room, faults of processes are left out: `presence` events report them. */
 export function faultsAfter(

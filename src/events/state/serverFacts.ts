@@ -11,6 +11,7 @@ import type { Epoch } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 import type { Candidacy, Election } from '../text/candidates.ts';
 import type { Explanation } from '../text/reasons.ts';
+import { readDeparture } from '../timeline/departures.ts';
 
 export type SyncChosen = Extract<ProbeEvent, { type: 'syncChosen' }>;
 export type SyncMethod = 'DIFF' | 'TRUNC' | 'SNAP';
@@ -151,13 +152,11 @@ export function findFactChanges(
       return { hasStopped: false };
     case 'presence': {
       const { state, byHand = null } = event;
+      const departure = readDeparture(event);
       return {
         command: byHand,
         ...(byHand === 'start' && { hasStopped: false }),
-        ...((state === 'closed' || state === 'crashed') && {
-          departure: state,
-          hasReturned: false,
-        }),
+        ...(departure !== null && { departure, hasReturned: false }),
         ...(state === 'here' ? { hasReturned: true } : { reason }),
       };
     }

@@ -2,6 +2,7 @@
 
 import type { Explanation } from './reasons.ts';
 import { subjectOf } from '../state/serverFacts.ts';
+import { readDeparture } from '../timeline/departures.ts';
 
 export interface StateAnswer {
   readonly question: string;
@@ -44,8 +45,8 @@ export function explainServerState(
 
 /** Whether the server exits or starts a new election, after which the earlier answers no longer apply. */
 function endsRole({ record: { event } }: Explanation): boolean {
-  if (event.type === 'presence') return event.state === 'closed' || event.state === 'crashed';
-  return event.type === 'stopped' || (event.type === 'state' && event.state === 'LOOKING');
+  if (event.type === 'stopped' || readDeparture(event)) return true;
+  return event.type === 'state' && event.state === 'LOOKING';
 }
 
 function topicOf(why: Explanation): Topic | null {

@@ -5,6 +5,7 @@
 
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
+import { isRoomFault, readProcessCommand } from '../state/recordedFaults.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 
 /** A connection that broke longer than this before the news had another cause. */
@@ -15,10 +16,14 @@ export const MAX_NEWS_DELAY_MS = 3_000;
  */
 const MAX_UNCONFIRMED_DELAY_MS = 1_000;
 
+/** How its tab or process ended. Null if the event says nothing of that, or only that the server is silent. */
+export const readDeparture = (event: ProbeEvent): 'closed' | 'crashed' | null =>
+  event.type === 'presence' && (event.state === 'closed' || event.state === 'crashed')
+    ? event.state
+    : null;
+
 export const isDeparture = (event: ProbeEvent): boolean =>
-  event.type === 'presence'
-    ? event.state === 'closed' || event.state === 'crashed'
-    : event.type === 'seat' && event.seat?.state === null;
+  readDeparture(event) !== null || (event.type === 'seat' && event.seat?.state === null);
 
 /** The server at the other end of a connection or link that has just broken. */
 function findLostPeer(event: ProbeEvent): Sid | undefined {
@@ -29,9 +34,8 @@ function findLostPeer(event: ProbeEvent): Sid | undefined {
 
 /** The servers whose process a room's fault ends, closing its connections. */
 function listEndedServers(event: ProbeEvent): readonly number[] {
-  const fault = event.type === 'deed' && event.faults !== undefined ? event.parsed : undefined;
-  if (fault === undefined || !('servers' in fault)) return [];
-  return ['stop', 'crash', 'wipe'].includes(fault.verb) ? fault.servers : [];
+  const command = isRoomFault(event) ? readProcessCommand(event) : null;
+  return command && ['stop', 'crash', 'wipe'].includes(command.verb) ? command.servers : [];
 }
 
 /** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */

@@ -7,7 +7,9 @@ import type { ActiveFault, EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { type Epoch, type Sid, sid as toSid } from '../../core/wire/ids.ts';
 import { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../slowMotion.ts';
+import { readProcessCommand } from '../state/recordedFaults.ts';
 import type { Entry } from './causalOrder.ts';
+import { readDeparture } from './departures.ts';
 
 export interface ElectionSpan {
   readonly fromMs: number;
@@ -31,20 +33,11 @@ function findProcessChange({
   record: { event, sid },
 }: Entry): readonly [Sid, 'down' | 'frozen' | 'back'] | null {
   if (event.type === 'stopped') return [sid, 'down'];
-  if (event.type === 'presence') {
-    if (event.byHand === 'freeze') return [event.peer, 'frozen'];
-    if (event.state === 'here') return [event.peer, 'back'];
-    // A server that is silent to one tab may still serve the others.
-    const isDown =
-      event.byHand !== undefined || event.state === 'closed' || event.state === 'crashed';
-    return isDown ? [event.peer, 'down'] : null;
-  }
-  if (event.type !== 'deed' || !event.faults || !event.parsed || !('servers' in event.parsed))
-    return null;
-  const {
-    verb,
-    servers: [server],
-  } = event.parsed;
+  if (event.type === 'presence' && event.state === 'here') return [event.peer, 'back'];
+  // A server that is only silent to one tab may still serve the others.
+  if (event.type === 'presence' && readDeparture(event)) return [event.peer, 'down'];
+  if (event.type === 'deed' && !event.faults) return null;
+  const { verb, servers: [server] = [] } = readProcessCommand(event) ?? {};
   if (server === undefined || verb === 'start') return null;
   return [toSid(server), verb === 'thaw' ? 'back' : verb === 'freeze' ? 'frozen' : 'down'];
 }
@@ -129,9 +122,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
     else if (change === 'back') {
       // A restarted server has no role yet, but one that was frozen keeps its own.
       away.delete(subject);
-      const isThaw =
-        event.type === 'deed' || (event.type === 'presence' && event.byHand === 'thaw');
-      if (isThaw && hasQuorum(entry)) fromMs = null;
+      if (readProcessCommand(event)?.verb === 'thaw' && hasQuorum(entry)) fromMs = null;
     } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
       faultMs = atMs;
       const isExact = entry.source === 'lab';

@@ -11,6 +11,7 @@ import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';
 import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import { type Epoch, epochOf, type Zxid, zxid } from '../../core/wire/ids.ts';
 import type { RoomReports } from '../state/ensemblePicture.ts';
+import { readDeparture } from '../timeline/departures.ts';
 import { originOf } from '../timeline/witness.ts';
 import { EpochStarts } from './epochStarts.ts';
 import {
@@ -143,8 +144,7 @@ export class TxnLogs {
       case 'stopped':
         return this.#update(server, stop);
       case 'presence':
-        if (event.state !== 'closed' && event.state !== 'crashed') return;
-        return this.#update(Number(event.peer), stop);
+        return readDeparture(event) ? this.#update(Number(event.peer), stop) : undefined;
       case 'deed':
         if (event.parsed?.verb !== 'wipe') return;
         for (const wiped of event.parsed.servers) {

@@ -3,6 +3,7 @@
   import { type Snippet, untrack } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Explanation } from '../../../events/text/reasons.ts';
+  import { readDeparture } from '../../../events/timeline/departures.ts';
   import Evidence from './Evidence.svelte';
 
   interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {
@@ -36,7 +37,7 @@
   const isTurningPoint = $derived.by(() => {
     if (reason === null) return false;
     const { event } = reason.record;
-    if (event.type === 'presence') return event.state === 'closed' || event.state === 'crashed';
+    if (event.type === 'presence') return readDeparture(event) !== null;
     return reason.weight === 'turn' && !['state', 'serving', 'upToDate'].includes(event.type);
   });
 

@@ -4,6 +4,7 @@ import { SUSPECT_ZXID } from '../../../../core/wire/ids.ts';
 import { formatQuorum, formatTally } from '../../../../events/membership.ts';
 import type { Heading } from '../../../../events/text/sentence.ts';
 import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import { readDeparture } from '../../../../events/timeline/departures.ts';
 import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import type { ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
@@ -14,8 +15,7 @@ import { snapshotBefore } from './momentBefore.ts';
 /** Null unless the entry is a departure. */
 export function describeDeparture(timeline: Timeline, entry: Entry): Heading | null {
   const { event } = entry.record;
-  if (event.type !== 'presence' || (event.state !== 'closed' && event.state !== 'crashed'))
-    return null;
+  if (event.type !== 'presence' || !readDeparture(event)) return null;
   const [sid, before] = [Number(event.peer), snapshotBefore(timeline, entry)];
   // Before this tab joined, even the voters are only assumed.
   const isBeforeJoining = entry.atMs < (findJoinMs(timeline) ?? -Infinity);

@@ -5,6 +5,7 @@ import type { ReplaySubject } from '../../../../events/replay/replay.ts';
 import type { Explanation } from '../../../../events/text/reasons.ts';
 import type { Heading } from '../../../../events/text/sentence.ts';
 import type { Entry } from '../../../../events/timeline/causalOrder.ts';
+import { readDeparture } from '../../../../events/timeline/departures.ts';
 import type { MessageScope } from '../../../state/messageScope.ts';
 
 /** A text, and the other views that can show what it describes. */
@@ -36,9 +37,7 @@ export const isExplained = (entry: Entry): entry is Explained => entry.why !== n
 
 /** What changed who leads or serves, the departures that led to it, and warnings. */
 export const isMain = ({ weight, record: { event } }: Explanation): boolean =>
-  weight === 'turn' ||
-  event.type === 'warning' ||
-  (event.type === 'presence' && ['closed', 'crashed'].includes(event.state));
+  weight === 'turn' || event.type === 'warning' || readDeparture(event) !== null;
 
 /** The servers that take part in an event. A tab that only reports a fault or a departure does not. */
 export function listInvolved({ record: { sid, event }, why }: Explained): readonly number[] {
