@@ -16,7 +16,7 @@ const ENTRIES = [
   'client/recipes/recipes.d.ts',
   'platform/browser/client.d.ts',
   'platform/node/client.d.ts',
-  'testing/ensemble.d.ts',
+  'entries/testing.d.ts',
   'testing/playwright/fixtures.d.ts',
 ];
 /** `'./tabs.ts'` after `from` or in `import(...)`. */

@@ -14,7 +14,7 @@ const vite = await createServer({
   server: { middlewareMode: true, watch: null, ws: false },
   optimizeDeps: { noDiscovery: true },
 });
-const { LabWorld, NO_LISTENER } = await vite.ssrLoadModule('/src/lab/labWorld.ts');
+const { LabWorld, NO_LISTENER } = await vite.ssrLoadModule('/src/extras/lab/labWorld.ts');
 const { LogProbe, logStart } = await vite.ssrLoadModule('/src/cli/serverLog.ts');
 await vite.close();
 
@@ -107,7 +107,7 @@ async function recordDataDirectory() {
 }
 
 function save(name, content) {
-  const url = new URL(`../../src/ui/pages/inspector/samples/${name}.json`, import.meta.url);
+  const url = new URL(`../../src/entries/inspector/samples/${name}.json`, import.meta.url);
   writeFileSync(url, `${JSON.stringify(content, null, 2)}\n`);
 }
 

@@ -15,11 +15,11 @@ const LAYERS = {
     'room',
     'platform',
     'roomServer',
-    'lab',
-    'simulate',
     'testing',
     'cli',
     'ui',
+    'extras',
+    'entries',
   ],
   'src/core': [
     'base',
@@ -34,7 +34,7 @@ const LAYERS = {
     'quorum',
     'admin',
   ],
-  'src/inspect': ['data', 'logs'],
+  'src/inspect': ['data', 'runs'],
   'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
   'src/ui': ['base', 'snapshot', 'state', 'views', 'panels', 'pages'],
@@ -73,19 +73,10 @@ const LAYERS = {
     'editor',
     'dialogs',
   ],
-  'src/ui/pages': [
-    'lab',
-    'learn',
-    'code',
-    'film',
-    'incident',
-    'inspector',
-    'check',
-    'docs',
-    'home',
-    'audience',
-    'room',
-  ],
+  'src/ui/pages': ['film', 'check', 'audience', 'room'],
+  'src/extras': ['lab', 'diagnose', 'simulate'],
+  'src/extras/lab/pages': ['lab', 'learn'],
+  'src/entries': ['inspector', 'docs', 'home'],
 };
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
@@ -103,8 +94,23 @@ function layerRules([folder, layers]) {
   );
 }
 
+const toPattern = (module) =>
+  module.endsWith('**') ? module.replace('**', '.+') : `${module.replace('*', '[^/]+')}\\.ts`;
+
+/** Each product of `extras` has its logic, its `pages` and its code for `node`. */
+const PAGES = [
+  '^src/ui/',
+  '^src/extras/[^/]+/pages/',
+  '^src/entries/(?!(tabkeeper|testing)\\.ts$)',
+];
+const FOR_NODE = [
+  '^src/(roomServer|testing|cli)/',
+  '^src/extras/[^/]+/node/',
+  '^src/entries/(tabkeeper|testing)\\.ts$',
+];
+
 const publicPaths = Object.entries(PUBLIC_MODULES).map(
-  ([folder, modules]) => `^src/${folder}/(${modules.join('|').replace('*', '[^/]+')})\\.ts$`,
+  ([folder, modules]) => `^src/${folder}/(${modules.map(toPattern).join('|')})$`,
 );
 
 module.exports = {
@@ -112,8 +118,24 @@ module.exports = {
     ...Object.entries(LAYERS).flatMap(layerRules),
     forbid(
       'other folders import only public modules',
-      { path: '^src/([^/]+)/' },
+      { path: '^src/(extras/[^/]+|[^/]+)/', pathNot: '^src/entries/' },
       { path: '^src/', pathNot: ['^src/$1/', ...publicPaths] },
+    ),
+    forbid(
+      'entries import only the parts that they combine, and public modules',
+      { path: '^src/entries/' },
+      { path: '^src/', pathNot: ['^src/(entries|extras|ui|cli)/', ...publicPaths] },
+    ),
+    forbid('code for Node imports no page', { path: FOR_NODE }, { path: PAGES }),
+    forbid(
+      'a product’s logic imports neither pages nor code for Node',
+      { path: '^src/extras/[^/]+/(?!(pages|node)/)' },
+      { path: [...PAGES, ...FOR_NODE, '^src/platform/node/'] },
+    ),
+    forbid(
+      'the log reader needs no room and no platform',
+      { path: '^src/extras/diagnose/(?!(pages|node)/)' },
+      { path: '^src/(room|platform|extras/lab)/' },
     ),
     forbid(
       'platforms do not import each other',
@@ -121,10 +143,13 @@ module.exports = {
       { path: '^src/platform/', pathNot: '^src/platform/$1/' },
     ),
     forbid(
-      'the UI never imports a server or code for Node',
-      { path: '^src/ui/' },
+      'pages never import a server or code for Node',
+      { path: PAGES },
       {
-        path: '^src/(core/(config|storage|election|server|quorum)|platform/(node|sim)|roomServer|testing|cli)/',
+        path: [
+          '^src/(core/(config|storage|election|server|quorum)|platform/(node|sim))/',
+          ...FOR_NODE,
+        ],
       },
     ),
     forbid(
@@ -149,7 +174,7 @@ module.exports = {
     ),
     forbid(
       'code for Node loads no other platform',
-      { path: '^src/(roomServer|testing|cli)/' },
+      { path: FOR_NODE },
       { path: '^src/platform/(browser|sim)/', dependencyTypesNot: ['type-only'] },
     ),
     forbid(

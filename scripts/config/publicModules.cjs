@@ -1,6 +1,6 @@
 /**
- * For each folder, the modules that other folders may import. `*` stands for any module in that place. Everything else is
- * internal, so think twice before you add to a list.
+ * For each folder, the modules that other folders may import. `*` stands for any module in that place, and `**` for a whole
+ * folder. Everything else is internal, so think twice before you add to a list.
  */
 const PUBLIC_MODULES = {
   'core/admin': ['adminCommands', 'command', 'json', 'prometheus'],
@@ -185,7 +185,8 @@ const PUBLIC_MODULES = {
     'unpackedFiles',
     'zipArchive',
   ],
-  'inspect/logs': ['contents', 'fileScan', 'gunzip', 'incident', 'incidentHost'],
+  inspect: ['gunzip'],
+  'inspect/runs': ['*'],
   'room/demo': ['*'],
   'room/audience': ['*'],
   'room/membership': ['admin', 'readOnlyCommands', 'roomConfig'],
@@ -304,71 +305,6 @@ const PUBLIC_MODULES = {
     'simWorld',
   ],
   roomServer: ['lanAddresses', 'relayLimits', 'roomServer', 'selfSignedCertificate'],
-  lab: [
-    'branches',
-    'clientSegments',
-    'continuationCount',
-    'continuations',
-    'durabilityCurves',
-    'formatRun',
-    'initialRun',
-    'labClient',
-    'labMessages',
-    'labTasks',
-    'labWorld',
-    'outcome',
-    'packedText',
-    'playback',
-    'runLimits',
-    'runText',
-    'runTextError',
-    'scriptWrites',
-    'sharedRun',
-    'timedCommand',
-    'treeComparison',
-    'writeTimings',
-  ],
-  'lab/challenges': [
-    'answerList',
-    'challenge',
-    'challenges',
-    'checkChallenge',
-    'mark',
-    'markTable',
-  ],
-  'lab/data': [
-    'copyRunningServers',
-    'importData',
-    'importedEnsemble',
-    'runFile',
-    'truncateDataDirectory',
-  ],
-  'lab/lessons': [
-    'course',
-    'lesson',
-    'lessonScripts',
-    'lessonText',
-    'mentions',
-    'prompts',
-    'timing',
-  ],
-  'lab/membership': ['changeStatus', 'serverIds'],
-  'lab/rules': ['clientViolation', 'parseRuleId', 'requests', 'rules', 'variations'],
-  'lab/scenes': ['resource', 'scenes', 'snapshots'],
-  simulate: [
-    'account',
-    'accountCalls',
-    'callText',
-    'failureText',
-    'formatValue',
-    'host',
-    'program',
-    'results',
-    'search',
-    'sourceLines',
-    'trace',
-  ],
-  'simulate/exercises': ['exercises'],
   testing: [
     'ensemble',
     'ensembleFilm',
@@ -378,6 +314,11 @@ const PUBLIC_MODULES = {
     'shared/ensembleEvents',
   ],
   'events/replay': ['stepWords', 'briefReplay', 'buildReplay', 'replay', 'stepProcessors'],
+  cli: ['commandLine', 'ensembleSettings'],
+  ui: ['base/**', 'state/**', 'views/**'],
+  'extras/lab': ['labWorld', 'lessons/exerciseTitles', 'packedText'],
+  'extras/lab/pages': ['lab/labClusterModel', 'learn/progress.svelte'],
+  'extras/diagnose/node': ['diagnoseReport'],
 };
 
 module.exports = { PUBLIC_MODULES };

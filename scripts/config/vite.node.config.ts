@@ -15,11 +15,11 @@ const { dependencies, peerDependencies } = packageJson;
 const LIBRARY = {
   client: 'src/platform/node/client.ts',
   recipes: 'src/client/recipes/recipes.ts',
-  testing: 'src/testing/ensemble.ts',
+  testing: 'src/entries/testing.ts',
   playwright: 'src/testing/playwright/fixtures.ts',
 };
 
-const PROGRAM = 'src/cli/tabkeeper.ts';
+const PROGRAM = 'src/entries/tabkeeper.ts';
 
 const nodeBuild = (
   input: Readonly<Record<string, string>>,
@@ -55,7 +55,7 @@ const markFromLibrary: Plugin = {
   name: 'mark-from-library',
   enforce: 'pre',
   resolveId: (source) =>
-    source === './markCommand.ts' ? { id: './mark.js', external: true } : null,
+    source === '../extras/lab/node/markCommand.ts' ? { id: './mark.js', external: true } : null,
 };
 
 /**
@@ -69,7 +69,10 @@ const modules: UserConfig = {
   build: { ssr: true, outDir: 'dist/node', sourcemap: 'hidden' },
   environments: {
     ssr: nodeBuild({ tabkeeper: PROGRAM }, { emptyOutDir: true }),
-    library: nodeBuild({ ...LIBRARY, mark: 'src/cli/markCommand.ts' }, { emptyOutDir: false }),
+    library: nodeBuild(
+      { ...LIBRARY, mark: 'src/extras/lab/node/markCommand.ts' },
+      { emptyOutDir: false },
+    ),
   },
   builder: {
     async buildApp(builder) {

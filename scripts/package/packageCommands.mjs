@@ -166,7 +166,7 @@ const CHECKS = {
     ),
 
   diagnose(program) {
-    const logs = join(import.meta.dirname, '../../test/unit/inspect/logs/incidents/slow-disk');
+    const logs = join(import.meta.dirname, '../../test/unit/extras/diagnose/incidents/slow-disk');
     const { outcome, causes } = JSON.parse(program.run(['diagnose', logs, '--json']));
     assert.deepEqual([outcome, causes[0].kind], ['found', 'slowDisk']);
   },

@@ -1,4 +1,4 @@
-/** Renders the manual's Markdown files at build time, for the Docs page (`src/ui/pages/docs`). */
+/** Renders the manual's Markdown files at build time, for the Docs page (`src/entries/docs`). */
 
 import { Marked, type Token } from 'marked';
 import { getHeadingList, gfmHeadingId } from 'marked-gfm-heading-id';
@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'vite';
-import type { ManualPage } from '../../src/ui/pages/docs/manualPage.ts';
+import type { ManualPage } from '../../src/entries/docs/manualPage.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** Stands for the image's URL, which only the bundler knows. */

@@ -7,18 +7,18 @@ import type { HtmlTagDescriptor, Plugin, Rolldown } from 'vite';
  * room. Other pages may load the chunk of any of these except `index`, so importing them must have no side effects.
  */
 const ENTRIES = {
-  index: ['main.ts'],
-  front: ['pages/home/showFrontPage.ts'],
-  demo: ['pages/home/LiveCluster.svelte'],
-  audience: ['pages/audience/showAudience.ts'],
-  labPage: ['pages/lab/mountLab.ts'],
-  learnPage: ['pages/learn/mountLearn.ts'],
-  codePage: ['pages/code/mountCode.ts'],
-  inspector: ['pages/inspector/InspectPage.svelte'],
-  films: ['pages/film/FilmPage.svelte', 'pages/incident/IncidentView.svelte'],
-  disk: ['panels/storage/StorageView.svelte', 'panels/history/HistoryView.svelte'],
-  room: ['roomEntry.ts'],
-  views: ['pages/room/liveViews.ts'],
+  index: ['entries/main.ts'],
+  front: ['entries/home/showFrontPage.ts'],
+  demo: ['entries/home/LiveCluster.svelte'],
+  audience: ['ui/pages/audience/showAudience.ts'],
+  labPage: ['extras/lab/pages/lab/mountLab.ts'],
+  learnPage: ['extras/lab/pages/learn/mountLearn.ts'],
+  codePage: ['extras/simulate/pages/code/mountCode.ts'],
+  inspector: ['entries/inspector/InspectPage.svelte'],
+  films: ['ui/pages/film/FilmPage.svelte', 'extras/diagnose/pages/incident/IncidentView.svelte'],
+  disk: ['ui/panels/storage/StorageView.svelte', 'ui/panels/history/HistoryView.svelte'],
+  room: ['ui/roomEntry.ts'],
+  views: ['ui/pages/room/liveViews.ts'],
 } as const;
 
 /** For each step of a room, the pages that must not load more of its code than they use. */
@@ -29,7 +29,7 @@ const SMALL_PAGES = {
 const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'codePage', 'inspector', 'films'];
 
 const isEntry = (id: string, files: readonly string[]): boolean =>
-  files.some((file) => id.endsWith(`/src/ui/${file}`));
+  files.some((file) => id.endsWith(`/src/${file}`));
 
 /** The pages that import the module statically, directly or not. */
 function pagesUsing(id: string, graph: Pick<Rolldown.PluginContext, 'getModuleInfo'>): string[] {

@@ -8,7 +8,9 @@ import { build, type Plugin } from 'vite';
 import { collectNotices } from './notices.ts';
 
 const ID = 'virtual:sandbox-worker';
-const ENTRY = fileURLToPath(new URL('../../src/ui/pages/code/sandbox/worker.ts', import.meta.url));
+const ENTRY = fileURLToPath(
+  new URL('../../src/extras/simulate/pages/code/sandbox/worker.ts', import.meta.url),
+);
 
 export const sandboxWorker: Plugin = {
   name: 'sandbox-worker',

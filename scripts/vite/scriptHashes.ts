@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Plugin } from 'vite';
-import { FRAME_DOCUMENT } from '../../src/ui/pages/code/sandbox/frameDocument.ts';
+import { FRAME_DOCUMENT } from '../../src/extras/simulate/pages/code/sandbox/frameDocument.ts';
 
 const hashInlineScripts = (html: string): string[] =>
   [...html.matchAll(/<script>([^]*?)<\/script>/g)].map(([, script = '']) =>

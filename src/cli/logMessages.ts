@@ -1,6 +1,6 @@
 /**
  * Formats probe events as server log messages. The log analyser parses these messages in
- * `src/inspect/logs/tabkeeperMessages.ts`, so change the wording in both places together.
+ * `src/extras/diagnose/tabkeeperMessages.ts`, so change the wording in both places together.
  */
 
 import { unreachable } from '../core/base/assert.ts';

@@ -1,19 +1,19 @@
 /** The entry point of `tabkeeper.html`, a single file with every page except the room. The fragment selects the page. */
 
-import { isCodeFragment } from './base/util/codeLinks.ts';
-import { isLearnFragment } from './base/util/learnLinks.ts';
-import { startPage } from './base/shell/startPage.ts';
+import { isCodeFragment } from '../ui/base/util/codeLinks.ts';
+import { isLearnFragment } from '../ui/base/util/learnLinks.ts';
+import { startPage } from '../ui/base/shell/startPage.ts';
 
 const PAGES = {
   home: async () => {
-    const { showFrontPage } = await import('./pages/home/showFrontPage.ts');
+    const { showFrontPage } = await import('./home/showFrontPage.ts');
     startPage(async (target) => void showFrontPage(target, { onopen: null }));
   },
-  learn: () => import('./pages/learn/main.ts'),
-  lab: () => import('./pages/lab/main.ts'),
-  code: () => import('./pages/code/main.ts'),
-  inspect: () => import('./pages/inspector/main.ts'),
-  docs: () => import('./pages/docs/main.ts'),
+  learn: () => import('../extras/lab/pages/learn/main.ts'),
+  lab: () => import('../extras/lab/pages/lab/main.ts'),
+  code: () => import('../extras/simulate/pages/code/main.ts'),
+  inspect: () => import('./inspector/main.ts'),
+  docs: () => import('./docs/main.ts'),
 };
 
 function pageOf(hash: string): keyof typeof PAGES {

@@ -5,12 +5,12 @@
 
 import { describeLinkFlaw } from '../room/membership/invites/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
-import './app.css';
-import { startPage } from './base/shell/startPage.ts';
-import { watchStorage } from './base/shell/storageRecovery.ts';
-import { NEW_ROOM_HASH } from './base/util/pageUrl.ts';
-import { loadPart } from './base/util/loadPart.ts';
-import { loadWorker } from './base/shell/loadWorker.ts';
+import '../ui/app.css';
+import { startPage } from '../ui/base/shell/startPage.ts';
+import { watchStorage } from '../ui/base/shell/storageRecovery.ts';
+import { NEW_ROOM_HASH } from '../ui/base/util/pageUrl.ts';
+import { loadPart } from '../ui/base/util/loadPart.ts';
+import { loadWorker } from '../ui/base/shell/loadWorker.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
 
@@ -20,7 +20,7 @@ const ENCODED_HASH = /%23(?=room(=|%3D))/i;
 /** Matches an audience link, whose page runs no server. `index.html` repeats this pattern. */
 const AUDIENCE = /(&|%26|;)audience\b/;
 
-const importRoom = () => import('./roomEntry.ts');
+const importRoom = () => import('../ui/roomEntry.ts');
 const loadRoom = () => loadPart('the room', importRoom);
 
 const makeWorker = (): Worker =>
@@ -60,7 +60,7 @@ async function showRoom(target: Element): Promise<void> {
 async function showAudiencePage(target: Element): Promise<void> {
   const { showAudience } = await loadPart(
     'the audience’s page',
-    () => import('./pages/audience/showAudience.ts'),
+    () => import('../ui/pages/audience/showAudience.ts'),
   );
   const flaws = await showAudience(location.href);
   if (flaws.length > 0) await showHome(target, flaws);
@@ -70,7 +70,7 @@ async function showAudiencePage(target: Element): Promise<void> {
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
   const { showFrontPage } = await loadPart(
     'the front page',
-    () => import('./pages/home/showFrontPage.ts'),
+    () => import('./home/showFrontPage.ts'),
   );
   const leave = showFrontPage(target, {
     problems: flaws.map(describeLinkFlaw),

@@ -6,14 +6,14 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../core/base/errors.ts';
-import { usageOf } from './commandHelp.ts';
+import { usageOf } from '../cli/commandHelp.ts';
 import {
   type CliCommand,
   describeParseArgsError,
   readCommand,
   repeatedOptionWarnings,
-} from './commandLine.ts';
-import { formatPortTakenWarning, publicUrlText, readyText } from './readyText.ts';
+} from '../cli/commandLine.ts';
+import { formatPortTakenWarning, publicUrlText, readyText } from '../cli/readyText.ts';
 
 /** The conventional exit code for a usage error. */
 const EXIT_BAD_USAGE = 2;
@@ -36,39 +36,39 @@ async function run(command: CliCommand): Promise<void> {
       process.exitCode = EXIT_BAD_USAGE;
       return;
     case 'server': {
-      const { runServer } = await import('./serverMain.ts');
+      const { runServer } = await import('../cli/serverMain.ts');
       return runServer(command.configFile);
     }
     case 'standalone': {
-      const { runStandalone } = await import('./serverMain.ts');
+      const { runStandalone } = await import('../cli/serverMain.ts');
       return runStandalone(command);
     }
     case 'ensemble': {
-      const { runEnsemble } = await import('./ensembleMain.ts');
+      const { runEnsemble } = await import('../cli/ensembleMain.ts');
       return runEnsemble(command);
     }
     case 'bridge': {
-      const { runBridge } = await import('./bridgeCommand.ts');
+      const { runBridge } = await import('../cli/bridgeCommand.ts');
       return runBridge(command.args);
     }
     case 'diagnose': {
-      const { runDiagnose } = await import('./diagnoseCommand.ts');
+      const { runDiagnose } = await import('../extras/diagnose/node/diagnoseCommand.ts');
       return runDiagnose(command.args);
     }
     case 'explore': {
-      const { runExplore } = await import('./explore/exploreCommand.ts');
+      const { runExplore } = await import('../extras/simulate/node/explore/exploreCommand.ts');
       return runExplore(command.args);
     }
     case 'join': {
-      const { runJoin } = await import('./joinCommand.ts');
+      const { runJoin } = await import('../cli/joinCommand.ts');
       return runJoin(command.args);
     }
     case 'mark': {
-      const { runMark } = await import('./markCommand.ts');
+      const { runMark } = await import('../extras/lab/node/markCommand.ts');
       return runMark(command.args);
     }
     case 'show': {
-      const { runShow } = await import('./showCommand.ts');
+      const { runShow } = await import('../cli/showCommand.ts');
       await runShow(command, APP_FOLDER);
       return;
     }
@@ -83,7 +83,7 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
   const { selfSignedCertificate } = await import('../roomServer/selfSignedCertificate.ts');
   const { listLanAddresses } = await import('../roomServer/lanAddresses.ts');
   const { findCodespaceUrl, findIsolation, openBrowserIfInteractive } =
-    await import('./desktop.ts');
+    await import('../cli/desktop.ts');
   const hosts = [LOOPBACK_ADDRESS, ...listLanAddresses().map(({ address }) => address)];
   const findPublicUrl = (port: number): string | null =>
     hosting.startsTunnel ? null : (hosting.publicUrl ?? findCodespaceUrl(process.env, port));

@@ -2,13 +2,21 @@
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { formatFilmHeader, formatFilmNote } from '../../src/events/film/film.ts';
-import { type Exercise, EXERCISES } from '../../src/simulate/exercises/exercises.ts';
-import { CodeSession, type Sandbox } from '../../src/ui/pages/code/codeSession.svelte.ts';
-import { takeCrashMark } from '../../src/ui/pages/code/drafts.ts';
-import { Replay } from '../../src/ui/pages/code/replay/replay.svelte.ts';
-import type { Recording, Result, Step, Wait } from '../../src/ui/pages/code/sandbox/messages.ts';
-import { INVALID_RESULT } from '../../src/ui/pages/code/sandbox/supervise.ts';
-import { progress } from '../../src/ui/pages/learn/progress.svelte.ts';
+import { type Exercise, EXERCISES } from '../../src/extras/simulate/exercises/exercises.ts';
+import {
+  CodeSession,
+  type Sandbox,
+} from '../../src/extras/simulate/pages/code/codeSession.svelte.ts';
+import { takeCrashMark } from '../../src/extras/simulate/pages/code/drafts.ts';
+import { Replay } from '../../src/extras/simulate/pages/code/replay/replay.svelte.ts';
+import type {
+  Recording,
+  Result,
+  Step,
+  Wait,
+} from '../../src/extras/simulate/pages/code/sandbox/messages.ts';
+import { INVALID_RESULT } from '../../src/extras/simulate/pages/code/sandbox/supervise.ts';
+import { progress } from '../../src/extras/lab/pages/learn/progress.svelte.ts';
 
 beforeEach(() => localStorage.clear());
 afterEach(() => void vi.restoreAllMocks());

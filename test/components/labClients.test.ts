@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { type Locator, page } from 'vitest/browser';
-import { parseRun } from '../../src/lab/runText.ts';
-import type { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
+import { parseRun } from '../../src/extras/lab/runText.ts';
+import type { LabState } from '../../src/extras/lab/pages/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const clients = page.getByTestId('clients');

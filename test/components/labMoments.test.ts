@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { createInitialRun } from '../../src/lab/initialRun.ts';
-import { playScenes, type ScriptScene } from '../../src/lab/scenes/scenes.ts';
+import { createInitialRun } from '../../src/inspect/runs/initialRun.ts';
+import { playScenes, type ScriptScene } from '../../src/extras/lab/scenes/scenes.ts';
 import { playedLab, showLab } from './harness/playedLab.ts';
 
 const scene = (...lines: readonly string[]): ScriptScene =>

@@ -3,10 +3,10 @@
 import { flushSync } from 'svelte';
 import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import type { LabRequest } from '../../src/lab/labMessages.ts';
-import { parseRun } from '../../src/lab/runText.ts';
-import LabCluster from '../../src/ui/pages/lab/LabCluster.svelte';
-import { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
+import type { LabRequest } from '../../src/extras/lab/labMessages.ts';
+import { parseRun } from '../../src/extras/lab/runText.ts';
+import LabCluster from '../../src/extras/lab/pages/lab/LabCluster.svelte';
+import { LabState } from '../../src/extras/lab/pages/lab/labState.svelte.ts';
 import { playedLab, showLab } from './harness/playedLab.ts';
 import { show } from './harness/shown.svelte.ts';
 

@@ -2,11 +2,11 @@
 
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { createInitialRun } from '../../src/lab/initialRun.ts';
-import { parseSharedRun, type SharedRun } from '../../src/lab/sharedRun.ts';
-import { readIncidentIntro } from '../../src/ui/pages/lab/incidentIntro.ts';
-import type { LabSession } from '../../src/ui/pages/lab/labSession.svelte.ts';
-import { CURRENT_RUN_KEY, RECENT_RUNS_KEY } from '../../src/ui/pages/lab/saved/runStore.ts';
+import { createInitialRun } from '../../src/inspect/runs/initialRun.ts';
+import { parseSharedRun, type SharedRun } from '../../src/extras/lab/sharedRun.ts';
+import { readIncidentIntro } from '../../src/extras/lab/pages/lab/incidentIntro.ts';
+import type { LabSession } from '../../src/extras/lab/pages/lab/labSession.svelte.ts';
+import { CURRENT_RUN_KEY, RECENT_RUNS_KEY } from '../../src/extras/lab/pages/lab/saved/runStore.ts';
 import { playedSession, showLabPage } from './harness/playedLab.ts';
 import { drawn } from './harness/shown.svelte.ts';
 

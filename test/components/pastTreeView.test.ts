@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { DirectoryState } from '../../src/ui/pages/inspector/directoryState.svelte.ts';
+import { DirectoryState } from '../../src/entries/inspector/directoryState.svelte.ts';
 import PastTreeView from '../../src/ui/panels/history/PastTreeView.svelte';
 import log from '../golden/tree/log.100000001?url';
 import { show } from './harness/shown.svelte.ts';
@@ -12,7 +12,7 @@ const row = (name: string) => page.getByRole('treeitem', { name: new RegExp(`^${
 test('a collapsed znode can be expanded only if it has children', async () => {
   const directory = new DirectoryState(
     () =>
-      new Worker(new URL('../../src/ui/pages/inspector/inspectWorker.ts', import.meta.url), {
+      new Worker(new URL('../../src/entries/inspector/inspectWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { buildRuleExampleRun, RULES } from '../../src/lab/rules/rules.ts';
-import { parseRun } from '../../src/lab/runText.ts';
-import type { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
+import { buildRuleExampleRun, RULES } from '../../src/extras/lab/rules/rules.ts';
+import { parseRun } from '../../src/extras/lab/runText.ts';
+import type { LabState } from '../../src/extras/lab/pages/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const QUORUM = RULES.find(({ id }) => id === 'quorum');

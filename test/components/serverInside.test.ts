@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { parseRun } from '../../src/lab/runText.ts';
+import { parseRun } from '../../src/extras/lab/runText.ts';
 import ServerInside from '../../src/ui/views/inside/ServerInside.svelte';
 import { showLab } from './harness/playedLab.ts';
 import { show } from './harness/shown.svelte.ts';

@@ -5,8 +5,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { DirectoryState } from '../../src/ui/pages/inspector/directoryState.svelte.ts';
-import TxnTable from '../../src/ui/pages/inspector/TxnTable.svelte';
+import { DirectoryState } from '../../src/entries/inspector/directoryState.svelte.ts';
+import TxnTable from '../../src/entries/inspector/TxnTable.svelte';
 import log from '../golden/tree/log.100000001?url';
 import { show } from './harness/shown.svelte.ts';
 
@@ -17,7 +17,7 @@ const count = page.getByTestId('txn-count');
 function newDirectory(): DirectoryState {
   const directory = new DirectoryState(
     () =>
-      new Worker(new URL('../../src/ui/pages/inspector/inspectWorker.ts', import.meta.url), {
+      new Worker(new URL('../../src/entries/inspector/inspectWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );

@@ -1,9 +1,9 @@
 /** The search for another run that causes a violation when a rule is turned off. */
 
 import { expect, test } from 'vitest';
-import type { ClientViolation } from '../../src/lab/rules/clientViolation.ts';
-import { RULES } from '../../src/lab/rules/rules.ts';
-import { ViolationSearch } from '../../src/ui/pages/lab/rules/violationSearch.svelte.ts';
+import type { ClientViolation } from '../../src/extras/lab/rules/clientViolation.ts';
+import { RULES } from '../../src/extras/lab/rules/rules.ts';
+import { ViolationSearch } from '../../src/extras/lab/pages/lab/rules/violationSearch.svelte.ts';
 import { workerInPage } from './harness/playedLab.ts';
 
 type Result = 'violation' | 'clean' | 'failed';

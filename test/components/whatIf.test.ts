@@ -3,10 +3,10 @@
 import { flushSync } from 'svelte';
 import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import { createInitialRun } from '../../src/lab/initialRun.ts';
-import { LabTasks } from '../../src/lab/labTasks.ts';
-import { parseRun } from '../../src/lab/runText.ts';
-import type { LabState } from '../../src/ui/pages/lab/labState.svelte.ts';
+import { createInitialRun } from '../../src/inspect/runs/initialRun.ts';
+import { LabTasks } from '../../src/extras/lab/labTasks.ts';
+import { parseRun } from '../../src/extras/lab/runText.ts';
+import type { LabState } from '../../src/extras/lab/pages/lab/labState.svelte.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const headline = page.getByTestId('why-now');

@@ -3,9 +3,9 @@
  * text with the events of this run, followed by the final state of the servers and their tree.
  */
 
-import type { LabClientEvent } from '../../src/lab/labClient.ts';
-import { Playback } from '../../src/lab/playback.ts';
-import { parseSharedRun } from '../../src/lab/sharedRun.ts';
+import type { LabClientEvent } from '../../src/extras/lab/labClient.ts';
+import { Playback } from '../../src/extras/lab/playback.ts';
+import { parseSharedRun } from '../../src/extras/lab/sharedRun.ts';
 import type { SimEnsemble } from '../../src/platform/sim/ensemble.ts';
 import { recordText, type Shown } from './recordText.ts';
 import { checkTreesEqual } from './treeImage.ts';

@@ -64,7 +64,7 @@ function describeSome(folders: readonly KeptFolder[]): string {
   return rest.length === 0 ? named : `${named} and ${rest.length} more (${sizeText(restBytes)})`;
 }
 
-/** The log analyser parses these messages in `src/inspect/logs`. */
+/** The log analyser parses these messages in `src/extras/diagnose`. */
 export function warnOfFolder({ probe }: Ports, folder: string, message: string): void {
   if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message, folder });
 }

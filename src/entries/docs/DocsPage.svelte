@@ -1,9 +1,9 @@
 <!-- The manual: a list of its pages beside the open one. -->
 <script lang="ts">
-  import EmptyState from '../../base/design/EmptyState.svelte';
-  import Lazy from '../../base/design/Lazy.svelte';
-  import AppShell from '../../base/shell/AppShell.svelte';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import EmptyState from '../../ui/base/design/EmptyState.svelte';
+  import Lazy from '../../ui/base/design/Lazy.svelte';
+  import AppShell from '../../ui/base/shell/AppShell.svelte';
+  import { pageSize } from '../../ui/base/util/pageSize.svelte.ts';
   import Article from './Article.svelte';
   import { FOLDED_SECTIONS, parseDocsHash, SECTIONS } from './contents.ts';
   import { PAGES } from './pages.ts';

@@ -8,7 +8,7 @@
 </script>
 
 <script lang="ts">
-  import Lazy from '../../base/design/Lazy.svelte';
+  import Lazy from '../../ui/base/design/Lazy.svelte';
 
   interface Props {
     query: string;

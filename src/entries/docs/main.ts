@@ -1,7 +1,7 @@
 /** The entry point of `docs.html`. */
 
 import { mount } from 'svelte';
-import { startPage } from '../../base/shell/startPage.ts';
+import { startPage } from '../../ui/base/shell/startPage.ts';
 import DocsPage from './DocsPage.svelte';
 
 startPage(async (target) => void mount(DocsPage, { target }));

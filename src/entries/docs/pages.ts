@@ -3,11 +3,11 @@
 import type { ManualPage } from './manualPage.ts';
 
 const loaders = import.meta.glob<ManualPage>(
-  ['../../../../docs/**/*.md', '../../../../{CHANGELOG,CONTRIBUTING}.md'],
+  ['../../../docs/**/*.md', '../../../{CHANGELOG,CONTRIBUTING}.md'],
   { import: 'default' },
 );
 const titles = import.meta.glob<string>(
-  ['../../../../docs/**/*.md', '../../../../{CHANGELOG,CONTRIBUTING}.md'],
+  ['../../../docs/**/*.md', '../../../{CHANGELOG,CONTRIBUTING}.md'],
   { import: 'default', query: '?title', eager: true },
 );
 

@@ -1,6 +1,6 @@
 /** Loads the manual and the course for the search. The index is built in the browser, so their text is shipped only once. */
 
-import { CHAPTERS } from '../learn/course.ts';
+import { CHAPTERS } from '../../extras/lab/pages/learn/course.ts';
 import { PAGES } from './pages.ts';
 import { createSearch, type Search } from './searchIndex.ts';
 import { listLessonSections, splitIntoSections } from './searchSections.ts';

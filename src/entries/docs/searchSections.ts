@@ -1,7 +1,7 @@
 /** Turns the manual's pages and the course's lessons into the sections that the search finds. Pure. */
 
-import type { Chapter } from '../../../lab/lessons/course.ts';
-import { learnUrl, lessonFragment } from '../../base/util/learnLinks.ts';
+import type { Chapter } from '../../extras/lab/lessons/course.ts';
+import { learnUrl, lessonFragment } from '../../ui/base/util/learnLinks.ts';
 
 /** A text with its own address. */
 export interface Passage {

@@ -2,12 +2,12 @@
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import type { Component, Snippet } from 'svelte';
-  import type { LinkProblem } from '../../../room/membership/invites/linkProblems.ts';
-  import type { VoterCount } from '../../../room/membership/invites/roomLink.ts';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import Lazy from '../../base/design/Lazy.svelte';
-  import AppShell from '../../base/shell/AppShell.svelte';
-  import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
+  import type { LinkProblem } from '../../room/membership/invites/linkProblems.ts';
+  import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
+  import ErrorText from '../../ui/base/design/ErrorText.svelte';
+  import Lazy from '../../ui/base/design/Lazy.svelte';
+  import AppShell from '../../ui/base/shell/AppShell.svelte';
+  import { IS_ONE_FILE, pageUrl } from '../../ui/base/util/pageUrl.ts';
   import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
   import StillCluster from './StillCluster.svelte';

@@ -6,15 +6,15 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { onMount, type Snippet } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { findElectionSpans, findJoinSpans } from '../../../events/timeline/elections.ts';
-  import IconButton from '../../base/design/IconButton.svelte';
-  import LoadError from '../../base/design/LoadError.svelte';
-  import Headline from '../../views/headline/Headline.svelte';
-  import LabCluster from '../lab/LabCluster.svelte';
-  import { LabState } from '../lab/labState.svelte.ts';
-  import { ReplayLoader } from '../../views/replay/replayLoader.svelte.ts';
-  import { eachFrame } from '../../base/util/eachFrame.ts';
-  import { loadWorker } from '../../base/shell/loadWorker.ts';
+  import { findElectionSpans, findJoinSpans } from '../../events/timeline/elections.ts';
+  import IconButton from '../../ui/base/design/IconButton.svelte';
+  import LoadError from '../../ui/base/design/LoadError.svelte';
+  import Headline from '../../ui/views/headline/Headline.svelte';
+  import LabCluster from '../../extras/lab/pages/lab/LabCluster.svelte';
+  import { LabState } from '../../extras/lab/pages/lab/labState.svelte.ts';
+  import { ReplayLoader } from '../../ui/views/replay/replayLoader.svelte.ts';
+  import { eachFrame } from '../../ui/base/util/eachFrame.ts';
+  import { loadWorker } from '../../ui/base/shell/loadWorker.ts';
   import { createDemoRun, ELECTED_MS } from './demoRun.ts';
 
   interface Props {
@@ -26,7 +26,7 @@
 
   const worker = loadWorker(
     () =>
-      new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
+      new Worker(new URL('../../extras/lab/labWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );

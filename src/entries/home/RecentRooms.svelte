@@ -1,8 +1,8 @@
 <!-- The rooms that this browser has joined, newest first. -->
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
-  import IconButton from '../../base/design/IconButton.svelte';
-  import { forgetRoom, listRecentRooms } from '../../base/util/recentRooms.ts';
+  import IconButton from '../../ui/base/design/IconButton.svelte';
+  import { forgetRoom, listRecentRooms } from '../../ui/base/util/recentRooms.ts';
 
   const VISIT_TIME = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'short' });
 

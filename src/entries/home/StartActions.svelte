@@ -1,8 +1,8 @@
 <!-- The front page's two actions, and the kind of room to open. -->
 <script lang="ts">
-  import type { VoterCount } from '../../../room/membership/invites/roomLink.ts';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import { learnUrl } from '../../base/util/learnLinks.ts';
+  import type { VoterCount } from '../../room/membership/invites/roomLink.ts';
+  import ErrorText from '../../ui/base/design/ErrorText.svelte';
+  import { learnUrl } from '../../ui/base/util/learnLinks.ts';
 
   interface Props {
     onintent: () => void;

@@ -1,8 +1,8 @@
 /** The run on the front page: three servers, and a client that keeps writing. Pure. */
 
-import { createInitialRun } from '../../../lab/initialRun.ts';
-import type { Run } from '../../../lab/runText.ts';
-import { UNRESOLVED_EVENT_COUNT as eventCount } from '../../../lab/timedCommand.ts';
+import { createInitialRun } from '../../inspect/runs/initialRun.ts';
+import type { Run } from '../../inspect/runs/run.ts';
+import { UNRESOLVED_EVENT_COUNT as eventCount } from '../../inspect/runs/timedCommand.ts';
 
 /** Simulated time by which the first election is over. */
 export const ELECTED_MS = 15;

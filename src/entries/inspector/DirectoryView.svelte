@@ -1,16 +1,16 @@
 <!-- An open data directory: its transactions and files beside the tree at any transaction, above a slider. -->
 <script lang="ts">
-  import ComparePanel from '../../panels/history/ComparePanel.svelte';
-  import Notice from '../../base/design/Notice.svelte';
-  import SplitView from '../../base/design/SplitView.svelte';
-  import type { Tab } from '../../base/design/tab.ts';
-  import TabStrip from '../../base/design/TabStrip.svelte';
-  import HistoryBar from '../../panels/history/HistoryBar.svelte';
-  import { describeStart } from '../../panels/history/historyText.ts';
-  import PastTreeView from '../../panels/history/PastTreeView.svelte';
-  import TxnHeadline from '../../panels/history/TxnHeadline.svelte';
-  import FileReport from '../../panels/storage/FileReport.svelte';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import ComparePanel from '../../ui/panels/history/ComparePanel.svelte';
+  import Notice from '../../ui/base/design/Notice.svelte';
+  import SplitView from '../../ui/base/design/SplitView.svelte';
+  import type { Tab } from '../../ui/base/design/tab.ts';
+  import TabStrip from '../../ui/base/design/TabStrip.svelte';
+  import HistoryBar from '../../ui/panels/history/HistoryBar.svelte';
+  import { describeStart } from '../../ui/panels/history/historyText.ts';
+  import PastTreeView from '../../ui/panels/history/PastTreeView.svelte';
+  import TxnHeadline from '../../ui/panels/history/TxnHeadline.svelte';
+  import FileReport from '../../ui/panels/storage/FileReport.svelte';
+  import { pageSize } from '../../ui/base/util/pageSize.svelte.ts';
   import type { DirectoryState, OpenDirectory } from './directoryState.svelte.ts';
   import type { Sample } from './samples.ts';
   import TxnBytes from './TxnBytes.svelte';

@@ -4,13 +4,13 @@
   import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
-  import IconButton from '../../base/design/IconButton.svelte';
-  import Lazy from '../../base/design/Lazy.svelte';
-  import AppShell from '../../base/shell/AppShell.svelte';
-  import TryInLabDialog from '../../panels/storage/TryInLabDialog.svelte';
-  import { foundInDrop, foundInList } from '../../base/util/droppedFiles.ts';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
-  import { loadWorker } from '../../base/shell/loadWorker.ts';
+  import IconButton from '../../ui/base/design/IconButton.svelte';
+  import Lazy from '../../ui/base/design/Lazy.svelte';
+  import AppShell from '../../ui/base/shell/AppShell.svelte';
+  import TryInLabDialog from '../../ui/panels/storage/TryInLabDialog.svelte';
+  import { foundInDrop, foundInList } from '../../ui/base/util/droppedFiles.ts';
+  import { pageSize } from '../../ui/base/util/pageSize.svelte.ts';
+  import { loadWorker } from '../../ui/base/shell/loadWorker.ts';
   import DirectoryView from './DirectoryView.svelte';
   import { InspectState } from './inspectState.svelte.ts';
   import StartScreen from './StartScreen.svelte';
@@ -92,13 +92,16 @@
     data-testid="inspect-files"
   />
   {#if film !== null}
-    <Lazy name="the film player" load={() => import('../film/FilmPage.svelte')}>
+    <Lazy name="the film player" load={() => import('../../ui/pages/film/FilmPage.svelte')}>
       {#snippet children({ default: FilmPage })}
         {#key film}<FilmPage file={film} />{/key}
       {/snippet}
     </Lazy>
   {:else if incidentFiles !== null}
-    <Lazy name="the log viewer" load={() => import('../incident/IncidentView.svelte')}>
+    <Lazy
+      name="the log viewer"
+      load={() => import('../../extras/diagnose/pages/incident/IncidentView.svelte')}
+    >
       {#snippet children({ default: IncidentView })}
         {#key incidentFiles}
           <IncidentView

@@ -3,10 +3,10 @@
   import FileUp from '@lucide/svelte/icons/file-up';
   import FolderTree from '@lucide/svelte/icons/folder-tree';
   import Siren from '@lucide/svelte/icons/siren';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import Notice from '../../base/design/Notice.svelte';
-  import WorkBar from '../../base/scheduling/WorkBar.svelte';
-  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import ErrorText from '../../ui/base/design/ErrorText.svelte';
+  import Notice from '../../ui/base/design/Notice.svelte';
+  import WorkBar from '../../ui/base/scheduling/WorkBar.svelte';
+  import { docsUrl } from '../../ui/base/util/pageUrl.ts';
   import type { InspectState } from './inspectState.svelte.ts';
   import { SAMPLE_DIRECTORY, SAMPLE_INCIDENT } from './samples.ts';
 

@@ -1,8 +1,8 @@
 <!-- A transaction's fields beside its bytes. Pointing at a field highlights its bytes, and vice versa. -->
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
-  import type { TxnDetail } from '../../../inspect/data/inspection.ts';
-  import IconButton from '../../base/design/IconButton.svelte';
+  import type { TxnDetail } from '../../inspect/data/inspection.ts';
+  import IconButton from '../../ui/base/design/IconButton.svelte';
 
   interface Props {
     detail: TxnDetail;

@@ -1,16 +1,16 @@
 <!-- A filterable table of all transactions. Only the rows on screen are fetched and rendered. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { zxidFromString } from '../../../core/wire/ids.ts';
-  import { pathText } from '../../../events/text/pathText.ts';
-  import type { InspectionReport } from '../../../inspect/data/inspection.ts';
-  import type { TxnRow } from '../../../inspect/data/txnRow.ts';
-  import Zxid from '../../base/design/Zxid.svelte';
-  import { listKeys } from '../../base/util/listKeys.ts';
-  import { uniformRows, VirtualList } from '../../base/util/virtualList.svelte.ts';
-  import { preciseTimeOfDay } from '../../base/util/timeText.ts';
-  import { splitName } from '../../views/znodes/nameParts.ts';
-  import ZnodeName from '../../views/znodes/ZnodeName.svelte';
+  import { zxidFromString } from '../../core/wire/ids.ts';
+  import { pathText } from '../../events/text/pathText.ts';
+  import type { InspectionReport } from '../../inspect/data/inspection.ts';
+  import type { TxnRow } from '../../inspect/data/txnRow.ts';
+  import Zxid from '../../ui/base/design/Zxid.svelte';
+  import { listKeys } from '../../ui/base/util/listKeys.ts';
+  import { uniformRows, VirtualList } from '../../ui/base/util/virtualList.svelte.ts';
+  import { preciseTimeOfDay } from '../../ui/base/util/timeText.ts';
+  import { splitName } from '../../ui/views/znodes/nameParts.ts';
+  import ZnodeName from '../../ui/views/znodes/ZnodeName.svelte';
   import type { DirectoryState } from './directoryState.svelte.ts';
 
   interface Props {

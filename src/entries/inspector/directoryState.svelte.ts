@@ -1,16 +1,16 @@
 /** An inspected data directory. The data stays in a Worker, and only what is on screen is fetched. */
 
 import { proxy, type Remote, transfer } from 'comlink';
-import { errorMessage } from '../../../core/base/errors.ts';
-import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
-import type { InspectedTreeView } from '../../../inspect/data/inspectedTree.ts';
-import type { InspectionReport, TxnDetail } from '../../../inspect/data/inspection.ts';
-import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';
-import type { TxnRow } from '../../../inspect/data/txnRow.ts';
-import { PastTree } from '../../panels/history/pastTree.svelte.ts';
-import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
-import { isCancelled, WorkState } from '../../base/scheduling/work.svelte.ts';
-import type { LabFile } from '../../panels/storage/labFile.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
+import type { InspectedTreeView } from '../../inspect/data/inspectedTree.ts';
+import type { InspectionReport, TxnDetail } from '../../inspect/data/inspection.ts';
+import type { HistoryReport, TreeHistory } from '../../inspect/data/treeHistory.ts';
+import type { TxnRow } from '../../inspect/data/txnRow.ts';
+import { PastTree } from '../../ui/panels/history/pastTree.svelte.ts';
+import { OwnWorker } from '../../ui/base/scheduling/ownWorker.ts';
+import { isCancelled, WorkState } from '../../ui/base/scheduling/work.svelte.ts';
+import type { LabFile } from '../../ui/panels/storage/labFile.ts';
 import type { InspectWorker, OpeningStep } from './inspectWorker.ts';
 
 export interface OpenDirectory {

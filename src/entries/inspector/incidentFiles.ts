@@ -1,8 +1,8 @@
 /** Recognises files that belong to an incident, such as server logs, as opposed to a data directory alone. */
 
-import { listZip } from '../../../inspect/data/zipArchive.ts';
-import { looksLikeLog } from '../../../inspect/logs/fileScan.ts';
-import type { FoundFile } from '../../base/util/droppedFiles.ts';
+import { listZip } from '../../inspect/data/zipArchive.ts';
+import { looksLikeLog } from '../../extras/diagnose/fileScan.ts';
+import type { FoundFile } from '../../ui/base/util/droppedFiles.ts';
 
 const ARCHIVE = /\.(zip|jar)$/i;
 /** Matches text logs and saved output of four-letter words in a zip, but not transaction logs. */

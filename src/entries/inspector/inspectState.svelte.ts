@@ -1,7 +1,7 @@
 /** What the Inspect page has open. Decides whether files are a film, an incident or a data directory. */
 
-import { isFilm } from '../film/filmFiles.ts';
-import { type FoundFile, readAll } from '../../base/util/droppedFiles.ts';
+import { isFilm } from '../../ui/pages/film/filmFiles.ts';
+import { type FoundFile, readAll } from '../../ui/base/util/droppedFiles.ts';
 import { DirectoryState } from './directoryState.svelte.ts';
 import { containsServerLogs, mergeFiles } from './incidentFiles.ts';
 import type { Sample } from './samples.ts';

@@ -1,31 +1,27 @@
 /** The Inspect page's Worker. It unpacks the files and holds the open directory, so that the page stays responsive. */
 
 import { expose, proxy, type ProxyMarked } from 'comlink';
-import {
-  type FileSet,
-  groupFilesByServer,
-  type NamedBytes,
-} from '../../../inspect/data/dataFiles.ts';
-import { type InspectedTreeView, InspectedTree } from '../../../inspect/data/inspectedTree.ts';
+import { type FileSet, groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
+import { type InspectedTreeView, InspectedTree } from '../../inspect/data/inspectedTree.ts';
 import {
   Inspection,
   type InspectionReport,
   type TxnDetail,
   type TxnFilter,
-} from '../../../inspect/data/inspection.ts';
+} from '../../inspect/data/inspection.ts';
 import {
   type HistoryReport,
   type TreeViewRequest,
   TreeHistory,
-} from '../../../inspect/data/treeHistory.ts';
-import type { TxnRow } from '../../../inspect/data/txnRow.ts';
-import { selectStartupFiles } from '../../../inspect/data/directoryFiles.ts';
-import { MAX_HELD_BYTES, unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
-import { toFileEntries } from '../../../lab/data/truncateDataDirectory.ts';
-import { importDirectories } from '../../../lab/data/importedEnsemble.ts';
-import { checkDataSize } from '../../../lab/data/importData.ts';
-import { inflateNatively } from '../../panels/storage/inflateNatively.ts';
-import { type LabFile, toLabFile } from '../../panels/storage/labFile.ts';
+} from '../../inspect/data/treeHistory.ts';
+import type { TxnRow } from '../../inspect/data/txnRow.ts';
+import { selectStartupFiles } from '../../inspect/data/directoryFiles.ts';
+import { MAX_HELD_BYTES, unpackDirectory } from '../../inspect/data/unpackedFiles.ts';
+import { toFileEntries } from '../../inspect/runs/truncateDataDirectory.ts';
+import { importDirectories } from '../../inspect/runs/importedEnsemble.ts';
+import { checkDataSize } from '../../inspect/runs/importData.ts';
+import { inflateNatively } from '../../ui/panels/storage/inflateNatively.ts';
+import { type LabFile, toLabFile } from '../../ui/panels/storage/labFile.ts';
 
 /** The steps of opening a directory. Each takes about as long as the others. */
 export type OpeningStep = 'reading' | 'verifying' | 'applying';

@@ -1,7 +1,7 @@
 /** The samples on the Inspect page. `scripts/build/samples.mjs` records their files from simulated runs. */
 
-import type { FoundFile } from '../../base/util/droppedFiles.ts';
-import { loadForAction } from '../../base/util/loadPart.ts';
+import type { FoundFile } from '../../ui/base/util/droppedFiles.ts';
+import { loadForAction } from '../../ui/base/util/loadPart.ts';
 
 export interface Sample {
   readonly title: string;

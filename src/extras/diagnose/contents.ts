@@ -2,9 +2,9 @@
 
 import { errorMessage } from '../../core/base/errors.ts';
 import { joinChunks } from '../../core/storage/gzipReader.ts';
-import { chunksOf, gunzip, GzipError, isGzip } from './gunzip.ts';
-import { isLog } from '../data/directoryFiles.ts';
-import { openZip, ZIP_LIMITS, type ZippedFile } from '../data/zipArchive.ts';
+import { chunksOf, gunzip, GzipError, isGzip } from '../../inspect/gunzip.ts';
+import { isLog } from '../../inspect/data/directoryFiles.ts';
+import { openZip, ZIP_LIMITS, type ZippedFile } from '../../inspect/data/zipArchive.ts';
 
 /** Maximum unpacked size of all files together. Reading that much takes a few minutes. */
 export const MAX_READ_BYTES = 4 * 1024 ** 3;

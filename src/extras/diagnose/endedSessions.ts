@@ -3,9 +3,9 @@
  * for their successors, such as the next owner of a lock. Text logs do not show this. Pure.
  */
 
-import { groupFilesByServer, type NamedBytes } from '../data/dataFiles.ts';
-import { readLogs } from '../data/logInspection.ts';
-import { decodeTxnAt } from '../data/txnRow.ts';
+import { groupFilesByServer, type NamedBytes } from '../../inspect/data/dataFiles.ts';
+import { readLogs } from '../../inspect/data/logInspection.ts';
+import { decodeTxnAt } from '../../inspect/data/txnRow.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { decodeSubTxn, type Txn } from '../../core/wire/txns.ts';

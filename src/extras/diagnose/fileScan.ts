@@ -8,7 +8,7 @@ import {
   type InputFile,
   tooLargeError,
 } from './contents.ts';
-import { GzipError } from './gunzip.ts';
+import { GzipError } from '../../inspect/gunzip.ts';
 import { detectTextEncoding, LineSplitter } from './lineSplitter.ts';
 import { LogReader, type LogSource } from './logReader.ts';
 import { type SupportFile, identifyDataFile, parseSupportFile } from './supportFiles.ts';

@@ -1,10 +1,10 @@
 /** Loads the transaction logs among an incident's files into memory. */
 
 import { joinChunks } from '../../core/storage/gzipReader.ts';
-import type { NamedBytes } from '../data/dataFiles.ts';
-import { isLog, SMALLEST_LOG_BYTES, withoutPadding } from '../data/directoryFiles.ts';
+import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
+import { isLog, SMALLEST_LOG_BYTES, withoutPadding } from '../../inspect/data/directoryFiles.ts';
 import { MAX_READ_BYTES, streamContent, type UnpackedInput } from './contents.ts';
-import { GzipError } from './gunzip.ts';
+import { GzipError } from '../../inspect/gunzip.ts';
 
 /** The limit for all files together, without their preallocated padding. */
 const MAX_LOG_BYTES = 256 * 1024 ** 2;

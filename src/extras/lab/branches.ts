@@ -1,7 +1,7 @@
 /** The branches of a run. A command given at a past moment forks a new branch and keeps the old one. Pure. */
 
 import type { RunPosition } from './playback.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 
 /** Maximum number of branches. A fork beyond this limit drops the oldest branch other than its parent. */
 const MAX_BRANCHES_COUNT = 12;

@@ -3,14 +3,14 @@
  * segment waits at its destination if that server is frozen or has no power.
  */
 
-import { ByteQueue } from '../core/base/byteQueue.ts';
-import { LENGTH_BYTES } from '../client/frameReader.ts';
-import type { InFlightSegment } from '../platform/sim/simConnection.ts';
-import type { SegmentObserver } from '../platform/sim/simNetwork.ts';
-import { readReplyHeader, readRequestHeader } from '../core/wire/connectRecords.ts';
-import { errorName } from '../core/wire/errorCodes.ts';
-import { JuteReader } from '../core/wire/jute.ts';
-import { OpCode, opName, Xid } from '../core/wire/opCodes.ts';
+import { ByteQueue } from '../../core/base/byteQueue.ts';
+import { LENGTH_BYTES } from '../../client/frameReader.ts';
+import type { InFlightSegment } from '../../platform/sim/simConnection.ts';
+import type { SegmentObserver } from '../../platform/sim/simNetwork.ts';
+import { readReplyHeader, readRequestHeader } from '../../core/wire/connectRecords.ts';
+import { errorName } from '../../core/wire/errorCodes.ts';
+import { JuteReader } from '../../core/wire/jute.ts';
+import { OpCode, opName, Xid } from '../../core/wire/opCodes.ts';
 
 interface SegmentSent {
   readonly type: 'left';

@@ -1,8 +1,8 @@
 /** Reads a line of a run and executes it in the lab. */
 
-import { isFault, parseCommand } from '../faults/command.ts';
-import { FaultError, isClientDelay } from '../faults/fault.ts';
-import type { EnsembleCommand, LabCommand } from '../core/ports/command.ts';
+import { isFault, parseCommand } from '../../faults/command.ts';
+import { FaultError, isClientDelay } from '../../faults/fault.ts';
+import type { EnsembleCommand, LabCommand } from '../../core/ports/command.ts';
 import type { LabClient } from './labClient.ts';
 import type { LabWorld } from './labWorld.ts';
 import { serversUpTo } from './membership/serverIds.ts';

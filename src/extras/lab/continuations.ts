@@ -4,13 +4,13 @@
  * share one replay.
  */
 
-import type { Sid } from '../core/wire/ids.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 import { WriteTracker, hasWrite } from './writeTracker.ts';
 import { type LabWorld, NO_LISTENER } from './labWorld.ts';
 import { measureLongestOutageMs } from './outages.ts';
 import { type RunPosition, Playback } from './playback.ts';
 import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
-import type { Pace, Run } from './runText.ts';
+import type { Pace, Run } from '../../inspect/runs/run.ts';
 import { findLastWriteIndex } from './scriptWrites.ts';
 import { servingLeader } from './servingLeader.ts';
 

@@ -3,25 +3,25 @@
  * clients do. It never retries a write, because it cannot know whether a lost one was applied.
  */
 
-import type { Timer } from '../core/ports/clock.ts';
-import type { NodeKind } from '../core/ports/command.ts';
-import type { Address } from '../core/ports/network.ts';
-import type { World } from '../core/ports/world.ts';
-import { type SimReply, SimClient } from '../platform/sim/simClient.ts';
+import type { Timer } from '../../core/ports/clock.ts';
+import type { NodeKind } from '../../core/ports/command.ts';
+import type { Address } from '../../core/ports/network.ts';
+import type { World } from '../../core/ports/world.ts';
+import { type SimReply, SimClient } from '../../platform/sim/simClient.ts';
 import {
   writeCreateRequest,
   writeDeleteRequest,
   writePathRequest,
   writeReadRequest,
   writeSetDataRequest,
-} from '../core/wire/clientRequests.ts';
-import { readGetDataResponse, readPathResponse } from '../core/wire/clientResponses.ts';
-import { CreateMode } from '../core/wire/createModes.ts';
-import { OPEN_ACL_UNSAFE } from '../core/wire/dataRecords.ts';
-import { ErrorCode, errorName } from '../core/wire/errorCodes.ts';
-import type { SessionId, Zxid } from '../core/wire/ids.ts';
-import type { JuteWriter } from '../core/wire/jute.ts';
-import { OpCode } from '../core/wire/opCodes.ts';
+} from '../../core/wire/clientRequests.ts';
+import { readGetDataResponse, readPathResponse } from '../../core/wire/clientResponses.ts';
+import { CreateMode } from '../../core/wire/createModes.ts';
+import { OPEN_ACL_UNSAFE } from '../../core/wire/dataRecords.ts';
+import { ErrorCode, errorName } from '../../core/wire/errorCodes.ts';
+import type { SessionId, Zxid } from '../../core/wire/ids.ts';
+import type { JuteWriter } from '../../core/wire/jute.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
 
 const RECONNECT_PAUSE_MS = 100;
 

@@ -12,13 +12,13 @@ import {
   initialFaultState,
   withNewServer,
   withProcessState,
-} from '../faults/faultState.ts';
-import { presenceEvent } from '../faults/presence.ts';
-import type { Fault, ProcessVerb } from '../core/ports/command.ts';
-import type { RoomEvent } from '../core/ports/probe.ts';
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import type { LinkFault } from '../platform/sim/simNetwork.ts';
-import { type SessionId, sid as sidOf } from '../core/wire/ids.ts';
+} from '../../faults/faultState.ts';
+import { presenceEvent } from '../../faults/presence.ts';
+import type { Fault, ProcessVerb } from '../../core/ports/command.ts';
+import type { RoomEvent } from '../../core/ports/probe.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import type { LinkFault } from '../../platform/sim/simNetwork.ts';
+import { type SessionId, sid as sidOf } from '../../core/wire/ids.ts';
 
 /** Multiplier for a slow disk's flush time. The result stays below the timeouts between servers. */
 const SLOW_FLUSH_FACTOR = 100;

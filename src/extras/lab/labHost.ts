@@ -7,9 +7,9 @@
  * A command at an earlier moment than the standby's replays the run from its start.
  */
 
-import type { ProbeRecord } from '../core/ports/probe.ts';
-import { PacketType } from '../core/wire/quorumPackets.ts';
-import { copyPacketPayload } from '../events/ownBytes.ts';
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import { copyPacketPayload } from '../../events/ownBytes.ts';
 import { type RawSegmentEvent, decodeSegment } from './clientSegments.ts';
 import type {
   LabChangeRecord,
@@ -22,7 +22,7 @@ import type {
 import type { LabListener } from './labWorld.ts';
 import { type RunPosition, resolvePositions, Playback } from './playback.ts';
 import { ClientChecker } from './rules/clientChecker.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 import { RunTextError } from './runTextError.ts';
 
 /** Number of events per slice, about ten milliseconds of work. */

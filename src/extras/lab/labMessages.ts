@@ -6,13 +6,13 @@
  * Comlink sends results and callbacks on different ports, with no order between them.
  */
 
-import type { ProbeRecord } from '../core/ports/probe.ts';
+import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { SegmentEvent } from './clientSegments.ts';
 import type { LabClientEvent } from './labClient.ts';
 import type { ChangeStatus } from './membership/changeStatus.ts';
 import type { RunPosition } from './playback.ts';
 import type { ClientViolation } from './rules/clientViolation.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 
 /** An event with its position in the run. */
 export interface LabRecord extends ProbeRecord {

@@ -3,7 +3,7 @@
  * time, so a new task never waits for an old one to finish. The caller chooses the task ids.
  */
 
-import type { ServerInside } from '../core/ports/inside.ts';
+import type { ServerInside } from '../../core/ports/inside.ts';
 import {
   type Continuation,
   simulateContinuations,
@@ -13,7 +13,7 @@ import { type WriteTiming, measureWriteTimings, type WriteTimingQuery } from './
 import { type RunOutcome, simulateRunOutcome } from './outcome.ts';
 import type { RunPosition } from './playback.ts';
 import { findViolations } from './rules/findViolations.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 import { playScenes } from './scenes/scenes.ts';
 import { formatSharedRun, parseSharedRun } from './sharedRun.ts';
 import { type ServerTreeComparison, TreeReader } from './treeComparison.ts';

@@ -3,16 +3,17 @@
  * advances.
  */
 
-import type { PeerConfig } from '../core/config/peerConfig.ts';
-import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
-import type { Fault, MembersCommand } from '../core/ports/command.ts';
-import type { Address } from '../core/ports/network.ts';
-import type { ProbeRecord, ProbeTopic, RoomEvent, SeatView } from '../core/ports/probe.ts';
-import { SimEnsemble } from '../platform/sim/ensemble.ts';
-import { SUPER_USER } from '../platform/sim/members.ts';
-import { DEFAULT_DISK } from '../platform/sim/simDisk.ts';
-import { SERVER_TOPICS, type SimWorld } from '../platform/sim/simWorld.ts';
-import { type Sid, sid as sidOf } from '../core/wire/ids.ts';
+import type { PeerConfig } from '../../core/config/peerConfig.ts';
+import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
+import type { Fault, MembersCommand } from '../../core/ports/command.ts';
+import type { Address } from '../../core/ports/network.ts';
+import type { ProbeRecord, ProbeTopic, RoomEvent, SeatView } from '../../core/ports/probe.ts';
+import { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import { SUPER_USER } from '../../platform/sim/members.ts';
+import { DEFAULT_DISK } from '../../platform/sim/simDisk.ts';
+import { SERVER_TOPICS, type SimWorld } from '../../platform/sim/simWorld.ts';
+import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
+import type { Disks, Pace, RunSetup } from '../../inspect/runs/run.ts';
 import { type LabClientEvent, LabClient } from './labClient.ts';
 import { ClientSegments, type RawSegmentEvent } from './clientSegments.ts';
 import { LabFaults } from './labFaults.ts';
@@ -21,7 +22,6 @@ import { ConfigFiles } from './membership/configFiles.ts';
 import { Operator } from './membership/operator.ts';
 import { countServersAfter } from './membership/serverIds.ts';
 import { parseRuleId } from './rules/parseRuleId.ts';
-import type { Pace, RunSetup } from './runText.ts';
 import { unknownClientMessage, RunTextError } from './runTextError.ts';
 
 interface ClientProgram {
@@ -51,9 +51,6 @@ export interface LabListener {
 
 /** A listener that ignores all events, for callers that need only the final state. */
 export const NO_LISTENER: LabListener = { topics: [], record: () => {}, client: () => {} };
-
-/** The files on each server's disk. */
-export type Disks = ReadonlyMap<Sid, ReadonlyMap<string, Uint8Array>>;
 
 interface Delays {
   readonly flushMs: readonly [number, number];

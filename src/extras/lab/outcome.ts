@@ -5,7 +5,7 @@ import type { LabClientEvent, RequestResult as Answer } from './labClient.ts';
 import type { LabListener, LabWorld } from './labWorld.ts';
 import { measureLongestOutageMs } from './outages.ts';
 import { Playback } from './playback.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 import { findLastWriteIndex, parseWriteTarget } from './scriptWrites.ts';
 import { servingLeader } from './servingLeader.ts';
 

@@ -1,8 +1,8 @@
 /** Compresses text and encodes it as base64url, for use in a link. */
 
-import { fromBase64Url, toBase64Url } from '../room/membership/invites/encoding.ts';
-import { trimPastedLink } from '../room/membership/invites/pastedLink.ts';
-import { MAX_RUN_LENGTH } from './runLimits.ts';
+import { fromBase64Url, toBase64Url } from '../../room/membership/invites/encoding.ts';
+import { trimPastedLink } from '../../room/membership/invites/pastedLink.ts';
+import { MAX_RUN_LENGTH } from '../../inspect/runs/runLimits.ts';
 
 /** Thrown if a link cannot be decoded. The message is user-facing. */
 export class InvalidRunLinkError extends Error {

@@ -4,9 +4,9 @@
  */
 
 import { parseRunLine, execute } from './commands.ts';
-import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from './timedCommand.ts';
+import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from '../../inspect/runs/timedCommand.ts';
 import { type LabListener, LabWorld } from './labWorld.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 
 /** A position in a run: the number of events and of commands before it, and its time. */
 export interface RunPosition {

@@ -1,9 +1,10 @@
 /** Restarts some servers after all have lost power. The result depends only on their files. */
 
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import { majorityOf } from '../events/membership.ts';
-import type { Sid } from '../core/wire/ids.ts';
-import { type Disks, LabWorld, NO_LISTENER } from './labWorld.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import { majorityOf } from '../../events/membership.ts';
+import type { Sid } from '../../core/wire/ids.ts';
+import { LabWorld, NO_LISTENER } from './labWorld.ts';
+import type { Disks } from '../../inspect/runs/run.ts';
 import { servingLeader } from './servingLeader.ts';
 
 /** How long to wait for a leader. Failed elections back off to tens of seconds, so the timeout must exceed that. */

@@ -10,44 +10,22 @@
  * A handwritten line may omit the event count `#5123`. The command then executes at its time.
  */
 
-import { splitWords } from '../faults/words.ts';
+import { splitWords } from '../../faults/words.ts';
+import { PACES, type Run, type RunSetup, type Disks } from '../../inspect/runs/run.ts';
 import { parseRunLine } from './commands.ts';
-import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from './timedCommand.ts';
-import { DATA_RUN_FORMAT, RUN_FORMAT, RUN_HEADER } from './formatRun.ts';
-import type { Disks } from './labWorld.ts';
+import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from '../../inspect/runs/timedCommand.ts';
+import { DATA_RUN_FORMAT, RUN_FORMAT, RUN_HEADER } from '../../inspect/runs/formatRun.ts';
 import { countServersAfter } from './membership/serverIds.ts';
-import { MAX_COMMANDS_COUNT, MAX_RUN_LENGTH, MAX_SERVERS_COUNT } from './runLimits.ts';
+import {
+  MAX_COMMANDS_COUNT,
+  MAX_RUN_LENGTH,
+  MAX_SERVERS_COUNT,
+} from '../../inspect/runs/runLimits.ts';
 import { unknownClientMessage, RunTextError } from './runTextError.ts';
 import { normalizeSpacing } from './spacing.ts';
 
 /** Ten days of virtual time. */
 const MAX_TIME_MS = 864_000_000;
-
-/** The timing presets, which determine message latency, flush time and tick length. */
-export const PACES = ['quick', 'real'] as const;
-export type Pace = (typeof PACES)[number];
-
-export interface RunSetup {
-  readonly participantCount: number;
-  readonly observerCount: number;
-  readonly seed: number;
-  readonly pace: Pace;
-  /** The ZooKeeper rule that is disabled, or null. */
-  readonly withoutRule: string | null;
-  /** Whether servers without a leader answer reads, and clients accept that. */
-  readonly readOnlyMode?: boolean;
-  /** Whether the servers authenticate to each other. */
-  readonly sasl?: boolean;
-  /** Whether the servers accept membership changes (`reconfigEnabled`). */
-  readonly reconfig?: boolean;
-}
-
-export interface Run {
-  readonly setup: RunSetup;
-  readonly commands: readonly TimedCommand[];
-  /** The initial data, if any. */
-  readonly disks?: Disks;
-}
 
 /**
  * Parses a run. `disks` is the data from the run's zip file, if it has one.

@@ -1,8 +1,8 @@
 /** Finds the write commands in a run. It only parses them, so the page can use it without loading the simulator. */
 
 import type { RunPosition } from './playback.ts';
-import type { Run } from './runText.ts';
-import { parseRecordedCommand } from '../faults/command.ts';
+import type { Run } from '../../inspect/runs/run.ts';
+import { parseRecordedCommand } from '../../faults/command.ts';
 
 interface ScriptWrite {
   readonly client: string;

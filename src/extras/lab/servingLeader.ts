@@ -1,9 +1,9 @@
 /** Finds the server that can commit a write at this instant of a simulated run. */
 
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import { isQuorum } from '../platform/sim/quorums.ts';
-import { type Sid, sid as sidOf } from '../core/wire/ids.ts';
-import { canCommit, type RunningServer } from '../events/committingLeader.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import { isQuorum } from '../../platform/sim/quorums.ts';
+import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
+import { canCommit, type RunningServer } from '../../events/committingLeader.ts';
 
 export function servingLeader(ensemble: SimEnsemble): Sid | null {
   return ensemble.sids.find((sid) => leadsQuorum(ensemble, sid)) ?? null;

@@ -5,13 +5,13 @@
  *     @1100.4 #842 here 9f3c2a11
  */
 
-import type { ProbeRecord } from '../core/ports/probe.ts';
-import { CRC32_START, crc32Finish, crc32Text } from '../core/tree/crc32.ts';
-import { recordToJson } from '../events/eventCodec.ts';
-import { formatRun } from './formatRun.ts';
-import type { Disks } from './labWorld.ts';
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import { CRC32_START, crc32Finish, crc32Text } from '../../core/tree/crc32.ts';
+import { recordToJson } from '../../events/eventCodec.ts';
+import { formatRun } from '../../inspect/runs/formatRun.ts';
+import type { Disks, Run } from '../../inspect/runs/run.ts';
 import { type RunPosition, Playback } from './playback.ts';
-import { parseRun, checkRunLength, type Run } from './runText.ts';
+import { parseRun, checkRunLength } from './runText.ts';
 import { normalizeSpacing } from './spacing.ts';
 
 export interface SharedRun {

@@ -1,10 +1,10 @@
 /** Builds a table that compares the in-memory trees of all running servers at one position of a run. */
 
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import type { DataTree } from '../core/tree/dataTree.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import type { DataTree } from '../../core/tree/dataTree.ts';
 import { NO_LISTENER } from './labWorld.ts';
 import { type RunPosition, Playback } from './playback.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 
 export interface TreeComparisonRow {
   readonly path: string;

@@ -3,14 +3,14 @@
  * majority restarts. ZooKeeper guarantees that the client's acknowledgement never comes earlier.
  */
 
-import { countLeading } from '../core/base/binarySearch.ts';
-import type { Sid } from '../core/wire/ids.ts';
+import { countLeading } from '../../core/base/binarySearch.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 import { WriteTracker, hasWrite, type WriteId } from './writeTracker.ts';
 import { playTo } from './continuations.ts';
-import type { Disks, LabWorld } from './labWorld.ts';
+import type { LabWorld } from './labWorld.ts';
+import type { Disks, Pace, Run } from '../../inspect/runs/run.ts';
 import { Playback } from './playback.ts';
 import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
-import type { Pace, Run } from './runText.ts';
 
 /** How long to wait for a reply. It may never arrive, for example if the server is partitioned. */
 const WRITE_TIMEOUT_MS: Readonly<Record<Pace, number>> = { quick: 1_000, real: 10_000 };

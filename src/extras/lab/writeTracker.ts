@@ -1,13 +1,13 @@
 /** Tracks one write of a run from its client to the servers' disks. */
 
-import { DiskHistory } from '../platform/sim/diskHistory.ts';
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import type { SessionId, Sid, Zxid } from '../core/wire/ids.ts';
-import { OpCode } from '../core/wire/opCodes.ts';
-import { decodeTxn } from '../core/wire/txns.ts';
+import { DiskHistory } from '../../platform/sim/diskHistory.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import type { SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
+import { decodeTxn } from '../../core/wire/txns.ts';
 import type { LabClientEvent, RequestResult } from './labClient.ts';
 import type { LabListener } from './labWorld.ts';
-import type { Run } from './runText.ts';
+import type { Run } from '../../inspect/runs/run.ts';
 import { parseWriteTarget } from './scriptWrites.ts';
 
 /** Identifies a write by session and request id. Unlike the zxid, these are the same in every simulated continuation. */

@@ -1,7 +1,7 @@
 /** Reads a znode's data as text from a simulated server's memory. Returns null if the znode does not exist. */
 
 import type { LabWorld } from './labWorld.ts';
-import type { Sid } from '../core/wire/ids.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 
 const decoder = new TextDecoder();
 

@@ -1,7 +1,7 @@
 /** The process of one client, or of the program itself: its timers, its sessions, and the calls that it makes. */
 
-import type { Timer } from '../core/ports/clock.ts';
-import type { Machine, SimWorld } from '../platform/sim/simWorld.ts';
+import type { Timer } from '../../core/ports/clock.ts';
+import type { Machine, SimWorld } from '../../platform/sim/simWorld.ts';
 import { describeArguments, describeResult, nameOfError } from './callText.ts';
 import { ClientSession } from './clientSession.ts';
 import type { ClientStatus } from './results.ts';

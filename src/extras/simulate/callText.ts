@@ -1,7 +1,7 @@
 /** Describes a call and its result in words. Pure. */
 
-import { errorName, KeeperError } from '../core/wire/errorCodes.ts';
-import { opName } from '../core/wire/opCodes.ts';
+import { errorName, KeeperError } from '../../core/wire/errorCodes.ts';
+import { opName } from '../../core/wire/opCodes.ts';
 import { formatDuration, formatValue, isError, shorten } from './formatValue.ts';
 import type { Call, Trace, TracedSession } from './trace.ts';
 

@@ -1,13 +1,13 @@
 /** A client's `Network`. It matches requests and replies with calls, and can lose them or cut the client off. */
 
-import { LENGTH_BYTES } from '../client/frameReader.ts';
-import type { Connection, ConnectionHandler, Listener, Network } from '../core/ports/network.ts';
-import { readReplyHeader, readRequestHeader } from '../core/wire/connectRecords.ts';
-import { ErrorCode } from '../core/wire/errorCodes.ts';
-import { JuteReader } from '../core/wire/jute.ts';
-import { OpCode, Xid } from '../core/wire/opCodes.ts';
-import { readWatcherEvent, type WatcherEvent } from '../core/wire/watchRecords.ts';
-import type { SimWorld } from '../platform/sim/simWorld.ts';
+import { LENGTH_BYTES } from '../../client/frameReader.ts';
+import type { Connection, ConnectionHandler, Listener, Network } from '../../core/ports/network.ts';
+import { readReplyHeader, readRequestHeader } from '../../core/wire/connectRecords.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { JuteReader } from '../../core/wire/jute.ts';
+import { OpCode, Xid } from '../../core/wire/opCodes.ts';
+import { readWatcherEvent, type WatcherEvent } from '../../core/wire/watchRecords.ts';
+import type { SimWorld } from '../../platform/sim/simWorld.ts';
 import { concat, MessageBuffer } from './messageBuffer.ts';
 import type { Call } from './trace.ts';
 

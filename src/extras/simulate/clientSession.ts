@@ -1,10 +1,10 @@
 /** One session of the real client, with its calls and watches traced. */
 
-import { type ClientState, ZooKeeper } from '../client/zooKeeper.ts';
-import type { Clock } from '../core/ports/clock.ts';
-import { isObject } from '../core/wire/fieldCodec.ts';
-import type { WatcherEvent } from '../core/wire/watchRecords.ts';
-import { eventTypeFromInt, eventTypeName } from '../core/wire/watchTypes.ts';
+import { type ClientState, ZooKeeper } from '../../client/zooKeeper.ts';
+import type { Clock } from '../../core/ports/clock.ts';
+import { isObject } from '../../core/wire/fieldCodec.ts';
+import type { WatcherEvent } from '../../core/wire/watchRecords.ts';
+import { eventTypeFromInt, eventTypeName } from '../../core/wire/watchTypes.ts';
 import type { Actor } from './actor.ts';
 import { ClientLink } from './clientLink.ts';
 import type { Run } from './run.ts';

@@ -4,10 +4,10 @@
  * leader's answer when a client reconnects, so that client would never see stale data.
  */
 
-import type { ConnectionHandler } from '../core/ports/network.ts';
-import { OpCode } from '../core/wire/opCodes.ts';
-import { PacketType } from '../core/wire/quorumPackets.ts';
-import type { SimHost } from '../platform/sim/simNetwork.ts';
+import type { ConnectionHandler } from '../../core/ports/network.ts';
+import { OpCode } from '../../core/wire/opCodes.ts';
+import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { SimHost } from '../../platform/sim/simNetwork.ts';
 import { concat, MessageBuffer } from './messageBuffer.ts';
 
 /** SYNC waits behind the commits, which is what makes `sync` work. */

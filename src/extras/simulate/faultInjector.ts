@@ -1,8 +1,8 @@
 /** Injects the faults of one schedule when their moments come. A fault that cannot apply then is skipped. */
 
-import type { Fault } from '../core/ports/command.ts';
-import { serverListTitle } from '../events/text/sentence.ts';
-import { formatFault } from '../faults/fault.ts';
+import type { Fault } from '../../core/ports/command.ts';
+import { serverListTitle } from '../../events/text/sentence.ts';
+import { formatFault } from '../../faults/fault.ts';
 import type { Actor } from './actor.ts';
 import { LaggingConnection } from './commitLag.ts';
 import { formatDuration } from './formatValue.ts';

@@ -1,6 +1,6 @@
 /** Collects a byte stream until it holds whole messages, so that faults can act on one message at a time. */
 
-import { joinBytes } from '../core/base/joinBytes.ts';
+import { joinBytes } from '../../core/base/joinBytes.ts';
 
 const EMPTY = new Uint8Array(0);
 

@@ -1,7 +1,7 @@
 /** What a simulated program and its clients receive. Types only. */
 
-import type * as api from '../client/api.ts';
-import type { ClientState, ZooKeeper } from '../client/zooKeeper.ts';
+import type * as api from '../../client/api.ts';
+import type { ClientState, ZooKeeper } from '../../client/zooKeeper.ts';
 
 /** Called once for each run. Keep all state inside it, so that every run starts afresh. */
 export type Program = (context: ProgramContext) => unknown;

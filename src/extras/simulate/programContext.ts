@@ -1,8 +1,8 @@
 /** Builds the arguments of a program and of its client functions. */
 
-import * as api from '../client/api.ts';
-import type { ZooKeeper } from '../client/zooKeeper.ts';
-import { ErrorCode } from '../core/wire/errorCodes.ts';
+import * as api from '../../client/api.ts';
+import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { Actor } from './actor.ts';
 import { formatValue } from './formatValue.ts';
 import { invalid } from './options.ts';

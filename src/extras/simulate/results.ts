@@ -1,6 +1,6 @@
 /** The options and results of a simulation. Results are plain data that `structuredClone` and JSON can copy. Types only. */
 
-import type { ClientState } from '../client/zooKeeper.ts';
+import type { ClientState } from '../../client/zooKeeper.ts';
 
 /** The kinds of fault. docs/simulate.md describes each. */
 export type FaultKind =

@@ -1,11 +1,11 @@
 /** One run of a program under one schedule: steps the simulator, lets promises settle in between, and judges the end. */
 
-import type { Timer } from '../core/ports/clock.ts';
-import type { ProbeRecord } from '../core/ports/probe.ts';
-import type { SessionId } from '../core/wire/ids.ts';
+import type { Timer } from '../../core/ports/clock.ts';
+import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
 import { LabWorld } from '../lab/labWorld.ts';
-import type { SimEnsemble } from '../platform/sim/ensemble.ts';
-import { SERVER_TOPICS } from '../platform/sim/simWorld.ts';
+import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import { SERVER_TOPICS } from '../../platform/sim/simWorld.ts';
 import { Actor } from './actor.ts';
 import { FaultInjector } from './faultInjector.ts';
 import type { AsyncStorage, Drain, Host, RealIo } from './host.ts';

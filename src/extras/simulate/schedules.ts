@@ -1,6 +1,6 @@
 /** Chooses the fault schedules to try, based on the calls of a run without faults. Pure. */
 
-import { SimRandom } from '../platform/sim/simRandom.ts';
+import { SimRandom } from '../../platform/sim/simRandom.ts';
 import type { FaultKind, Schedule, ScheduledFault } from './results.ts';
 import { type Call, isWrite } from './trace.ts';
 

@@ -3,7 +3,7 @@
  * another follower than the writer, which depends on the seed. So seeds are tried until one does. Pure.
  */
 
-import { SimRandom } from '../platform/sim/simRandom.ts';
+import { SimRandom } from '../../platform/sim/simRandom.ts';
 import type { Schedule } from './results.ts';
 import { aim, shapeOf, type Target } from './schedules.ts';
 import { type Call, isWrite, parentOf, SEQUENCE, type Trace, type TracedFault } from './trace.ts';

@@ -1,6 +1,6 @@
 /** What happened in a run, as the search and the account need it. */
 
-import type { ClientState } from '../client/zooKeeper.ts';
+import type { ClientState } from '../../client/zooKeeper.ts';
 import type {
   ClientStatus,
   FailureKind,

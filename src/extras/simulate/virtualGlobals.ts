@@ -1,6 +1,6 @@
 /** Replaces the global timers, clocks and random sources for the duration of a run. */
 
-import type { SimRandom } from '../platform/sim/simRandom.ts';
+import type { SimRandom } from '../../platform/sim/simRandom.ts';
 import {
   type Callback,
   checkCallback,

@@ -1,6 +1,6 @@
 /** Node's timer functions and their `Timeout` and `Immediate` objects, in virtual time. */
 
-import type { Timer } from '../core/ports/clock.ts';
+import type { Timer } from '../../core/ports/clock.ts';
 
 /** Timers treat a longer delay as 1 ms. */
 const MAX_DELAY_MS = 0x7fff_ffff;

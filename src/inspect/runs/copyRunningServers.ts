@@ -2,7 +2,7 @@
 
 import type { FileEntry } from '../../core/ports/disk.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
-import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
+import type { NamedBytes } from '../data/dataFiles.ts';
 import { checkDataSize, type ImportedData, importData, type ServerFiles } from './importData.ts';
 import { listNeededFiles, majorityZxid, MAX_ZXID } from './truncateDataDirectory.ts';
 

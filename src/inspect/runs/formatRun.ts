@@ -1,8 +1,8 @@
 /** Formats a run as text. It does not import the simulator, because pages without a lab use it too. */
 
 import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from './timedCommand.ts';
-import type { Run } from './runText.ts';
-import { joinWords } from '../faults/words.ts';
+import type { Run } from './run.ts';
+import { joinWords } from '../../faults/words.ts';
 
 export const RUN_HEADER = 'tabkeeper run';
 /** Format version of a run that starts with empty disks. */

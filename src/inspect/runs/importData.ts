@@ -1,11 +1,11 @@
 /** Imports the data of a real ensemble into the lab, as a run that starts with that data. Pure. */
 
-import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
+import type { NamedBytes } from '../data/dataFiles.ts';
 import type { FileEntry } from '../../core/ports/disk.ts';
 import { sid as sidOf, type Zxid } from '../../core/wire/ids.ts';
-import { createInitialRun } from '../initialRun.ts';
-import { formatRun } from '../formatRun.ts';
-import { MAX_DATA_BYTES, MAX_SERVERS_COUNT } from '../runLimits.ts';
+import { createInitialRun } from './initialRun.ts';
+import { formatRun } from './formatRun.ts';
+import { MAX_DATA_BYTES, MAX_SERVERS_COUNT } from './runLimits.ts';
 import {
   truncateDataDirectory,
   toFileEntries,

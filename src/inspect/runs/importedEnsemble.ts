@@ -3,11 +3,11 @@
  * that each directory belongs to. Pure.
  */
 
-import type { FileSet } from '../../inspect/data/dataFiles.ts';
-import { selectStartupFiles } from '../../inspect/data/directoryFiles.ts';
-import { LEGACY_FORMAT_MESSAGE } from '../../inspect/data/firstFormat.ts';
-import { readLogs } from '../../inspect/data/logInspection.ts';
-import { inspectSnapshot } from '../../inspect/data/snapshotInspection.ts';
+import type { FileSet } from '../data/dataFiles.ts';
+import { selectStartupFiles } from '../data/directoryFiles.ts';
+import { LEGACY_FORMAT_MESSAGE } from '../data/firstFormat.ts';
+import { readLogs } from '../data/logInspection.ts';
+import { inspectSnapshot } from '../data/snapshotInspection.ts';
 import { CONFIG_NODE } from '../../core/tree/paths.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';

@@ -1,8 +1,8 @@
 /** Builds the lab's initial run, which starts all servers and does nothing else. */
 
 import { UNRESOLVED_EVENT_COUNT, type TimedCommand } from './timedCommand.ts';
-import type { Disks } from './labWorld.ts';
-import type { Run, RunSetup } from './runText.ts';
+import type { Disks } from './run.ts';
+import type { Run, RunSetup } from './run.ts';
 
 const DEFAULT_SETUP: RunSetup = {
   participantCount: 3,

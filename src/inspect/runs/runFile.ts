@@ -4,13 +4,13 @@
  */
 
 import { errorMessage } from '../../core/base/errors.ts';
-import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
-import { toApacheLayout } from '../../inspect/data/directoryFiles.ts';
-import { unzip, zip } from '../../inspect/data/zipArchive.ts';
+import type { NamedBytes } from '../data/dataFiles.ts';
+import { toApacheLayout } from '../data/directoryFiles.ts';
+import { unzip, zip } from '../data/zipArchive.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { decodeUtf8, encodeUtf8 } from '../../core/wire/utf8.ts';
-import type { Disks } from '../labWorld.ts';
-import { MAX_DATA_BYTES, MAX_RUN_FILE_BYTES, MAX_SERVERS_COUNT } from '../runLimits.ts';
+import type { Disks } from './run.ts';
+import { MAX_DATA_BYTES, MAX_RUN_FILE_BYTES, MAX_SERVERS_COUNT } from './runLimits.ts';
 import { truncateDataDirectory, MAX_ZXID } from './truncateDataDirectory.ts';
 
 const TEXT_FILE = 'run.txt';

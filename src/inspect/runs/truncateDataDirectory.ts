@@ -4,9 +4,9 @@
  * copies. Pure.
  */
 
-import type { NamedBytes } from '../../inspect/data/dataFiles.ts';
-import { EPOCH_NAMES } from '../../inspect/data/directoryFiles.ts';
-import { inspectSnapshot } from '../../inspect/data/snapshotInspection.ts';
+import type { NamedBytes } from '../data/dataFiles.ts';
+import { EPOCH_NAMES } from '../data/directoryFiles.ts';
+import { inspectSnapshot } from '../data/snapshotInspection.ts';
 import type { FileEntry } from '../../core/ports/disk.ts';
 import { logsFrom, readDirectory } from '../../core/storage/dataDirectory.ts';
 import { TxnLogParser } from '../../core/storage/txnLogFormat.ts';

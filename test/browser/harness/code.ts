@@ -1,7 +1,7 @@
 /** Drives the Code page. */
 
 import { expect, type Locator, type Page } from '@playwright/test';
-import { formatShareFragment } from '../../../src/ui/pages/code/shareLink.ts';
+import { formatShareFragment } from '../../../src/extras/simulate/pages/code/shareLink.ts';
 
 export const resultOf = (page: Page): Locator => page.getByTestId('result');
 

@@ -1,9 +1,9 @@
 /** Takes a lesson as a user would: reads, answers and continues. */
 
 import { expect, type Locator, type Page } from '@playwright/test';
-import type { Lesson, LessonQuestion } from '../../../src/lab/lessons/lesson.ts';
+import type { Lesson, LessonQuestion } from '../../../src/extras/lab/lessons/lesson.ts';
 
-export { CHAPTERS, LESSONS } from '../../unit/lab/lessons/readCourse.ts';
+export { CHAPTERS, LESSONS } from '../../unit/extras/lab/lessons/readCourse.ts';
 
 export const answerButton = (page: Page, text: string): Locator =>
   page.getByTestId('lesson-answer').getByText(text.replaceAll('`', ''), { exact: true });

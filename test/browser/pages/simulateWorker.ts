@@ -1,9 +1,9 @@
 /** The Worker of simulate.spec.ts. It runs a named program, or one that it loads from a script of its own. */
 
-import type { Program } from '../../../src/simulate/program.ts';
-import type { SimulateOptions } from '../../../src/simulate/results.ts';
-import { search } from '../../../src/simulate/search.ts';
-import { CLASSIC_BUGS } from '../../unit/simulate/programs.ts';
+import type { Program } from '../../../src/extras/simulate/program.ts';
+import type { SimulateOptions } from '../../../src/extras/simulate/results.ts';
+import { search } from '../../../src/extras/simulate/search.ts';
+import { CLASSIC_BUGS } from '../../unit/extras/simulate/programs.ts';
 
 export interface Job {
   /** A key of `CLASSIC_BUGS`, or a script that sets `self.program`. */

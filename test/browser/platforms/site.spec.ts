@@ -7,7 +7,7 @@ import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compressForLink } from '../../../src/lab/packedText.ts';
+import { compressForLink } from '../../../src/extras/lab/packedText.ts';
 import { browserWithoutNetwork } from '../harness/withoutNetwork.ts';
 import { stopped } from '../harness/lessons.ts';
 import { expect } from '../harness/servers.ts';

@@ -7,7 +7,10 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { FRAME_DOCUMENT, FRAME_SANDBOX } from '../../../src/ui/pages/code/sandbox/frameDocument.ts';
+import {
+  FRAME_DOCUMENT,
+  FRAME_SANDBOX,
+} from '../../../src/extras/simulate/pages/code/sandbox/frameDocument.ts';
 import { press, programFragment, typeCode } from '../harness/code.ts';
 import { PlainHost } from '../harness/plainHost.ts';
 import { expect, test as base } from '../harness/servers.ts';

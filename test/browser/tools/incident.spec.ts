@@ -11,7 +11,7 @@ import { expectAccessible } from '../harness/axe.ts';
 import { expect, test } from '../harness/servers.ts';
 
 /** Logs from real servers; see `test/interop/incidents`. */
-const INCIDENT_LOGS = 'test/unit/inspect/logs/incidents';
+const INCIDENT_LOGS = 'test/unit/extras/diagnose/incidents';
 const DATA = 'test/golden/disk/trunc-only/before/version-2';
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };

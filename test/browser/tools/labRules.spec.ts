@@ -1,7 +1,7 @@
 /** Turning a rule off in the lab shows a violation, and turning it on again removes the violation. */
 
 import type { Page } from '@playwright/test';
-import { RULES } from '../../../src/lab/rules/rules.ts';
+import { RULES } from '../../../src/extras/lab/rules/rules.ts';
 import { expect, test } from '../harness/servers.ts';
 
 async function expectViolationOnlyWithoutRule(page: Page): Promise<void> {

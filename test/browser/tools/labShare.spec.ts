@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { compressForLink } from '../../../src/lab/packedText.ts';
+import { compressForLink } from '../../../src/extras/lab/packedText.ts';
 import { executed, leader, openServing, pasteRun, showOpenDialog } from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 

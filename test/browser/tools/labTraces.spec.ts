@@ -1,9 +1,9 @@
 /** A run of the lab gives the same trace in Node, Chromium, Firefox and WebKit. */
 
 import { readdirSync } from 'node:fs';
-import { Playback } from '../../../src/lab/playback.ts';
-import type { Run } from '../../../src/lab/runText.ts';
-import { formatSharedRun } from '../../../src/lab/sharedRun.ts';
+import { Playback } from '../../../src/extras/lab/playback.ts';
+import type { Run } from '../../../src/inspect/runs/run.ts';
+import { formatSharedRun } from '../../../src/extras/lab/sharedRun.ts';
 import { expect, test } from '../harness/servers.ts';
 import { built } from '../harness/built.ts';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
-import type { LessonAnswer } from '../../../src/lab/lessons/lesson.ts';
+import type { LessonAnswer } from '../../../src/extras/lab/lessons/lesson.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { answerButton, CHAPTERS, LESSONS, stopped, takeLesson } from '../harness/lessons.ts';
 import { expect, test } from '../harness/servers.ts';

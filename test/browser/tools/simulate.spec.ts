@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { build } from 'vite';
-import type { SearchResult } from '../../../src/simulate/results.ts';
-import { search } from '../../../src/simulate/search.ts';
-import { nodeHost } from '../../../src/testing/simulateHost.ts';
-import { CLASSIC_BUGS } from '../../unit/simulate/programs.ts';
+import type { SearchResult } from '../../../src/extras/simulate/results.ts';
+import { search } from '../../../src/extras/simulate/search.ts';
+import { nodeHost } from '../../../src/extras/simulate/node/simulateHost.ts';
+import { CLASSIC_BUGS } from '../../unit/extras/simulate/programs.ts';
 import { expect, test } from '../harness/servers.ts';
 import type { Job } from '../pages/simulateWorker.ts';
 

@@ -6,8 +6,8 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { gradeAnswer } from '../../../src/lab/challenges/mark.ts';
-import type { Lesson } from '../../../src/lab/lessons/lesson.ts';
+import { gradeAnswer } from '../../../src/extras/lab/challenges/mark.ts';
+import type { Lesson } from '../../../src/extras/lab/lessons/lesson.ts';
 import { closeTab } from '../../../src/testing/playwright/tabs.ts';
 import { read, splitByLeader, write } from '../harness/ensemble.ts';
 import { cutInHalf, LESSONS, takeLesson } from '../harness/lessons.ts';

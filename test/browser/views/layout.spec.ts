@@ -4,10 +4,10 @@
  */
 
 import type { Locator, Page } from '@playwright/test';
-import { compressForLink } from '../../../src/lab/packedText.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
-import { formatSharedRun } from '../../../src/lab/sharedRun.ts';
+import { compressForLink } from '../../../src/extras/lab/packedText.ts';
+import { Playback } from '../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../src/extras/lab/runText.ts';
+import { formatSharedRun } from '../../../src/extras/lab/sharedRun.ts';
 import { showOpenDialog } from '../harness/lab.ts';
 import { stopped } from '../harness/lessons.ts';
 import { checkView, PHONE } from '../harness/screens.ts';

@@ -4,13 +4,13 @@
  */
 
 import { expose } from 'comlink';
-import { LabHost } from '../../../src/lab/labHost.ts';
-import { LabTasks } from '../../../src/lab/labTasks.ts';
-import type { Run } from '../../../src/lab/runText.ts';
-import LabPage from '../../../src/ui/pages/lab/LabPage.svelte';
-import { LabSession } from '../../../src/ui/pages/lab/labSession.svelte.ts';
-import { type LabPort, LabState } from '../../../src/ui/pages/lab/labState.svelte.ts';
-import { RunStore, type Storages } from '../../../src/ui/pages/lab/saved/runStore.ts';
+import { LabHost } from '../../../src/extras/lab/labHost.ts';
+import { LabTasks } from '../../../src/extras/lab/labTasks.ts';
+import type { Run } from '../../../src/inspect/runs/run.ts';
+import LabPage from '../../../src/extras/lab/pages/lab/LabPage.svelte';
+import { LabSession } from '../../../src/extras/lab/pages/lab/labSession.svelte.ts';
+import { type LabPort, LabState } from '../../../src/extras/lab/pages/lab/labState.svelte.ts';
+import { RunStore, type Storages } from '../../../src/extras/lab/pages/lab/saved/runStore.ts';
 import { OwnWorker } from '../../../src/ui/base/scheduling/ownWorker.ts';
 import { show } from './shown.svelte.ts';
 

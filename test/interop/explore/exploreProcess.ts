@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
-import type { Report } from '../../../src/cli/explore/report.ts';
+import type { Report } from '../../../src/extras/simulate/node/explore/report.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../bin/tabkeeper.js', import.meta.url));
 

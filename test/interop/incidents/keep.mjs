@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
-const KEPT = fileURLToPath(new URL('../../unit/inspect/logs/incidents/', import.meta.url));
+const KEPT = fileURLToPath(new URL('../../unit/extras/diagnose/incidents/', import.meta.url));
 /** Questions of the staging itself, and what a server says of its machine and its settings. */
 const SILENT =
   /Processing srvr command|Server environment:(java|os|user)\.|zookeeper\.(?!version=)\S+ ?[=:]|Using .* as |JMX|MBean/;

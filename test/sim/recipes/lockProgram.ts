@@ -1,6 +1,6 @@
 /** The promises of `withLock`, among patient and impatient contenders, and an operator who deletes their znodes. */
 
-import type { ClientContext } from '../../../src/simulate/program.ts';
+import type { ClientContext } from '../../../src/extras/simulate/program.ts';
 import { clientsThatStay, leaseChecker, type RecipeProgram, textOf } from './support.ts';
 
 const PATH = '/lock';

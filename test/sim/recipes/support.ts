@@ -2,7 +2,7 @@
 
 import type * as recipes from '../../../src/client/recipes/recipes.ts';
 import type { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import type { ClientContext, ProgramContext } from '../../../src/simulate/program.ts';
+import type { ClientContext, ProgramContext } from '../../../src/extras/simulate/program.ts';
 
 /** The recipes are a parameter, so that a program can be run against a mutated build of them. */
 export type RecipeProgram = (context: ProgramContext, recipes: Recipes) => Promise<void>;

@@ -8,9 +8,9 @@ import { RefusalLog } from '../../../src/cli/refusalLog.ts';
 import { log } from '../../../src/cli/serverLog.ts';
 import type { ProbeEvent, StateCause } from '../../../src/core/ports/probe.ts';
 import { epoch, sid, zxid } from '../../../src/core/wire/ids.ts';
-import type { CauseKind, Finding } from '../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
-import { LogReader } from '../../../src/inspect/logs/logReader.ts';
+import type { CauseKind, Finding } from '../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
+import { LogReader } from '../../../src/extras/diagnose/logReader.ts';
 
 const SOURCE = join(import.meta.dirname, '../../../src');
 const [ONE, TWO] = [sid(1), sid(2)];
@@ -301,7 +301,7 @@ test('Node’s last words are recognised when it runs out of memory', async () =
   expect((await findingWith(line)).causes).toMatchObject([{ kind: 'pause' }]);
 });
 
-/** If this fails, add the new message above, and to `src/inspect/logs`. All warnings about a configuration share one form. */
+/** If this fails, add the new message above, and to `src/extras/diagnose`. All warnings about a configuration share one form. */
 test('the lists above cover every place that logs a warning or an error', () => {
   const SITE =
     /type: 'warning'|\b(?:warn|error|warnOfFolder|failStartup)\(|#(?:warn|problem)\(|'WARN'|'ERROR'/g;

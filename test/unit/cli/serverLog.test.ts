@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
-import type { Incident } from '../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
+import type { Incident } from '../../../src/extras/diagnose/incident.ts';
 import { LogProbe } from '../../../src/cli/serverLog.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
 import { sid } from '../../../src/core/wire/ids.ts';

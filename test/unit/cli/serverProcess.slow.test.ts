@@ -17,13 +17,13 @@ import { build } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
 import { nodeClock, nodeRandom } from '../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
 import { until } from '../../interop/frame/patience.ts';
 import { type PortBlock, reservePorts } from '../../interop/frame/ports.ts';
 import { configPath } from './configPath.ts';
-import { type FailureId, FAILURES } from '../../../src/inspect/logs/failures.ts';
+import { type FailureId, FAILURES } from '../../../src/extras/diagnose/failures.ts';
 import { DirectoryLocks } from '../../../src/platform/node/directoryLock.ts';
 
 const PATIENCE_MS = 120_000;

@@ -6,15 +6,15 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { COMMAND_VERBS } from '../../../src/faults/command.ts';
-import { parseRunLine } from '../../../src/lab/commands.ts';
+import { parseRunLine } from '../../../src/extras/lab/commands.ts';
 import {
   MAX_DATA_BYTES,
   MAX_COMMANDS_COUNT,
   MAX_RUN_LENGTH,
   MAX_SERVERS_COUNT,
-} from '../../../src/lab/runLimits.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
-import { LONGEST_LINK_LENGTH } from '../../../src/ui/pages/lab/share/runSharing.ts';
+} from '../../../src/inspect/runs/runLimits.ts';
+import { parseRun } from '../../../src/extras/lab/runText.ts';
+import { LONGEST_LINK_LENGTH } from '../../../src/extras/lab/pages/lab/share/runSharing.ts';
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CONDITION_FORMS, parseCondition } from '../../../src/lab/scenes/conditions.ts';
-import { playScenes } from '../../../src/lab/scenes/scenes.ts';
-import { VARIABLE_NAMES } from '../../../src/lab/scenes/variables.ts';
-import { listScripts } from '../../../src/lab/lessons/lessonScripts.ts';
-import { parseLesson } from '../../../src/lab/lessons/lessonText.ts';
+import { CONDITION_FORMS, parseCondition } from '../../../src/extras/lab/scenes/conditions.ts';
+import { playScenes } from '../../../src/extras/lab/scenes/scenes.ts';
+import { VARIABLE_NAMES } from '../../../src/extras/lab/scenes/variables.ts';
+import { listScripts } from '../../../src/extras/lab/lessons/lessonScripts.ts';
+import { parseLesson } from '../../../src/extras/lab/lessons/lessonText.ts';
 
 const page = readFileSync(new URL('../../../docs/lessons.md', import.meta.url), 'utf8');
 

@@ -7,13 +7,13 @@ import type { Caption } from '../../../src/ui/views/headline/caption.ts';
 import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { Playback } from '../../../src/lab/playback.ts';
+import { Playback } from '../../../src/extras/lab/playback.ts';
 import {
   buildRuleExampleRun,
   getRunEndMs,
   type Rule,
   RULES,
-} from '../../../src/lab/rules/rules.ts';
+} from '../../../src/extras/lab/rules/rules.ts';
 import { eventTimes, momentAt } from './labRun.ts';
 
 /** Every caption of the rule's example, played without the rule. `isKnown`: whether the headline knows that. */

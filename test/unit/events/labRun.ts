@@ -6,8 +6,8 @@ import { Membership } from '../../../src/events/membership.ts';
 import { buildSnapshot, type ClusterSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
 import type { Scene } from '../../../src/ui/snapshot/servers.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
+import { Playback } from '../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../src/extras/lab/runText.ts';
 
 interface RunOptions {
   readonly voterCount?: number;

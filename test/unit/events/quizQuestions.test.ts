@@ -1,9 +1,9 @@
 /** The questions that a run asks the user, each with the answer that the run then gives. */
 
 import { describe, expect, it } from 'vitest';
-import { Playback } from '../../../src/lab/playback.ts';
+import { Playback } from '../../../src/extras/lab/playback.ts';
 import { Membership } from '../../../src/events/membership.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
+import { parseRun } from '../../../src/extras/lab/runText.ts';
 import {
   type QuizQuestion,
   buildPlaybackQuestions,

@@ -8,7 +8,7 @@ import { build } from 'vite';
 import { expect, onTestFinished, test } from 'vitest';
 import { scriptHashes } from '../../../scripts/vite/scriptHashes.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
-import { FRAME_SCRIPT } from '../../../src/ui/pages/code/sandbox/frameDocument.ts';
+import { FRAME_SCRIPT } from '../../../src/extras/simulate/pages/code/sandbox/frameDocument.ts';
 
 const PAGES = {
   'index.html': '<script>one();\r\n</script>',

@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { renderManualPage } from '../../../scripts/vite/manual.ts';
-import { parseDocsHash, SECTIONS } from '../../../src/ui/pages/docs/contents.ts';
-import { CHAPTERS } from '../lab/lessons/readCourse.ts';
+import { parseDocsHash, SECTIONS } from '../../../src/entries/docs/contents.ts';
+import { CHAPTERS } from '../extras/lab/lessons/readCourse.ts';
 
 const FILES = [
   ...readdirSync('docs', { recursive: true, encoding: 'utf8' })
@@ -50,9 +50,9 @@ test('every link between pages leads to a page and a heading that exist', () => 
 });
 
 test('every link from the app leads to a page and a heading that exist', () => {
-  const links = readdirSync('src/ui', { recursive: true, encoding: 'utf8' })
+  const links = readdirSync('src', { recursive: true, encoding: 'utf8' })
     .filter((file) => /\.(ts|svelte)$/.test(file))
-    .flatMap((file) => [...readFileSync(`src/ui/${file}`, 'utf8').matchAll(/docsUrl\('(.+?)'\)/g)])
+    .flatMap((file) => [...readFileSync(`src/${file}`, 'utf8').matchAll(/docsUrl\('(.+?)'\)/g)])
     .map(([, path]) => `#docs/${path}`);
   expect(links.length).toBeGreaterThan(0);
   expect(links.filter(isBroken)).toEqual([]);

@@ -72,6 +72,12 @@ describe('the Node build', () => {
     expect(markersIn(join(folder, 'tabkeeper.js'), './mark.js')).toEqual([]);
   });
 
+  it('loads `tabkeeper mark` from the bundle that has them', () => {
+    expect(readFileSync(join(folder, 'tabkeeper.js'), 'utf8')).toMatch(
+      /import\(["']\.\/mark\.js["']\)/,
+    );
+  });
+
   it.each(['mark.js', 'testing.js'])('has them in %s, for the simulator', (file) => {
     expect(markersIn(join(folder, file))).toEqual(MARKERS);
   });

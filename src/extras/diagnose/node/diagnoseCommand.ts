@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { IncidentHost } from '../inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../incidentHost.ts';
 import { findInputs } from './diagnoseInputs.ts';
 import { jsonReport, sanitizeForTerminal, textReport } from './diagnoseReport.ts';
 

@@ -5,12 +5,7 @@ import { access, constants, open, readdir, realpath, stat } from 'node:fs/promis
 import { join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import {
-  type ByteSource,
-  type InputFile,
-  MAX_READ_BYTES,
-  tooLargeError,
-} from '../inspect/logs/contents.ts';
+import { type ByteSource, type InputFile, MAX_READ_BYTES, tooLargeError } from '../contents.ts';
 
 const STANDARD_INPUT = '-';
 const MAX_FILE_COUNT = 10_000;

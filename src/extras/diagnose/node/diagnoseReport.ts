@@ -8,8 +8,8 @@ import type {
   IncidentFile,
   LogLineLocation,
   UnexplainedLines,
-} from '../inspect/logs/incident.ts';
-import { counted } from '../events/text/sentence.ts';
+} from '../incident.ts';
+import { counted } from '../../../events/text/sentence.ts';
 
 /** Matches C0 and C1 control characters, which a terminal interprets, and characters that reorder or break a line. */
 const CONTROLS = /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;

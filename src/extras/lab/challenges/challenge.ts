@@ -1,7 +1,7 @@
 /** A challenge: a prepared ensemble, a task, and a limit on the number of faults. */
 
-import { UNRESOLVED_EVENT_COUNT } from '../timedCommand.ts';
-import type { Run } from '../runText.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../inspect/runs/timedCommand.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 
 export interface Challenge {
   /** Identifies the challenge in links. */

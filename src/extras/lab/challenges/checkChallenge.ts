@@ -4,7 +4,7 @@
  */
 
 import { type RunPosition, Playback } from '../playback.ts';
-import type { Run } from '../runText.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 import { type Challenge, getChallengeStartMs } from './challenge.ts';
 import { findChallengeMismatch } from './findChallengeMismatch.ts';
 import { countFaultsByCommand } from './faults.ts';

@@ -3,10 +3,10 @@
  * groups counts as n - 1 faults. Repairs and client requests are not counted. Pure.
  */
 
-import { parseRecordedCommand } from '../../faults/command.ts';
-import { completeGroups } from '../../faults/faultState.ts';
-import type { Run } from '../runText.ts';
-import type { EnsembleCommand } from '../../core/ports/command.ts';
+import { parseRecordedCommand } from '../../../faults/command.ts';
+import { completeGroups } from '../../../faults/faultState.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
+import type { EnsembleCommand } from '../../../core/ports/command.ts';
 
 /**
  * Returns cumulative fault counts: element i is the count after i commands. The first `given` commands belong to the

@@ -1,6 +1,6 @@
 /** Checks that a run starts like its challenge: the same servers, seed and commands. Pure. */
 
-import type { Run, RunSetup } from '../runText.ts';
+import type { Run, RunSetup } from '../../../inspect/runs/run.ts';
 import { type Challenge, buildChallengeRun } from './challenge.ts';
 
 /**

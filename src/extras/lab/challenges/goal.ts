@@ -2,7 +2,7 @@
 
 import type { LabClientEvent } from '../labClient.ts';
 import type { LabWorld } from '../labWorld.ts';
-import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
 
 export interface Goal {
   /** Called for each server event and each command. */

@@ -1,7 +1,7 @@
 /** Grades an answer: replays the run in its link, and reports whether it solves the challenge, or why not. */
 
 import { InvalidRunLinkError, extractEncodedRun, decompressFromLink } from '../packedText.ts';
-import type { Run } from '../runText.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 import { RunTextError } from '../runTextError.ts';
 import { parseSharedRun, readSharedRun } from '../sharedRun.ts';
 import type { SubmittedAnswer } from './answerList.ts';

@@ -1,6 +1,6 @@
 /** Builds the course from the files in `chapters/`. `docs/lessons.md` describes that folder. */
 
-import { errorMessage } from '../../core/base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { Challenge } from '../challenges/challenge.ts';
 import { CHALLENGES } from '../challenges/challenges.ts';
 import type { Lesson } from './lesson.ts';

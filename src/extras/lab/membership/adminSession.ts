@@ -1,17 +1,17 @@
 /** The super user's session, which sends a run's `reconfig` requests. It stays open between them. */
 
-import type { Timer } from '../../core/ports/clock.ts';
-import type { Address } from '../../core/ports/network.ts';
-import type { World } from '../../core/ports/world.ts';
+import type { Timer } from '../../../core/ports/clock.ts';
+import type { Address } from '../../../core/ports/network.ts';
+import type { World } from '../../../core/ports/world.ts';
 import {
   type ReconfigRequest,
   writeAuthPacket,
   writeReconfigRequest,
-} from '../../core/wire/clientRequests.ts';
-import { OpCode } from '../../core/wire/opCodes.ts';
-import { encodeUtf8 } from '../../core/wire/utf8.ts';
-import { SUPER_USER } from '../../platform/sim/members.ts';
-import { SimClient, type SimReplyCallback } from '../../platform/sim/simClient.ts';
+} from '../../../core/wire/clientRequests.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { encodeUtf8 } from '../../../core/wire/utf8.ts';
+import { SUPER_USER } from '../../../platform/sim/members.ts';
+import { SimClient, type SimReplyCallback } from '../../../platform/sim/simClient.ts';
 
 const CREDENTIALS = { type: 0, scheme: 'digest', auth: encodeUtf8(SUPER_USER.credentials) };
 

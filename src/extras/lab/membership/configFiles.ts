@@ -3,8 +3,8 @@
  * a `wipe`. Saving one takes no simulated time, so that `reconfig=on` does not change the course of a run.
  */
 
-import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
-import type { ConfigStore, StoredConfigs } from '../../core/storage/configStore.ts';
+import type { QuorumVerifier } from '../../../core/config/quorumVerifier.ts';
+import type { ConfigStore, StoredConfigs } from '../../../core/storage/configStore.ts';
 
 export class ConfigFiles {
   readonly #files = new Map<number, StoredConfigs>();

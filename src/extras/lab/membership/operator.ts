@@ -3,18 +3,22 @@
  * sends the `reconfig` request, and stops the servers that were removed. Changes run one at a time, in order.
  */
 
-import { Queue } from '../../core/base/queue.ts';
-import { parseQuorumVerifier } from '../../core/config/configText.ts';
-import { memberLines, type QuorumVerifier } from '../../core/config/quorumVerifier.ts';
-import type { Fault, MembersCommand, MembershipCommand } from '../../core/ports/command.ts';
-import type { World } from '../../core/ports/world.ts';
-import { ErrorCode, errorName } from '../../core/wire/errorCodes.ts';
-import { sid as sidOf } from '../../core/wire/ids.ts';
-import { FaultError } from '../../faults/fault.ts';
-import { type Members, membersAfter, toReconfigRequest } from '../../faults/membershipCommand.ts';
-import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
-import { serverLine } from '../../platform/sim/members.ts';
-import { MAX_SERVERS_COUNT } from '../runLimits.ts';
+import { Queue } from '../../../core/base/queue.ts';
+import { parseQuorumVerifier } from '../../../core/config/configText.ts';
+import { memberLines, type QuorumVerifier } from '../../../core/config/quorumVerifier.ts';
+import type { Fault, MembersCommand, MembershipCommand } from '../../../core/ports/command.ts';
+import type { World } from '../../../core/ports/world.ts';
+import { ErrorCode, errorName } from '../../../core/wire/errorCodes.ts';
+import { sid as sidOf } from '../../../core/wire/ids.ts';
+import { FaultError } from '../../../faults/fault.ts';
+import {
+  type Members,
+  membersAfter,
+  toReconfigRequest,
+} from '../../../faults/membershipCommand.ts';
+import type { SimEnsemble } from '../../../platform/sim/ensemble.ts';
+import { serverLine } from '../../../platform/sim/members.ts';
+import { MAX_SERVERS_COUNT } from '../../../inspect/runs/runLimits.ts';
 import { AdminSession } from './adminSession.ts';
 import type { ChangeStatus } from './changeStatus.ts';
 import type { ConfigFiles } from './configFiles.ts';

@@ -1,7 +1,7 @@
 /** Which servers a run has, as its membership commands add more. Pure, so that the page can use it too. */
 
-import type { EnsembleCommand, MembersCommand } from '../../core/ports/command.ts';
-import { MAX_SERVERS_COUNT } from '../runLimits.ts';
+import type { EnsembleCommand, MembersCommand } from '../../../core/ports/command.ts';
+import { MAX_SERVERS_COUNT } from '../../../inspect/runs/runLimits.ts';
 import { RunTextError } from '../runTextError.ts';
 
 /** The highest server id: room for the maximum of both voters and observers. */

@@ -1,11 +1,11 @@
 /** `tabkeeper mark`: marks the answers to the lab's challenges in a file. */
 
 import { parseArgs } from 'node:util';
-import { readAnswers } from '../lab/challenges/answerList.ts';
-import { CHALLENGES } from '../lab/challenges/challenges.ts';
-import { findChallengeById, type Grade, gradeAnswer } from '../lab/challenges/mark.ts';
-import { formatGradeCsv, formatGradeTable } from '../lab/challenges/markTable.ts';
-import { readTextFile } from '../platform/node/textFile.ts';
+import { readAnswers } from '../challenges/answerList.ts';
+import { CHALLENGES } from '../challenges/challenges.ts';
+import { findChallengeById, type Grade, gradeAnswer } from '../challenges/mark.ts';
+import { formatGradeCsv, formatGradeTable } from '../challenges/markTable.ts';
+import { readTextFile } from '../../../platform/node/textFile.ts';
 
 /** @throws Error with a message for the user */
 export async function runMark(args: readonly string[]): Promise<void> {

@@ -4,12 +4,12 @@
  * events are used only to track who leads, who is serving and when sessions end.
  */
 
-import type { ProbeRecord } from '../../core/ports/probe.ts';
-import type { SessionId, Zxid } from '../../core/wire/ids.ts';
-import { zxid as asZxid } from '../../core/wire/ids.ts';
-import { OpCode } from '../../core/wire/opCodes.ts';
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
+import { zxid as asZxid } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
 import type { LabClientEvent, RequestResult, LabClientRequest } from '../labClient.ts';
-import type { Pace } from '../runText.ts';
+import type { Pace } from '../../../inspect/runs/run.ts';
 import type { ClientViolation } from './clientViolation.ts';
 import { isWrite, ZnodeWrites, type AcknowledgedWrite } from './znodeWrites.ts';
 

@@ -1,7 +1,7 @@
 /** Plays a run in the background and reports the violations that its clients observe. */
 
 import { Playback } from '../playback.ts';
-import type { Run } from '../runText.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 import type { ClientViolation } from './clientViolation.ts';
 import { ClientChecker } from './clientChecker.ts';
 import { getRunEndMs } from './rules.ts';

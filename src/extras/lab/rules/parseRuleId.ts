@@ -1,6 +1,6 @@
 /** Validates the rule that a run or a lesson names after `without`. */
 
-import { FIX_IDS, RULE_IDS, type RuleId } from '../../core/base/ruleSwitches.ts';
+import { FIX_IDS, RULE_IDS, type RuleId } from '../../../core/base/ruleSwitches.ts';
 import { RunTextError } from '../runTextError.ts';
 
 /** @throws RunTextError if there is no such rule */

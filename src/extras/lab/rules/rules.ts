@@ -3,9 +3,9 @@
  * violation only if the rule is disabled.
  */
 
-import type { RULE_IDS } from '../../core/base/ruleSwitches.ts';
-import { UNRESOLVED_EVENT_COUNT } from '../timedCommand.ts';
-import type { Run } from '../runText.ts';
+import type { RULE_IDS } from '../../../core/base/ruleSwitches.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../inspect/runs/timedCommand.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 
 export interface Rule {
   /** The id that disables the rule, as in `without=quorum`. */

@@ -3,9 +3,9 @@
  * sometimes one command added or removed. Not every variation causes a violation.
  */
 
-import { SimRandom } from '../../platform/sim/simRandom.ts';
-import { UNRESOLVED_EVENT_COUNT } from '../timedCommand.ts';
-import type { Run } from '../runText.ts';
+import { SimRandom } from '../../../platform/sim/simRandom.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../inspect/runs/timedCommand.ts';
+import type { Run } from '../../../inspect/runs/run.ts';
 import { type Rule, buildRuleExampleRun } from './rules.ts';
 
 /** The range of factors by which the pauses between commands are scaled. */

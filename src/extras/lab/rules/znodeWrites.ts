@@ -1,6 +1,6 @@
 /** The acknowledged writes to one znode in zxid order, and the writes that are still pending. */
 
-import type { SessionId, Zxid } from '../../core/wire/ids.ts';
+import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
 import type { LabClientRequest } from '../labClient.ts';
 import type { ClientTimestamp } from './clientViolation.ts';
 

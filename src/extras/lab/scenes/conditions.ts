@@ -3,16 +3,16 @@
  * and lessons assert them.
  */
 
-import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
-import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
-import { packetTypeName } from '../../core/wire/quorumPackets.ts';
+import type { SimEnsemble } from '../../../platform/sim/ensemble.ts';
+import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
+import { packetTypeName } from '../../../core/wire/quorumPackets.ts';
 import type { LabWorld } from '../labWorld.ts';
 import type { RequestResult } from '../labClient.ts';
 import { hasFailed } from '../membership/changeStatus.ts';
 import { readZnodeText } from '../znodeText.ts';
 import { RunTextError } from '../runTextError.ts';
 import { leadsQuorum, servingLeader } from '../servingLeader.ts';
-import { splitWords } from '../../faults/words.ts';
+import { splitWords } from '../../../faults/words.ts';
 import { findLastWrite, readLoggedWrites } from './loggedWrites.ts';
 import type { SceneObserver } from './sceneObserver.ts';
 import { findVariable } from './variables.ts';

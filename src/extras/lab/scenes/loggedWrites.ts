@@ -3,11 +3,11 @@
  * leader are omitted. The result is never stale, because installing such a snapshot replaces the log.
  */
 
-import { DiskHistory } from '../../platform/sim/diskHistory.ts';
-import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
-import type { Sid, Zxid } from '../../core/wire/ids.ts';
-import { OpCode } from '../../core/wire/opCodes.ts';
-import { decodeSubTxn, decodeTxn, type Txn } from '../../core/wire/txns.ts';
+import { DiskHistory } from '../../../platform/sim/diskHistory.ts';
+import type { SimEnsemble } from '../../../platform/sim/ensemble.ts';
+import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { decodeSubTxn, decodeTxn, type Txn } from '../../../core/wire/txns.ts';
 
 export interface LoggedWrite {
   readonly zxid: Zxid;

@@ -1,6 +1,6 @@
 /** A job or a file outside ZooKeeper, which clients use a lock to protect. ZooKeeper cannot stop anyone from using it. */
 
-import type { Zxid } from '../../core/wire/ids.ts';
+import type { Zxid } from '../../../core/wire/ids.ts';
 
 export interface Resource {
   /** A fenced file rejects a token that is lower than one it has already seen. */

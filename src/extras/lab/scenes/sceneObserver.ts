@@ -1,8 +1,8 @@
 /** Collects the server events and the client state that a scene's conditions and snapshots are based on. */
 
-import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
-import type { SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
-import { PacketType } from '../../core/wire/quorumPackets.ts';
+import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
+import type { SessionId, Sid, Zxid } from '../../../core/wire/ids.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import type { LabClientEvent, LabClientRequest, RequestResult } from '../labClient.ts';
 import type { LabListener } from '../labWorld.ts';
 import type { ChangeStatus } from '../membership/changeStatus.ts';

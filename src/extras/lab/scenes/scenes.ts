@@ -3,9 +3,10 @@
  * with timed commands, and a record of each scene.
  */
 
-import type { Zxid } from '../../core/wire/ids.ts';
+import type { Zxid } from '../../../core/wire/ids.ts';
 import { type RunPosition, Playback } from '../playback.ts';
-import { type Pace, parseSetup, type Run, type RunSetup } from '../runText.ts';
+import { parseSetup } from '../runText.ts';
+import type { Pace, Run, RunSetup } from '../../../inspect/runs/run.ts';
 import { RunTextError, unknownClientMessage } from '../runTextError.ts';
 import { parseCondition } from './conditions.ts';
 import { useResource } from './resource.ts';

@@ -1,8 +1,8 @@
 /** Records what a lesson draws beside the cluster: znodes, variables, sessions and the resource outside ZooKeeper. */
 
-import type { ProcessorQueues } from '../../core/ports/inside.ts';
-import type { Sid, Zxid } from '../../core/wire/ids.ts';
-import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
+import type { ProcessorQueues } from '../../../core/ports/inside.ts';
+import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import type { SimEnsemble } from '../../../platform/sim/ensemble.ts';
 import { compareServerTrees } from '../treeComparison.ts';
 import { readZnodeText } from '../znodeText.ts';
 import { findLastWrite, type LoggedWrite, readLoggedWrites } from './loggedWrites.ts';

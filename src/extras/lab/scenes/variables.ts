@@ -1,11 +1,11 @@
 /** The server variables that a lesson can show and assert, by their names in Apache ZooKeeper's source. */
 
-import { parseQuorumVerifier } from '../../core/config/configText.ts';
-import { memberLines, type QuorumVerifier } from '../../core/config/quorumVerifier.ts';
-import type { Vote } from '../../core/election/vote.ts';
-import type { ProbeEvent } from '../../core/ports/probe.ts';
-import type { QuorumPeer } from '../../core/quorum/quorumPeer.ts';
-import { type Sid, sid as sidOf, zxidToString } from '../../core/wire/ids.ts';
+import { parseQuorumVerifier } from '../../../core/config/configText.ts';
+import { memberLines, type QuorumVerifier } from '../../../core/config/quorumVerifier.ts';
+import type { Vote } from '../../../core/election/vote.ts';
+import type { ProbeEvent } from '../../../core/ports/probe.ts';
+import type { QuorumPeer } from '../../../core/quorum/quorumPeer.ts';
+import { type Sid, sid as sidOf, zxidToString } from '../../../core/wire/ids.ts';
 import { RunTextError } from '../runTextError.ts';
 
 /**

@@ -3,6 +3,7 @@
  * are source text, so that the page's sandbox and a copied Vitest test run exactly the same code.
  */
 
+import { EXERCISE_TITLES, type ExerciseId } from '../../lab/lessons/exerciseTitles.ts';
 import type { SimulateOptions } from '../results.ts';
 
 /** Something that a checker passes to the visitor's function, besides what every client gets. */
@@ -42,13 +43,14 @@ function sourceOf(id: string, name: string): string {
   return source.replaceAll('\r\n', '\n');
 }
 
-type Description = Pick<Exercise, 'id' | 'title' | 'task' | 'hint'> &
+type Description = { readonly id: ExerciseId } & Pick<Exercise, 'task' | 'hint'> &
   Partial<Pick<Exercise, 'provides' | 'options'>>;
 
 const withSources = (description: Description): Exercise => ({
   provides: [],
   options: {},
   ...description,
+  title: EXERCISE_TITLES[description.id],
   starter: sourceOf(description.id, 'starter'),
   solution: sourceOf(description.id, 'solution'),
   checker: sourceOf(description.id, 'checker').replace(/^[^]*?export default ([^]*);\s*$/, '$1'),
@@ -57,7 +59,6 @@ const withSources = (description: Description): Exercise => ({
 const DESCRIPTIONS: readonly Description[] = [
   {
     id: 'config-watch',
-    title: 'A configuration watch',
     task: 'Call `apply()` with the text in `/config`, and again whenever it changes. A client may skip a version, but it must end up with the latest one.',
     hint: 'A watch is set only if its read succeeds. What calls `reload()` again after a read has failed? `retry()` from `tabkeeper/recipes` repeats a call after `ConnectionLoss`.',
     provides: [
@@ -70,7 +71,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'membership',
-    title: 'Group membership',
     task: 'Register each client as an ephemeral znode, `/members/<name>`. A client that is still running must be listed there once the faults are over.',
     hint: 'When a session expires, its ephemeral znodes are deleted and `zk` never reconnects. Open a new session with `connect()`, and register again.',
     // A pause would show the same bug with a longer account.
@@ -88,7 +88,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'herd',
-    title: 'The herd effect',
     task: 'Wait until your znode is the first in the queue at `/lock`. A client that leaves the queue should wake one other client, not all of them.',
     hint: 'Watch only the znode just ahead of yours, for example with `waitForDeletion()` from `tabkeeper/recipes`. Its owner may give up before its turn, so read the queue again when it is gone.',
     provides: [
@@ -97,7 +96,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'fencing',
-    title: 'Fencing',
     task: 'Add 1 to a balance that is stored outside ZooKeeper. The lock is correct, but no deposit may be lost even if a client is paused while it holds the lock.',
     hint: 'A client can be paused just after any check, so only the storage can refuse its late write. `withLock()` passes a `token` that grows with each holder. Which calls need it?',
     provides: [
@@ -110,7 +108,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'lock',
-    title: 'A lock',
     task: 'Take the lock at `/lock`, call `work()`, and release the lock. Only one client may work at a time, and every client must get its turn.',
     hint: 'A `create` that fails with `ConnectionLoss` may have created the znode. Before you create another, call `zk.sync()` and look for it with `zk.getEphemerals()`.',
     provides: [
@@ -123,7 +120,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'counter',
-    title: 'A counter',
     task: 'Add 1 to the number in `/counter`. Every call must count exactly once, whatever happens to the connection.',
     hint: 'A write that fails with `ConnectionLoss` may have been applied. With `zk.multi()` you can change the counter and, in the same transaction, create a znode named after `id` that a second attempt will find.',
     provides: [
@@ -132,7 +128,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'election',
-    title: 'Leader election',
     task: 'Elect a leader, and report it with `startLeading()` and `stopLeading()`. Two clients must never lead at once, and a leader that goes must be replaced.',
     hint: "A client learns that its session has expired only when it reconnects, and by then another client leads. `zk.on('state', listener)` reports `disconnected` much earlier.",
     provides: [
@@ -144,7 +139,6 @@ const DESCRIPTIONS: readonly Description[] = [
   },
   {
     id: 'work-queue',
-    title: 'A work queue',
     task: 'Call `handle()` for each task in `/tasks`, remove the task, and return when none is left. No task may be lost, and a task may be repeated only if the session of its worker expired.',
     hint: 'Delete a task only after it is handled. Until then, keep other workers away with an ephemeral znode under `/claims`. Its `ephemeralOwner` tells you whether a claim is yours.',
     provides: [

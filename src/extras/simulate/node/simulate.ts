@@ -3,11 +3,11 @@
 import { createHash } from 'node:crypto';
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { formatFailure } from '../simulate/failureText.ts';
-import type { Program } from '../simulate/program.ts';
-import type { Failure, SimulateOptions, SourceLine, Summary } from '../simulate/results.ts';
-import { filmCommand } from '../platform/node/filmCommand.ts';
-import { saveFilmText } from './ensembleFilm.ts';
+import { formatFailure } from '../failureText.ts';
+import type { Program } from '../program.ts';
+import type { Failure, SimulateOptions, SourceLine, Summary } from '../results.ts';
+import { filmCommand } from '../../../platform/node/filmCommand.ts';
+import { saveFilmText } from '../../../testing/ensembleFilm.ts';
 import { nodeHost } from './simulateHost.ts';
 
 const MAX_TITLE_LENGTH = 60;
@@ -37,7 +37,7 @@ export class SimulationError extends Error {
  */
 export async function simulate(program: Program, options: SimulateOptions = {}): Promise<Summary> {
   // Loaded on demand, so that tests that only start an ensemble do not load the simulator.
-  const { search } = await import('../simulate/search.ts');
+  const { search } = await import('../search.ts');
   const { summary, failure } = await search(program, options, nodeHost);
   if (failure === null) return summary;
   const text = formatFailure(failure, formatSource);

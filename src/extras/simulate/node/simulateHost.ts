@@ -5,10 +5,10 @@
 
 import { AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
-import { setImmediate, setTimeout } from '../platform/node/realTimers.ts';
-import { isError } from '../simulate/formatValue.ts';
-import type { Drain, Host, RealIo, Uncaught } from '../simulate/host.ts';
-import { captureSite } from '../simulate/sourceLines.ts';
+import { setImmediate, setTimeout } from '../../../platform/node/realTimers.ts';
+import { isError } from '../formatValue.ts';
+import type { Drain, Host, RealIo, Uncaught } from '../host.ts';
+import { captureSite } from '../sourceLines.ts';
 
 /** Jest gives tests a copy of `process`, which receives no events. */
 const realProcess = runInThisContext('process') as NodeJS.Process;

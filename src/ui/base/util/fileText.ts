@@ -1,6 +1,6 @@
 /** Reads the text of a chosen file, which can be in any Unicode encoding. Refuses all others. */
 
-import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/logs/gunzip.ts';
+import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/gunzip.ts';
 import { sizeText } from './sizeText.ts';
 
 /** The longest text that Chromium can hold. */

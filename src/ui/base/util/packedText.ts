@@ -1,6 +1,6 @@
 /** Reads the text of a file that may be compressed with gzip, up to a limit, and without holding the rest. */
 
-import { chunksOf, gunzip, GzipError, isGzip } from '../../../inspect/logs/gunzip.ts';
+import { chunksOf, gunzip, GzipError, isGzip } from '../../../inspect/gunzip.ts';
 
 /** At most the first `maxLength` characters, and the rest of the piece in which they end. */
 export async function beginningOf(file: File, maxLength: number): Promise<string> {

@@ -1,6 +1,6 @@
 /** Finds the zxid that a copy of a room's data for the lab must at least reach. Pure. */
 
-import { MAX_ZXID } from '../../../lab/data/truncateDataDirectory.ts';
+import { MAX_ZXID } from '../../../inspect/runs/truncateDataDirectory.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
 

@@ -1,6 +1,6 @@
 /** The data of an ensemble as a zip file that the lab can open. */
 
-import type { ImportedData } from '../../../lab/data/importData.ts';
+import type { ImportedData } from '../../../inspect/runs/importData.ts';
 
 export interface LabFile extends Omit<ImportedData, 'pieces'> {
   readonly content: Blob;

@@ -24,7 +24,10 @@ import {
 } from '../../../inspect/data/restorePlan.ts';
 import { unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
 import { zip } from '../../../inspect/data/zipArchive.ts';
-import { copyRunningServers, type RunningDirectory } from '../../../lab/data/copyRunningServers.ts';
+import {
+  copyRunningServers,
+  type RunningDirectory,
+} from '../../../inspect/runs/copyRunningServers.ts';
 import { type Epoch, epoch, type Zxid } from '../../../core/wire/ids.ts';
 import { type LabFile, toLabFile } from './labFile.ts';
 import { inflateNatively } from './inflateNatively.ts';

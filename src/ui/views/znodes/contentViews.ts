@@ -5,7 +5,7 @@
 
 import { sizeText } from '../../base/util/sizeText.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/logs/gunzip.ts';
+import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/gunzip.ts';
 import {
   toEditorJson,
   toEditorText,

@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import { joinGroup, runForLeader, watchTree } from '../../../../src/client/recipes/recipes.ts';
 import type { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { resolveOptions } from '../../../../src/simulate/options.ts';
-import type { Program } from '../../../../src/simulate/program.ts';
-import { Run } from '../../../../src/simulate/run.ts';
-import { nodeHost } from '../../../../src/testing/simulateHost.ts';
+import { resolveOptions } from '../../../../src/extras/simulate/options.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
+import { Run } from '../../../../src/extras/simulate/run.ts';
+import { nodeHost } from '../../../../src/extras/simulate/node/simulateHost.ts';
 import { whenAborted } from './scenarios.ts';
 
 const servers = [1, 2, 3];

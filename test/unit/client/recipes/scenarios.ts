@@ -4,7 +4,7 @@ import { expect, onTestFinished, vi } from 'vitest';
 import * as recipes from '../../../../src/client/recipes/recipes.ts';
 import * as client from '../../../../src/platform/node/client.ts';
 import { readFileSync } from 'node:fs';
-import { evaluateModule } from '../../simulate/exercises/evaluateModule.ts';
+import { evaluateModule } from '../../extras/simulate/exercises/evaluateModule.ts';
 
 const { getLeader, increment, joinGroup, runForLeader, update, watchTree, withLock } = recipes;
 const { ErrorCode } = client;

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import * as recipes from '../../../../src/client/recipes/recipes.ts';
-import { search } from '../../../../src/simulate/search.ts';
-import { nodeHost } from '../../../../src/testing/simulateHost.ts';
+import { search } from '../../../../src/extras/simulate/search.ts';
+import { nodeHost } from '../../../../src/extras/simulate/node/simulateHost.ts';
 import { RECIPE_MUTANTS } from '../../../sim/mutants/recipeMutants.ts';
 import { RECIPE_PROGRAMS } from '../../../sim/recipes/programs.ts';
 

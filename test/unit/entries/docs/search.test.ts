@@ -2,14 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { renderManualPage } from '../../../../../scripts/vite/manual.ts';
-import { SECTIONS } from '../../../../../src/ui/pages/docs/contents.ts';
-import { createSearch } from '../../../../../src/ui/pages/docs/searchIndex.ts';
+import { renderManualPage } from '../../../../scripts/vite/manual.ts';
+import { SECTIONS } from '../../../../src/entries/docs/contents.ts';
+import { createSearch } from '../../../../src/entries/docs/searchIndex.ts';
 import {
   listLessonSections,
   splitIntoSections,
-} from '../../../../../src/ui/pages/docs/searchSections.ts';
-import { CHAPTERS } from '../../../lab/lessons/readCourse.ts';
+} from '../../../../src/entries/docs/searchSections.ts';
+import { CHAPTERS } from '../../extras/lab/lessons/readCourse.ts';
 import { FURTHER_QUESTIONS, LATER_QUESTIONS, TUNING_QUESTIONS } from './questions.ts';
 
 function readPage(name: string): ReturnType<typeof splitIntoSections> {

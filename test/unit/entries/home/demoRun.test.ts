@@ -1,8 +1,8 @@
 /** The front page's demo works when nobody touches it. */
 
 import { expect, it } from 'vitest';
-import { Playback } from '../../../../../src/lab/playback.ts';
-import { createDemoRun } from '../../../../../src/ui/pages/home/demoRun.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { createDemoRun } from '../../../../src/entries/home/demoRun.ts';
 
 it('answers every request of its client with success', () => {
   const outcomes: string[] = [];

@@ -4,11 +4,8 @@ import { gzipSync, strToU8, zipSync } from 'fflate';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { FoundFile } from '../../../../../src/ui/base/util/droppedFiles.ts';
-import {
-  containsServerLogs,
-  mergeFiles,
-} from '../../../../../src/ui/pages/inspector/incidentFiles.ts';
+import type { FoundFile } from '../../../../src/ui/base/util/droppedFiles.ts';
+import { containsServerLogs, mergeFiles } from '../../../../src/entries/inspector/incidentFiles.ts';
 
 const found = (path: string, ...content: BlobPart[]): FoundFile => ({
   path,
@@ -18,7 +15,7 @@ const foundIn = (folder: string): readonly FoundFile[] =>
   readdirSync(folder).map((name) => found(name, new Uint8Array(readFileSync(join(folder, name)))));
 
 const DATA = foundIn('test/golden/disk/trunc-only/before/version-2');
-const LOGS = foundIn('test/unit/inspect/logs/incidents/healthy');
+const LOGS = foundIn('test/unit/extras/diagnose/incidents/healthy');
 const CONFIGURATION = found('zoo.cfg', 'tickTime=2000\nserver.1=zk1:2888:3888\n');
 
 const zipped = (name: string): FoundFile =>

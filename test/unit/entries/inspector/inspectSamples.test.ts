@@ -1,14 +1,11 @@
 /** The samples on the Inspect page show what their descriptions promise. */
 
 import { expect, test } from 'vitest';
-import { groupFilesByServer } from '../../../../../src/inspect/data/dataFiles.ts';
-import { Inspection } from '../../../../../src/inspect/data/inspection.ts';
-import { IncidentHost } from '../../../../../src/inspect/logs/incidentHost.ts';
-import {
-  SAMPLE_DIRECTORY,
-  SAMPLE_INCIDENT,
-} from '../../../../../src/ui/pages/inspector/samples.ts';
-import { readAll } from '../../../../../src/ui/base/util/droppedFiles.ts';
+import { groupFilesByServer } from '../../../../src/inspect/data/dataFiles.ts';
+import { Inspection } from '../../../../src/inspect/data/inspection.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import { SAMPLE_DIRECTORY, SAMPLE_INCIDENT } from '../../../../src/entries/inspector/samples.ts';
+import { readAll } from '../../../../src/ui/base/util/droppedFiles.ts';
 
 async function diagnoseSample() {
   const files = (await SAMPLE_INCIDENT.load()).map(({ path, file }) => ({ path, content: file }));

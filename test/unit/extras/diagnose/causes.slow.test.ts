@@ -7,9 +7,9 @@ import { sessionId, zxid } from '../../../../src/core/wire/ids.ts';
 import { toBytes } from '../../../../src/core/wire/jute.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { encodeTxn, type Txn } from '../../../../src/core/wire/txns.ts';
-import type { IncidentInputFile, Incident } from '../../../../src/inspect/logs/incident.ts';
+import type { IncidentInputFile, Incident } from '../../../../src/extras/diagnose/incident.ts';
 import { file, read, serverLog, START } from './serverLogs.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 
 /** A normal start, followed by these lines of servers 1, 2 and 3. */
 const afterStart = (...later: readonly (readonly string[])[]): Promise<Incident> =>

@@ -1,9 +1,9 @@
 /** Logs of Java's garbage collector beside the servers' logs explain a pause. */
 
 import { expect, test } from 'vitest';
-import { CollectorLog } from '../../../../src/inspect/logs/collectorLog.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
-import type { Cause, Incident } from '../../../../src/inspect/logs/incident.ts';
+import { CollectorLog } from '../../../../src/extras/diagnose/collectorLog.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import type { Cause, Incident } from '../../../../src/extras/diagnose/incident.ts';
 import { file, serverLog, START } from './serverLogs.ts';
 
 const LOST = '| java.net.SocketTimeoutException: Read timed out';

@@ -1,7 +1,7 @@
 /** Ensembles that end without a leader, or without their data. */
 
 import { describe, expect, test } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { file, read, serverLog, START } from './serverLogs.ts';
 
 const NOBODY = /^The logs end with no server serving clients\. /;

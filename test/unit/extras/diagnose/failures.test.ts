@@ -1,7 +1,7 @@
 /** Every row of the failure table is found in a log excerpt. The messages follow the wording of ZooKeeper's source. */
 
 import { expect, test } from 'vitest';
-import { type FailureId, FAILURES } from '../../../../src/inspect/logs/failures.ts';
+import { type FailureId, FAILURES } from '../../../../src/extras/diagnose/failures.ts';
 import { read } from './serverLogs.ts';
 
 const error = (text: string): string => `03:12:00.000 ERROR ${text}`;

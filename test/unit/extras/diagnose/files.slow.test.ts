@@ -3,9 +3,9 @@
 import { gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { expect, test } from 'vitest';
-import { gunzip, GzipError } from '../../../../src/inspect/logs/gunzip.ts';
-import type { IncidentInputFile, Incident } from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { gunzip, GzipError } from '../../../../src/inspect/gunzip.ts';
+import type { IncidentInputFile, Incident } from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { file, serverLog, START } from './serverLogs.ts';
 
 const read = (...files: readonly IncidentInputFile[]): Promise<Incident> =>

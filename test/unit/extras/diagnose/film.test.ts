@@ -3,11 +3,11 @@
 import { openAsBlob, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { Membership } from '../../../../src/events/membership.ts';
-import type { LoggedBatch } from '../../../../src/inspect/logs/incident.ts';
+import type { LoggedBatch } from '../../../../src/extras/diagnose/incident.ts';
 import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import sample from '../../../../src/ui/pages/inspector/samples/incident.json' with { type: 'json' };
+import sample from '../../../../src/entries/inspector/samples/incident.json' with { type: 'json' };
 
 interface Stage {
   readonly timeline: Timeline;

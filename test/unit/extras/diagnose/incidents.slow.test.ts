@@ -4,8 +4,8 @@ import { openAsBlob, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
-import type { Incident } from '../../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import type { Incident } from '../../../../src/extras/diagnose/incident.ts';
 
 const INCIDENTS = join(import.meta.dirname, 'incidents');
 

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import type { Incident } from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import type { Incident } from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { file } from './serverLogs.ts';
 
 interface Entry {
@@ -22,7 +22,7 @@ interface Entry {
 const ENTRY = /^(\S+) (\S+) \[myid:\d*\] - (\w+) +\[(.*?):([\w$]+)@\d+\] - (.*)$/;
 
 function entriesOf(incident: string, server: number): readonly Entry[] {
-  const path = `test/unit/inspect/logs/incidents/${incident}/server.${server}.log.gz`;
+  const path = `test/unit/extras/diagnose/incidents/${incident}/server.${server}.log.gz`;
   const entries: Entry[] = [];
   for (const original of gunzipSync(readFileSync(path)).toString().trimEnd().split('\n')) {
     const [, date, time = '', level = '', thread = '', name, message = ''] =

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LogReader, type LogSource } from '../../../../src/inspect/logs/logReader.ts';
+import { LogReader, type LogSource } from '../../../../src/extras/diagnose/logReader.ts';
 
 const encoder = new TextEncoder();
 

@@ -1,7 +1,7 @@
 /** Data that goes backwards between two starts of a server. */
 
 import { describe, expect, test } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { file, read, serverLog, START } from './serverLogs.ts';
 
 const start = (zxid: string): string[] => [

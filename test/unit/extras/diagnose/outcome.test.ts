@@ -1,8 +1,8 @@
 /** The all-clear needs evidence that the servers served, and "certain" needs the alternatives ruled out. */
 
 import { describe, expect, test } from 'vitest';
-import type { Finding, IncidentInputFile } from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import type { Finding, IncidentInputFile } from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { file, read, serverLog, START } from './serverLogs.ts';
 
 const [ONE = [], TWO = [], THREE = []] = START;

@@ -8,8 +8,8 @@ import type {
   Finding,
   Incident,
   IncidentInputFile,
-} from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+} from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { recorded } from '../../events/simulatedStory.ts';
 import {
   reconfig,

@@ -4,12 +4,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { findCauses } from '../../../../src/inspect/logs/causes/finding.ts';
-import { MergedLog } from '../../../../src/inspect/logs/causes/mergedLog.ts';
-import { estimateClocks } from '../../../../src/inspect/logs/clocks.ts';
-import { FileOwners } from '../../../../src/inspect/logs/servers.ts';
-import { groupIntoLanes } from '../../../../src/inspect/logs/lanes.ts';
-import { LogReader, type LogSource } from '../../../../src/inspect/logs/logReader.ts';
+import { findCauses } from '../../../../src/extras/diagnose/causes/finding.ts';
+import { MergedLog } from '../../../../src/extras/diagnose/causes/mergedLog.ts';
+import { estimateClocks } from '../../../../src/extras/diagnose/clocks.ts';
+import { FileOwners } from '../../../../src/extras/diagnose/servers.ts';
+import { groupIntoLanes } from '../../../../src/extras/diagnose/lanes.ts';
+import { LogReader, type LogSource } from '../../../../src/extras/diagnose/logReader.ts';
 
 const RECORDINGS = join(import.meta.dirname, 'incidents');
 const DAY_MS = 24 * 60 * 60_000;

@@ -1,8 +1,8 @@
 /** Judges the diagnosis of simulated servers' logs, together and each alone, by what really happened to the servers. */
 
 import { expect, test } from 'vitest';
-import type { Cause, CauseKind, Finding } from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import type { Cause, CauseKind, Finding } from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import {
   drawIncidentPlan,
   type IncidentName,

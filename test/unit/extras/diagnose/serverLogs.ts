@@ -1,7 +1,7 @@
 /** Writes logs as Apache ZooKeeper does, for tests. */
 
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
-import type { IncidentInputFile, Incident } from '../../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import type { IncidentInputFile, Incident } from '../../../../src/extras/diagnose/incident.ts';
 
 /** `03:12:00.000 WARN  message`, with the lines of a stack trace after ` | `. */
 type Line = string;

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { CauseKind } from '../../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import type { CauseKind } from '../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 
 const INCIDENTS = join(import.meta.dirname, 'incidents');
 const STOP: readonly CauseKind[] = ['stoppedServer', 'unreachablePeer'];

@@ -1,8 +1,8 @@
 /** Saved answers to `mntr`, `srvr`, `stat` and `cons` beside the logs add evidence, with a link to their line. */
 
 import { expect, test } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
-import type { Finding } from '../../../../src/inspect/logs/incident.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import type { Finding } from '../../../../src/extras/diagnose/incident.ts';
 import { file, serverLog, START } from './serverLogs.ts';
 
 const SLOW_FLUSHES = ['12', '14', '16', '18'].map(

@@ -1,7 +1,7 @@
 /** Servers that stop at the same moment, so that no peer logs the loss of each. The logs are those of simulated servers. */
 
 import { expect, it } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { RecoveryRun } from '../../../sim/recovery/recoveryRun.ts';
 import { RECOVERY_SETTINGS } from '../../../sim/recovery/recoverySettings.ts';
 import { file } from './serverLogs.ts';

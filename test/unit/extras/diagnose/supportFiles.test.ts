@@ -1,7 +1,7 @@
 /** The timing settings of a zoo.cfg that is given along with the logs. */
 
 import { expect, test } from 'vitest';
-import { parseSupportFile } from '../../../../src/inspect/logs/supportFiles.ts';
+import { parseSupportFile } from '../../../../src/extras/diagnose/supportFiles.ts';
 
 test.each([
   ['tickTime=500\ninitLimit=20\nsyncLimit=4\ndataDir=/d', [500, 20, 4]],

@@ -7,8 +7,8 @@ import {
   extendBranch,
   forkBranch,
   switchBranch,
-} from '../../../src/lab/branches.ts';
-import type { Run } from '../../../src/lab/runText.ts';
+} from '../../../../src/extras/lab/branches.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
 import { RUN } from './writingRun.ts';
 
 /** The run with a new command after its first `commandCount` commands, and the view on screen at that time. */

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { parseRunLine, execute } from '../../../src/lab/commands.ts';
-import { LabWorld } from '../../../src/lab/labWorld.ts';
+import { parseRunLine, execute } from '../../../../src/extras/lab/commands.ts';
+import { LabWorld } from '../../../../src/extras/lab/labWorld.ts';
 
 const SETUP = {
   participantCount: 3,

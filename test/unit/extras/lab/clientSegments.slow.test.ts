@@ -2,14 +2,14 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeSegment } from '../../../src/lab/clientSegments.ts';
-import type { LabSegmentRecord } from '../../../src/lab/labMessages.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { messageMarks } from '../../../src/ui/pages/lab/labClusterModel.ts';
+import { decodeSegment } from '../../../../src/extras/lab/clientSegments.ts';
+import type { LabSegmentRecord } from '../../../../src/extras/lab/labMessages.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { messageMarks } from '../../../../src/extras/lab/pages/lab/labClusterModel.ts';
 import {
   type ClientMessage,
   ClientMessageLog,
-} from '../../../src/ui/pages/lab/clients/clientMessageLog.ts';
+} from '../../../../src/extras/lab/pages/lab/clients/clientMessageLog.ts';
 
 const setup = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chooseContinuationCount } from '../../../src/lab/continuationCount.ts';
+import { chooseContinuationCount } from '../../../../src/extras/lab/continuationCount.ts';
 
 it('the lab plays fewer continuations of a long run, except for a power cut, which needs its past only once', () => {
   expect(chooseContinuationCount('leaderCrashes', 300)).toBe(100);

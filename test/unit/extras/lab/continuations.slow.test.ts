@@ -3,9 +3,9 @@ import {
   type Continuation,
   simulateContinuations,
   type ContinuationFault,
-} from '../../../src/lab/continuations.ts';
-import type { Playback } from '../../../src/lab/playback.ts';
-import { listMinimalMajorities } from '../../../src/lab/powerCut.ts';
+} from '../../../../src/extras/lab/continuations.ts';
+import type { Playback } from '../../../../src/extras/lab/playback.ts';
+import { listMinimalMajorities } from '../../../../src/extras/lab/powerCut.ts';
 import { writing } from './writingRun.ts';
 
 /** The continuations from the current moment of this run. */

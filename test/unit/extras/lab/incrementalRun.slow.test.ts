@@ -1,18 +1,22 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { sid, type Zxid, zxid } from '../../../src/core/wire/ids.ts';
-import { EventContext } from '../../../src/events/state/eventContext.ts';
-import { lastZxid } from '../../../src/events/txns/logRuns.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { LabHost } from '../../../src/lab/labHost.ts';
-import type { LabRecord, LabReply, LabRequest } from '../../../src/lab/labMessages.ts';
-import type { RunPosition } from '../../../src/lab/playback.ts';
-import { parseRun, type Run } from '../../../src/lab/runText.ts';
-import { TreeReader } from '../../../src/lab/treeComparison.ts';
-import { SimTime } from '../../../src/platform/sim/simClock.ts';
-import { Recording, timeOfPosition } from '../../../src/ui/pages/lab/recording.svelte.ts';
-import { hasReached } from '../../../src/ui/pages/lab/runPosition.ts';
+import { sid, type Zxid, zxid } from '../../../../src/core/wire/ids.ts';
+import { EventContext } from '../../../../src/events/state/eventContext.ts';
+import { lastZxid } from '../../../../src/events/txns/logRuns.ts';
+import { Membership } from '../../../../src/events/membership.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { LabHost } from '../../../../src/extras/lab/labHost.ts';
+import type { LabRecord, LabReply, LabRequest } from '../../../../src/extras/lab/labMessages.ts';
+import type { RunPosition } from '../../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { TreeReader } from '../../../../src/extras/lab/treeComparison.ts';
+import { SimTime } from '../../../../src/platform/sim/simClock.ts';
+import {
+  Recording,
+  timeOfPosition,
+} from '../../../../src/extras/lab/pages/lab/recording.svelte.ts';
+import { hasReached } from '../../../../src/extras/lab/pages/lab/runPosition.ts';
 
 // These tests run without the Svelte compiler, and need no reactivity.
 const identity = (value: unknown): unknown => value;

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { UNRESOLVED_EVENT_COUNT } from '../../../src/lab/timedCommand.ts';
-import { LabHost } from '../../../src/lab/labHost.ts';
-import type { LabRecord, LabReply } from '../../../src/lab/labMessages.ts';
-import type { RunPosition } from '../../../src/lab/playback.ts';
-import type { Run } from '../../../src/lab/runText.ts';
-import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../../src/inspect/runs/timedCommand.ts';
+import { LabHost } from '../../../../src/extras/lab/labHost.ts';
+import type { LabRecord, LabReply } from '../../../../src/extras/lab/labMessages.ts';
+import type { RunPosition } from '../../../../src/extras/lab/playback.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';
 
 const RUN: Run = {
   setup: {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LabTasks } from '../../../src/lab/labTasks.ts';
+import { LabTasks } from '../../../../src/extras/lab/labTasks.ts';
 import { WRITE, writing } from './writingRun.ts';
 
 const { run, position } = writing(1);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { UNRESOLVED_EVENT_COUNT } from '../../../src/lab/timedCommand.ts';
-import { createInitialRun } from '../../../src/lab/initialRun.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import type { Pace } from '../../../src/lab/runText.ts';
-import { TreeReader } from '../../../src/lab/treeComparison.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../../src/inspect/runs/timedCommand.ts';
+import { createInitialRun } from '../../../../src/inspect/runs/initialRun.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import type { Pace } from '../../../../src/inspect/runs/run.ts';
+import { TreeReader } from '../../../../src/extras/lab/treeComparison.ts';
 
 /** How long the leader's election took, by the servers' own events. */
 function electionMs(pace: Pace, seed: number): number {

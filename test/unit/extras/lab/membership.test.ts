@@ -1,19 +1,20 @@
 /** Membership commands in a run: their outcomes, and replaying, sharing and asking "what if" across a change. */
 
 import { describe, expect, it } from 'vitest';
-import { simulateContinuations } from '../../../src/lab/continuations.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import type { LabListener } from '../../../src/lab/labWorld.ts';
-import { describeChange } from '../../../src/lab/membership/changeStatus.ts';
-import { Playback, resolvePositions } from '../../../src/lab/playback.ts';
-import { buildRuleExampleRun, getRunEndMs, RULES } from '../../../src/lab/rules/rules.ts';
-import { parseRun, type Run } from '../../../src/lab/runText.ts';
-import { servingLeader } from '../../../src/lab/servingLeader.ts';
-import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
-import { measureWriteTimings } from '../../../src/lab/writeTimings.ts';
-import { readZnodeText } from '../../../src/lab/znodeText.ts';
-import { serverList } from '../../../src/events/text/sentence.ts';
-import { sid } from '../../../src/core/wire/ids.ts';
+import { simulateContinuations } from '../../../../src/extras/lab/continuations.ts';
+import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
+import type { LabListener } from '../../../../src/extras/lab/labWorld.ts';
+import { describeChange } from '../../../../src/extras/lab/membership/changeStatus.ts';
+import { Playback, resolvePositions } from '../../../../src/extras/lab/playback.ts';
+import { buildRuleExampleRun, getRunEndMs, RULES } from '../../../../src/extras/lab/rules/rules.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { servingLeader } from '../../../../src/extras/lab/servingLeader.ts';
+import { formatSharedRun, parseSharedRun } from '../../../../src/extras/lab/sharedRun.ts';
+import { measureWriteTimings } from '../../../../src/extras/lab/writeTimings.ts';
+import { readZnodeText } from '../../../../src/extras/lab/znodeText.ts';
+import { serverList } from '../../../../src/events/text/sentence.ts';
+import { sid } from '../../../../src/core/wire/ids.ts';
 
 const SETTLE_MS = 5_000;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type RunOutcome, simulateRunOutcome } from '../../../src/lab/outcome.ts';
+import { type RunOutcome, simulateRunOutcome } from '../../../../src/extras/lab/outcome.ts';
 import { writing } from './writingRun.ts';
 
 function outcome(...commands: readonly string[]): RunOutcome | null {

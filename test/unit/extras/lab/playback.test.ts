@@ -1,10 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { UNRESOLVED_EVENT_COUNT } from '../../../src/lab/timedCommand.ts';
-import type { LabClientEvent } from '../../../src/lab/labClient.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import { parseRun, type Run, type RunSetup } from '../../../src/lab/runText.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../../src/inspect/runs/timedCommand.ts';
+import type { LabClientEvent } from '../../../../src/extras/lab/labClient.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
+import type { Run, RunSetup } from '../../../../src/inspect/runs/run.ts';
 
 const SETUP: RunSetup = {
   participantCount: 3,

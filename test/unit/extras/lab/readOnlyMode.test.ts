@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { execute, parseRunLine } from '../../../src/lab/commands.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import { LabWorld } from '../../../src/lab/labWorld.ts';
-import { findViolations } from '../../../src/lab/rules/findViolations.ts';
-import { parseRun, parseSetup } from '../../../src/lab/runText.ts';
-import { SceneObserver } from '../../../src/lab/scenes/sceneObserver.ts';
-import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
-import { momentAt, playRun } from '../events/labRun.ts';
+import { execute, parseRunLine } from '../../../../src/extras/lab/commands.ts';
+import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
+import { LabWorld } from '../../../../src/extras/lab/labWorld.ts';
+import { findViolations } from '../../../../src/extras/lab/rules/findViolations.ts';
+import { parseRun, parseSetup } from '../../../../src/extras/lab/runText.ts';
+import { SceneObserver } from '../../../../src/extras/lab/scenes/sceneObserver.ts';
+import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
+import { momentAt, playRun } from '../../events/labRun.ts';
 
 const SETUP = 'ensemble 3 seed=7 readonly=on';
 

@@ -2,16 +2,16 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readRunFile } from '../../../src/lab/data/runFile.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import type { Run } from '../../../src/lab/runText.ts';
-import { playScenes } from '../../../src/lab/scenes/scenes.ts';
-import { parseSharedRun } from '../../../src/lab/sharedRun.ts';
-import { compareServerTrees } from '../../../src/lab/treeComparison.ts';
-import { listScripts } from '../../../src/lab/lessons/lessonScripts.ts';
-import { parseLesson } from '../../../src/lab/lessons/lessonText.ts';
+import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { playScenes } from '../../../../src/extras/lab/scenes/scenes.ts';
+import { parseSharedRun } from '../../../../src/extras/lab/sharedRun.ts';
+import { compareServerTrees } from '../../../../src/extras/lab/treeComparison.ts';
+import { listScripts } from '../../../../src/extras/lab/lessons/lessonScripts.ts';
+import { parseLesson } from '../../../../src/extras/lab/lessons/lessonText.ts';
 
-const RELEASED = new URL('../../package/released/11b265f/data/', import.meta.url);
+const RELEASED = new URL('../../../package/released/11b265f/data/', import.meta.url);
 const read = (name: string) => readFileSync(new URL(name, RELEASED));
 
 /** The znode's data on each running server, 20 s into the run. */

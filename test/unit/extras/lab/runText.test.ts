@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_COMMANDS_COUNT } from '../../../src/lab/runLimits.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
-import { RunTextError } from '../../../src/lab/runTextError.ts';
-import { joinWords, splitWords } from '../../../src/faults/words.ts';
+import { MAX_COMMANDS_COUNT } from '../../../../src/inspect/runs/runLimits.ts';
+import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
+import { RunTextError } from '../../../../src/extras/lab/runTextError.ts';
+import { joinWords, splitWords } from '../../../../src/faults/words.ts';
 
 const HEAD = 'tabkeeper run 1\nensemble 3 1 seed=7\n';
 

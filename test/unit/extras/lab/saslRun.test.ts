@@ -1,10 +1,10 @@
 /** A lab run with `sasl=on`. */
 
 import { expect, test } from 'vitest';
-import { isMessage, messageName } from '../../../src/events/timeline/messages.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
+import { isMessage, messageName } from '../../../../src/events/timeline/messages.ts';
+import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
 
 const runText = (settings: string): string =>
   `tabkeeper run 1\nensemble 3 seed=7${settings}\n@0 #0 start 1 2 3\n`;

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { RunTextError } from '../../../src/lab/runTextError.ts';
+import { RunTextError } from '../../../../src/extras/lab/runTextError.ts';
 import {
   playScenes,
   type ScriptScene,
   type SceneLine,
   type Script,
-} from '../../../src/lab/scenes/scenes.ts';
+} from '../../../../src/extras/lab/scenes/scenes.ts';
 
 const FIRST_NUMBER = 10;
 

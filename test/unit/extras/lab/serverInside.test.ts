@@ -1,9 +1,9 @@
 /** What a server reports about its queues, in simulated runs. */
 
 import { expect, test } from 'vitest';
-import { NO_LISTENER } from '../../../src/lab/labWorld.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { parseRun } from '../../../src/lab/runText.ts';
+import { NO_LISTENER } from '../../../../src/extras/lab/labWorld.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
 
 function play(...lines: readonly string[]) {
   const playback = new Playback(parseRun(['tabkeeper run 1', ...lines].join('\n')), NO_LISTENER);

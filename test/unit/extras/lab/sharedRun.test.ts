@@ -3,11 +3,11 @@ import {
   InvalidRunLinkError,
   compressForLink,
   decompressFromLink,
-} from '../../../src/lab/packedText.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { MAX_RUN_LENGTH } from '../../../src/lab/runLimits.ts';
-import { formatSharedRun, parseSharedRun } from '../../../src/lab/sharedRun.ts';
-import { runFromFile, isRunFile } from '../../../src/ui/pages/lab/share/runSharing.ts';
+} from '../../../../src/extras/lab/packedText.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { MAX_RUN_LENGTH } from '../../../../src/inspect/runs/runLimits.ts';
+import { formatSharedRun, parseSharedRun } from '../../../../src/extras/lab/sharedRun.ts';
+import { runFromFile, isRunFile } from '../../../../src/extras/lab/pages/lab/share/runSharing.ts';
 import { RUN, writing } from './writingRun.ts';
 
 const { position } = writing(0.4);

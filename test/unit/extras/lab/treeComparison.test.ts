@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TreeReader } from '../../../src/lab/treeComparison.ts';
+import { TreeReader } from '../../../../src/extras/lab/treeComparison.ts';
 import { writing } from './writingRun.ts';
 
 test('a write is on no server before the request, and on every server after the answer', () => {

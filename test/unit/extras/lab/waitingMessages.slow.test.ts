@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Playback } from '../../../src/lab/playback.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { sid } from '../../../src/core/wire/ids.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { Membership } from '../../../../src/events/membership.ts';
+import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { sid } from '../../../../src/core/wire/ids.ts';
 
 function play(seed: number) {
   const timeline = new Timeline({ self: 0, membership: Membership.ofCount(3), isLab: true });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { computeDurabilityCurves } from '../../../src/lab/durabilityCurves.ts';
-import { WriteTracker, hasWrite } from '../../../src/lab/writeTracker.ts';
-import { type WriteTiming, measureWriteTimings } from '../../../src/lab/writeTimings.ts';
-import { Playback } from '../../../src/lab/playback.ts';
-import { listMinimalMajorities } from '../../../src/lab/powerCut.ts';
-import type { Run } from '../../../src/lab/runText.ts';
-import { servingLeader } from '../../../src/lab/servingLeader.ts';
+import { computeDurabilityCurves } from '../../../../src/extras/lab/durabilityCurves.ts';
+import { WriteTracker, hasWrite } from '../../../../src/extras/lab/writeTracker.ts';
+import { type WriteTiming, measureWriteTimings } from '../../../../src/extras/lab/writeTimings.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { listMinimalMajorities } from '../../../../src/extras/lab/powerCut.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { servingLeader } from '../../../../src/extras/lab/servingLeader.ts';
 import { RUN, WRITE, writing } from './writingRun.ts';
 
 const timings = (run: Run, at: number, count: number): readonly WriteTiming[] =>

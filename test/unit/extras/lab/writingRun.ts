@@ -1,7 +1,7 @@
 /** A run for tests of its continuations: three servers are serving, and Alice sends a write to server 1, a follower. */
 
-import { Playback } from '../../../src/lab/playback.ts';
-import type { Run, RunSetup } from '../../../src/lab/runText.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import type { Run, RunSetup } from '../../../../src/inspect/runs/run.ts';
 
 const SETUP: RunSetup = {
   participantCount: 3,

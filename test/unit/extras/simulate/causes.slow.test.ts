@@ -1,11 +1,11 @@
 /** An account names the cause: the lagging server, the blocking znode, or the session. */
 
 import { expect, test } from 'vitest';
-import { retry } from '../../../src/client/recipes/recipes.ts';
-import { nullOn } from '../../../src/client/recipes/retry.ts';
-import type { Program } from '../../../src/simulate/program.ts';
-import type { Failure } from '../../../src/simulate/results.ts';
-import { sampleSize } from '../seed.ts';
+import { retry } from '../../../../src/client/recipes/recipes.ts';
+import { nullOn } from '../../../../src/client/recipes/retry.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
+import type { Failure } from '../../../../src/extras/simulate/results.ts';
+import { sampleSize } from '../../seed.ts';
 import { codeAt, failureOf, passOf } from './helpers.ts';
 
 const textOf = ({ account }: Failure): string => account.map(({ text }) => text).join('\n');

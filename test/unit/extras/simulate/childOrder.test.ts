@@ -1,8 +1,8 @@
 /** ZooKeeper promises no order of children, so the search must fail a program that relies on ours. */
 
 import { expect, test } from 'vitest';
-import type { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import type { Program } from '../../../src/simulate/program.ts';
+import type { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 
 const LISTS = {

@@ -1,7 +1,11 @@
 /** Each kind of fault has the effect that docs/simulate.md describes, and the program's helpers behave under them. */
 
 import { expect, test } from 'vitest';
-import type { ClientContext, ClientEvent, ProgramContext } from '../../../src/simulate/program.ts';
+import type {
+  ClientContext,
+  ClientEvent,
+  ProgramContext,
+} from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 
 /** Runs Alice under these faults, and returns what she returns. */

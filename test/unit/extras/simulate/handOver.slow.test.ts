@@ -1,9 +1,9 @@
 /** One client writes, and the others learn of it outside ZooKeeper. Without `sync`, their reads can be stale. */
 
 import { expect, test } from 'vitest';
-import type { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import { ErrorCode, hasCode } from '../../../src/core/wire/errorCodes.ts';
-import type { Program } from '../../../src/simulate/program.ts';
+import type { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import { ErrorCode, hasCode } from '../../../../src/core/wire/errorCodes.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 
 const retry = <T>(work: () => Promise<T>): Promise<T> =>

@@ -1,15 +1,15 @@
 /** Runs searches in Node without writing films. */
 
 import { readFileSync } from 'node:fs';
-import type { Program } from '../../../src/simulate/program.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
 import type {
   Failure,
   SimulateOptions,
   SourceLine,
   Summary,
-} from '../../../src/simulate/results.ts';
-import { search } from '../../../src/simulate/search.ts';
-import { nodeHost } from '../../../src/testing/simulateHost.ts';
+} from '../../../../src/extras/simulate/results.ts';
+import { search } from '../../../../src/extras/simulate/search.ts';
+import { nodeHost } from '../../../../src/extras/simulate/node/simulateHost.ts';
 
 export async function failureOf(program: Program, options: SimulateOptions = {}): Promise<Failure> {
   const { failure, summary } = await search(program, options, nodeHost);

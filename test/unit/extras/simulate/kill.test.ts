@@ -1,11 +1,11 @@
 /** The opt-in fault that kills a client and starts it again while its old session lives. */
 
 import { expect, test } from 'vitest';
-import { joinGroup, retry } from '../../../src/client/recipes/recipes.ts';
-import { nullOn } from '../../../src/client/recipes/retry.ts';
-import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { ErrorCode } from '../../../src/core/wire/errorCodes.ts';
-import type { ClientContext, Program } from '../../../src/simulate/program.ts';
+import { joinGroup, retry } from '../../../../src/client/recipes/recipes.ts';
+import { nullOn } from '../../../../src/client/recipes/retry.ts';
+import { CreateMode } from '../../../../src/core/wire/createModes.ts';
+import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
+import type { ClientContext, Program } from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 
 const service =

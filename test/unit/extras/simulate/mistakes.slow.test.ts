@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as realDelay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { ClientContext, Program } from '../../../src/simulate/program.ts';
+import type { ClientContext, Program } from '../../../../src/extras/simulate/program.ts';
 import { codeAt, failureOf, passOf } from './helpers.ts';
 
 const asClient =

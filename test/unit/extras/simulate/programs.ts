@@ -1,9 +1,9 @@
 /** Three classic client bugs, each with a switch for its fix. The browser tests and the benchmark run them too. */
 
-import type { KeeperError } from '../../../src/client/api.ts';
-import type { ClientContext, Program } from '../../../src/simulate/program.ts';
-import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { ErrorCode } from '../../../src/core/wire/errorCodes.ts';
+import type { KeeperError } from '../../../../src/client/api.ts';
+import type { ClientContext, Program } from '../../../../src/extras/simulate/program.ts';
+import { CreateMode } from '../../../../src/core/wire/createModes.ts';
+import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
 
 const ROUND_COUNT = 10;
 

@@ -1,11 +1,11 @@
 /** The search finds the classic client bugs, passes their fixes, and explains and replays what it finds. */
 
 import { describe, expect, test } from 'vitest';
-import { readFilm } from '../../../src/events/film/film.ts';
-import type { Program } from '../../../src/simulate/program.ts';
-import type { Progress } from '../../../src/simulate/results.ts';
-import { recordRun } from '../../../src/simulate/search.ts';
-import { nodeHost } from '../../../src/testing/simulateHost.ts';
+import { readFilm } from '../../../../src/events/film/film.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
+import type { Progress } from '../../../../src/extras/simulate/results.ts';
+import { recordRun } from '../../../../src/extras/simulate/search.ts';
+import { nodeHost } from '../../../../src/extras/simulate/node/simulateHost.ts';
 import { codeAt, failureOf, passOf } from './helpers.ts';
 import { counter, deposits, lock } from './programs.ts';
 

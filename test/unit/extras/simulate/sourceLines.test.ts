@@ -1,7 +1,7 @@
 /** Finds the user's line in the stack traces of each JavaScript engine. */
 
 import { expect, test } from 'vitest';
-import { findSource } from '../../../src/simulate/sourceLines.ts';
+import { findSource } from '../../../../src/extras/simulate/sourceLines.ts';
 
 const sourceIn = (frames: readonly string[], sourceFile: string | null) =>
   findSource({ message: '', stack: frames.join('\n') }, sourceFile);

@@ -1,7 +1,7 @@
 /** Timers, clocks and random sources are virtual during a run, and nothing outside the run notices. */
 
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Program } from '../../../src/simulate/program.ts';
+import type { Program } from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 import { lock } from './programs.ts';
 

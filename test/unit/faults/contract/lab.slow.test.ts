@@ -1,8 +1,8 @@
 /** The fault scripts in the lab. */
 
 import { test } from 'vitest';
-import { createInitialRun } from '../../../../src/lab/initialRun.ts';
-import { Playback } from '../../../../src/lab/playback.ts';
+import { createInitialRun } from '../../../../src/inspect/runs/initialRun.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
 import type { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { KeeperError } from '../../../../src/core/wire/errorCodes.ts';

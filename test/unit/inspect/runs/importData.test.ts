@@ -7,18 +7,19 @@ import {
   majorityZxid,
   MAX_ZXID,
   toFileEntries,
-} from '../../../../src/lab/data/truncateDataDirectory.ts';
-import { copyRunningServers } from '../../../../src/lab/data/copyRunningServers.ts';
-import { readRunFile } from '../../../../src/lab/data/runFile.ts';
-import { type ServerFiles, importData } from '../../../../src/lab/data/importData.ts';
-import { importDirectories } from '../../../../src/lab/data/importedEnsemble.ts';
-import { Playback } from '../../../../src/lab/playback.ts';
-import { MAX_DATA_BYTES } from '../../../../src/lab/runLimits.ts';
-import { parseRun, type Run } from '../../../../src/lab/runText.ts';
-import { servingLeader } from '../../../../src/lab/servingLeader.ts';
+} from '../../../../src/inspect/runs/truncateDataDirectory.ts';
+import { copyRunningServers } from '../../../../src/inspect/runs/copyRunningServers.ts';
+import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
+import { type ServerFiles, importData } from '../../../../src/inspect/runs/importData.ts';
+import { importDirectories } from '../../../../src/inspect/runs/importedEnsemble.ts';
+import { Playback } from '../../../../src/extras/lab/playback.ts';
+import { MAX_DATA_BYTES } from '../../../../src/inspect/runs/runLimits.ts';
+import { parseRun } from '../../../../src/extras/lab/runText.ts';
+import type { Run } from '../../../../src/inspect/runs/run.ts';
+import { servingLeader } from '../../../../src/extras/lab/servingLeader.ts';
 import { sid, type Zxid } from '../../../../src/core/wire/ids.ts';
 import { filesOf, selected } from '../../core/storage/goldenDisk.ts';
-import { writing } from '../writingRun.ts';
+import { writing } from '../../extras/lab/writingRun.ts';
 
 const NONE = new Uint8Array();
 

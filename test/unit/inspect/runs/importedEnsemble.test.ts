@@ -6,9 +6,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { groupFilesByServer, type FileSet } from '../../../../src/inspect/data/dataFiles.ts';
-import { identifyEnsemble, importDirectories } from '../../../../src/lab/data/importedEnsemble.ts';
-import { readRunFile } from '../../../../src/lab/data/runFile.ts';
-import { lastZxid } from '../../../../src/lab/data/truncateDataDirectory.ts';
+import {
+  identifyEnsemble,
+  importDirectories,
+} from '../../../../src/inspect/runs/importedEnsemble.ts';
+import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
+import { lastZxid } from '../../../../src/inspect/runs/truncateDataDirectory.ts';
 import { sessionId } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { encodeTxn } from '../../../../src/core/wire/txns.ts';

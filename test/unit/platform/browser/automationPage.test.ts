@@ -229,9 +229,9 @@ describe('the page on the API', () => {
   });
 
   test('names only test ids that exist in the pages', () => {
-    const sources = readdirSync(join(root, 'src/ui'), { recursive: true, encoding: 'utf8' })
+    const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.svelte'))
-      .map((file) => readFileSync(join(root, 'src/ui', file), 'utf8'))
+      .map((file) => readFileSync(join(root, 'src', file), 'utf8'))
       .join('');
     // The ids for the fields of a stat are built from the field names.
     const ids = names(firstColumn(section('## In the page'))).filter((id) => !/^stat\b/.test(id));

@@ -1,7 +1,7 @@
 /** Recovery as a rule: whenever a majority runs and can communicate, it serves again and has every acknowledged write. */
 
 import { describe, expect, it } from 'vitest';
-import { IncidentHost } from '../../../../src/inspect/logs/incidentHost.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
 import { drawRecoveryPlan, type FaultMix } from '../../../sim/recovery/recoveryPlan.ts';
 import { RecoveryRun } from '../../../sim/recovery/recoveryRun.ts';
 import { RECOVERY_SETTINGS } from '../../../sim/recovery/recoverySettings.ts';

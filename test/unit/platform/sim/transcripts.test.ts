@@ -1,9 +1,9 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { formatSharedRun } from '../../../../src/lab/sharedRun.ts';
+import { formatSharedRun } from '../../../../src/extras/lab/sharedRun.ts';
 import type { Shown } from '../../../sim/recordText.ts';
 import { playTranscript } from '../../../sim/transcript.ts';
-import { writing } from '../../lab/writingRun.ts';
+import { writing } from '../../extras/lab/writingRun.ts';
 
 /** `UPDATE_TRANSCRIPTS=1` writes the current output into the files. Review the diff like code. */
 const UPDATE = process.env['UPDATE_TRANSCRIPTS'] === '1';

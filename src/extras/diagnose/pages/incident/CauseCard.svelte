@@ -2,11 +2,11 @@
 <script lang="ts">
   import FlaskConical from '@lucide/svelte/icons/flask-conical';
   import Play from '@lucide/svelte/icons/play';
-  import type { Cause } from '../../../inspect/logs/incident.ts';
+  import type { Cause } from '../../incident.ts';
   import { compressForLink } from '../../../lab/packedText.ts';
-  import GlossaryText from '../../base/design/GlossaryText.svelte';
-  import { pageUrl } from '../../base/util/pageUrl.ts';
-  import { timeOfDay } from '../../base/util/timeText.ts';
+  import GlossaryText from '../../../../ui/base/design/GlossaryText.svelte';
+  import { pageUrl } from '../../../../ui/base/util/pageUrl.ts';
+  import { timeOfDay } from '../../../../ui/base/util/timeText.ts';
   import EvidenceList from './EvidenceList.svelte';
   import type { IncidentReplay } from './incidentReplay.ts';
   import type { IncidentState } from './incidentState.svelte.ts';

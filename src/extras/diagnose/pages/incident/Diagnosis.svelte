@@ -1,7 +1,7 @@
 <!-- The result of analysing an incident: its causes, the warnings that none explains, and what to collect next time. -->
 <script lang="ts">
-  import type { Incident } from '../../../inspect/logs/incident.ts';
-  import Notice from '../../base/design/Notice.svelte';
+  import type { Incident } from '../../incident.ts';
+  import Notice from '../../../../ui/base/design/Notice.svelte';
   import CauseCard from './CauseCard.svelte';
   import type { IncidentReplay } from './incidentReplay.ts';
   import type { IncidentState } from './incidentState.svelte.ts';

@@ -1,7 +1,7 @@
 <!-- Evidence for or against a cause. Selecting an item shows its log line and moves the replay to its time. -->
 <script lang="ts">
-  import type { Clue } from '../../../inspect/logs/incident.ts';
-  import { timeOfDay } from '../../base/util/timeText.ts';
+  import type { Clue } from '../../incident.ts';
+  import { timeOfDay } from '../../../../ui/base/util/timeText.ts';
   import type { IncidentReplay } from './incidentReplay.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import OriginalLines from './OriginalLines.svelte';

@@ -1,10 +1,10 @@
 <!-- The files of an incident, and what the analyser assumed about their servers and clocks. The user can correct both. -->
 <script lang="ts">
-  import { counted } from '../../../events/text/sentence.ts';
-  import type { Incident, IncidentFile, ServerClock } from '../../../inspect/logs/incident.ts';
-  import Notice from '../../base/design/Notice.svelte';
-  import WorkBar from '../../base/scheduling/WorkBar.svelte';
-  import { dateAndTime, timeOfDay } from '../../base/util/timeText.ts';
+  import { counted } from '../../../../events/text/sentence.ts';
+  import type { Incident, IncidentFile, ServerClock } from '../../incident.ts';
+  import Notice from '../../../../ui/base/design/Notice.svelte';
+  import WorkBar from '../../../../ui/base/scheduling/WorkBar.svelte';
+  import { dateAndTime, timeOfDay } from '../../../../ui/base/util/timeText.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import { WHOLE_HOUR_ZONES, zoneText } from './timeZones.ts';
 

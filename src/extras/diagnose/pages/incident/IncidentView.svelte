@@ -1,22 +1,22 @@
 <!-- An incident reconstructed from server logs: the diagnosis beside a replay of the cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import type { IncidentInputFile } from '../../../inspect/logs/incident.ts';
-  import ClusterView from '../../views/cluster/ClusterView.svelte';
-  import EmptyState from '../../base/design/EmptyState.svelte';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import Popover from '../../base/design/Popover.svelte';
-  import type { Tab } from '../../base/design/tab.ts';
-  import TabStrip from '../../base/design/TabStrip.svelte';
-  import EventList from '../../views/explain/EventList.svelte';
-  import Headline from '../../views/headline/Headline.svelte';
-  import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
-  import WorkBar from '../../base/scheduling/WorkBar.svelte';
-  import TimelineBar from '../../views/timeline/TimelineBar.svelte';
-  import { sizeText } from '../../base/util/sizeText.ts';
-  import { preciseTimeOfDay } from '../../base/util/timeText.ts';
-  import Workspace from '../../views/workspace/Workspace.svelte';
-  import { loadWorker } from '../../base/shell/loadWorker.ts';
+  import type { IncidentInputFile } from '../../incident.ts';
+  import ClusterView from '../../../../ui/views/cluster/ClusterView.svelte';
+  import EmptyState from '../../../../ui/base/design/EmptyState.svelte';
+  import ErrorText from '../../../../ui/base/design/ErrorText.svelte';
+  import Popover from '../../../../ui/base/design/Popover.svelte';
+  import type { Tab } from '../../../../ui/base/design/tab.ts';
+  import TabStrip from '../../../../ui/base/design/TabStrip.svelte';
+  import EventList from '../../../../ui/views/explain/EventList.svelte';
+  import Headline from '../../../../ui/views/headline/Headline.svelte';
+  import MessagesPanel from '../../../../ui/views/messages/MessagesPanel.svelte';
+  import WorkBar from '../../../../ui/base/scheduling/WorkBar.svelte';
+  import TimelineBar from '../../../../ui/views/timeline/TimelineBar.svelte';
+  import { sizeText } from '../../../../ui/base/util/sizeText.ts';
+  import { preciseTimeOfDay } from '../../../../ui/base/util/timeText.ts';
+  import Workspace from '../../../../ui/views/workspace/Workspace.svelte';
+  import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
   import Diagnosis from './Diagnosis.svelte';
   import IncidentFiles from './IncidentFiles.svelte';
   import { REPLAY_SPEEDS } from './incidentReplay.ts';
@@ -47,7 +47,7 @@
   const analysis = new IncidentState(() =>
     loadWorker(
       () =>
-        new Worker(new URL('../../../inspect/logs/incidentWorker.ts', import.meta.url), {
+        new Worker(new URL('../../incidentWorker.ts', import.meta.url), {
           type: 'module',
         }),
     ),

@@ -1,8 +1,8 @@
 <!-- A log line as it appears in its file, with the lines around it. -->
 <script lang="ts">
-  import { errorMessage } from '../../../core/base/errors.ts';
-  import type { LogLineLocation } from '../../../inspect/logs/incident.ts';
-  import ErrorText from '../../base/design/ErrorText.svelte';
+  import { errorMessage } from '../../../../core/base/errors.ts';
+  import type { LogLineLocation } from '../../incident.ts';
+  import ErrorText from '../../../../ui/base/design/ErrorText.svelte';
   import type { IncidentState } from './incidentState.svelte.ts';
 
   interface Props {

@@ -1,7 +1,7 @@
 <!-- The warnings and errors that no cause explains, grouped and counted. Selecting a group shows its first line. -->
 <script lang="ts">
-  import type { Incident, UnexplainedLines } from '../../../inspect/logs/incident.ts';
-  import { timeOfDay } from '../../base/util/timeText.ts';
+  import type { Incident, UnexplainedLines } from '../../incident.ts';
+  import { timeOfDay } from '../../../../ui/base/util/timeText.ts';
   import type { IncidentReplay } from './incidentReplay.ts';
   import type { IncidentState } from './incidentState.svelte.ts';
   import OriginalLines from './OriginalLines.svelte';

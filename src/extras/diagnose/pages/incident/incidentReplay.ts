@@ -1,14 +1,14 @@
 /** The replay of an incident: a cluster built from the events in the logs, and its playback controls. */
 
-import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
-import { sid } from '../../../core/wire/ids.ts';
-import { Membership } from '../../../events/membership.ts';
-import type { TimelineRow } from '../../../events/timeline/rows.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
-import type { Cause, Incident, LoggedRecord } from '../../../inspect/logs/incident.ts';
-import type { PeerLink } from '../../views/cluster/types.ts';
-import { ClusterState } from '../../state/clusterState.svelte.ts';
-import { RecordingControls } from '../../views/timeline/timeControls.ts';
+import type { ProbeRecord, SeatView } from '../../../../core/ports/probe.ts';
+import { sid } from '../../../../core/wire/ids.ts';
+import { Membership } from '../../../../events/membership.ts';
+import type { TimelineRow } from '../../../../events/timeline/rows.ts';
+import type { ServerView } from '../../../../events/state/serverViews.ts';
+import type { Cause, Incident, LoggedRecord } from '../../incident.ts';
+import type { PeerLink } from '../../../../ui/views/cluster/types.ts';
+import { ClusterState } from '../../../../ui/state/clusterState.svelte.ts';
+import { RecordingControls } from '../../../../ui/views/timeline/timeControls.ts';
 
 /** Slowdown factors. Logs often cover hours, of which a few seconds matter. */
 export const REPLAY_SPEEDS: readonly number[] = [10, 1, 0.1, 0.01, 0.001];

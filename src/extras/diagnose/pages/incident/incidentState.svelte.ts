@@ -1,7 +1,7 @@
 /** The analysis of an incident: the files in their Worker, the result, and the user's corrections. */
 
 import { proxy } from 'comlink';
-import { errorMessage } from '../../../core/base/errors.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
 import type {
   Corrections,
   IncidentInputFile,
@@ -9,10 +9,10 @@ import type {
   IncidentAnalyzer,
   LogLineLocation,
   LogExcerpt,
-} from '../../../inspect/logs/incident.ts';
-import { counted } from '../../../events/text/sentence.ts';
-import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
-import { isCancelled, WorkState } from '../../base/scheduling/work.svelte.ts';
+} from '../../incident.ts';
+import { counted } from '../../../../events/text/sentence.ts';
+import { OwnWorker } from '../../../../ui/base/scheduling/ownWorker.ts';
+import { isCancelled, WorkState } from '../../../../ui/base/scheduling/work.svelte.ts';
 import { IncidentReplay } from './incidentReplay.ts';
 import { localZoneMinutes } from './timeZones.ts';
 

@@ -4,9 +4,9 @@ import type { LabClientEvent, LabClientRequest } from '../../labClient.ts';
 import type { LabWorld } from '../../labWorld.ts';
 import { isWrite } from '../../rules/znodeWrites.ts';
 import { servingLeader } from '../../servingLeader.ts';
-import type { EnsembleCommand } from '../../../core/ports/command.ts';
-import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import type { EnsembleCommand } from '../../../../core/ports/command.ts';
+import type { ProbeRecord } from '../../../../core/ports/probe.ts';
+import type { Sid, Zxid } from '../../../../core/wire/ids.ts';
 import type { Goal } from '../goal.ts';
 import { readZnodeText } from '../../znodeText.ts';
 

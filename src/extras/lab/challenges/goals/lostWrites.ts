@@ -3,10 +3,10 @@
 import type { LabClientEvent } from '../../labClient.ts';
 import type { LabWorld } from '../../labWorld.ts';
 import { servingLeader } from '../../servingLeader.ts';
-import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import { parentPath } from '../../../core/tree/paths.ts';
-import type { Sid, Zxid } from '../../../core/wire/ids.ts';
-import { OpCode } from '../../../core/wire/opCodes.ts';
+import type { ProbeRecord } from '../../../../core/ports/probe.ts';
+import { parentPath } from '../../../../core/tree/paths.ts';
+import type { Sid, Zxid } from '../../../../core/wire/ids.ts';
+import { OpCode } from '../../../../core/wire/opCodes.ts';
 import type { Goal } from '../goal.ts';
 import { readZnodeText } from '../../znodeText.ts';
 

@@ -2,13 +2,13 @@
 <script lang="ts">
   import Scissors from '@lucide/svelte/icons/scissors';
   import Zap from '@lucide/svelte/icons/zap';
-  import { formatFault } from '../../../faults/fault.ts';
-  import { countServersAfter, serversUpTo } from '../../../lab/membership/serverIds.ts';
-  import ClusterView from '../../views/cluster/ClusterView.svelte';
-  import FaultList from '../../views/cluster/FaultList.svelte';
-  import type { FaultControls, SeatActionOf } from '../../views/cluster/types.ts';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
+  import { formatFault } from '../../../../faults/fault.ts';
+  import { countServersAfter, serversUpTo } from '../../membership/serverIds.ts';
+  import ClusterView from '../../../../ui/views/cluster/ClusterView.svelte';
+  import FaultList from '../../../../ui/views/cluster/FaultList.svelte';
+  import type { FaultControls, SeatActionOf } from '../../../../ui/views/cluster/types.ts';
+  import ErrorText from '../../../../ui/base/design/ErrorText.svelte';
+  import { pageSize } from '../../../../ui/base/util/pageSize.svelte.ts';
   import { activeFaults, clientMarks, parseCommands, recentResets } from './labClusterModel.ts';
   import { createInsideReader } from './labInside.ts';
   import type { LabState } from './labState.svelte.ts';

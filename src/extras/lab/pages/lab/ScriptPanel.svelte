@@ -1,8 +1,8 @@
 <!-- The run's commands in order. Clicking one shows its moment, and those after the moment shown are muted. -->
 <script lang="ts">
   import { onDestroy } from 'svelte';
-  import { Throttle } from '../../base/scheduling/throttle.ts';
-  import { virtualTimeText } from '../../base/util/timeText.ts';
+  import { Throttle } from '../../../../ui/base/scheduling/throttle.ts';
+  import { virtualTimeText } from '../../../../ui/base/util/timeText.ts';
   import type { LabState } from './labState.svelte.ts';
 
   interface Props {

@@ -1,7 +1,7 @@
 /** Makes one call in a new lab Worker, then ends that Worker. */
 
 import type { Remote } from 'comlink';
-import type { LabTasks } from '../../../lab/labTasks.ts';
+import type { LabTasks } from '../../labTasks.ts';
 import { startLabWorker } from './startLabWorker.ts';
 
 export async function askOnce<Result>(

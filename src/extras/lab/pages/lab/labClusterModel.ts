@@ -1,20 +1,24 @@
 /** Converts the commands and clients of a lab run into the faults and client pills of the cluster view. Pure. */
 
-import type { EnsembleCommand, MembersCommand } from '../../../core/ports/command.ts';
-import type { SessionId } from '../../../core/wire/ids.ts';
-import type { Timeout } from '../../../events/state/timeouts.ts';
-import { isFault } from '../../../faults/command.ts';
+import type { EnsembleCommand, MembersCommand } from '../../../../core/ports/command.ts';
+import type { SessionId } from '../../../../core/wire/ids.ts';
+import type { Timeout } from '../../../../events/state/timeouts.ts';
+import { isFault } from '../../../../faults/command.ts';
 import {
   applyFault,
   type FaultState,
   initialFaultState,
   withNewServer,
-} from '../../../faults/faultState.ts';
-import { listJoiners } from '../../../lab/membership/serverIds.ts';
-import type { TimedCommand } from '../../../lab/timedCommand.ts';
-import { describeBreak } from '../../../room/control/faultText.ts';
-import { showFaults } from '../../views/cluster/faults.ts';
-import type { ClientMark, ClientMessageMark, ShownFault } from '../../views/cluster/types.ts';
+} from '../../../../faults/faultState.ts';
+import { listJoiners } from '../../membership/serverIds.ts';
+import type { TimedCommand } from '../../../../inspect/runs/timedCommand.ts';
+import { describeBreak } from '../../../../room/control/faultText.ts';
+import { showFaults } from '../../../../ui/views/cluster/faults.ts';
+import type {
+  ClientMark,
+  ClientMessageMark,
+  ShownFault,
+} from '../../../../ui/views/cluster/types.ts';
 import type { ClientMessage } from './clients/clientMessageLog.ts';
 import type { ClientView } from './clients/clientViews.ts';
 import { parseLine } from './parsedLines.ts';

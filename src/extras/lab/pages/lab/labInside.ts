@@ -1,7 +1,7 @@
 /** Reads a server's queues at the moment shown. A second Worker plays its own copy of the run for that. */
 
-import type { Run } from '../../../lab/runText.ts';
-import type { InsideReader } from '../../views/inside/insideReader.ts';
+import type { Run } from '../../../../inspect/runs/run.ts';
+import type { InsideReader } from '../../../../ui/views/inside/insideReader.ts';
 import { changeBetween } from './data/serverTrees.svelte.ts';
 import type { LabState } from './labState.svelte.ts';
 import { type LabWorker, startLabWorker } from './startLabWorker.ts';

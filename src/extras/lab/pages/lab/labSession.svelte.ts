@@ -3,14 +3,14 @@
  * first and can be brought back.
  */
 
-import { errorMessage } from '../../../core/base/errors.ts';
-import { type Branches, createBranches } from '../../../lab/branches.ts';
-import { formatRun } from '../../../lab/formatRun.ts';
-import { createInitialRun } from '../../../lab/initialRun.ts';
-import { findRuleForRun } from '../../../lab/rules/rules.ts';
-import type { Run } from '../../../lab/runText.ts';
-import type { SharedRun } from '../../../lab/sharedRun.ts';
-import type { HeadlineMessage } from '../../views/headline/caption.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { type Branches, createBranches } from '../../branches.ts';
+import { formatRun } from '../../../../inspect/runs/formatRun.ts';
+import { createInitialRun } from '../../../../inspect/runs/initialRun.ts';
+import { findRuleForRun } from '../../rules/rules.ts';
+import type { Run } from '../../../../inspect/runs/run.ts';
+import type { SharedRun } from '../../sharedRun.ts';
+import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
 import type { LabState, RunView } from './labState.svelte.ts';
 import type { RunStore } from './saved/runStore.ts';
 import type { SavedRun } from './saved/savedRun.ts';

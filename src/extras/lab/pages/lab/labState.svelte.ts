@@ -4,13 +4,13 @@
  */
 
 import { prefersReducedMotion } from 'svelte/motion';
-import { countLeading } from '../../../core/base/binarySearch.ts';
-import { errorMessage } from '../../../core/base/errors.ts';
-import { sid } from '../../../core/wire/ids.ts';
-import { findElectionSpans } from '../../../events/timeline/elections.ts';
-import { parseRecordedCommand } from '../../../faults/command.ts';
-import { Membership } from '../../../events/membership.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
+import { countLeading } from '../../../../core/base/binarySearch.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { sid } from '../../../../core/wire/ids.ts';
+import { findElectionSpans } from '../../../../events/timeline/elections.ts';
+import { parseRecordedCommand } from '../../../../faults/command.ts';
+import { Membership } from '../../../../events/membership.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import {
   type Branches,
   type BranchView,
@@ -19,14 +19,14 @@ import {
   findBranch,
   forkBranch,
   switchBranch,
-} from '../../../lab/branches.ts';
-import { createInitialRun } from '../../../lab/initialRun.ts';
-import type { LabReply, LabRequest } from '../../../lab/labMessages.ts';
-import type { RunPosition } from '../../../lab/playback.ts';
-import { parseRuleId } from '../../../lab/rules/parseRuleId.ts';
-import type { Run } from '../../../lab/runText.ts';
-import { UNRESOLVED_EVENT_COUNT } from '../../../lab/timedCommand.ts';
-import { ClusterState } from '../../state/clusterState.svelte.ts';
+} from '../../branches.ts';
+import { createInitialRun } from '../../../../inspect/runs/initialRun.ts';
+import type { LabReply, LabRequest } from '../../labMessages.ts';
+import type { RunPosition } from '../../playback.ts';
+import { parseRuleId } from '../../rules/parseRuleId.ts';
+import type { Run } from '../../../../inspect/runs/run.ts';
+import { UNRESOLVED_EVENT_COUNT } from '../../../../inspect/runs/timedCommand.ts';
+import { ClusterState } from '../../../../ui/state/clusterState.svelte.ts';
 import { clientsAfter } from './clients/clientViews.ts';
 import { type EventBatch, Recording, timeOfPosition } from './recording.svelte.ts';
 import { hasReached, START } from './runPosition.ts';

@@ -1,9 +1,9 @@
 /** Opens a lesson from a file. The whole text goes into the URL, so the lesson survives a reload and can be shared. */
 
-import { compressForLink } from '../../../lab/packedText.ts';
-import { fileText } from './fileText.ts';
-import { sizeText } from './sizeText.ts';
-import { learnUrl } from './learnLinks.ts';
+import { compressForLink } from '../../packedText.ts';
+import { fileText } from '../../../../ui/base/util/fileText.ts';
+import { sizeText } from '../../../../ui/base/util/sizeText.ts';
+import { learnUrl } from '../../../../ui/base/util/learnLinks.ts';
 
 const MAX_FILE_BYTES = 1024 * 1024;
 

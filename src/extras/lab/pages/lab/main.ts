@@ -1,13 +1,11 @@
 /** The entry point of `lab.html`. */
 
-import { startPage } from '../../base/shell/startPage.ts';
-import { loadPart } from '../../base/util/loadPart.ts';
-import { loadWorker } from '../../base/shell/loadWorker.ts';
+import { startPage } from '../../../../ui/base/shell/startPage.ts';
+import { loadPart } from '../../../../ui/base/util/loadPart.ts';
+import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
-  loadWorker(
-    () => new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), { type: 'module' }),
-  );
+  loadWorker(() => new Worker(new URL('../../labWorker.ts', import.meta.url), { type: 'module' }));
 
 startPage(async (target) => {
   const worker = startWorker();

@@ -1,10 +1,10 @@
 /** The "Members" submenu of a server in the lab. */
 
 import Network from '@lucide/svelte/icons/network';
-import { Membership } from '../../../events/membership.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
-import { MAX_SERVER_ID } from '../../../lab/membership/serverIds.ts';
-import type { MenuAction, Submenu } from '../../base/design/menuItems.ts';
+import { Membership } from '../../../../events/membership.ts';
+import type { ServerView } from '../../../../events/state/serverViews.ts';
+import { MAX_SERVER_ID } from '../../membership/serverIds.ts';
+import type { MenuAction, Submenu } from '../../../../ui/base/design/menuItems.ts';
 
 interface MembersMenuInput {
   readonly server: ServerView;

@@ -1,9 +1,9 @@
 /** Shows the Lab page, and opens the run that its URL names. */
 
 import { mount } from 'svelte';
-import { isLearnFragment, learnUrl } from '../../base/util/learnLinks.ts';
-import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
-import { mayKeepData } from '../../base/util/siteData.ts';
+import { isLearnFragment, learnUrl } from '../../../../ui/base/util/learnLinks.ts';
+import { IS_ONE_FILE, pageUrl } from '../../../../ui/base/util/pageUrl.ts';
+import { mayKeepData } from '../../../../ui/base/util/siteData.ts';
 import { readIncidentIntro } from './incidentIntro.ts';
 import LabPage from './LabPage.svelte';
 import { LabSession } from './labSession.svelte.ts';

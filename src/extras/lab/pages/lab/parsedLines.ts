@@ -1,8 +1,8 @@
 /** Parses each line of a run only once, although the page goes through all of them after every command. */
 
-import type { EnsembleCommand } from '../../../core/ports/command.ts';
-import { parseRecordedCommand } from '../../../faults/command.ts';
-import { MAX_COMMANDS_COUNT } from '../../../lab/runLimits.ts';
+import type { EnsembleCommand } from '../../../../core/ports/command.ts';
+import { parseRecordedCommand } from '../../../../faults/command.ts';
+import { MAX_COMMANDS_COUNT } from '../../../../inspect/runs/runLimits.ts';
 
 /** Room for the lines of the longest run, and as many of earlier runs. */
 const MAX_LINE_COUNT = 2 * MAX_COMMANDS_COUNT;

@@ -3,17 +3,12 @@
  * It also converts between that timeline's times and positions in the run.
  */
 
-import { countLeading } from '../../../core/base/binarySearch.ts';
-import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
-import type {
-  LabChangeRecord,
-  LabClientRecord,
-  LabRecord,
-  LabReply,
-} from '../../../lab/labMessages.ts';
-import type { RunPosition } from '../../../lab/playback.ts';
-import type { ClientViolation } from '../../../lab/rules/clientViolation.ts';
+import { countLeading } from '../../../../core/base/binarySearch.ts';
+import type { ProbeRecord } from '../../../../core/ports/probe.ts';
+import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import type { LabChangeRecord, LabClientRecord, LabRecord, LabReply } from '../../labMessages.ts';
+import type { RunPosition } from '../../playback.ts';
+import type { ClientViolation } from '../../rules/clientViolation.ts';
 import { type ClientMessage, ClientMessageLog } from './clients/clientMessageLog.ts';
 import { hasReached, START } from './runPosition.ts';
 

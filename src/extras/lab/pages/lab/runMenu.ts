@@ -1,8 +1,8 @@
 /** The menu entries that start a new run or open another one. */
 
-import { createInitialRun } from '../../../lab/initialRun.ts';
-import type { Run, RunSetup } from '../../../lab/runText.ts';
-import type { MenuItem } from '../../base/design/menuItems.ts';
+import { createInitialRun } from '../../../../inspect/runs/initialRun.ts';
+import type { Run, RunSetup } from '../../../../inspect/runs/run.ts';
+import type { MenuItem } from '../../../../ui/base/design/menuItems.ts';
 import type { LabSession } from './labSession.svelte.ts';
 
 const SERVER_COUNTS = [1, 3, 5, 7];

@@ -1,6 +1,6 @@
 /** Compares positions in a run. */
 
-import type { RunPosition } from '../../../lab/playback.ts';
+import type { RunPosition } from '../../playback.ts';
 
 export const START: RunPosition = { eventCount: 0, commandCount: 0, timeMs: 0 };
 

@@ -4,8 +4,8 @@
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import Flag from '@lucide/svelte/icons/flag';
   import ListChecks from '@lucide/svelte/icons/list-checks';
-  import type { Chapter } from '../../../lab/lessons/course.ts';
-  import { challengeFragment, lessonFragment } from '../../base/util/learnLinks.ts';
+  import type { Chapter } from '../../lessons/course.ts';
+  import { challengeFragment, lessonFragment } from '../../../../ui/base/util/learnLinks.ts';
   import CodeExerciseLinks from './CodeExerciseLinks.svelte';
   import { formatFaults, progress } from './progress.svelte.ts';
 

@@ -1,13 +1,13 @@
 <!-- The course at a glance: its chapters, their durations and the reader's progress. -->
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
-  import ErrorText from '../../base/design/ErrorText.svelte';
-  import FileButton from '../../base/design/FileButton.svelte';
-  import AppShell from '../../base/shell/AppShell.svelte';
-  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import ErrorText from '../../../../ui/base/design/ErrorText.svelte';
+  import FileButton from '../../../../ui/base/design/FileButton.svelte';
+  import AppShell from '../../../../ui/base/shell/AppShell.svelte';
+  import { docsUrl } from '../../../../ui/base/util/pageUrl.ts';
   import ChapterCard from './ChapterCard.svelte';
   import { CHAPTERS } from './course.ts';
-  import { lessonFragment } from '../../base/util/learnLinks.ts';
+  import { lessonFragment } from '../../../../ui/base/util/learnLinks.ts';
   import { progress } from './progress.svelte.ts';
 
   interface Props {

@@ -7,10 +7,10 @@
   import MenuIcon from '@lucide/svelte/icons/menu';
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
-  import Menu from '../../base/design/Menu.svelte';
-  import type { MenuItem } from '../../base/design/menuItems.ts';
+  import Menu from '../../../../ui/base/design/Menu.svelte';
+  import type { MenuItem } from '../../../../ui/base/design/menuItems.ts';
   import { CHAPTERS } from './course.ts';
-  import { challengeFragment, lessonFragment } from '../../base/util/learnLinks.ts';
+  import { challengeFragment, lessonFragment } from '../../../../ui/base/util/learnLinks.ts';
   import { progress } from './progress.svelte.ts';
 
   interface Props extends HTMLAttributes<HTMLElement> {

@@ -1,14 +1,14 @@
 <!-- The Learn page. Its fragment selects the course overview, a lesson or a challenge. -->
 <script lang="ts">
-  import { errorMessage } from '../../../core/base/errors.ts';
-  import { parseLesson } from '../../../lab/lessons/lessonText.ts';
-  import { decompressFromLink } from '../../../lab/packedText.ts';
+  import { errorMessage } from '../../../../core/base/errors.ts';
+  import { parseLesson } from '../../lessons/lessonText.ts';
+  import { decompressFromLink } from '../../packedText.ts';
   import ChallengePage from './challenges/ChallengePage.svelte';
   import { CHAPTERS, findLesson } from './course.ts';
   import CourseOverview from './CourseOverview.svelte';
   import LessonPage from './lesson/LessonPage.svelte';
-  import { openLessonFile } from '../../base/util/lessonFile.ts';
-  import { lessonFragment, parseLearnRoute } from '../../base/util/learnLinks.ts';
+  import { openLessonFile } from '../lab/lessonFile.ts';
+  import { lessonFragment, parseLearnRoute } from '../../../../ui/base/util/learnLinks.ts';
 
   let route = $state.raw(parseLearnRoute(location.hash));
   let fileError: string | null = $state(null);

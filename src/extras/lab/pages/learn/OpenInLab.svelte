@@ -1,11 +1,11 @@
 <!-- Opens the shown run in the lab, at the shown moment. -->
 <script lang="ts">
-  import { errorMessage } from '../../../core/base/errors.ts';
-  import Dialog from '../../base/design/Dialog.svelte';
-  import ErrorText from '../../base/design/ErrorText.svelte';
+  import { errorMessage } from '../../../../core/base/errors.ts';
+  import Dialog from '../../../../ui/base/design/Dialog.svelte';
+  import ErrorText from '../../../../ui/base/design/ErrorText.svelte';
   import type { LabState } from '../lab/labState.svelte.ts';
   import { runAsLink, runAsText } from '../lab/share/runSharing.ts';
-  import { IS_ONE_FILE, pageUrl } from '../../base/util/pageUrl.ts';
+  import { IS_ONE_FILE, pageUrl } from '../../../../ui/base/util/pageUrl.ts';
 
   interface Props {
     lab: LabState;

@@ -1,10 +1,10 @@
 /** The exercises of the Code page that practise what a lesson teaches. */
 
-import { EXERCISES } from '../../../simulate/exercises/exercises.ts';
-import { exerciseUrl } from '../../base/util/codeLinks.ts';
+import { EXERCISE_TITLES, type ExerciseId } from '../../lessons/exerciseTitles.ts';
+import { exerciseUrl } from '../../../../ui/base/util/codeLinks.ts';
 
 /** Exercise ids by lesson id. */
-const PRACTICE: Readonly<Record<string, readonly string[]>> = {
+const PRACTICE: Readonly<Record<string, readonly ExerciseId[]>> = {
   'was-it-written': ['counter', 'lock'],
   'half-sent': ['work-queue'],
   'one-call': ['config-watch', 'herd'],
@@ -20,9 +20,11 @@ export interface CodeExerciseLink {
 
 export function findCodeExercises(lessons: readonly { id: string }[]): readonly CodeExerciseLink[] {
   const ids = lessons.flatMap(({ id }) => PRACTICE[id] ?? []);
-  return EXERCISES.filter(({ id }) => ids.includes(id)).map(({ id, title }) => ({
-    id,
-    title,
-    href: exerciseUrl(id),
-  }));
+  return Object.entries(EXERCISE_TITLES)
+    .filter(([id]) => ids.some((each) => each === id))
+    .map(([id, title]) => ({
+      id,
+      title,
+      href: exerciseUrl(id),
+    }));
 }

@@ -5,15 +5,15 @@ import {
   type Chapter,
   type ChapterInfo,
   type CourseLesson,
-} from '../../../lab/lessons/course.ts';
-import { challengeFragment, lessonFragment } from '../../base/util/learnLinks.ts';
+} from '../../lessons/course.ts';
+import { challengeFragment, lessonFragment } from '../../../../ui/base/util/learnLinks.ts';
 
 export const CHAPTERS = buildCourse(
-  import.meta.glob<ChapterInfo>('../../../lab/lessons/chapters/*/chapter.json', {
+  import.meta.glob<ChapterInfo>('../../lessons/chapters/*/chapter.json', {
     import: 'default',
     eager: true,
   }),
-  import.meta.glob<string>('../../../lab/lessons/chapters/*/*.txt', {
+  import.meta.glob<string>('../../lessons/chapters/*/*.txt', {
     query: '?raw',
     import: 'default',
     eager: true,

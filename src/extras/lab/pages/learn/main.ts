@@ -1,7 +1,7 @@
 /** The entry point of `learn.html`. */
 
-import { startPage } from '../../base/shell/startPage.ts';
-import { loadPart } from '../../base/util/loadPart.ts';
+import { startPage } from '../../../../ui/base/shell/startPage.ts';
+import { loadPart } from '../../../../ui/base/util/loadPart.ts';
 
 startPage(async (target) => {
   const { mountLearn } = await loadPart('the course', () => import('./mountLearn.ts'));

@@ -1,6 +1,6 @@
 /** The lessons finished, and the challenges and code exercises solved, in this browser. */
 
-import { mayKeepData, tryToKeep } from '../../base/util/siteData.ts';
+import { mayKeepData, tryToKeep } from '../../../../ui/base/util/siteData.ts';
 
 /** Lesson ids, separated by spaces. */
 const LESSONS_KEY = 'tabkeeper.lessons';

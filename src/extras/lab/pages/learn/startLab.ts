@@ -1,14 +1,14 @@
 /** Starts a lab for the calling component, and stops it when the component is destroyed. */
 
 import { onDestroy } from 'svelte';
-import type { Run } from '../../../lab/runText.ts';
+import type { Run } from '../../../../inspect/runs/run.ts';
 import { LabState, type RunView } from '../lab/labState.svelte.ts';
-import { loadWorker } from '../../base/shell/loadWorker.ts';
+import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
 
 export function startLab(run: Run | null, view: RunView | null = null): LabState {
   const worker = loadWorker(
     () =>
-      new Worker(new URL('../../../lab/labWorker.ts', import.meta.url), {
+      new Worker(new URL('../../labWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );

@@ -1,10 +1,10 @@
 /** Relays one client connection to a server, and injects the run's fault if its request comes by. */
 
 import type { Socket } from 'node:net';
-import { readConnectRequest, readConnectResponse } from '../../core/wire/connectRecords.ts';
-import { JuteError, JuteReader } from '../../core/wire/jute.ts';
-import { Xid } from '../../core/wire/opCodes.ts';
-import type { Call } from '../../simulate/trace.ts';
+import { readConnectRequest, readConnectResponse } from '../../../../core/wire/connectRecords.ts';
+import { JuteError, JuteReader } from '../../../../core/wire/jute.ts';
+import { Xid } from '../../../../core/wire/opCodes.ts';
+import type { Call } from '../../trace.ts';
 import { Conversation } from './conversation.ts';
 import { dial, FrameSocket } from './frameSocket.ts';
 import type { RunLog } from './runLog.ts';

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { shorten } from '../../simulate/formatValue.ts';
+import { shorten } from '../../formatValue.ts';
 
 const MAX_OUTPUT_LENGTH = 32_768;
 const MAX_LINE_LENGTH = 300;

@@ -6,18 +6,18 @@ import {
   readRequestHeader,
   writeConnectRequest,
   writeRequestHeader,
-} from '../../core/wire/connectRecords.ts';
-import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { zxid } from '../../core/wire/ids.ts';
-import { JuteReader, toBytes } from '../../core/wire/jute.ts';
-import { OpCode, Xid } from '../../core/wire/opCodes.ts';
+} from '../../../../core/wire/connectRecords.ts';
+import { ErrorCode, KeeperError } from '../../../../core/wire/errorCodes.ts';
+import { zxid } from '../../../../core/wire/ids.ts';
+import { JuteReader, toBytes } from '../../../../core/wire/jute.ts';
+import { OpCode, Xid } from '../../../../core/wire/opCodes.ts';
 import {
   readSetWatches,
   readSetWatches2,
   readWatcherEvent,
   writeSetWatches2,
-} from '../../core/wire/watchRecords.ts';
-import type { Call } from '../../simulate/trace.ts';
+} from '../../../../core/wire/watchRecords.ts';
+import type { Call } from '../../trace.ts';
 import type { RunLog, Session } from './runLog.ts';
 import { Watches, type WatchKind } from './watches.ts';
 import { decodeReply, decodeRequest } from './wireCalls.ts';

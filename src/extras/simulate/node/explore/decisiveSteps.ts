@@ -1,9 +1,9 @@
 /** Finds what a client failed to restore after a fault: its watches, or the rights of its session. Pure. */
 
-import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
-import type { DecisiveSteps } from '../../simulate/account.ts';
-import { isEffect } from '../../simulate/accountCalls.ts';
-import { type Call, parentOf } from '../../simulate/trace.ts';
+import { ErrorCode, hasCode } from '../../../../core/wire/errorCodes.ts';
+import type { DecisiveSteps } from '../../account.ts';
+import { isEffect } from '../../accountCalls.ts';
+import { type Call, parentOf } from '../../trace.ts';
 import type { RunLog } from './runLog.ts';
 import type { Watch } from './watches.ts';
 import { CONFIG_PATH } from './wireCalls.ts';

@@ -1,9 +1,9 @@
 /** `tabkeeper explore`: runs the search, and prints its progress to standard error and its report to standard output. */
 
 import { constants } from 'node:os';
-import { errorMessage } from '../../core/base/errors.ts';
-import { describeParseArgsError } from '../commandLine.ts';
-import { sanitizeForTerminal } from '../diagnoseReport.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { describeParseArgsError } from '../../../../cli/commandLine.ts';
+import { sanitizeForTerminal } from '../../../diagnose/node/diagnoseReport.ts';
 import { ownArguments, readOptions } from './options.ts';
 import { emptyReport, type Failure, formatFailure, formatSummary, type Report } from './report.ts';
 import { search } from './search.ts';

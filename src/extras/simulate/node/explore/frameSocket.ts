@@ -1,8 +1,8 @@
 /** A TCP socket that reads and writes the frames of ZooKeeper's client protocol. */
 
 import { connect, type Socket } from 'node:net';
-import { FrameReader, LENGTH_BYTES } from '../../client/frameReader.ts';
-import { JuteError } from '../../core/wire/jute.ts';
+import { FrameReader, LENGTH_BYTES } from '../../../../client/frameReader.ts';
+import { JuteError } from '../../../../core/wire/jute.ts';
 
 /** Far above any usual `jute.maxbuffer`, so that the server's limit is the one that applies. */
 const MAX_FRAME_BYTES = 256 * 1024 * 1024;

@@ -1,8 +1,8 @@
 /** Reads and checks the arguments of `tabkeeper explore`. */
 
 import { parseArgs } from 'node:util';
-import type { ServerSettings } from '../../testing/ensembleOptions.ts';
-import { readEnsembleSettings } from '../ensembleSettings.ts';
+import type { ServerSettings } from '../../../../testing/ensembleOptions.ts';
+import { readEnsembleSettings } from '../../../../cli/ensembleSettings.ts';
 import { type AimedFault, type ExploreFaultKind, FAULT_KINDS, parseReplay } from './targets.ts';
 
 export const SERVER_COUNT = 3;

@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { explainListenError } from '../../platform/node/listenError.ts';
-import type { Ensemble } from '../../testing/ensemble.ts';
+import { explainListenError } from '../../../../platform/node/listenError.ts';
+import type { Ensemble } from '../../../../testing/ensemble.ts';
 import { ClientRelay } from './clientRelay.ts';
 import { dial } from './frameSocket.ts';
 import type { RunFilm } from './runFilm.ts';

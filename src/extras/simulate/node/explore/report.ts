@@ -1,7 +1,7 @@
 /** The result of a search, as `--json` prints it, and its text. Pure. */
 
-import { formatCounted, formatNumber } from '../../simulate/formatValue.ts';
-import { filmCommand } from '../../platform/node/filmCommand.ts';
+import { formatCounted, formatNumber } from '../../formatValue.ts';
+import { filmCommand } from '../../../../platform/node/filmCommand.ts';
 import type { RunResult } from './run.ts';
 import type { ExploreFaultKind } from './targets.ts';
 

@@ -1,10 +1,10 @@
 /** One run: a fresh ensemble behind the proxy, the user's command, and at most one fault. */
 
-import { nodeClock } from '../../platform/node/nodeClock.ts';
-import { buildAccount } from '../../simulate/account.ts';
-import { formatDuration } from '../../simulate/formatValue.ts';
-import { Ensemble } from '../../testing/ensemble.ts';
-import { FILMED_TOPICS } from '../../testing/ensembleFilm.ts';
+import { nodeClock } from '../../../../platform/node/nodeClock.ts';
+import { buildAccount } from '../../account.ts';
+import { formatDuration } from '../../formatValue.ts';
+import { Ensemble } from '../../../../testing/ensemble.ts';
+import { FILMED_TOPICS } from '../../../../testing/ensembleFilm.ts';
 import { CommandProcess, type Exit } from './commandProcess.ts';
 import { findDecisiveSteps } from './decisiveSteps.ts';
 import { type ExploreOptions, SERVER_COUNT } from './options.ts';

@@ -1,14 +1,8 @@
 /** Records the sessions and calls of one run, as the trace that accounts are built from. */
 
-import type { SessionEvent } from '../../core/ports/probe.ts';
-import { nodeClock } from '../../platform/node/nodeClock.ts';
-import {
-  type Call,
-  isWrite,
-  type Moment,
-  Trace,
-  type TracedSession,
-} from '../../simulate/trace.ts';
+import type { SessionEvent } from '../../../../core/ports/probe.ts';
+import { nodeClock } from '../../../../platform/node/nodeClock.ts';
+import { type Call, isWrite, type Moment, Trace, type TracedSession } from '../../trace.ts';
 import {
   type AimedFault,
   isTarget,

@@ -1,9 +1,9 @@
 /** The search: a run without faults, then a run for each fault at each request. It reruns and groups the failures. */
 
 import { availableParallelism } from 'node:os';
-import { errorMessage } from '../../core/base/errors.ts';
-import { nodeClock } from '../../platform/node/nodeClock.ts';
-import { formatNumber } from '../../simulate/formatValue.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { nodeClock } from '../../../../platform/node/nodeClock.ts';
+import { formatNumber } from '../../formatValue.ts';
 import { failureKey } from './failureKey.ts';
 import type { ExploreOptions } from './options.ts';
 import {

@@ -5,8 +5,8 @@
  * to send its second `create` of `/lock/*`".
  */
 
-import { shorten } from '../../simulate/formatValue.ts';
-import type { FaultKind } from '../../simulate/results.ts';
+import { shorten } from '../../formatValue.ts';
+import type { FaultKind } from '../../results.ts';
 
 /** In the order in which they are tried at a request. */
 export const FAULT_KINDS = [

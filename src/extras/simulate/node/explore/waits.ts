@@ -1,10 +1,10 @@
 /** Says which znode each session of a hung run waits for, and who owns it. */
 
-import { errorMessage } from '../../core/base/errors.ts';
-import type { ZooKeeper } from '../../platform/node/client.ts';
-import { actorName, labelOf } from '../../simulate/callText.ts';
-import { formatCounted, formatNames } from '../../simulate/formatValue.ts';
-import type { Ensemble } from '../../testing/ensemble.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import type { ZooKeeper } from '../../../../platform/node/client.ts';
+import { actorName, labelOf } from '../../callText.ts';
+import { formatCounted, formatNames } from '../../formatValue.ts';
+import type { Ensemble } from '../../../../testing/ensemble.ts';
 import type { RunLog, Session } from './runLog.ts';
 import type { Watch } from './watches.ts';
 import { CONFIG_PATH } from './wireCalls.ts';

@@ -1,9 +1,9 @@
 /** The watches that a server holds for one connection, as far as the traffic shows them. Pure. */
 
-import type { Zxid } from '../../core/wire/ids.ts';
-import type { SetWatches, SetWatches2, WatcherEvent } from '../../core/wire/watchRecords.ts';
-import { EventType } from '../../core/wire/watchTypes.ts';
-import type { Call } from '../../simulate/trace.ts';
+import type { Zxid } from '../../../../core/wire/ids.ts';
+import type { SetWatches, SetWatches2, WatcherEvent } from '../../../../core/wire/watchRecords.ts';
+import { EventType } from '../../../../core/wire/watchTypes.ts';
+import type { Call } from '../../trace.ts';
 
 /** `exist` is a watch on a znode that does not exist. */
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';

@@ -1,18 +1,18 @@
 /** Decodes requests and replies into the terms that accounts use. Pure. */
 
-import { readSetDataRequest } from '../../core/wire/clientRequests.ts';
+import { readSetDataRequest } from '../../../../core/wire/clientRequests.ts';
 import {
   readGetChildrenResponse,
   readGetDataResponse,
   writeGetDataResponse,
-} from '../../core/wire/clientResponses.ts';
-import { readReplyHeader, writeReplyHeader } from '../../core/wire/connectRecords.ts';
-import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { JuteError, JuteReader, readStrings, toBytes } from '../../core/wire/jute.ts';
-import { readMultiRequest, readMultiResponse } from '../../core/wire/multiRecords.ts';
-import { OpCode, opName } from '../../core/wire/opCodes.ts';
-import { AddWatchMode } from '../../core/wire/watchTypes.ts';
-import { describeArguments, describeResult } from '../../simulate/callText.ts';
+} from '../../../../core/wire/clientResponses.ts';
+import { readReplyHeader, writeReplyHeader } from '../../../../core/wire/connectRecords.ts';
+import { ErrorCode, KeeperError } from '../../../../core/wire/errorCodes.ts';
+import { JuteError, JuteReader, readStrings, toBytes } from '../../../../core/wire/jute.ts';
+import { readMultiRequest, readMultiResponse } from '../../../../core/wire/multiRecords.ts';
+import { OpCode, opName } from '../../../../core/wire/opCodes.ts';
+import { AddWatchMode } from '../../../../core/wire/watchTypes.ts';
+import { describeArguments, describeResult } from '../../callText.ts';
 import type { WatchKind } from './watches.ts';
 
 export const CONFIG_PATH = '/zookeeper/config';

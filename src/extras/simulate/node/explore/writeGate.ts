@@ -1,8 +1,8 @@
 /** Holds back the other sessions' writes while a client reconnects, so that the change it waits for comes afterwards. */
 
-import { readRequestHeader } from '../../core/wire/connectRecords.ts';
-import { JuteReader } from '../../core/wire/jute.ts';
-import { OpCode } from '../../core/wire/opCodes.ts';
+import { readRequestHeader } from '../../../../core/wire/connectRecords.ts';
+import { JuteReader } from '../../../../core/wire/jute.ts';
+import { OpCode } from '../../../../core/wire/opCodes.ts';
 import type { RunLog, Session } from './runLog.ts';
 
 const MAX_HOLD_MS = 3_000;

@@ -1,13 +1,17 @@
 <!-- The Code page. The fragment selects an exercise, or holds code that someone has shared. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { errorMessage } from '../../../core/base/errors.ts';
-  import { type Exercise, EXERCISES } from '../../../simulate/exercises/exercises.ts';
-  import CopyDialog from '../../base/design/CopyDialog.svelte';
-  import Notice from '../../base/design/Notice.svelte';
-  import AppShell from '../../base/shell/AppShell.svelte';
-  import { exerciseFragment, isCodeFragment, parseCodeRoute } from '../../base/util/codeLinks.ts';
-  import { IS_ONE_FILE } from '../../base/util/pageUrl.ts';
+  import { errorMessage } from '../../../../core/base/errors.ts';
+  import { type Exercise, EXERCISES } from '../../exercises/exercises.ts';
+  import CopyDialog from '../../../../ui/base/design/CopyDialog.svelte';
+  import Notice from '../../../../ui/base/design/Notice.svelte';
+  import AppShell from '../../../../ui/base/shell/AppShell.svelte';
+  import {
+    exerciseFragment,
+    isCodeFragment,
+    parseCodeRoute,
+  } from '../../../../ui/base/util/codeLinks.ts';
+  import { IS_ONE_FILE } from '../../../../ui/base/util/pageUrl.ts';
   import { CodeSession, type SharedSource } from './codeSession.svelte.ts';
   import CodeWorkspace from './CodeWorkspace.svelte';
   import {

@@ -8,11 +8,11 @@
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import Square from '@lucide/svelte/icons/square';
   import Zap from '@lucide/svelte/icons/zap';
-  import { type Exercise, EXERCISES } from '../../../simulate/exercises/exercises.ts';
-  import Menu from '../../base/design/Menu.svelte';
-  import type { MenuItem } from '../../base/design/menuItems.ts';
-  import { progress } from '../learn/progress.svelte.ts';
-  import { exerciseFragment } from '../../base/util/codeLinks.ts';
+  import { type Exercise, EXERCISES } from '../../exercises/exercises.ts';
+  import Menu from '../../../../ui/base/design/Menu.svelte';
+  import type { MenuItem } from '../../../../ui/base/design/menuItems.ts';
+  import { progress } from '../../../lab/pages/learn/progress.svelte.ts';
+  import { exerciseFragment } from '../../../../ui/base/util/codeLinks.ts';
   import type { CodeSession } from './codeSession.svelte.ts';
   import type { Job } from './sandbox/messages.ts';
 

@@ -2,17 +2,17 @@
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { Membership } from '../../../events/membership.ts';
-  import ClusterView from '../../views/cluster/ClusterView.svelte';
-  import EmptyState from '../../base/design/EmptyState.svelte';
-  import type { Tab } from '../../base/design/tab.ts';
-  import Headline from '../../views/headline/Headline.svelte';
-  import type { HeadlineMessage } from '../../views/headline/caption.ts';
-  import MessagesPanel from '../../views/messages/MessagesPanel.svelte';
-  import { ClusterState } from '../../state/clusterState.svelte.ts';
-  import TimelineBar from '../../views/timeline/TimelineBar.svelte';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
-  import Workspace from '../../views/workspace/Workspace.svelte';
+  import { Membership } from '../../../../events/membership.ts';
+  import ClusterView from '../../../../ui/views/cluster/ClusterView.svelte';
+  import EmptyState from '../../../../ui/base/design/EmptyState.svelte';
+  import type { Tab } from '../../../../ui/base/design/tab.ts';
+  import Headline from '../../../../ui/views/headline/Headline.svelte';
+  import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
+  import MessagesPanel from '../../../../ui/views/messages/MessagesPanel.svelte';
+  import { ClusterState } from '../../../../ui/state/clusterState.svelte.ts';
+  import TimelineBar from '../../../../ui/views/timeline/TimelineBar.svelte';
+  import { pageSize } from '../../../../ui/base/util/pageSize.svelte.ts';
+  import Workspace from '../../../../ui/views/workspace/Workspace.svelte';
   import type { CodeSession } from './codeSession.svelte.ts';
   import CodeToolbar from './CodeToolbar.svelte';
   import { contextOf } from './editor/apiEntries.ts';

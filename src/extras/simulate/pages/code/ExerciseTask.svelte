@@ -1,6 +1,6 @@
 <!-- What an exercise asks for, with links to the API that it needs. -->
 <script lang="ts">
-  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import { docsUrl } from '../../../../ui/base/util/pageUrl.ts';
   import InlineCode from './InlineCode.svelte';
 
   const { task }: { task: string } = $props();

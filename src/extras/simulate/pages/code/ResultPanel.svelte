@@ -3,12 +3,12 @@
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Check from '@lucide/svelte/icons/check';
   import X from '@lucide/svelte/icons/x';
-  import { formatCount } from '../../../inspect/data/formatCount.ts';
-  import { EXERCISES } from '../../../simulate/exercises/exercises.ts';
-  import Popover from '../../base/design/Popover.svelte';
-  import { exerciseFragment } from '../../base/util/codeLinks.ts';
-  import { pageSize } from '../../base/util/pageSize.svelte.ts';
-  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import { formatCount } from '../../../../inspect/data/formatCount.ts';
+  import { EXERCISES } from '../../exercises/exercises.ts';
+  import Popover from '../../../../ui/base/design/Popover.svelte';
+  import { exerciseFragment } from '../../../../ui/base/util/codeLinks.ts';
+  import { pageSize } from '../../../../ui/base/util/pageSize.svelte.ts';
+  import { docsUrl } from '../../../../ui/base/util/pageUrl.ts';
   import AccountList from './AccountList.svelte';
   import type { CodeSession } from './codeSession.svelte.ts';
   import InlineCode from './InlineCode.svelte';

@@ -1,6 +1,6 @@
 <!-- Shows an exercise's solution, and offers to put it into the editor. -->
 <script lang="ts">
-  import Dialog from '../../base/design/Dialog.svelte';
+  import Dialog from '../../../../ui/base/design/Dialog.svelte';
   import CodeEditor from './editor/CodeEditor.svelte';
 
   interface Props {

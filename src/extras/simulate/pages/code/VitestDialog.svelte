@@ -1,7 +1,7 @@
 <!-- Copies the code as a Vitest file, and says how to run it. -->
 <script lang="ts">
-  import CopyDialog from '../../base/design/CopyDialog.svelte';
-  import { docsUrl } from '../../base/util/pageUrl.ts';
+  import CopyDialog from '../../../../ui/base/design/CopyDialog.svelte';
+  import { docsUrl } from '../../../../ui/base/util/pageUrl.ts';
   import type { CodeSession } from './codeSession.svelte.ts';
   import { formatVitestFile } from './vitestFile.ts';
 

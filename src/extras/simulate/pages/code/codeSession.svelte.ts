@@ -1,8 +1,8 @@
 /** One exercise or shared link in the editor: its code, and the state of its latest run. */
 
-import type { Exercise } from '../../../simulate/exercises/exercises.ts';
-import type { SimulateOptions } from '../../../simulate/results.ts';
-import { progress as course } from '../learn/progress.svelte.ts';
+import type { Exercise } from '../../exercises/exercises.ts';
+import type { SimulateOptions } from '../../results.ts';
+import { progress as course } from '../../../lab/pages/learn/progress.svelte.ts';
 import {
   loadDraft,
   loadSharedDraft,

@@ -1,6 +1,6 @@
 /** What the Code page remembers in this browser: drafts, the last exercise, and whether a run was interrupted. */
 
-import { mayKeepData } from '../../base/util/siteData.ts';
+import { mayKeepData } from '../../../../ui/base/util/siteData.ts';
 
 /** The number is the version of the stored format. */
 const PREFIX = 'tabkeeper.code.1.';

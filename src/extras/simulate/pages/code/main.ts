@@ -1,7 +1,7 @@
 /** The entry point of `code.html`. */
 
-import { startPage } from '../../base/shell/startPage.ts';
-import { loadPart } from '../../base/util/loadPart.ts';
+import { startPage } from '../../../../ui/base/shell/startPage.ts';
+import { loadPart } from '../../../../ui/base/util/loadPart.ts';
 
 startPage(async (target) => {
   const { mountCode } = await loadPart('the editor', () => import('./mountCode.ts'));

@@ -1,6 +1,6 @@
 /** The share link of the Code page: an exercise, code and a seed, compressed into the fragment. */
 
-import * as codec from '../../../core/wire/fieldCodec.ts';
+import * as codec from '../../../../core/wire/fieldCodec.ts';
 import {
   compressForLink,
   decompressFromLink,

@@ -1,7 +1,7 @@
 /** Writes a Vitest file that runs the same search as the page, and so fails in the same way. */
 
-import type { Exercise } from '../../../simulate/exercises/exercises.ts';
-import type { SimulateOptions } from '../../../simulate/results.ts';
+import type { Exercise } from '../../exercises/exercises.ts';
+import type { SimulateOptions } from '../../results.ts';
 import { applyEdits, type Edit, parseCode } from './editor/syntaxTree.ts';
 
 const TIMEOUT_MS = 300_000;

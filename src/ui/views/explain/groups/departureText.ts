@@ -15,7 +15,8 @@ import { snapshotBefore } from './momentBefore.ts';
 /** Null unless the entry is a departure. */
 export function describeDeparture(timeline: Timeline, entry: Entry): Heading | null {
   const { event } = entry.record;
-  if (event.type !== 'presence' || !readDeparture(event)) return null;
+  const end = readDeparture(event);
+  if (event.type !== 'presence' || end === null) return null;
   const [sid, before] = [Number(event.peer), snapshotBefore(timeline, entry)];
   // Before this tab joined, even the voters are only assumed.
   const isBeforeJoining = entry.atMs < (findJoinMs(timeline) ?? -Infinity);
@@ -26,7 +27,7 @@ export function describeDeparture(timeline: Timeline, entry: Entry): Heading | n
       }
     : { closed: `Server ${sid} was closed`, crashed: `Server ${sid} crashed` };
   return {
-    text: texts[event.state],
+    text: texts[end],
     detail: isBeforeJoining ? '' : describeRemaining(sid, before),
   };
 }

@@ -14,12 +14,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
-import { runDiagnose } from '../../../src/cli/diagnoseCommand.ts';
-import { findInputs } from '../../../src/cli/diagnoseInputs.ts';
-import { file, serverLog, START } from '../inspect/logs/serverLogs.ts';
+import { IncidentHost } from '../../../../../src/extras/diagnose/incidentHost.ts';
+import { runDiagnose } from '../../../../../src/extras/diagnose/node/diagnoseCommand.ts';
+import { findInputs } from '../../../../../src/extras/diagnose/node/diagnoseInputs.ts';
+import { file, serverLog, START } from '../serverLogs.ts';
 
-const SLOW_DISK = 'test/unit/inspect/logs/incidents/slow-disk';
+const SLOW_DISK = 'test/unit/extras/diagnose/incidents/slow-disk';
 const HEALTHY = serverLog(1, START[0] ?? []);
 
 let folder: string;

@@ -1,16 +1,20 @@
 /** What `diagnose` makes of the logs that simulated servers write. */
 
 import { describe, expect, test } from 'vitest';
-import { jsonReport } from '../../../src/cli/diagnoseReport.ts';
-import { LogProbe, logStart } from '../../../src/cli/serverLog.ts';
-import { isDistributed } from '../../../src/core/config/makePeerConfig.ts';
-import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { type Sid, sid as sidOf } from '../../../src/core/wire/ids.ts';
-import type { CauseKind, Finding, IncidentInputFile } from '../../../src/inspect/logs/incident.ts';
-import { IncidentHost } from '../../../src/inspect/logs/incidentHost.ts';
-import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
-import { SERVER_TOPICS } from '../../../src/platform/sim/simWorld.ts';
-import { SimKeptFolders } from '../../sim/keptFolders.ts';
+import { jsonReport } from '../../../../../src/extras/diagnose/node/diagnoseReport.ts';
+import { LogProbe, logStart } from '../../../../../src/cli/serverLog.ts';
+import { isDistributed } from '../../../../../src/core/config/makePeerConfig.ts';
+import { CreateMode } from '../../../../../src/core/wire/createModes.ts';
+import { type Sid, sid as sidOf } from '../../../../../src/core/wire/ids.ts';
+import type {
+  CauseKind,
+  Finding,
+  IncidentInputFile,
+} from '../../../../../src/extras/diagnose/incident.ts';
+import { IncidentHost } from '../../../../../src/extras/diagnose/incidentHost.ts';
+import { SimRandom } from '../../../../../src/platform/sim/simRandom.ts';
+import { SERVER_TOPICS } from '../../../../../src/platform/sim/simWorld.ts';
+import { SimKeptFolders } from '../../../../sim/keptFolders.ts';
 import {
   ALONE,
   ensembleSizeFor,
@@ -19,8 +23,8 @@ import {
   STANDALONE,
   stopAll,
   writeZnodes,
-} from '../../sim/operatorMistakes.ts';
-import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
+} from '../../../../sim/operatorMistakes.ts';
+import { ScriptedEnsemble } from '../../../../sim/scriptedEnsemble.ts';
 
 const START_MS = Date.UTC(2026, 2, 4);
 const CONFIG = { tickTimeMs: 2_000, initLimit: 10, syncLimit: 5 };

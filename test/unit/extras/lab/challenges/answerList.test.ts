@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { type SubmittedAnswer, readAnswers } from '../../../../src/lab/challenges/answerList.ts';
+import {
+  type SubmittedAnswer,
+  readAnswers,
+} from '../../../../../src/extras/lab/challenges/answerList.ts';
 
 const LINK = 'https://lab.example/lab.html#challenge=one-cut&run=abc-_9';
 const ANNA = { name: 'Anna Müller', link: LINK };

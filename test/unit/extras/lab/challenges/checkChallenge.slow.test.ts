@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { type Challenge, buildChallengeRun } from '../../../../src/lab/challenges/challenge.ts';
-import { CHALLENGES } from '../../../../src/lab/challenges/challenges.ts';
-import { checkChallenge } from '../../../../src/lab/challenges/checkChallenge.ts';
-import { formatRun } from '../../../../src/lab/formatRun.ts';
-import { parseRun, type Run } from '../../../../src/lab/runText.ts';
+import {
+  type Challenge,
+  buildChallengeRun,
+} from '../../../../../src/extras/lab/challenges/challenge.ts';
+import { CHALLENGES } from '../../../../../src/extras/lab/challenges/challenges.ts';
+import { checkChallenge } from '../../../../../src/extras/lab/challenges/checkChallenge.ts';
+import { formatRun } from '../../../../../src/inspect/runs/formatRun.ts';
+import { parseRun } from '../../../../../src/extras/lab/runText.ts';
+import type { Run } from '../../../../../src/inspect/runs/run.ts';
 import { SOLUTIONS } from './solutions.ts';
 
 const runOf = (challenge: Challenge, lines: string): Run =>

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
-import { buildChallengeRun } from '../../../../src/lab/challenges/challenge.ts';
-import { findChallengeById, gradeAnswer } from '../../../../src/lab/challenges/mark.ts';
-import { formatGradeCsv, formatGradeTable } from '../../../../src/lab/challenges/markTable.ts';
-import { formatRun } from '../../../../src/lab/formatRun.ts';
-import { compressForLink } from '../../../../src/lab/packedText.ts';
+import { buildChallengeRun } from '../../../../../src/extras/lab/challenges/challenge.ts';
+import { findChallengeById, gradeAnswer } from '../../../../../src/extras/lab/challenges/mark.ts';
+import {
+  formatGradeCsv,
+  formatGradeTable,
+} from '../../../../../src/extras/lab/challenges/markTable.ts';
+import { formatRun } from '../../../../../src/inspect/runs/formatRun.ts';
+import { compressForLink } from '../../../../../src/extras/lab/packedText.ts';
 import { SOLUTIONS } from './solutions.ts';
 
 function answer(id: string): string {

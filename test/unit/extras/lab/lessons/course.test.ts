@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { CHALLENGES } from '../../../../src/lab/challenges/challenges.ts';
-import { buildCourse } from '../../../../src/lab/lessons/course.ts';
-import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
-import { findFaultPrompt } from '../../../../src/lab/lessons/prompts.ts';
+import { CHALLENGES } from '../../../../../src/extras/lab/challenges/challenges.ts';
+import { buildCourse } from '../../../../../src/extras/lab/lessons/course.ts';
+import { parseLesson } from '../../../../../src/extras/lab/lessons/lessonText.ts';
+import { findFaultPrompt } from '../../../../../src/extras/lab/lessons/prompts.ts';
 import {
   estimateLessonMs,
   MAX_ANIMATION_MS,
   paceAnimation,
-} from '../../../../src/lab/lessons/timing.ts';
+} from '../../../../../src/extras/lab/lessons/timing.ts';
 import { CHAPTERS, LESSONS } from './readCourse.ts';
 
 const IDS = LESSONS.map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
-import { findMentions } from '../../../../src/lab/lessons/mentions.ts';
-import { parseLesson } from '../../../../src/lab/lessons/lessonText.ts';
+import { buildStepScenes } from '../../../../../src/extras/lab/lessons/lessonScripts.ts';
+import { findMentions } from '../../../../../src/extras/lab/lessons/mentions.ts';
+import { parseLesson } from '../../../../../src/extras/lab/lessons/lessonText.ts';
 
 const HEAD = ['tabkeeper lesson 3', '# One server', '# What one server can do.', ''];
 

@@ -1,18 +1,21 @@
 /** Everything that a lesson claims is true in its run: with the seed on the page, and with other seeds where it says "always". */
 
 import { describe, expect, it } from 'vitest';
-import type { LessonStep } from '../../../../src/lab/lessons/lesson.ts';
-import { buildStepScenes, listScripts } from '../../../../src/lab/lessons/lessonScripts.ts';
-import { findMentions, resolveHighlight } from '../../../../src/lab/lessons/mentions.ts';
-import { Playback } from '../../../../src/lab/playback.ts';
+import type { LessonStep } from '../../../../../src/extras/lab/lessons/lesson.ts';
+import {
+  buildStepScenes,
+  listScripts,
+} from '../../../../../src/extras/lab/lessons/lessonScripts.ts';
+import { findMentions, resolveHighlight } from '../../../../../src/extras/lab/lessons/mentions.ts';
+import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import {
   type PlayedScript,
   playScenes,
   type SceneLine,
   type Script,
   type ScriptScene,
-} from '../../../../src/lab/scenes/scenes.ts';
-import { sampleSize } from '../../seed.ts';
+} from '../../../../../src/extras/lab/scenes/scenes.ts';
+import { sampleSize } from '../../../seed.ts';
 import { LESSONS } from './readCourse.ts';
 
 /** Each seed replays the whole course. */

@@ -1,9 +1,9 @@
 /** Reads the built-in course from disk, as the page does with `import.meta.glob`. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { buildCourse, type ChapterInfo } from '../../../../src/lab/lessons/course.ts';
+import { buildCourse, type ChapterInfo } from '../../../../../src/extras/lab/lessons/course.ts';
 
-const FOLDER = new URL('../../../../src/lab/lessons/chapters/', import.meta.url);
+const FOLDER = new URL('../../../../../src/extras/lab/lessons/chapters/', import.meta.url);
 
 const readFiles = (extension: string): [string, string][] =>
   readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })

@@ -1,10 +1,10 @@
 /** A lesson's table of znodes tells committed values from uncommitted ones, whatever state their server is in. */
 
 import { expect, it } from 'vitest';
-import { buildStepScenes } from '../../../../src/lab/lessons/lessonScripts.ts';
-import { playScenes } from '../../../../src/lab/scenes/scenes.ts';
-import type { ZnodeCopy } from '../../../../src/lab/scenes/snapshots.ts';
-import { describeLock } from '../../../../src/ui/pages/learn/lesson/lockHeadline.ts';
+import { buildStepScenes } from '../../../../../src/extras/lab/lessons/lessonScripts.ts';
+import { playScenes } from '../../../../../src/extras/lab/scenes/scenes.ts';
+import type { ZnodeCopy } from '../../../../../src/extras/lab/scenes/snapshots.ts';
+import { describeLock } from '../../../../../src/extras/lab/pages/learn/lesson/lockHeadline.ts';
 import { LESSONS } from './readCourse.ts';
 
 /** Each server's copy of the first znode at the end of a step. */

@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { buildChallengeRun } from '../../../src/lab/challenges/challenge.ts';
-import { findChallengeById } from '../../../src/lab/challenges/mark.ts';
-import { formatRun } from '../../../src/lab/formatRun.ts';
-import { compressForLink } from '../../../src/lab/packedText.ts';
-import { runMark } from '../../../src/cli/markCommand.ts';
+import { buildChallengeRun } from '../../../../../src/extras/lab/challenges/challenge.ts';
+import { findChallengeById } from '../../../../../src/extras/lab/challenges/mark.ts';
+import { formatRun } from '../../../../../src/inspect/runs/formatRun.ts';
+import { compressForLink } from '../../../../../src/extras/lab/packedText.ts';
+import { runMark } from '../../../../../src/extras/lab/node/markCommand.ts';
 
 let folder: string;
 let file: string;

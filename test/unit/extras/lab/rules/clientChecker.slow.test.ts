@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseRun } from '../../../../src/lab/runText.ts';
-import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
+import { parseRun } from '../../../../../src/extras/lab/runText.ts';
+import { SimRandom } from '../../../../../src/platform/sim/simRandom.ts';
 import { play } from './play.ts';
 
 const SEEDS_COUNT = 100;

@@ -1,9 +1,9 @@
 /** Plays a run to its end and reports the violations that clients and the invariant checks observed. */
 
-import { Playback } from '../../../../src/lab/playback.ts';
-import type { ClientViolation } from '../../../../src/lab/rules/clientViolation.ts';
-import { ClientChecker } from '../../../../src/lab/rules/clientChecker.ts';
-import type { Run } from '../../../../src/lab/runText.ts';
+import { Playback } from '../../../../../src/extras/lab/playback.ts';
+import type { ClientViolation } from '../../../../../src/extras/lab/rules/clientViolation.ts';
+import { ClientChecker } from '../../../../../src/extras/lab/rules/clientChecker.ts';
+import type { Run } from '../../../../../src/inspect/runs/run.ts';
 
 /** A little longer than the checker's grace period for a reply. */
 const SETTLE_MS = 2_500;

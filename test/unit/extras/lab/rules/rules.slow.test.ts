@@ -1,14 +1,18 @@
 import { assert, describe, expect, it } from 'vitest';
-import { RULE_IDS } from '../../../../src/core/base/ruleSwitches.ts';
-import { LabHost } from '../../../../src/lab/labHost.ts';
-import type { LabReply } from '../../../../src/lab/labMessages.ts';
-import { NO_LISTENER } from '../../../../src/lab/labWorld.ts';
-import { Playback } from '../../../../src/lab/playback.ts';
-import { describeViolation } from '../../../../src/lab/rules/clientViolation.ts';
-import { type Rule, RULES, buildRuleExampleRun } from '../../../../src/lab/rules/rules.ts';
-import { generateRuleVariation } from '../../../../src/lab/rules/variations.ts';
-import { formatRun } from '../../../../src/lab/formatRun.ts';
-import { parseRun } from '../../../../src/lab/runText.ts';
+import { RULE_IDS } from '../../../../../src/core/base/ruleSwitches.ts';
+import { LabHost } from '../../../../../src/extras/lab/labHost.ts';
+import type { LabReply } from '../../../../../src/extras/lab/labMessages.ts';
+import { NO_LISTENER } from '../../../../../src/extras/lab/labWorld.ts';
+import { Playback } from '../../../../../src/extras/lab/playback.ts';
+import { describeViolation } from '../../../../../src/extras/lab/rules/clientViolation.ts';
+import {
+  type Rule,
+  RULES,
+  buildRuleExampleRun,
+} from '../../../../../src/extras/lab/rules/rules.ts';
+import { generateRuleVariation } from '../../../../../src/extras/lab/rules/variations.ts';
+import { formatRun } from '../../../../../src/inspect/runs/formatRun.ts';
+import { parseRun } from '../../../../../src/extras/lab/runText.ts';
 import { play } from './play.ts';
 
 const WRITTEN = 'wrote 42 to /hello, which was acknowledged at ….';

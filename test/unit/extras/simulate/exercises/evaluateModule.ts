@@ -1,8 +1,8 @@
 /** Evaluates the source of an ES module that imports from the package. */
 
 import { transform } from 'sucrase';
-import * as api from '../../../../src/client/api.ts';
-import * as recipes from '../../../../src/client/recipes/recipes.ts';
+import * as api from '../../../../../src/client/api.ts';
+import * as recipes from '../../../../../src/client/recipes/recipes.ts';
 
 interface Environment {
   /** Stands in for `tabkeeper/client`. */

@@ -1,9 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type Exercise, EXERCISES } from '../../../../src/simulate/exercises/exercises.ts';
-import type { Program } from '../../../../src/simulate/program.ts';
-import type { Failure } from '../../../../src/simulate/results.ts';
-import { search } from '../../../../src/simulate/search.ts';
-import { nodeHost } from '../../../../src/testing/simulateHost.ts';
+import {
+  type Exercise,
+  EXERCISES,
+} from '../../../../../src/extras/simulate/exercises/exercises.ts';
+import type { Program } from '../../../../../src/extras/simulate/program.ts';
+import type { Failure } from '../../../../../src/extras/simulate/results.ts';
+import { search } from '../../../../../src/extras/simulate/search.ts';
+import { nodeHost } from '../../../../../src/extras/simulate/node/simulateHost.ts';
 import { CHEATS } from './cheats.ts';
 import { evaluateModule } from './evaluateModule.ts';
 

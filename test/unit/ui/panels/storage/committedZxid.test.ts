@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MAX_ZXID } from '../../../../../src/lab/data/truncateDataDirectory.ts';
+import { MAX_ZXID } from '../../../../../src/inspect/runs/truncateDataDirectory.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
 import { committedZxid } from '../../../../../src/ui/panels/storage/committedZxid.ts';
 import { sid, zxid } from '../../../../../src/core/wire/ids.ts';

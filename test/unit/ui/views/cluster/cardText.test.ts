@@ -6,7 +6,7 @@ import { sid, zxid } from '../../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../../src/events/membership.ts';
 import { serverViews } from '../../../../../src/events/state/serverViews.ts';
 import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
-import { Playback } from '../../../../../src/lab/playback.ts';
+import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import { pausedFlights } from '../../../../../src/ui/views/cluster/pausedFlights.ts';
 import {
   describeConnections,

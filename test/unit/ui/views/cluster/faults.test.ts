@@ -13,7 +13,7 @@ import {
   activeFaults,
   parseCommands,
   recentResets,
-} from '../../../../../src/ui/pages/lab/labClusterModel.ts';
+} from '../../../../../src/extras/lab/pages/lab/labClusterModel.ts';
 
 const parse = (lines: readonly string[]) =>
   parseCommands(lines.map((command, timeMs) => ({ command, timeMs, eventCount: 0 })));

@@ -6,7 +6,7 @@ import { sid } from '../../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../../src/events/membership.ts';
 import { serverViews } from '../../../../../src/events/state/serverViews.ts';
 import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
-import { Playback } from '../../../../../src/lab/playback.ts';
+import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import { roleRows } from '../../../../../src/ui/views/cluster/roleRows.ts';
 
 const SETUP = { participantCount: 3, observerCount: 1, pace: 'quick', withoutRule: null } as const;

@@ -4,7 +4,7 @@ import {
   INSIDE_LESSONS,
 } from '../../../../../src/ui/views/inside/insideLessons.ts';
 import { playRun } from '../../../events/labRun.ts';
-import { CHAPTERS } from '../../../lab/lessons/readCourse.ts';
+import { CHAPTERS } from '../../../extras/lab/lessons/readCourse.ts';
 
 test('every linked lesson is in "Inside ZAB" under that title', () => {
   const lessons = CHAPTERS.find(({ title }) => title === 'Inside ZAB')?.lessons ?? [];

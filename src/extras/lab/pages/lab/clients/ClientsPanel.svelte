@@ -1,9 +1,9 @@
 <!-- The run's clients, with their latest replies and buttons that send requests at the moment shown. -->
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
-  import { joinWords } from '../../../../faults/words.ts';
-  import Menu from '../../../base/design/Menu.svelte';
-  import type { MenuAction, MenuItem } from '../../../base/design/menuItems.ts';
+  import { joinWords } from '../../../../../faults/words.ts';
+  import Menu from '../../../../../ui/base/design/Menu.svelte';
+  import type { MenuAction, MenuItem } from '../../../../../ui/base/design/menuItems.ts';
   import type { LabState } from '../labState.svelte.ts';
   import {
     addedClients,

@@ -1,9 +1,9 @@
 /** Records the messages between clients and servers, and finds those in flight at any position of the run. */
 
-import { countLeading } from '../../../../core/base/binarySearch.ts';
-import type { SegmentEvent } from '../../../../lab/clientSegments.ts';
-import type { LabSegmentRecord } from '../../../../lab/labMessages.ts';
-import type { RunPosition } from '../../../../lab/playback.ts';
+import { countLeading } from '../../../../../core/base/binarySearch.ts';
+import type { SegmentEvent } from '../../../clientSegments.ts';
+import type { LabSegmentRecord } from '../../../labMessages.ts';
+import type { RunPosition } from '../../../playback.ts';
 import { hasReached } from '../runPosition.ts';
 
 export interface ClientMessage extends Extract<SegmentEvent, { type: 'left' }> {

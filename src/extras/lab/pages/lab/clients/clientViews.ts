@@ -1,11 +1,11 @@
 /** Derives each client's state at one moment from the run's client events, and describes it. Pure. */
 
-import type { EnsembleCommand } from '../../../../core/ports/command.ts';
-import type { SessionId } from '../../../../core/wire/ids.ts';
-import { joinWords } from '../../../../faults/words.ts';
-import type { LabClientEvent, LabClientRequest, RequestResult } from '../../../../lab/labClient.ts';
-import type { LabClientRecord } from '../../../../lab/labMessages.ts';
-import { describeReply, describeRequest } from '../../../../lab/rules/requests.ts';
+import type { EnsembleCommand } from '../../../../../core/ports/command.ts';
+import type { SessionId } from '../../../../../core/wire/ids.ts';
+import { joinWords } from '../../../../../faults/words.ts';
+import type { LabClientEvent, LabClientRequest, RequestResult } from '../../../labClient.ts';
+import type { LabClientRecord } from '../../../labMessages.ts';
+import { describeReply, describeRequest } from '../../../rules/requests.ts';
 import { parseLine } from '../parsedLines.ts';
 
 export interface ClientView {

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
-  import { pathText } from '../../../../events/text/pathText.ts';
-  import ErrorText from '../../../base/design/ErrorText.svelte';
+  import { pathText } from '../../../../../events/text/pathText.ts';
+  import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
   import type { LabState } from '../labState.svelte.ts';
   import { hasReached } from '../runPosition.ts';
   import { type LabWorker, startLabWorker } from '../startLabWorker.ts';

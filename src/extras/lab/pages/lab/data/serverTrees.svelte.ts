@@ -1,9 +1,9 @@
 /** Follows the moment shown with the servers' data trees, which a second Worker reads from its own copy of the run. */
 
-import { errorMessage } from '../../../../core/base/errors.ts';
-import type { RunPosition } from '../../../../lab/playback.ts';
-import type { Run } from '../../../../lab/runText.ts';
-import type { ServerTreeComparison } from '../../../../lab/treeComparison.ts';
+import { errorMessage } from '../../../../../core/base/errors.ts';
+import type { RunPosition } from '../../../playback.ts';
+import type { Run } from '../../../../../inspect/runs/run.ts';
+import type { ServerTreeComparison } from '../../../treeComparison.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 
 interface Moment {

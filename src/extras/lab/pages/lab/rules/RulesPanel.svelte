@@ -3,9 +3,9 @@
   import ChevronLeft from '@lucide/svelte/icons/chevron-left';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import { tick } from 'svelte';
-  import { describeViolation } from '../../../../lab/rules/clientViolation.ts';
-  import { type Rule, RULES } from '../../../../lab/rules/rules.ts';
-  import Notice from '../../../base/design/Notice.svelte';
+  import { describeViolation } from '../../../rules/clientViolation.ts';
+  import { type Rule, RULES } from '../../../rules/rules.ts';
+  import Notice from '../../../../../ui/base/design/Notice.svelte';
   import type { RuleExperiment } from './ruleExperiment.svelte.ts';
 
   interface Props {

@@ -1,7 +1,7 @@
 /** "Break a rule": plays the same run with and without one of ZooKeeper's rules, and compares what clients see. */
 
-import type { ClientViolation } from '../../../../lab/rules/clientViolation.ts';
-import { type RequestSummary, summarizeRequests } from '../../../../lab/rules/requests.ts';
+import type { ClientViolation } from '../../../rules/clientViolation.ts';
+import { type RequestSummary, summarizeRequests } from '../../../rules/requests.ts';
 import {
   buildRuleExampleRun,
   describeDisabledRule,
@@ -9,9 +9,9 @@ import {
   getRunEndMs,
   type Rule,
   RULES,
-} from '../../../../lab/rules/rules.ts';
-import type { Run } from '../../../../lab/runText.ts';
-import type { HeadlineMessage } from '../../../views/headline/caption.ts';
+} from '../../../rules/rules.ts';
+import type { Run } from '../../../../../inspect/runs/run.ts';
+import type { HeadlineMessage } from '../../../../../ui/views/headline/caption.ts';
 import type { LabSession } from '../labSession.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 import { ViolationSearch } from './violationSearch.svelte.ts';

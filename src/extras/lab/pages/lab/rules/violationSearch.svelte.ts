@@ -3,10 +3,10 @@
  * candidate is played first without the rule, then with it.
  */
 
-import type { Rule } from '../../../../lab/rules/rules.ts';
-import { generateRuleVariation } from '../../../../lab/rules/variations.ts';
-import type { Run } from '../../../../lab/runText.ts';
-import { errorMessage } from '../../../../core/base/errors.ts';
+import type { Rule } from '../../../rules/rules.ts';
+import { generateRuleVariation } from '../../../rules/variations.ts';
+import type { Run } from '../../../../../inspect/runs/run.ts';
+import { errorMessage } from '../../../../../core/base/errors.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 
 /** At least one candidate in ten causes a violation, so this limit is rarely reached. */

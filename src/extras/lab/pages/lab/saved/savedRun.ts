@@ -1,18 +1,13 @@
 /** The JSON form in which the browser stores a run: its branches, its initial data and the moment on screen. */
 
-import { sid } from '../../../../core/wire/ids.ts';
-import {
-  type Branch,
-  type Branches,
-  type BranchView,
-  findBranch,
-} from '../../../../lab/branches.ts';
-import { formatRun } from '../../../../lab/formatRun.ts';
-import type { Disks } from '../../../../lab/labWorld.ts';
-import type { RunPosition } from '../../../../lab/playback.ts';
-import { parseRun, type Run } from '../../../../lab/runText.ts';
-import { RunTextError } from '../../../../lab/runTextError.ts';
-import { fromBase64Url, toBase64Url } from '../../../../room/membership/invites/encoding.ts';
+import { sid } from '../../../../../core/wire/ids.ts';
+import { type Branch, type Branches, type BranchView, findBranch } from '../../../branches.ts';
+import { formatRun } from '../../../../../inspect/runs/formatRun.ts';
+import type { Disks, Run } from '../../../../../inspect/runs/run.ts';
+import type { RunPosition } from '../../../playback.ts';
+import { parseRun } from '../../../runText.ts';
+import { RunTextError } from '../../../runTextError.ts';
+import { fromBase64Url, toBase64Url } from '../../../../../room/membership/invites/encoding.ts';
 
 export interface SavedRun {
   /** The run of the current branch. */

@@ -1,12 +1,12 @@
 <!-- Opens a recent run, a run file, or a run pasted as text. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { SharedRun } from '../../../../lab/sharedRun.ts';
-  import { errorMessage } from '../../../../core/base/errors.ts';
-  import Dialog from '../../../base/design/Dialog.svelte';
-  import ErrorText from '../../../base/design/ErrorText.svelte';
-  import FileButton from '../../../base/design/FileButton.svelte';
-  import { dateAndTime } from '../../../base/util/timeText.ts';
+  import type { SharedRun } from '../../../sharedRun.ts';
+  import { errorMessage } from '../../../../../core/base/errors.ts';
+  import Dialog from '../../../../../ui/base/design/Dialog.svelte';
+  import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
+  import FileButton from '../../../../../ui/base/design/FileButton.svelte';
+  import { dateAndTime } from '../../../../../ui/base/util/timeText.ts';
   import type { LabSession } from '../labSession.svelte.ts';
   import type { SavedRun } from '../saved/savedRun.ts';
   import { runFromFile, runFromText } from './runSharing.ts';

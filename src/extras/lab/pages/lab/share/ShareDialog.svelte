@@ -4,13 +4,13 @@
   import Copy from '@lucide/svelte/icons/copy';
   import Download from '@lucide/svelte/icons/download';
   import { untrack } from 'svelte';
-  import { errorMessage } from '../../../../core/base/errors.ts';
-  import { writeRunFile } from '../../../../lab/data/runFile.ts';
-  import Dialog from '../../../base/design/Dialog.svelte';
-  import ErrorText from '../../../base/design/ErrorText.svelte';
-  import Notice from '../../../base/design/Notice.svelte';
-  import { copyText } from '../../../base/util/copyText.ts';
-  import { saveFile } from '../../../base/util/saveFile.ts';
+  import { errorMessage } from '../../../../../core/base/errors.ts';
+  import { writeRunFile } from '../../../../../inspect/runs/runFile.ts';
+  import Dialog from '../../../../../ui/base/design/Dialog.svelte';
+  import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
+  import Notice from '../../../../../ui/base/design/Notice.svelte';
+  import { copyText } from '../../../../../ui/base/util/copyText.ts';
+  import { saveFile } from '../../../../../ui/base/util/saveFile.ts';
   import type { LabState } from '../labState.svelte.ts';
   import { LONGEST_LINK_LENGTH, runAsLink, runAsText } from './runSharing.ts';
 

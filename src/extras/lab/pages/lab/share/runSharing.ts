@@ -1,17 +1,13 @@
 /** Converts runs to text, links and files, and back. A Worker writes and checks the text, since both replay the run. */
 
-import { readRunFile, type RunFile } from '../../../../lab/data/runFile.ts';
-import {
-  compressForLink,
-  decompressFromLink,
-  extractEncodedRun,
-} from '../../../../lab/packedText.ts';
-import type { RunPosition } from '../../../../lab/playback.ts';
-import { MAX_RUN_FILE_BYTES, MAX_RUN_LENGTH } from '../../../../lab/runLimits.ts';
-import type { Run } from '../../../../lab/runText.ts';
-import type { SharedRun } from '../../../../lab/sharedRun.ts';
-import { fileText } from '../../../base/util/fileText.ts';
-import { sizeText } from '../../../base/util/sizeText.ts';
+import { readRunFile, type RunFile } from '../../../../../inspect/runs/runFile.ts';
+import { compressForLink, decompressFromLink, extractEncodedRun } from '../../../packedText.ts';
+import type { RunPosition } from '../../../playback.ts';
+import { MAX_RUN_FILE_BYTES, MAX_RUN_LENGTH } from '../../../../../inspect/runs/runLimits.ts';
+import type { Run } from '../../../../../inspect/runs/run.ts';
+import type { SharedRun } from '../../../sharedRun.ts';
+import { fileText } from '../../../../../ui/base/util/fileText.ts';
+import { sizeText } from '../../../../../ui/base/util/sizeText.ts';
 import { askOnce } from '../askOnce.ts';
 
 /** Some chat and mail programs truncate longer links. */

@@ -3,7 +3,7 @@
   how many its client has the reply. The slider below moves through those milliseconds.
 -->
 <script lang="ts">
-  import type { CurvePoint, DurabilityCurves } from '../../../../lab/durabilityCurves.ts';
+  import type { CurvePoint, DurabilityCurves } from '../../../durabilityCurves.ts';
   import { describeCurves } from './whatIfText.ts';
 
   interface Props {

@@ -1,9 +1,9 @@
 <!-- The "What if?" tab: how the moment shown could continue, when the last write became safe, and the run's branches. -->
 <script lang="ts">
-  import { firstCommandAfterFork } from '../../../../lab/branches.ts';
-  import type { ContinuationFault } from '../../../../lab/continuations.ts';
-  import ErrorText from '../../../base/design/ErrorText.svelte';
-  import { virtualTimeText } from '../../../base/util/timeText.ts';
+  import { firstCommandAfterFork } from '../../../branches.ts';
+  import type { ContinuationFault } from '../../../continuations.ts';
+  import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
+  import { virtualTimeText } from '../../../../../ui/base/util/timeText.ts';
   import type { LabState } from '../labState.svelte.ts';
   import DurabilityChart from './DurabilityChart.svelte';
   import type { WhatIfState } from './whatIfState.svelte.ts';

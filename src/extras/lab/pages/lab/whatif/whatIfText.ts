@@ -1,12 +1,12 @@
 /** The questions of "What if?", and sentences for their results. Pure. */
 
-import { majorityOf } from '../../../../events/membership.ts';
-import { parseRecordedCommand } from '../../../../faults/command.ts';
-import type { DurabilityCurves } from '../../../../lab/durabilityCurves.ts';
-import type { Continuation, ContinuationFault } from '../../../../lab/continuations.ts';
-import type { RunOutcome } from '../../../../lab/outcome.ts';
-import { capitalize } from '../../../../lab/rules/clientViolation.ts';
-import type { Pace } from '../../../../lab/runText.ts';
+import { majorityOf } from '../../../../../events/membership.ts';
+import { parseRecordedCommand } from '../../../../../faults/command.ts';
+import type { DurabilityCurves } from '../../../durabilityCurves.ts';
+import type { Continuation, ContinuationFault } from '../../../continuations.ts';
+import type { RunOutcome } from '../../../outcome.ts';
+import { capitalize } from '../../../rules/clientViolation.ts';
+import type { Pace } from '../../../../../inspect/runs/run.ts';
 
 /** ZooKeeper's `finalizeWait`. None of its elections is shorter. */
 const FINALIZE_WAIT_MS = 200;

@@ -1,23 +1,23 @@
 <!-- A challenge: its task beside a cluster on which every fault is allowed. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { errorMessage } from '../../../../core/base/errors.ts';
+  import { errorMessage } from '../../../../../core/base/errors.ts';
   import {
     buildChallengeRun,
     type Challenge,
     getChallengeStartView,
-  } from '../../../../lab/challenges/challenge.ts';
-  import type { Chapter } from '../../../../lab/lessons/course.ts';
-  import type { Tab } from '../../../base/design/tab.ts';
-  import Headline from '../../../views/headline/Headline.svelte';
+  } from '../../../challenges/challenge.ts';
+  import type { Chapter } from '../../../lessons/course.ts';
+  import type { Tab } from '../../../../../ui/base/design/tab.ts';
+  import Headline from '../../../../../ui/views/headline/Headline.svelte';
   import ServerData from '../../lab/data/ServerData.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import ScriptPanel from '../../lab/ScriptPanel.svelte';
   import { runFromLink } from '../../lab/share/runSharing.ts';
-  import MessagesPanel from '../../../views/messages/MessagesPanel.svelte';
-  import AppShell from '../../../base/shell/AppShell.svelte';
-  import TimelineBar from '../../../views/timeline/TimelineBar.svelte';
-  import Workspace from '../../../views/workspace/Workspace.svelte';
+  import MessagesPanel from '../../../../../ui/views/messages/MessagesPanel.svelte';
+  import AppShell from '../../../../../ui/base/shell/AppShell.svelte';
+  import TimelineBar from '../../../../../ui/views/timeline/TimelineBar.svelte';
+  import Workspace from '../../../../../ui/views/workspace/Workspace.svelte';
   import OpenInLab from '../OpenInLab.svelte';
   import { startLab } from '../startLab.ts';
   import ChallengePanel from './ChallengePanel.svelte';

@@ -3,19 +3,19 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import { onDestroy } from 'svelte';
-  import { errorMessage } from '../../../../core/base/errors.ts';
-  import type { Challenge } from '../../../../lab/challenges/challenge.ts';
-  import type { Chapter } from '../../../../lab/lessons/course.ts';
-  import { compressForLink } from '../../../../lab/packedText.ts';
-  import ErrorText from '../../../base/design/ErrorText.svelte';
+  import { errorMessage } from '../../../../../core/base/errors.ts';
+  import type { Challenge } from '../../../challenges/challenge.ts';
+  import type { Chapter } from '../../../lessons/course.ts';
+  import { compressForLink } from '../../../packedText.ts';
+  import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
   import ClientsPanel from '../../lab/clients/ClientsPanel.svelte';
   import type { LabState } from '../../lab/labState.svelte.ts';
   import { runAsText } from '../../lab/share/runSharing.ts';
-  import CopyDialog from '../../../base/design/CopyDialog.svelte';
+  import CopyDialog from '../../../../../ui/base/design/CopyDialog.svelte';
   import { findNext } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
   import LessonText from '../lesson/LessonText.svelte';
-  import { challengeFragment } from '../../../base/util/learnLinks.ts';
+  import { challengeFragment } from '../../../../../ui/base/util/learnLinks.ts';
   import { formatFaults, progress } from '../progress.svelte.ts';
   import { ChallengeChecker } from './challengeChecker.svelte.ts';
 

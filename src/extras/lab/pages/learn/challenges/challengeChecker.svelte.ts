@@ -1,15 +1,15 @@
 /** The status of the open challenge, which a Worker checks after every change to the run. */
 
-import type { Challenge } from '../../../../lab/challenges/challenge.ts';
-import type { ChallengeStatus, checkChallenge } from '../../../../lab/challenges/checkChallenge.ts';
-import type { Run } from '../../../../lab/runText.ts';
-import { OwnWorker } from '../../../base/scheduling/ownWorker.ts';
-import { loadWorker } from '../../../base/shell/loadWorker.ts';
+import type { Challenge } from '../../../challenges/challenge.ts';
+import type { ChallengeStatus, checkChallenge } from '../../../challenges/checkChallenge.ts';
+import type { Run } from '../../../../../inspect/runs/run.ts';
+import { OwnWorker } from '../../../../../ui/base/scheduling/ownWorker.ts';
+import { loadWorker } from '../../../../../ui/base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
   loadWorker(
     () =>
-      new Worker(new URL('../../../../lab/challenges/challengeWorker.ts', import.meta.url), {
+      new Worker(new URL('../../../challenges/challengeWorker.ts', import.meta.url), {
         type: 'module',
       }),
   );

@@ -1,6 +1,6 @@
 <!-- The end of a lesson: its summary, the score of a quiz, and the exercises that close a chapter. -->
 <script lang="ts">
-  import type { Lesson } from '../../../../lab/lessons/lesson.ts';
+  import type { Lesson } from '../../../lessons/lesson.ts';
   import CodeExerciseLinks from '../CodeExerciseLinks.svelte';
   import { findLesson, type LessonInChapter, linkToLesson, listExercises } from '../course.ts';
   import type { Score } from './lessonState.svelte.ts';

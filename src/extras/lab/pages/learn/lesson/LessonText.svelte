@@ -1,8 +1,8 @@
 <!-- Paragraphs of a lesson, with code, bold terms and definitions. The text is never interpreted as HTML. -->
 <script lang="ts">
-  import { PATH_PATTERN, ZXID_PATTERN } from '../../../../lab/lessons/mentions.ts';
-  import { splitAtTerms, type Term } from '../../../base/design/glossary.ts';
-  import GlossaryTerm from '../../../base/design/GlossaryTerm.svelte';
+  import { PATH_PATTERN, ZXID_PATTERN } from '../../../lessons/mentions.ts';
+  import { splitAtTerms, type Term } from '../../../../../ui/base/design/glossary.ts';
+  import GlossaryTerm from '../../../../../ui/base/design/GlossaryTerm.svelte';
 
   interface Props {
     paragraphs: readonly string[];

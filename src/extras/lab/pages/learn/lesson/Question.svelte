@@ -2,8 +2,8 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import X from '@lucide/svelte/icons/x';
-  import type { LessonAnswer, LessonQuestion } from '../../../../lab/lessons/lesson.ts';
-  import { describeVerdict } from '../../../../lab/lessons/prompts.ts';
+  import type { LessonAnswer, LessonQuestion } from '../../../lessons/lesson.ts';
+  import { describeVerdict } from '../../../lessons/prompts.ts';
   import LessonText from './LessonText.svelte';
 
   interface Props {

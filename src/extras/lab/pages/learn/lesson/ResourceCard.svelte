@@ -2,8 +2,8 @@
 <script lang="ts">
   import Briefcase from '@lucide/svelte/icons/briefcase';
   import FileText from '@lucide/svelte/icons/file-text';
-  import type { Resource, ResourceUse } from '../../../../lab/scenes/resource.ts';
-  import Zxid from '../../../base/design/Zxid.svelte';
+  import type { Resource, ResourceUse } from '../../../scenes/resource.ts';
+  import Zxid from '../../../../../ui/base/design/Zxid.svelte';
 
   interface Props {
     resource: Resource;

@@ -1,8 +1,8 @@
 <!-- Each server's copy of each znode, and its variables. Uncommitted data has a dashed outline, and lost data is struck out. -->
 <script lang="ts">
   import Eye from '@lucide/svelte/icons/eye';
-  import type { SceneSnapshot, ZnodeCopy } from '../../../../lab/scenes/snapshots.ts';
-  import type { Highlight } from '../../../state/clusterState.svelte.ts';
+  import type { SceneSnapshot, ZnodeCopy } from '../../../scenes/snapshots.ts';
+  import type { Highlight } from '../../../../../ui/state/clusterState.svelte.ts';
 
   interface Props {
     snapshot: SceneSnapshot;

@@ -1,8 +1,8 @@
 <!-- What a lesson talks about besides servers and logs: znodes, variables and clients. -->
 <script lang="ts">
-  import type { LessonStep } from '../../../../lab/lessons/lesson.ts';
-  import type { ClientSnapshot, SceneSnapshot } from '../../../../lab/scenes/snapshots.ts';
-  import type { Highlight } from '../../../state/clusterState.svelte.ts';
+  import type { LessonStep } from '../../../lessons/lesson.ts';
+  import type { ClientSnapshot, SceneSnapshot } from '../../../scenes/snapshots.ts';
+  import type { Highlight } from '../../../../../ui/state/clusterState.svelte.ts';
   import ServerTable from './ServerTable.svelte';
 
   interface Props {

@@ -2,26 +2,26 @@
 
 import { SvelteMap } from 'svelte/reactivity';
 import { prefersReducedMotion } from 'svelte/motion';
-import { errorMessage } from '../../../../core/base/errors.ts';
-import type { Lesson, LessonAnswer, LessonQuestion } from '../../../../lab/lessons/lesson.ts';
+import { errorMessage } from '../../../../../core/base/errors.ts';
+import type { Lesson, LessonAnswer, LessonQuestion } from '../../../lessons/lesson.ts';
 import {
   buildAnswerScene,
   buildStepScenes,
   isAnimated,
   listScripts,
   type SceneReference,
-} from '../../../../lab/lessons/lessonScripts.ts';
-import { findMentions, resolveHighlight } from '../../../../lab/lessons/mentions.ts';
-import { type FaultPrompt, findFaultPrompt } from '../../../../lab/lessons/prompts.ts';
-import { paceAnimation } from '../../../../lab/lessons/timing.ts';
-import type { PlayedScene, PlayedScript, Script } from '../../../../lab/scenes/scenes.ts';
-import type { SceneSnapshot } from '../../../../lab/scenes/snapshots.ts';
+} from '../../../lessons/lessonScripts.ts';
+import { findMentions, resolveHighlight } from '../../../lessons/mentions.ts';
+import { type FaultPrompt, findFaultPrompt } from '../../../lessons/prompts.ts';
+import { paceAnimation } from '../../../lessons/timing.ts';
+import type { PlayedScene, PlayedScript, Script } from '../../../scenes/scenes.ts';
+import type { SceneSnapshot } from '../../../scenes/snapshots.ts';
 import type { LabState } from '../../lab/labState.svelte.ts';
 import {
   RangeControls,
   type TimeControls,
   type TimeRange,
-} from '../../../views/timeline/timeControls.ts';
+} from '../../../../../ui/views/timeline/timeControls.ts';
 
 /** Plays a script in a Worker. Rejects with a message for the lesson's author. */
 export type PlayScript = (script: Script) => Promise<PlayedScript>;

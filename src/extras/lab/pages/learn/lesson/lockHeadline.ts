@@ -1,6 +1,6 @@
 /** The headline of a lesson in which workers compete for a lock. Pure. */
 
-import type { SceneSnapshot } from '../../../../lab/scenes/snapshots.ts';
+import type { SceneSnapshot } from '../../../scenes/snapshots.ts';
 import { LOCK } from '../../lab/clients/clientViews.ts';
 
 /** Null unless the workers share a job or a file. */

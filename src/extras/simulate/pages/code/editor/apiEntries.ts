@@ -1,9 +1,9 @@
-/** What the editor completes. `test/unit/ui/pages/code/completion.test.ts` keeps these lists in step with the real API. */
+/** What the editor completes. `test/unit/extras/simulate/pages/code/completion.test.ts` keeps these lists in step with the real API. */
 
-import type * as clientApi from '../../../../client/api.ts';
-import type * as recipes from '../../../../client/recipes/recipes.ts';
-import type { Exercise } from '../../../../simulate/exercises/exercises.ts';
-import type { ClientContext, Helpers, ProgramContext } from '../../../../simulate/program.ts';
+import type * as clientApi from '../../../../../client/api.ts';
+import type * as recipes from '../../../../../client/recipes/recipes.ts';
+import type { Exercise } from '../../../exercises/exercises.ts';
+import type { ClientContext, Helpers, ProgramContext } from '../../../program.ts';
 
 /** For each name: its parameters, which are empty if it is not a function, and what it does. */
 export type ApiEntries<Name extends string = string> = Readonly<

@@ -3,10 +3,10 @@
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { localCompletionSource, typescriptLanguage } from '@codemirror/lang-javascript';
 import { LanguageSupport, syntaxTree } from '@codemirror/language';
-import { CreateMode } from '../../../../core/wire/createModes.ts';
-import { Perms } from '../../../../core/wire/dataRecords.ts';
-import { ErrorCode } from '../../../../core/wire/errorCodes.ts';
-import { AddWatchMode, EventType, WatcherType } from '../../../../core/wire/watchTypes.ts';
+import { CreateMode } from '../../../../../core/wire/createModes.ts';
+import { Perms } from '../../../../../core/wire/dataRecords.ts';
+import { ErrorCode } from '../../../../../core/wire/errorCodes.ts';
+import { AddWatchMode, EventType, WatcherType } from '../../../../../core/wire/watchTypes.ts';
 import {
   type ApiEntries,
   CLIENT_EXPORTS,

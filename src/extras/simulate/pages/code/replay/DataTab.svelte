@@ -1,9 +1,9 @@
 <!-- The committed znodes at the shown moment. -->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import EmptyState from '../../../base/design/EmptyState.svelte';
-  import TreeList from '../../../views/znodes/TreeList.svelte';
-  import { type ShownTree, TreeRows } from '../../../views/znodes/treeRows.ts';
+  import EmptyState from '../../../../../ui/base/design/EmptyState.svelte';
+  import TreeList from '../../../../../ui/views/znodes/TreeList.svelte';
+  import { type ShownTree, TreeRows } from '../../../../../ui/views/znodes/treeRows.ts';
   import { treeAt } from './moment.ts';
   import type { Replay } from './replay.svelte.ts';
 

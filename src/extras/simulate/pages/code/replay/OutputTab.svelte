@@ -1,7 +1,7 @@
 <!-- What the code logged during the run. Lines after the shown moment are muted. -->
 <script lang="ts">
-  import EmptyState from '../../../base/design/EmptyState.svelte';
-  import { virtualTimeText } from '../../../base/util/timeText.ts';
+  import EmptyState from '../../../../../ui/base/design/EmptyState.svelte';
+  import { virtualTimeText } from '../../../../../ui/base/util/timeText.ts';
   import type { Replay } from './replay.svelte.ts';
 
   interface Props {

@@ -1,9 +1,9 @@
 /** What a recorded run looks like at one moment: its clients, the lines they wait on, and its znodes. Pure. */
 
-import { parentPath } from '../../../../core/tree/paths.ts';
-import type { ZnodeChange } from '../../../../simulate/results.ts';
-import type { ClientMark } from '../../../views/cluster/types.ts';
-import { nameOf } from '../../../views/znodes/znodeNames.ts';
+import { parentPath } from '../../../../../core/tree/paths.ts';
+import type { ZnodeChange } from '../../../results.ts';
+import type { ClientMark } from '../../../../../ui/views/cluster/types.ts';
+import { nameOf } from '../../../../../ui/views/znodes/znodeNames.ts';
 import type { LineMark } from '../editor/lineMarks.ts';
 import type { Recording, Wait } from '../sandbox/messages.ts';
 

@@ -1,12 +1,12 @@
 /** A recorded run on the timeline. Its steps are the program's own: calls, replies, faults and the account. */
 
-import type { EnsembleCommand } from '../../../../core/ports/command.ts';
-import { sid } from '../../../../core/wire/ids.ts';
-import type { ShownFault } from '../../../views/cluster/types.ts';
-import { activeFaults } from '../../lab/labClusterModel.ts';
-import { readingMs } from '../../../base/util/timeText.ts';
-import { ClusterState } from '../../../state/clusterState.svelte.ts';
-import { RangeControls } from '../../../views/timeline/timeControls.ts';
+import type { EnsembleCommand } from '../../../../../core/ports/command.ts';
+import { sid } from '../../../../../core/wire/ids.ts';
+import type { ShownFault } from '../../../../../ui/views/cluster/types.ts';
+import { activeFaults } from '../../../../lab/pages/lab/labClusterModel.ts';
+import { readingMs } from '../../../../../ui/base/util/timeText.ts';
+import { ClusterState } from '../../../../../ui/state/clusterState.svelte.ts';
+import { RangeControls } from '../../../../../ui/views/timeline/timeControls.ts';
 import type { LineMark } from '../editor/lineMarks.ts';
 import { readSandboxFilm } from '../sandbox/sandboxFilm.ts';
 import type { Recording, Step } from '../sandbox/messages.ts';

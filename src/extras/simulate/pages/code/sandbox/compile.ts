@@ -1,9 +1,9 @@
 /** Turns a visitor's module into the body of a function that takes `require` and `exports`. Every line keeps its number. */
 
 import { transform } from 'sucrase';
-import { errorMessage } from '../../../../core/base/errors.ts';
-import * as clientApi from '../../../../client/api.ts';
-import * as recipes from '../../../../client/recipes/recipes.ts';
+import { errorMessage } from '../../../../../core/base/errors.ts';
+import * as clientApi from '../../../../../client/api.ts';
+import * as recipes from '../../../../../client/recipes/recipes.ts';
 import type { Problem } from './messages.ts';
 
 const MODULES = new Map<string, object>([

@@ -14,8 +14,8 @@ import {
   tryParseJson,
   variants,
   where,
-} from '../../../../core/wire/fieldCodec.ts';
-import type * as Results from '../../../../simulate/results.ts';
+} from '../../../../../core/wire/fieldCodec.ts';
+import type * as Results from '../../../results.ts';
 import * as limits from './limits.ts';
 
 export interface Job {

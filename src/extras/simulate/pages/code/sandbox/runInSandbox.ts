@@ -5,7 +5,7 @@ import { MAX_CODE_LENGTH } from './limits.ts';
 import { addLoopGuards } from './loopGuards.ts';
 import type { Job } from './messages.ts';
 import { type Outcome, problem, supervise, type Supervision } from './supervise.ts';
-import { loadForAction } from '../../../base/util/loadPart.ts';
+import { loadForAction } from '../../../../../ui/base/util/loadPart.ts';
 
 const TOO_LONG = problem(
   'The code is too long',

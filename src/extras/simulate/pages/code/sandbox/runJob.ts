@@ -1,8 +1,8 @@
 /** Runs a program in the simulator, and keeps what the page needs of the outcome. */
 
-import type { Program } from '../../../../simulate/program.ts';
-import type * as Results from '../../../../simulate/results.ts';
-import { recordRun, search } from '../../../../simulate/search.ts';
+import type { Program } from '../../../program.ts';
+import type * as Results from '../../../results.ts';
+import { recordRun, search } from '../../../search.ts';
 import { MAX_ENTRY_COUNT, MAX_OUTPUT_COUNT, MAX_STEP_COUNT } from './limits.ts';
 import type { Failure, Job, Recording, Result } from './messages.ts';
 

@@ -1,7 +1,7 @@
 /** The entry point of the sandbox's Worker. It receives a port, runs one job from it, and is then discarded. */
 
-import { errorMessage } from '../../../../core/base/errors.ts';
-import type { Helpers, Program } from '../../../../simulate/program.ts';
+import { errorMessage } from '../../../../../core/base/errors.ts';
+import type { Helpers, Program } from '../../../program.ts';
 import { Budget } from './budget.ts';
 import { compile, importModule } from './compile.ts';
 import { HEARTBEAT_MS, MAX_ALLOCATED_BYTES, MAX_LOOP_COUNT, MAX_MESSAGE_LENGTH } from './limits.ts';

@@ -3,11 +3,11 @@
  */
 
 import { expect, test } from 'vitest';
-import type { CauseKind } from '../../../../../src/inspect/logs/incident.ts';
-import { Playback } from '../../../../../src/lab/playback.ts';
-import { parseSharedRun } from '../../../../../src/lab/sharedRun.ts';
-import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
-import { buildLabRun } from '../../../../../src/ui/pages/incident/labRun.ts';
+import type { CauseKind } from '../../../../../../src/extras/diagnose/incident.ts';
+import { Playback } from '../../../../../../src/extras/lab/playback.ts';
+import { parseSharedRun } from '../../../../../../src/extras/lab/sharedRun.ts';
+import type { ProbeRecord } from '../../../../../../src/core/ports/probe.ts';
+import { buildLabRun } from '../../../../../../src/extras/diagnose/pages/incident/labRun.ts';
 
 const VOTERS = [1, 2, 3];
 const END_MS = 12_000;

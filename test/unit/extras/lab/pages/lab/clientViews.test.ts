@@ -3,15 +3,15 @@ import type {
   LabClientEvent,
   RequestResult,
   LabClientRequest,
-} from '../../../../../src/lab/labClient.ts';
-import type { LabClientRecord } from '../../../../../src/lab/labMessages.ts';
+} from '../../../../../../src/extras/lab/labClient.ts';
+import type { LabClientRecord } from '../../../../../../src/extras/lab/labMessages.ts';
 import {
   clientStatus,
   clientsAfter,
   nextName,
   retryCommand,
-} from '../../../../../src/ui/pages/lab/clients/clientViews.ts';
-import { sessionId, zxid } from '../../../../../src/core/wire/ids.ts';
+} from '../../../../../../src/extras/lab/pages/lab/clients/clientViews.ts';
+import { sessionId, zxid } from '../../../../../../src/core/wire/ids.ts';
 
 const events = (name: string, ...all: readonly LabClientEvent[]): readonly LabClientRecord[] =>
   all.map((each) => ({ name, event: each, eventCount: 0, commandCount: 0, timeMs: 0 }));

@@ -1,11 +1,14 @@
 /** The status that the lab's cluster view shows next to a client. */
 
 import { expect, test } from 'vitest';
-import type { LabClientRecord } from '../../../../../src/lab/labMessages.ts';
-import { Playback } from '../../../../../src/lab/playback.ts';
-import { parseRun } from '../../../../../src/lab/runText.ts';
-import { clientsAfter } from '../../../../../src/ui/pages/lab/clients/clientViews.ts';
-import { clientMarks, parseCommands } from '../../../../../src/ui/pages/lab/labClusterModel.ts';
+import type { LabClientRecord } from '../../../../../../src/extras/lab/labMessages.ts';
+import { Playback } from '../../../../../../src/extras/lab/playback.ts';
+import { parseRun } from '../../../../../../src/extras/lab/runText.ts';
+import { clientsAfter } from '../../../../../../src/extras/lab/pages/lab/clients/clientViews.ts';
+import {
+  clientMarks,
+  parseCommands,
+} from '../../../../../../src/extras/lab/pages/lab/labClusterModel.ts';
 
 test('a client that disappears without closing its session is shown as crashed', () => {
   const run = parseRun(

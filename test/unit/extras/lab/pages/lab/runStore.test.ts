@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { sid } from '../../../../../src/core/wire/ids.ts';
-import { createBranches, forkBranch } from '../../../../../src/lab/branches.ts';
-import { createInitialRun } from '../../../../../src/lab/initialRun.ts';
-import type { Run } from '../../../../../src/lab/runText.ts';
+import { sid } from '../../../../../../src/core/wire/ids.ts';
+import { createBranches, forkBranch } from '../../../../../../src/extras/lab/branches.ts';
+import { createInitialRun } from '../../../../../../src/inspect/runs/initialRun.ts';
+import type { Run } from '../../../../../../src/inspect/runs/run.ts';
 import {
   CURRENT_RUN_KEY,
   MAX_RECENT_COUNT,
   MAX_RECENT_LENGTH,
   RECENT_RUNS_KEY,
   RunStore,
-} from '../../../../../src/ui/pages/lab/saved/runStore.ts';
-import type { SavedRun } from '../../../../../src/ui/pages/lab/saved/savedRun.ts';
+} from '../../../../../../src/extras/lab/pages/lab/saved/runStore.ts';
+import type { SavedRun } from '../../../../../../src/extras/lab/pages/lab/saved/savedRun.ts';
 
 class FakeStorage {
   readonly items = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { explainShortOutages } from '../../../../../src/ui/pages/lab/whatif/whatIfText.ts';
+import { explainShortOutages } from '../../../../../../src/extras/lab/pages/lab/whatif/whatIfText.ts';
 
 it('explains an outage that is shorter than ZooKeeper’s wait for a better vote', () => {
   const results = [3.5, 900].map((outageMs) => ({ leader: 2, outageMs }));

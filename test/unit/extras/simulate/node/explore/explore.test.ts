@@ -1,23 +1,28 @@
 /** The parts of `tabkeeper explore` that start no command. test/interop/explore runs the rest. */
 
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { failureKey } from '../../../../src/cli/explore/failureKey.ts';
-import { readOptions } from '../../../../src/cli/explore/options.ts';
-import { FaultProxy } from '../../../../src/cli/explore/proxy.ts';
-import { findDeadlineMs } from '../../../../src/cli/explore/run.ts';
-import { RunFilm } from '../../../../src/cli/explore/runFilm.ts';
-import { RunLog } from '../../../../src/cli/explore/runLog.ts';
+import { failureKey } from '../../../../../../src/extras/simulate/node/explore/failureKey.ts';
+import { readOptions } from '../../../../../../src/extras/simulate/node/explore/options.ts';
+import { FaultProxy } from '../../../../../../src/extras/simulate/node/explore/proxy.ts';
+import { findDeadlineMs } from '../../../../../../src/extras/simulate/node/explore/run.ts';
+import { RunFilm } from '../../../../../../src/extras/simulate/node/explore/runFilm.ts';
+import { RunLog } from '../../../../../../src/extras/simulate/node/explore/runLog.ts';
 import {
   formatReplay,
   parseReplay,
   planFaults,
   RequestCounter,
-} from '../../../../src/cli/explore/targets.ts';
-import { describeWaits } from '../../../../src/cli/explore/waits.ts';
-import { Watches } from '../../../../src/cli/explore/watches.ts';
-import { connect, CreateMode, Op, type ZooKeeper } from '../../../../src/platform/node/client.ts';
-import { Ensemble } from '../../../../src/testing/ensemble.ts';
-import { CommandProcess } from '../../../../src/cli/explore/commandProcess.ts';
+} from '../../../../../../src/extras/simulate/node/explore/targets.ts';
+import { describeWaits } from '../../../../../../src/extras/simulate/node/explore/waits.ts';
+import { Watches } from '../../../../../../src/extras/simulate/node/explore/watches.ts';
+import {
+  connect,
+  CreateMode,
+  Op,
+  type ZooKeeper,
+} from '../../../../../../src/platform/node/client.ts';
+import { Ensemble } from '../../../../../../src/testing/ensemble.ts';
+import { CommandProcess } from '../../../../../../src/extras/simulate/node/explore/commandProcess.ts';
 
 test.for([
   ['pytest', 'needs a command after --'],

@@ -2,8 +2,11 @@
 
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { compile, importModule } from '../../../../../src/ui/pages/code/sandbox/compile.ts';
-import { addLoopGuards } from '../../../../../src/ui/pages/code/sandbox/loopGuards.ts';
+import {
+  compile,
+  importModule,
+} from '../../../../../../src/extras/simulate/pages/code/sandbox/compile.ts';
+import { addLoopGuards } from '../../../../../../src/extras/simulate/pages/code/sandbox/loopGuards.ts';
 
 function refuse(detail: string): never {
   throw new Error(detail);

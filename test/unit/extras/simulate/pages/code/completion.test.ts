@@ -4,15 +4,18 @@ import { CompletionContext } from '@codemirror/autocomplete';
 import { ensureSyntaxTree } from '@codemirror/language';
 import { EditorState } from '@codemirror/state';
 import { expect, test } from 'vitest';
-import * as clientApi from '../../../../../src/client/api.ts';
-import * as recipes from '../../../../../src/client/recipes/recipes.ts';
-import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
-import { EXERCISES } from '../../../../../src/simulate/exercises/exercises.ts';
-import { CLIENT_MEMBERS, contextOf } from '../../../../../src/ui/pages/code/editor/apiEntries.ts';
+import * as clientApi from '../../../../../../src/client/api.ts';
+import * as recipes from '../../../../../../src/client/recipes/recipes.ts';
+import { ZooKeeper } from '../../../../../../src/client/zooKeeper.ts';
+import { EXERCISES } from '../../../../../../src/extras/simulate/exercises/exercises.ts';
+import {
+  CLIENT_MEMBERS,
+  contextOf,
+} from '../../../../../../src/extras/simulate/pages/code/editor/apiEntries.ts';
 import {
   complete,
   languageWithCompletion,
-} from '../../../../../src/ui/pages/code/editor/completion.ts';
+} from '../../../../../../src/extras/simulate/pages/code/editor/completion.ts';
 
 /** The labels offered at the `|`, sorted. */
 function offered(text: string, exerciseId = 'lock'): string[] {

@@ -2,9 +2,12 @@
 
 import { deflateRawSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { MAX_CODE_LENGTH } from '../../../../../src/ui/pages/code/sandbox/limits.ts';
-import { formatShareFragment, readSharedCode } from '../../../../../src/ui/pages/code/shareLink.ts';
-import { isCodeFragment, parseCodeRoute } from '../../../../../src/ui/base/util/codeLinks.ts';
+import { MAX_CODE_LENGTH } from '../../../../../../src/extras/simulate/pages/code/sandbox/limits.ts';
+import {
+  formatShareFragment,
+  readSharedCode,
+} from '../../../../../../src/extras/simulate/pages/code/shareLink.ts';
+import { isCodeFragment, parseCodeRoute } from '../../../../../../src/ui/base/util/codeLinks.ts';
 
 const SHARED = { exerciseId: 'lock', code: 'log("é 🔒");\n', seed: 7 };
 const pack = (text: string): string => deflateRawSync(text).toString('base64url');

@@ -1,10 +1,13 @@
 /** The page trusts nothing that the sandbox sends, and does not wait for it for ever. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { formatFilmHeader, formatFilmNote } from '../../../../../src/events/film/film.ts';
-import * as limits from '../../../../../src/ui/pages/code/sandbox/limits.ts';
-import { readSandboxFilm } from '../../../../../src/ui/pages/code/sandbox/sandboxFilm.ts';
-import { INVALID_RESULT, supervise } from '../../../../../src/ui/pages/code/sandbox/supervise.ts';
+import { formatFilmHeader, formatFilmNote } from '../../../../../../src/events/film/film.ts';
+import * as limits from '../../../../../../src/extras/simulate/pages/code/sandbox/limits.ts';
+import { readSandboxFilm } from '../../../../../../src/extras/simulate/pages/code/sandbox/sandboxFilm.ts';
+import {
+  INVALID_RESULT,
+  supervise,
+} from '../../../../../../src/extras/simulate/pages/code/sandbox/supervise.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -2,8 +2,8 @@
 
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { compile } from '../../../../../src/ui/pages/code/sandbox/compile.ts';
-import { formatVitestFile } from '../../../../../src/ui/pages/code/vitestFile.ts';
+import { compile } from '../../../../../../src/extras/simulate/pages/code/sandbox/compile.ts';
+import { formatVitestFile } from '../../../../../../src/extras/simulate/pages/code/vitestFile.ts';
 
 const EXERCISE = { title: 'It’s "quoted"', checker: '(answer) => () => answer()' };
 

@@ -1,6 +1,6 @@
 /** Applies the gzip reader to streams and to whole files. */
 
-import { GzipError, GzipReader, joinChunks } from '../../core/storage/gzipReader.ts';
+import { GzipError, GzipReader, joinChunks } from '../core/storage/gzipReader.ts';
 
 export { GzipError };
 
