@@ -3,7 +3,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import type { ProbeEvent } from '../../src/core/ports/probe.ts';
-import { sid } from '../../src/core/wire/ids.ts';
+import { sessionId, sid, zxid } from '../../src/core/wire/ids.ts';
+import { OpCode } from '../../src/core/wire/opCodes.ts';
 import { NOT_STARTED } from '../../src/core/ports/serverStatus.ts';
 import { frameBudget } from '../../src/ui/base/scheduling/frameBudget.ts';
 import MessagesPanel from '../../src/ui/views/messages/MessagesPanel.svelte';
@@ -38,9 +39,21 @@ const dropped = (learner: number): ProbeEvent => ({
   reason: 'it left',
 });
 
+const applied = (txnType: number): ProbeEvent => ({
+  topic: 'txn',
+  type: 'applied',
+  zxid: zxid(0x900000001n),
+  sessionId: sessionId(1n),
+  txnType,
+  path: null,
+});
+
 test.each([
   ['from a watcher waits for the next second', WATCHER, serving, false],
   ['about a watcher waits for the next second', 3, dropped(WATCHER), false],
+  ['of a new session waits for the next second', 3, applied(OpCode.createSession), false],
+  ['of a session’s end is drawn at once', 3, applied(OpCode.closeSession), true],
+  ['of a write is drawn at once', 3, applied(OpCode.setData), true],
   ['from another observer is drawn at once', OBSERVER, serving, true],
   ['about another observer is drawn at once', 3, dropped(OBSERVER), true],
 ])('an event %s', async (_what, from, event, isUrgent) => {
