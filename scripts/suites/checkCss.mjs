@@ -17,6 +17,7 @@ const OPTIONAL = [
   'overscroll-behavior',
   'resize',
   'scrollbar-color',
+  'scrollbar-gutter',
   'scrollbar-width',
   'text-wrap',
 ];

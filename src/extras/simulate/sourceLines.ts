@@ -13,7 +13,8 @@ const OTHER_FRAME = /^[^@]*@(.+):(\d+):\d+$/;
 
 const DEPENDENCY = /^node:|[\\/]node_modules[\\/]/;
 /** The folder of Tabkeeper's sources or bundles, given this module's file. */
-const OWN_FOLDER = /^.*[\\/](?:src(?=[\\/]simulate[\\/])|dist(?=[\\/](?:node|commonjs)[\\/]))[\\/]/;
+const OWN_FOLDER =
+  /^.*[\\/](?:src(?=[\\/]extras[\\/]simulate[\\/])|dist(?=[\\/](?:node|commonjs)[\\/]))[\\/]/;
 
 /** Returns an error whose stack trace shows the current call. */
 export function captureSite(): Error {
