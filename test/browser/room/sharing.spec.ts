@@ -231,6 +231,7 @@ test('a public address keeps the chosen role, and the room says when it has died
   const proxy = await startProxy(Number(new URL(urls.local).port));
   await openInvite(page, urls.local);
   await chooseRole(page, 'server');
+  await showMoreOptions(page);
   await press(page, 'Use a public address…');
   await page.getByLabel('Public address').fill(proxy.url);
   await press(page, 'Use this address');

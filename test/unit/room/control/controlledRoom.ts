@@ -13,7 +13,7 @@ function observe(tab: SimTab) {
   const records: ProbeRecord[] = [];
   eventSharing.listen((batch) => {
     for (const record of batch.records.filter(({ event }) => event.type === 'deed'))
-      records.push({ ...record, timeMs: record.timeMs - performance.timeOrigin });
+      records.push({ ...record, timeMs: record.timeMs - tab.clock.originMs });
   });
   const server = {
     sid,

@@ -234,6 +234,8 @@ test('three observers that may vote keep their cards, and remove no line between
     [1, 2, null],
     [1, 3, [expect.objectContaining({ port: 'election' })]],
     [2, 3, null],
+    // Each looks for the leader.
+    ...[1, 2, 3].flatMap((voter) => [4, 5, 6].map((observer) => [voter, observer, null])),
   ]);
 });
 
