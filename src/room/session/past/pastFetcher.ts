@@ -172,7 +172,10 @@ export class PastFetcher {
 
   #check(): void {
     const nowMs = this.#world.nowMs();
-    if (this.#transfer !== null && nowMs - this.#transfer.heardMs > GIVE_UP_MS) {
+    if (
+      this.#transfer !== null &&
+      nowMs - this.#transfer.heardMs > this.#findTimeoutMs(this.#transfer)
+    ) {
       this.#transfer.donor.silenceCount++;
       this.#transfer = null;
     }
@@ -188,6 +191,18 @@ export class PastFetcher {
       maxShiftMs: Infinity,
     };
     if (nowMs - this.#transfer.askedMs >= ASK_AGAIN_MS) this.#ask(this.#transfer);
+  }
+
+  /** A donor that cannot even be asked, because its link is down, soon gives way to one that has not failed yet. */
+  #findTimeoutMs({ donor, askedMs }: Transfer): number {
+    const hasOther = [...this.#candidates.values()].some(
+      (other) =>
+        other !== donor &&
+        other.silenceCount === 0 &&
+        !other.isInvalid &&
+        this.#world.isVoter(other.sid),
+    );
+    return askedMs === -Infinity && hasOther ? ASK_AGAIN_MS : GIVE_UP_MS;
   }
 
   #ask(transfer: Transfer): void {
