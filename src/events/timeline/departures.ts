@@ -71,11 +71,12 @@ export function backdateDepartures(
   for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
   const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
   const confirmed = new Set<Sid>();
-  /** A fault has broken these servers' connections, so the later closing of their tabs has not. */
+  /** A fault or their own failure has broken these servers' connections, so the later closing of their tabs has not. */
   const ended = new Set<number>();
   for (const entry of entries.toSorted(byTime)) {
     const { sid, event } = entry.record;
     for (const server of listEndedServers(event)) ended.add(server);
+    if (event.type === 'stopped' && event.cause !== 'told') ended.add(Number(sid));
     if (event.type === 'loaded') ended.delete(Number(sid));
     if (event.type === 'presence' && ended.has(Number(event.peer))) continue;
     if (event.topic !== 'room') {

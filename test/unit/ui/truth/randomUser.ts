@@ -32,8 +32,9 @@ const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 
  * These had untrue rows in Events. 4: a frozen tab has missed a change of voters. 6 and 79: an election is known only from a late follower.
  * 37 and 98: a tab has missed that the leader stepped down. 74: a crashed leader's tab closes. 409195033: a frozen tab has missed that the leader stopped.
  * 409195070: a reloaded learner's events arrive before its leader's. 78: a reopened tab's donor is frozen.
+ * 81: the tab of a server that a full disk has stopped closes.
  */
-const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 98, 409195033, 409195070];
+const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070];
 const STEP_COUNT = 8;
 const GUEST_SKEWS_MS = [0, 40, -3_000, 300_000, -3_600_000];
 
