@@ -24,7 +24,7 @@ export function findSubject(event: ProbeEvent): number | null {
 /** For an event about another guest. A guest's page still lists the visits, and says whose server forwarded a write. */
 export function chooseDelivery(event: ProbeEvent): Delivery {
   if (event.topic === 'packet' && event.packetType === PacketType.REQUEST) return 'now';
-  if (isMessage(event) || event.topic === 'connection') return 'never';
-  // Only rare events are stored, so only they can be sent later.
-  return isRare(event) ? 'later' : 'now';
+  // Only rare events are stored, so only they can be sent later. `film()` includes all of them.
+  if (isRare(event)) return 'later';
+  return isMessage(event) ? 'never' : 'now';
 }

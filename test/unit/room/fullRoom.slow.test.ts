@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
+import { isRare } from '../../../src/events/thinning.ts';
 import { classifyMessageEvent, isMessage } from '../../../src/events/timeline/messages.ts';
 import { observerSids } from '../../../src/room/membership/seats/seats.ts';
 import type { Traffic } from '../../sim/rooms/network.ts';
@@ -90,7 +91,7 @@ test('the last guest of a full room costs a bystander no more messages than the 
   );
 });
 
-test('a guest hears of another’s visit and write, and only voters and observers that may vote get its messages', async () => {
+test('a guest hears of another’s visit and write, and gets its handshake but not its pings', async () => {
   const { room, voters, addGuest } = await openRoom();
   const bystander = await addGuest();
   const observer = room.open(room.addBrowser(), { observer: true });
@@ -117,7 +118,10 @@ test('a guest hears of another’s visit and write, and only voters and observer
   expect(new Set(witnesses.map((record) => Number(record.sid)))).toEqual(
     new Set([1, 2, 3, bystander.sid]),
   );
-  const kinds = listMessages(heard, guest).map((record) => classifyMessageEvent(record)?.kind);
+  const messages = listMessages(heard, guest);
+  expect(messages.map(({ event }) => event.type)).toContain('notificationSent');
+  const frequent = messages.filter(({ event }) => !isRare(event));
+  const kinds = frequent.map((record) => classifyMessageEvent(record)?.kind);
   expect(new Set(kinds)).toEqual(new Set(['request']));
   for (const own of [bystander, observer]) expect(listMessages(heard, own)).not.toEqual([]);
   for (const records of heardByOthers)

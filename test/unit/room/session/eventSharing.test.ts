@@ -382,13 +382,13 @@ describe('a watch-only guest', () => {
   const eventsOf = ({ heard }: Page): ProbeEvent[] =>
     heard.flatMap(({ records }) => records.map(({ event }) => event));
 
-  it('gets its own and the voters’ messages, but not those of another guest, and counts none as missed', () => {
+  it('gets the votes of another guest with the next batch, because its film includes them', () => {
     const { pages, voter } = openRoom();
     const guest = pages.add(GUEST);
-    voter.happens(voteTo(2), voteTo(OTHER));
-    voter.happens(...Array.from({ length: 500 }, () => voteTo(OTHER)));
+    voter.happens(voteTo(OTHER));
+    expect(eventsOf(guest)).toEqual([]);
     voter.happens(voteTo(GUEST));
-    expect(eventsOf(guest)).toEqual([voteTo(2), voteTo(GUEST)]);
+    expect(eventsOf(guest)).toEqual([voteTo(OTHER), voteTo(GUEST)]);
     expect(guest.missedOf(voter)).toBe(0);
   });
 
@@ -405,14 +405,14 @@ describe('a watch-only guest', () => {
     expect(eventsOf(guest)).toEqual([dropped, voteTo(2), dropped]);
   });
 
-  it('that comes later gets the stored events by who held a seat at the time', () => {
+  it('that comes later gets all stored events', () => {
     const { pages, voter } = openRoom();
     voter.happens(voteTo(OTHER), dropped);
     pages.watchers.delete(OTHER);
     voter.happens(voteTo(OTHER));
     const guest = pages.add(GUEST);
     guest.sharing.linkUp(voter.tab, voter.sid);
-    expect(eventsOf(guest)).toEqual([dropped, voteTo(OTHER)]);
+    expect(eventsOf(guest)).toEqual([voteTo(OTHER), dropped, voteTo(OTHER)]);
   });
 
   it.each([
