@@ -34,19 +34,14 @@ export function loadingLine(): Plugin {
         const call = `(${String(startWatchdog)})(${JSON.stringify(`${FROM_FILE} ${advice}`)})`;
         const { code } = minifySync('watchdog.js', call, { compress: { target: 'es2020' } });
         const head = `<style>${STYLE}</style><noscript><style>#loading { display: none }</style></noscript><script>${code}</script>`;
-        return (
-          html
-            .replace('</title>', (end) => end + head)
-            .replace(
-              '<div id="app"></div>',
-              '$&<p id="loading" role="status">Loading Tabkeeper…</p>',
-            )
-            // A style sheet in the HTML would block the first paint. `startPage` applies these.
-            .replaceAll(
-              '<link rel="stylesheet" crossorigin',
-              '<link data-page-style rel="preload" as="style" crossorigin',
-            )
-        );
+        return html
+          .replace('</title>', (end) => end + head)
+          .replace('<div id="app"></div>', '$&<p id="loading" role="status">Loading Tabkeeper…</p>')
+          // A style sheet in the HTML would block the first paint. `startPage` applies these.
+          .replaceAll(
+            '<link rel="stylesheet" crossorigin',
+            '<link data-page-style rel="preload" as="style" crossorigin',
+          );
       },
     },
   };
