@@ -153,6 +153,9 @@ function routeAroundCards(from: ServerBox, to: ServerBox, layout: Layout): Path 
   const voters = others.filter(({ place }) => place === undefined);
   const hub = [from, to].find(({ place }) => place === undefined);
   const lines = hub === undefined ? [] : voters.map((voter) => [hub, voter] as const);
+  // Observers must not move a line between two voters.
+  if (from.place === undefined && to.place === undefined)
+    return routeLine(from, to, { area, lines, obstacles: voters });
   const cards = [
     ...others.filter(({ shape, place }) => shape !== 'dot' || place === undefined),
     ...(watchers === undefined ? [] : [watchers]),

@@ -1,7 +1,7 @@
 /** Chooses the lines of a room's diagram: those of the leader, and any other while it matters. Pure. */
 
 import type { SnapshotServer } from '../../snapshot/servers.ts';
-import { pairsOf } from './geometry.ts';
+import { crosses, pairsOf } from './geometry.ts';
 import { type Layout, MAX_CARD_COUNT, type ServerBox } from './layout.ts';
 import { findLine } from './linkRoutes.ts';
 import { MAX_OBSERVER_CARD_COUNT } from './observerPlaces.ts';
@@ -32,14 +32,22 @@ export function drawnRoomLinks(layout: Layout, context: RoomLinkContext): readon
   const isLeaders = (a: ServerBox, b: ServerBox): boolean => leads(a, b) || leads(b, a);
   const hide = (link: DrawnLink): DrawnLink => ({ ...link, isHidden: true, connections: null });
 
+  /** On a small screen, a straight line could pass behind a third voter, and would seem to end there. */
+  function avoidVoters(link: DrawnLink): DrawnLink {
+    const { from, to } = link;
+    const isBlocked = voters.some((box) => box !== from && box !== to && crosses([from, to], box));
+    const line = isBlocked ? findLine(from, to, layout) : null;
+    return line === null ? link : { ...link, line, connections: null };
+  }
+
   const hasFullMesh =
     voters.length <= MAX_FULL_MESH_COUNT || !pairsOf(voters).some((ends) => isLeaders(...ends));
   const amongVoters = listLinks(voters, context, hasRoomForStrands(voters, layout.area)).flatMap(
     (link) => {
       const ends = [link.from, link.to] as const;
       const matters = link.fault !== null || ends.some(isLooking) || ends.some(isSelected);
-      if (hasFullMesh || matters || isLeaders(...ends)) return link;
-      return voters.length <= MAX_CARD_COUNT ? hide(link) : [];
+      if (hasFullMesh || matters || isLeaders(...ends)) return avoidVoters(link);
+      return voters.length <= MAX_CARD_COUNT ? hide(avoidVoters(link)) : [];
     },
   );
 

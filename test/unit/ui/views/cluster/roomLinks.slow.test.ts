@@ -3,8 +3,10 @@
 import { expect, test } from 'vitest';
 import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
 import { directionIn } from '../../../../../src/ui/views/cluster/faults.ts';
+import { crosses, inflate } from '../../../../../src/ui/views/cluster/geometry.ts';
 import { listCardServers } from '../../../../../src/ui/views/cluster/roomLayout.ts';
 import { drawnRoomLinks } from '../../../../../src/ui/views/cluster/roomLinks.ts';
+import { listDrawnParts } from '../../../../../src/ui/views/cluster/strands.ts';
 import { openRoom } from '../../truth/stories.ts';
 import { layOutOn, range, SCREENS } from './roomAreas.ts';
 
@@ -55,6 +57,31 @@ test('five voters draw the leader’s lines, and all of them in an election', as
   room.close(leader);
   await room.room.run(500);
   expect(draw(page.read().snapshot).shown).toHaveLength(10);
+});
+
+test.each([4, 5, 6, 7])('no line between two of %i voters passes behind a third', async (count) => {
+  const room = await openRoom({ servers: count, frameMs: 5_000, isSlow: false });
+  const { snapshot } = room.page(1).read();
+  const voters = range(count);
+  const context = { ...snapshot, faults: [], directionOf: () => 'open', selectedSids: voters };
+  const hidden = SCREENS.flatMap((screen) => {
+    const layout = layOutOn(screen, { voters, observers: [] });
+    const cards = layout.servers.map((card) => ({
+      ...card,
+      ...inflate(card, { width: -0.1, height: -0.1 }),
+    }));
+    const links = drawnRoomLinks(layout, context);
+    expect(links).toHaveLength((count * (count - 1)) / 2);
+    const withObservers = layOutOn(screen, { voters, observers: range(4, count + 1) });
+    expect(drawnRoomLinks(withObservers, context).slice(0, links.length)).toEqual(links);
+    return links.flatMap((link) =>
+      cards
+        .filter(({ sid }) => sid !== link.from.sid && sid !== link.to.sid)
+        .filter((card) => listDrawnParts(link).some((part) => crosses(part, card)))
+        .map(({ sid }) => `${screen.name}: ${link.from.sid}-${link.to.sid} behind ${sid}`),
+    );
+  });
+  expect(hidden).toEqual([]);
 });
 
 test('a crowd of dots has lines only on request', async () => {
