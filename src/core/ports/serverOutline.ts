@@ -31,7 +31,7 @@ export interface ServerOutline {
   readonly ranges: readonly ZxidRange[];
   /** The last zxid that it knows to be committed. Absent if it has not served since it started. */
   readonly committedZxid?: Zxid | undefined;
-  /** The zxid of the snapshot that it last received from a leader (SNAP), if it has since it started. */
+  /** Up to this zxid it has a snapshot from a leader (SNAP), and no log. Up to 1.9.0, a server forgets this when it restarts. */
   readonly snapshotZxid?: Zxid | undefined;
   readonly recentTxns: readonly TxnSummary[];
   readonly connections: readonly OpenConnection[];

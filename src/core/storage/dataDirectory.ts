@@ -71,6 +71,10 @@ export function logsFrom(logs: readonly DataFile[], after: Zxid): readonly DataF
   return logs.slice(Math.max(0, next - 1));
 }
 
+/** The newest snapshot that ends before the first log, such as one from a leader (SNAP). */
+export const findUnloggedSnapshot = ({ logs, snapshots }: DataDirectory): DataFile | undefined =>
+  snapshots.find(({ zxid: last }) => last > 0n && logs.every((log) => last < log.zxid));
+
 function hexOf(value: Zxid): string {
   assert(value >= 0n, `cannot name a file after the negative zxid ${value}`);
   return value.toString(16);

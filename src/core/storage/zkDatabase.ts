@@ -13,7 +13,7 @@ import { zxid as asZxid, zxidToString, type SessionId, type Zxid } from '../wire
 import { maxFieldBytes } from '../wire/jute.ts';
 import type { Txn, TxnDigest, TxnHeader } from '../wire/txns.ts';
 import type { CommittedProposal } from './committedLog.ts';
-import { INITIALIZE_FILE } from './dataDirectory.ts';
+import { findUnloggedSnapshot, INITIALIZE_FILE } from './dataDirectory.ts';
 import { loadDatabase, type LoadedState, type LoaderContext } from './databaseLoader.ts';
 import { applyTxn, createDatabaseState, type DatabaseState } from './databaseState.ts';
 import { ExclusiveTasks } from './exclusiveTasks.ts';
@@ -89,6 +89,7 @@ export class ZKDatabase {
   #unflushedCount = 0;
   /** Size of the newest snapshot; 0 if there is none. */
   #snapshotSizeBytes = 0;
+  #unloggedZxid: Zxid | undefined;
   #snapshotWriter: SnapshotWriter | null = null;
   #maySaveReplay = false;
 
@@ -131,6 +132,11 @@ export class ZKDatabase {
     return this.#state.sessions;
   }
 
+  /** The transactions up to this zxid are in a snapshot, but in no log. */
+  get unloggedZxid(): Zxid | undefined {
+    return this.#unloggedZxid;
+  }
+
   /** Whether the in-memory state has been loaded and not cleared since. */
   get initialized(): boolean {
     return this.#initialized;
@@ -149,6 +155,7 @@ export class ZKDatabase {
       loadDatabase(this.#context, (loaded) => {
         if (!loaded.ok) return finish(this.#failOnError(loaded));
         this.#adopt(loaded.value);
+        this.#unloggedZxid = findUnloggedSnapshot(loaded.value.directory)?.zxid;
         this.#reportLoaded(loaded.value, startMs);
         const answer: StorageResult<LoadedDatabase> = { ok: true, value: summaryOf(loaded.value) };
         const { lacksSnapshot, isClean, replayedCount } = loaded.value;
@@ -424,6 +431,7 @@ export class ZKDatabase {
         this.#context.keeper?.snapshotReceived();
         const { options, treeOptions } = this.#context;
         this.#snapshotSizeBytes = received.sizeBytes;
+        this.#unloggedZxid = zxid;
         this.#setState(createDatabaseState(options, treeOptions, received), zxid);
         this.#emitInstalled(received, zxid, installed.value);
         this.#noteCompression();

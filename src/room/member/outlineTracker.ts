@@ -9,7 +9,10 @@ import { type Epoch, makeZxid, type Zxid } from '../../core/wire/ids.ts';
 import { MAX_CONNECTION_COUNT, MAX_RANGE_COUNT } from '../../events/outlineCodec.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 
-type Database = Pick<ZKDatabase, 'committedLog' | 'minCommittedLog' | 'maxCommittedLog'>;
+type Database = Pick<
+  ZKDatabase,
+  'committedLog' | 'minCommittedLog' | 'maxCommittedLog' | 'unloggedZxid'
+>;
 
 export class OutlineTracker {
   readonly #sid: number;
@@ -18,7 +21,6 @@ export class OutlineTracker {
   readonly #connections = new Map<number, OpenConnection>();
   #connectionsAtMs: number;
   #committedZxid: Zxid | undefined;
-  #snapshotZxid: Zxid | undefined;
   #log: Pick<ServerOutline, 'ranges' | 'recentTxns'> = { ranges: [], recentTxns: [] };
   #logKey = '';
 
@@ -31,7 +33,6 @@ export class OutlineTracker {
 
   observe(event: ProbeEvent): void {
     if (event.topic === 'connection') this.#observeConnection(event);
-    if (event.type === 'snapshotInstalled') this.#snapshotZxid = event.zxid;
     // After this, the server applies the rest of its log, so its status no longer says what was committed.
     if (event.type === 'serving' && event.zxid !== undefined) {
       if (event.zxid > (this.#committedZxid ?? 0n)) this.#committedZxid = event.zxid;
@@ -52,7 +53,7 @@ export class OutlineTracker {
     return {
       ...this.#log,
       committedZxid: this.#committedZxid,
-      snapshotZxid: this.#snapshotZxid,
+      snapshotZxid: db.unloggedZxid,
       connections: [...this.#connections.values()].slice(-MAX_CONNECTION_COUNT),
       connectionsAtMs: this.#connectionsAtMs,
     };
