@@ -233,6 +233,39 @@ test('a reloaded tab shows which writes another server got in a snapshot', async
   expect(readHello(room, 1)).toEqual(['committed', 'committed', 'snapshot']);
 });
 
+test('a reopened server still shows which writes it got in a snapshot', async () => {
+  const room = await openRoom(2);
+  await room.open(3);
+  await room.write(1, 'logged');
+  for (let round = 0; round < 2; round++) {
+    room.close(3);
+    await room.open(3);
+    for (const viewer of [1, 3])
+      expect(readHello(room, viewer)).toEqual(['committed', 'committed', 'snapshot']);
+  }
+  // Server 1 saves a snapshot when it starts, but keeps its log.
+  for (let round = 0; round < 2; round++) {
+    room.close(1);
+    await room.open(1);
+    expect(readHello(room, 3)).toEqual(['committed', 'committed', 'snapshot']);
+  }
+});
+
+test('a closed server’s card says which browser can bring it back', async () => {
+  const room = await openRoom(2);
+  await room.open(3, { isGuest: true });
+  const summarize = async (sid: number) => {
+    room.close(sid);
+    await room.room.run(2_000);
+    return room
+      .page(1)
+      .read()
+      .cards.find((card) => card.sid === sid)?.summary;
+  };
+  expect(await summarize(3)).toContain('until the browser with its data opens the room again.');
+  expect(await summarize(2)).toContain('until it is reopened.');
+});
+
 test('at a moment before it joined, a tab shows no committed write as absent from a serving log', async () => {
   const room = await openRoom();
   room.passNoPastOn();
