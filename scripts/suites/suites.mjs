@@ -56,6 +56,7 @@ const TABLE = {
     QUICK,
     'oxlint --config scripts/config/oxlint.json --max-warnings 0',
   ),
+  // svelte-check stays at 4.7. For TypeScript 7, 4.8 needs another package, and rewrites Svelte's installed types.
   types: check(
     'the types of TypeScript and Svelte files',
     QUICK,
