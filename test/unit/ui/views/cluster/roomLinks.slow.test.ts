@@ -60,10 +60,15 @@ test('five voters draw the leader’s lines, and all of them in an election', as
 });
 
 test.each([4, 5, 6, 7])('no line between two of %i voters passes behind a third', async (count) => {
-  const room = await openRoom({ servers: count, frameMs: 5_000, isSlow: false });
+  const room = await openRoom({ servers: 7, frameMs: 5_000, isSlow: false });
   const { snapshot } = room.page(1).read();
   const voters = range(count);
-  const context = { ...snapshot, faults: [], directionOf: () => 'open', selectedSids: voters };
+  const context = {
+    ...snapshot,
+    faults: [],
+    directionOf: () => 'open' as const,
+    selectedSids: voters,
+  };
   const hidden = SCREENS.flatMap((screen) => {
     const layout = layOutOn(screen, { voters, observers: [] });
     const cards = layout.servers.map((card) => ({
