@@ -50,8 +50,13 @@ type StartEvent =
   | { readonly type: 'stopped'; readonly reason: string };
 
 type ElectionEvent =
-  /** `leader` is set if the line names the leader that a reconfiguration chose. */
-  | { readonly type: 'state'; readonly state: ServerState; readonly leader?: Sid }
+  /** `leader` is set if the line names the leader. Unless `isElected` is set, a reconfiguration chose it. */
+  | {
+      readonly type: 'state';
+      readonly state: ServerState;
+      readonly leader?: Sid;
+      readonly isElected?: true;
+    }
   | { readonly type: 'electionStarted'; readonly zxid: Zxid }
   /** A received vote. A server also receives its own. */
   | {

@@ -291,6 +291,8 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
   // These are Tabkeeper's own. ZooKeeper has no equivalent to translate them to.
   Active: [{ text: CONFIGURATION, read: readConfiguration }],
   Proposed: [{ text: CONFIGURATION, read: readConfiguration }],
+  Following: [elected('FOLLOWING')],
+  Observing: [elected('OBSERVING')],
   The: [
     {
       text: /^The configuration changed; the state is now (?<state>\w+)(?:, and server (?<leader>\d+) leads)?/,
@@ -534,6 +536,13 @@ function readVote({ peer, state, leader, round, peerEpoch, last }: Groups): LogE
       peerEpoch: epoch(BigInt.asIntN(64, BigInt(peerEpoch ?? 0))),
     },
     round: BigInt(round ?? 0),
+  };
+}
+
+function elected(state: 'FOLLOWING' | 'OBSERVING'): Pattern {
+  return {
+    text: /^\w+ server (?<leader>\d+), elected by /,
+    read: ({ leader }) => ({ type: 'state', state, leader: sidOf(leader), isElected: true }),
   };
 }
 

@@ -330,8 +330,8 @@ class ServerReplay {
   ): readonly ProbeEvent[] {
     switch (event.type) {
       case 'state':
-        this.#designated = event.leader ?? this.#designated;
-        return event.state === 'LOOKING' ? this.#look() : this.#takeRole(event.state);
+        if (event.isElected !== true) this.#designated = event.leader ?? this.#designated;
+        return event.state === 'LOOKING' ? this.#look() : this.#takeRole(event.state, event.leader);
       case 'electionStarted':
         this.#heard.clear();
         this.#ownVote = null;
@@ -408,7 +408,10 @@ class ServerReplay {
     return [notServing(`${text} (${ended.reason})`)];
   }
 
-  #takeRole(state: 'FOLLOWING' | 'LEADING' | 'OBSERVING'): readonly ProbeEvent[] {
+  #takeRole(
+    state: 'FOLLOWING' | 'LEADING' | 'OBSERVING',
+    elected: Sid | undefined,
+  ): readonly ProbeEvent[] {
     const designated = this.#designated;
     if (designated !== null) {
       this.#leader = designated;
@@ -418,8 +421,11 @@ class ServerReplay {
       return [{ topic: 'peer', type: 'state', state, cause }];
     }
     const leading = [...this.#heard.values()].find(({ leader }) => leader === this.#self);
+    const named = [...this.#heard.values()].findLast(({ leader }) => leader === elected);
     const vote =
-      state === 'LEADING' ? (this.#ownVote ?? leading) : (mostVoted(this.#heard) ?? this.#ownVote);
+      state === 'LEADING'
+        ? (this.#ownVote ?? leading)
+        : (named ?? mostVoted(this.#heard) ?? this.#ownVote);
     if (vote === null || vote === undefined) {
       return [logged('turn', `Became ${state}. Its log does not say whom it voted for.`)];
     }

@@ -67,8 +67,6 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   ],
   [/^Looking for a leader$/, () => 'LOOKING'],
   [/^Elected leader by /, () => 'LEADING'],
-  [/^Following server \d+, /, () => 'FOLLOWING'],
-  [/^Observing server \d+, /, () => 'OBSERVING'],
   [
     /^Starting election round \d+ as server (\d+) with last zxid (0x\w+)$/,
     (myid, zxid) => `New election. My id = ${myid}, proposed zxid=${zxid}`,

@@ -111,6 +111,27 @@ test.each([
   expect(texts).not.toMatch(other);
 });
 
+test('our own log names the leader, also if as many of its votes are for another server', async () => {
+  const vote = (peer: number, state: string, leader: number) =>
+    `INFO FastLeaderElection: Server ${peer} (${state}, round 1) votes for server ${leader} (epoch 0, zxid 0x0)`;
+  const { finding, film } = await analyse(
+    ownLog(
+      4,
+      vote(2, 'LOOKING', 2),
+      vote(4, 'LOOKING', 2),
+      vote(3, 'LEADING', 3),
+      vote(1, 'FOLLOWING', 3),
+      'INFO QuorumPeer: Observing server 3, elected by servers 1, 3',
+      'WARN Learner: Lost the leader, server 3: nothing arrived for 10000 ms',
+    ),
+  );
+  expect(finding.causes.map(({ title }) => title)).toContain('The network to server 3 was cut.');
+  const events = film.flatMap(({ records }) => records.map(({ event }) => event));
+  expect(events.find((event) => 'state' in event && event.state === 'OBSERVING')).toMatchObject({
+    cause: { kind: 'elected', vote: { leader: 3n }, supporters: [3n, 1n] },
+  });
+});
+
 describe('a standalone server that joins an ensemble', () => {
   const join = (zxid: string, elected: string, sync: string) => [
     '03:05:00.000 INFO Starting quorum peer, myid=1',

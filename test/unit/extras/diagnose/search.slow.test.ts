@@ -109,6 +109,7 @@ test.for([
   ['an election ends in the millisecond in which the leader was lost', 'restart', 51],
   ['an observer has votes from an earlier election', 'rollingRestart', 51],
   ['a partition delays the only vote between two servers', 'isolation', 86],
+  ['an observer has as many early votes for another server', 'isolation', 14947050335],
   [
     'one peer has only a delayed vote, and two have votes in both directions',
     'isolation',
