@@ -45,7 +45,9 @@ export function listCandidates(
     .map(Number)
     .filter((sid) => sid in record.bindings);
   const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
-  const all = request.observer ? observers : allSids(servers);
+  // A tab that joined as an observer may have been promoted since, and the room may need its vote.
+  const promoted = observerSids(servers).filter((sid) => sid === request.lastSid && view.mayVote);
+  const all = request.observer ? [...promoted, ...observers] : allSids(servers);
   const known = all.filter((sid) => held.includes(sid));
   // A free voter's seat comes before an observer's seat for which this browser has data.
   const order = [

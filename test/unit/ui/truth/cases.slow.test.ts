@@ -169,6 +169,15 @@ test('a frozen leader’s tab follows the election, also if another tab reloads 
   expect(findUntruths(room, 2)).toEqual([]);
 });
 
+test('a tab that joined as an observer keeps its vote when it reloads', async () => {
+  const room = await openRoom(4);
+  await headlineAfter(room, 'promote 4');
+  room.close(4);
+  const { tab } = await room.open(4);
+  await room.settle();
+  expect([tab.seated.sid, room.peer(4)?.status().state]).toEqual([4, 'FOLLOWING']);
+});
+
 test('a follower is in sync after a snapshot from the start of an epoch', async () => {
   const room = await openRoom();
   await headlineAfter(room, 'wipe 2');

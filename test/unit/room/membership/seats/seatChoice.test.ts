@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import type { RoomRecord } from '../../../../../src/room/membership/seats/bindings.ts';
+import type { RosterView } from '../../../../../src/room/membership/seats/rosterView.ts';
+import { listCandidates } from '../../../../../src/room/membership/seats/seatChoice.ts';
+
+test.for([
+  ['returns to its seat after a promotion', 4, true, 4],
+  ['does not take that seat with a watch-only link', 4, false, 5],
+  ['does not take an initial voter’s seat that it had with another link', 2, true, 5],
+  ['does not take a promoted seat that it has not had', null, true, 5],
+] as const)('a tab that asks for an observer’s seat %s', ([, lastSid, mayVote, expected]) => {
+  const view = { servers: 3, voters: [1, 2, 3, 4], mayVote, members: [] } as unknown as RosterView;
+  const record = { held: {}, bindings: {} } as RoomRecord;
+  expect(listCandidates(view, record, { sid: null, observer: true, lastSid })[0]).toBe(expected);
+});
