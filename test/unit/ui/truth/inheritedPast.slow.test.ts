@@ -260,6 +260,19 @@ test('the past is loading until it has come, or no tab offers one, and never in 
   expect(await openAndList(1)).toEqual([false]);
 });
 
+test('the past is loading also if only the tab of a wiped server has it', async () => {
+  const room = await open();
+  room.close(2);
+  await room.fault(1, 'wipe 3');
+  await room.fault(1, 'heal');
+  room.close(1);
+  await room.room.run(1_000);
+  const page = await room.open(1);
+  expect(page.read().snapshot.room.loadingUntilMs).not.toBeNull();
+  await room.room.run(10_000);
+  expect(readRowTexts(room, 1).join()).toContain('create /hello');
+});
+
 test('a loading tab shows no election that only its own catch-up dates', async () => {
   const room = await open();
   room.frameMs = 0;
