@@ -221,7 +221,8 @@ export class TxnLogs {
     const runsOf = (): Runs => log.runs.filter(({ first }) => epochOf(first) === epoch);
     let last = this.#starts.lastBefore(epoch);
     let runs = runsOf();
-    let isConnected = true;
+    // A snapshot from the start of an epoch leaves no run in it, and may have added much to the known ones.
+    let isConnected = runs.length > 0 || epoch <= 1n || this.#histories.has(epoch);
     for (;;) {
       last ??= isConnected
         ? log.runs.findLast(({ first }) => epochOf(first) < epoch)?.last
