@@ -74,8 +74,11 @@ function readTruth(room: WatchedRoom, holds: ReadonlySet<string>, unheard: reado
   const findLeader = (isOpen: typeof reaches) =>
     awake.find((sid) => {
       const { state, serving } = servers.get(sid)?.status ?? {};
-      const follows = (other: number) =>
-        isOpen(sid, other) && servers.get(other)?.status?.leader === BigInt(sid);
+      // An observer acknowledges nothing, not even the reconfiguration that would make it a voter.
+      const follows = (other: number) => {
+        const status = servers.get(other)?.status;
+        return isOpen(sid, other) && status?.leader === BigInt(sid) && status.state !== 'OBSERVING';
+      };
       return state === 'LEADING' && serving && isQuorum(awake.filter(follows), sid);
     });
   // Each further server doubles the number of groups, and one without the room's secret can never vote.
