@@ -74,6 +74,13 @@ test('the random scripts hit every known difference', () => {
   expect(idle).toEqual([]);
 });
 
+test('a null path in a multi is known also if two stray parts happen to encode it', () => {
+  const parts = [13, -1].map((code) => ({ op: 'stray', code }) as const);
+  const before = met.get('unreadable-writes') ?? 0;
+  const step = { kind: 'batch', session: 0, operations: [{ op: 'multi', parts }] } as const;
+  expect([withoutKnown([step]), met.get('unreadable-writes')]).toEqual([[], before + 1]);
+});
+
 async function playAnswered(steps: readonly Step[], shape: Shape): ReturnType<Pair['play']> {
   for (let playCount = 1; ; playCount += 1) {
     const now = await freshPair(shape);

@@ -18,7 +18,14 @@ import { readMultiRequest } from '../../../src/core/wire/multiRecords.ts';
 import { OpCode, opName } from '../../../src/core/wire/opCodes.ts';
 import { WatcherType } from '../../../src/core/wire/watchTypes.ts';
 import { DEFAULT_VERSION } from '../frame/apache.ts';
-import { type Acls, codeOf, encodeFrame, type Damage, type Operation } from './operations.ts';
+import {
+  type Acls,
+  codeOf,
+  encodeFrame,
+  type Damage,
+  type MultiPart,
+  type Operation,
+} from './operations.ts';
 import type { Step } from './scripts.ts';
 
 /** The requests to match: all given fields must agree. */
@@ -182,9 +189,21 @@ function asRead(operation: Operation, damage: Damage): MatchFields {
     const hasStrayPart = undamaged.parts?.some(({ op }) => op === 'stray') === true;
     return damage.kind === 'patch' || hasStrayPart ? { ...undamaged, ...decoded } : undamaged;
   } catch (error) {
-    if (error instanceof JuteError) return { ...undamaged, isUnreadable: true };
-    throw error;
+    if (!(error instanceof JuteError)) throw error;
+    const parts = operation.op === 'multi' ? { parts: withNullChecks(operation.parts) } : {};
+    return { ...undamaged, ...parts, isUnreadable: true };
   }
+}
+
+/** A stray `check` takes the next part's code for the length of its path, and -1 means null. Our decoder stops there. */
+function withNullChecks(parts: readonly MultiPart[]): readonly MatchFields[] {
+  const isStray = (at: number, code: number): boolean => {
+    const part = parts[at];
+    return part?.op === 'stray' && part.code === code;
+  };
+  return parts.map((part, at) =>
+    isStray(at, OpCode.check) && isStray(at + 1, -1) ? { op: 'check', path: null } : part,
+  );
 }
 
 function decode(code: number, reader: JuteReader): Partial<MatchFields> {
