@@ -56,7 +56,7 @@ const ANSWER_MS = 3_000;
 const LINK_MS = 10_000;
 
 /** The tab of such a server sends no keep-alives, so the others close their links to it. */
-const isMute = (halt: Halt | null): boolean => halt === 'frozen' || halt === 'poweredOff';
+export const isMute = (halt: Halt | null): boolean => halt === 'frozen' || halt === 'poweredOff';
 /** Its keep-alive is late, as that of any busy page can be. It is not missing until its link has been given up. */
 const isLate = ({ presence, link }: Member): boolean =>
   link?.state === 'silent' || (presence === 'silent' && link?.state === 'up');

@@ -3,8 +3,8 @@
 import { canCommit, type RunningServer } from '../../events/committingLeader.ts';
 import type { Membership } from '../../events/membership.ts';
 import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
-import type { Reaches } from './reach.ts';
-import type { Reports } from './roomReports.ts';
+import { canElect, type Reaches } from './reach.ts';
+import { isMute, type Reports } from './roomReports.ts';
 import { isUp, type Scene, sidsOf, type SnapshotServer as Voter } from './servers.ts';
 
 export interface Leading {
@@ -135,6 +135,27 @@ export function findUnreachedLeader(
   return followers.some(isWitness) && canCommit(assumed, possible.map(toRunning), rules)
     ? leader
     : null;
+}
+
+/**
+ * A muted tab has only signalling, so it also loses a voter whose peer links still work. While another server serves, such
+ * voters may complete the quorum. If they are really gone, that server soon stops serving.
+ */
+export function listUnheardVoters(
+  situation: Situation,
+  servers: readonly Voter[],
+  cluster: Pick<Cluster, 'membership' | 'reaches'>,
+): readonly number[] {
+  const isMuted = servers.some(({ isSelf, halt }) => isSelf && isMute(halt));
+  const isInDoubt =
+    situation.kind === 'isolated' ||
+    (situation.kind === 'leaderAway' && situation.leader.condition === 'unreachable');
+  if (!isMuted || !isInDoubt || !servers.some(({ serving }) => serving)) return [];
+  const unheard = servers.filter(
+    ({ sid, condition }) =>
+      condition === 'unreachable' && cluster.membership.allVoters.includes(sid),
+  );
+  return canElect([...servers.filter(isUp), ...unheard], cluster) ? sidsOf(unheard) : [];
 }
 
 /** Nothing is known about a server that this page does not hear. */

@@ -2,7 +2,7 @@
 
 import { sizeText } from '../../../core/base/sizeText.ts';
 import { compareCandidates } from '../../../events/text/candidates.ts';
-import { serverListTitle } from '../../../events/text/sentence.ts';
+import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { endOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
@@ -35,6 +35,16 @@ export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
       title: `This tab cannot reach server ${sid}.`,
       detail: 'Another server still follows it as the leader.',
       why: 'A server serves clients only while it has its own connection to the leader, but the others can go on without it. This tab reconnects by itself, for which it needs the room server.',
+    };
+  }
+  const unheard = room?.unheardVoters ?? [];
+  if (unheard.length > 0) {
+    return {
+      topic: 'blocked',
+      sids: unheard,
+      title: `This tab cannot reach ${serverList(unheard)}.`,
+      detail: 'It cannot tell whether the others have a quorum.',
+      why: 'While its server is frozen or without power, this tab hears the others only through the room server. A server that has lost the room server may still have its links to the other servers.',
     };
   }
   return scene === 'room' && servers.some(({ condition }) => condition === 'unknown')

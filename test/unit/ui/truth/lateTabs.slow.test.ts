@@ -9,7 +9,7 @@ import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import { findUntruths } from './findUntruths.ts';
 import { checkLogClaims, readLogClaims } from './logClaims.ts';
 import { openRoom } from './stories.ts';
-import type { WatchedRoom } from './watchedRoom.ts';
+import { WatchedRoom } from './watchedRoom.ts';
 
 function readScreen(room: WatchedRoom, viewer: number) {
   const screen = room.page(viewer).read();
@@ -189,4 +189,45 @@ test('a tab that reopens with a wiped disk does not take its predecessor’s mes
   await room.settle();
   await reload(room, 3);
   expect(findUntruths(room, 3)).toEqual([]);
+});
+
+test.for([
+  { halt: 'freeze 1', guest: 2, servers: 3 },
+  { halt: 'powerOff 1', guest: 2, servers: 3 },
+  { halt: 'freeze 1', guest: 3, servers: 5 },
+] as const)(
+  'after $halt with $servers voters, that tab does not count server $guest out for losing the room server',
+  async ({ halt, guest, servers }) => {
+    const room = new WatchedRoom(1, servers);
+    room.frameMs = 100;
+    for (let sid = 1; sid <= servers; sid++) await room.open(sid, { isGuest: sid === guest });
+    await room.fault(1, halt);
+    await room.settle();
+    const { browser } = room.page(guest).tab;
+    room.room.network.setConnection(browser, 'noSignalling');
+    await room.settle();
+    expect(room.leader).toBeDefined();
+    expect(room.page(1).read().headline).toBe(
+      `This tab cannot reach server ${guest}. It cannot tell whether the others have a quorum.`,
+    );
+
+    // The servers that it hears soon show whether that one is really gone.
+    room.room.network.setConnection(browser, 'offline');
+    await room.settle();
+    expect(room.page(1).read().caption.leader).toBe(room.leader?.sid);
+    expect(room.page(1).read().caption.topic).toMatch(servers === 3 ? /noQuorum/ : /missing|news/);
+  },
+);
+
+test('a frozen tab does not deny the quorum if a follower that came later loses the room server', async () => {
+  const room = new WatchedRoom(1);
+  for (const sid of [1, 2]) await room.open(sid);
+  await room.fault(1, 'freeze 1');
+  await room.settle();
+  const { tab } = await room.open(3, { isGuest: true });
+  await room.settle();
+  room.room.network.setConnection(tab.browser, 'noSignalling');
+  await room.settle();
+  expect(room.leader?.sid).toBe(2);
+  expect(room.page(1).read().caption.title).toBe('This tab cannot reach server 3.');
 });

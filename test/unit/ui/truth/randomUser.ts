@@ -35,6 +35,11 @@ const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 
  * 81: the tab of a server that a full disk has stopped closes.
  */
 const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070];
+/**
+ * 332156712: a frozen tab misses a SNAP. 332156713: only a wiped server's tab has the past.
+ * 332156717: a promotion needs a voter that is cut off. 332156748: a frozen tab loses the guests one by one.
+ */
+const SCREEN_SEEDS = [332156712, 332156713, 332156717, 332156748];
 const STEP_COUNT = 8;
 const GUEST_SKEWS_MS = [0, 40, -3_000, 300_000, -3_600_000];
 
@@ -176,6 +181,7 @@ export const listSeeds = (voterCount: 3 | 5): number[] =>
       ...KEPT_SEEDS,
       ...PRESENTER_SEEDS,
       ...ROW_SEEDS,
+      ...SCREEN_SEEDS,
       ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
     ]),
   ].filter((seed) => countVoters(seed) === voterCount);
