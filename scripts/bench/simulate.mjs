@@ -8,7 +8,7 @@ import { printTable } from './table.mjs';
 
 const RUN_COUNT = 1_000;
 
-const { module: programs } = await runnerImport('./test/unit/simulate/programs.ts');
+const { module: programs } = await runnerImport('./test/unit/extras/simulate/programs.ts');
 const { CLASSIC_BUGS, counter, deposits, lock } = programs;
 // Failures save their films in the working directory.
 const scratch = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
