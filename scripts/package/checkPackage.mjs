@@ -51,6 +51,7 @@ const LATER_RELEASES = [
   '9c77ebf',
   '8be322d',
   '966fe96',
+  '155b5f3',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

@@ -86,6 +86,8 @@ for (const [release, starter] of [
   ['8be322d', 'this version'],
   ['966fe96', 'that release'],
   ['966fe96', 'this version'],
+  ['155b5f3', 'that release'],
+  ['155b5f3', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,

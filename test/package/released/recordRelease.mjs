@@ -45,7 +45,8 @@ async function recordRoom(browser, { appUrl }) {
 async function recordFilm() {
   const ensemble = await Ensemble.start({ servers: 3, tickTimeMs: 500, filmData: true });
   try {
-    const zk = await ensemble.connect();
+    // From 1.10.0 on, a named client gives the film its second format.
+    const zk = await ensemble.connect({ name: 'writer' });
     await zk.create('/release', version);
     const former = await ensemble.leader();
     await ensemble.kill(former);
