@@ -9,6 +9,7 @@ import { blackout, crash, restart, stop } from './faults/crashes.ts';
 import { bitFlip, wipe } from './faults/damage.ts';
 import { diskError, slowDisk, stall } from './faults/disks.ts';
 import type { FaultRandom, DrawnFaultKind, FaultKind } from './faults/faultKind.ts';
+import { lateAnswers } from './faults/lateAnswers.ts';
 import { halfOpen, heldLink, proxy, refuse, reset, slowLink, slowReader } from './faults/links.ts';
 import { loneCandidate } from './faults/loneCandidate.ts';
 import { repairAll } from './faults/faultContext.ts';
@@ -35,6 +36,7 @@ const KINDS = {
   slowReader,
   clientLink,
   proxy,
+  lateAnswers,
   muteLeader,
   singleAck,
   loneCandidate,

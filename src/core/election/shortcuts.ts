@@ -21,11 +21,17 @@
  *    replace the connection later, which shortcut 5 takes for a crash, so it is cancelled.
  * 8. Slow dial (`QuorumCnxManager`). On a slow link, server 1 keeps asking 2 to dial it back. If each request replaced
  *    the dial under way, none would finish. So 2 keeps a dial that it started after the request's connection arrived.
+ *
+ * An Apache server's messages can be out of order, because it answers votes on one thread and elects on another. Its
+ * answer "I follow 3" or "I vote for 3" can arrive after its vote in the next election. Shortcuts 4 and 5 must not take
+ * that for a change of mind. In shortcuts 1 and 2 it can only cancel the saving, 3 reads only better votes of the same
+ * round, and 6 to 8 read no votes.
  */
 
 import { getExtraTimeMs } from '../config/joinTimeouts.ts';
 import type { PeerConfig } from '../config/peerConfig.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { Notification } from '../wire/electionMessages.ts';
 import type { Sid } from '../wire/ids.ts';
 import type { ElectionChannel } from './electionChannel.ts';
 import type { ElectionOutcome, ElectionPeer } from './electionPeer.ts';
@@ -56,6 +62,8 @@ export class Shortcuts {
   readonly #missed: MissedCandidate;
   /** The latest vote of each voter that was LOOKING while this server was not. */
   readonly #earlyVotes = new Map<Sid, { received: ReceivedNotification; atMs: number }>();
+  /** This server's vote before the last election, which names the leader that it lost. */
+  #formerVote: Vote | null = null;
 
   constructor(parts: ElectionParts) {
     this.#parts = parts;
@@ -78,6 +86,7 @@ export class Shortcuts {
 
   /** Call when an election has its result, before that is reported. */
   decided(kind: ElectionOutcome['kind'], vote: Vote): void {
+    this.#formerVote = this.#parts.peer.currentVote();
     if (kind === 'joined') this.#withdraw(vote);
     if (this.#missed.betterThan(vote) !== null) this.#missed.forget();
     this.#missed.decided(kind === 'elected' ? vote : null);
@@ -129,11 +138,22 @@ export class Shortcuts {
     messenger.send(supporters, vote, vote.electionEpoch, 'FOLLOWING');
   }
 
-  /**
-   * Whether a candidate of the last election has joined another leader. Its round says nothing, since it takes that
-   * leader's. But a server's messages arrive in order, so this one is newer than its vote for itself.
-   */
+  /** Whether a candidate of the last election has joined another leader since it voted for itself. */
   #hasWithdrawn({ from, notification }: ReceivedNotification): boolean {
-    return notification.state === 'FOLLOWING' && this.#parts.tally.recvset.get(from)?.id === from;
+    const candidacy = this.#parts.tally.recvset.get(from);
+    if (notification.state !== 'FOLLOWING' || candidacy?.id !== from) return false;
+    return !this.#mayBeLateAnswer(notification, candidacy);
+  }
+
+  /**
+   * Whether the candidate may have followed this leader before its vote: it is the leader that we have lost, or that of
+   * an epoch which the candidate had already reached. An earlier round alone says nothing, since a server that joins a
+   * leader takes its round. Missing a withdrawal costs a few seconds of dialling, but deserting a winner costs `initLimit`.
+   */
+  #mayBeLateAnswer({ leader, electionEpoch, peerEpoch }: Notification, candidacy: Vote): boolean {
+    if (electionEpoch >= candidacy.electionEpoch) return false;
+    const former = this.#formerVote;
+    const namesLostLeader = former?.id === leader && electionEpoch <= former.electionEpoch;
+    return namesLostLeader || peerEpoch <= candidacy.peerEpoch;
   }
 }

@@ -145,6 +145,14 @@ export class SimConnection implements Connection {
   }
 
   write(bytes: Uint8Array): boolean {
+    const { network, clock } = this.#host;
+    const delayMs = this.#port === 'election' ? (network.electionDelayMs?.(bytes) ?? 0) : 0;
+    if (delayMs === 0) return this.#write(bytes);
+    clock.after(delayMs, () => this.#write(bytes));
+    return true;
+  }
+
+  #write(bytes: Uint8Array): boolean {
     if (this.#state.kind === 'ending' || this.#state.kind === 'closed') return true;
     if (bytes.length > 0) {
       this.#queue.push(bytes);

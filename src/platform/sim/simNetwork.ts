@@ -71,6 +71,8 @@ export class SimNetwork {
   /** Called right before and after bytes are put on a wire. May crash the machine that sends them. */
   sending: ((when: 'before' | 'after', from: string) => void) | null = null;
   segmentObserver: SegmentObserver | null = null;
+  /** May postpone a write to an election connection, as a slow thread would. Later writes can overtake it. */
+  electionDelayMs: ((bytes: Uint8Array) => number) | null = null;
   /** May replace the handler of each connection that a machine opens, to tamper with what it receives. */
   interceptDial:
     | ((

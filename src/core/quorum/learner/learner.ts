@@ -9,7 +9,7 @@ import { Queue } from '../../base/queue.ts';
 import { isRuleOff } from '../../base/ruleSwitches.ts';
 import type { QuorumVerifier } from '../../config/quorumVerifier.ts';
 import type { ElectionOutcome } from '../../election/electionPeer.ts';
-import type { Vote } from '../../election/vote.ts';
+import { findWinningField, type Vote } from '../../election/vote.ts';
 import type { StateCause } from '../../ports/probe.ts';
 import type { Request } from '../../server/request.ts';
 import type { StorageError } from '../../storage/storageError.ts';
@@ -196,6 +196,9 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     const round = this.#vote.electionEpoch;
     // A vote from an earlier round is stale, unless the server has restarted, which resets its round.
     if (vote.electionEpoch < round && !this.#leaderMayHaveRestarted) return;
+    // Within a round, votes only improve. A worse one is Apache's late answer from before that round.
+    const isWorse = findWinningField(this.#vote, vote, this.peer.switches) !== null;
+    if (vote.electionEpoch === round && isWorse && !this.#leaderMayHaveRestarted) return;
     if (vote.id !== sid) this.#leaderWithdrew(`server ${sid} now votes for server ${vote.id}`);
     else if (vote.electionEpoch !== round)
       this.#leaderWithdrew(`server ${sid} has started another election`);

@@ -952,9 +952,41 @@ describe('a candidate that joins another leader', () => {
     fixture.look();
     for (const from of [2, 5]) fixture.receive(from, { leader: sid(5), electionEpoch: 2n });
     fixture.time.runFor(FINALIZE_WAIT_MS);
-    fixture.receive(5, following(4, 0));
+    fixture.receive(5, following(4, 0, 1));
     expect(reported.mock.calls).toEqual([[5n, 4n]]);
   });
+
+  it.each([
+    { names: 'the leader of its own epoch', answer: following(3, 4, 2), hasWithdrawn: false },
+    { names: 'a leader of a later epoch', answer: following(3, 4, 3), hasWithdrawn: true },
+    { names: 'a leader of this round', answer: following(3, 5, 2), hasWithdrawn: true },
+  ])('has withdrawn if it names $names: $hasWithdrawn', ({ answer, hasWithdrawn }) => {
+    // Server 1 has just started, and knows no earlier leader.
+    const fixture = new Fixture(1, verifierOf(3)).look();
+    const reported = vi.spyOn(fixture.peer, 'followingPeer');
+    fixture.receive(2, { electionEpoch: 5n, peerEpoch: epoch(2) });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    fixture.receive(2, answer);
+    expect(reported).toHaveBeenCalledTimes(Number(hasWithdrawn));
+  });
+
+  it.each([
+    { round: 1, hasWithdrawn: false },
+    { round: 2, hasWithdrawn: true },
+  ])(
+    'has withdrawn if it names the leader that we lost in round 1 with round $round: $hasWithdrawn',
+    ({ round, hasWithdrawn }) => {
+      // Server 3 fails before the others have reached its epoch.
+      const fixture = new Fixture(1, verifierOf(3)).look();
+      const reported = vi.spyOn(fixture.peer, 'followingPeer');
+      fixture.receive(3, { peerEpoch: epoch(1) });
+      fixture.time.runFor(FINALIZE_WAIT_MS);
+      fixture.look().receive(2, { electionEpoch: 3n });
+      fixture.time.runFor(FINALIZE_WAIT_MS);
+      fixture.receive(2, following(3, round, 1));
+      expect(reported).toHaveBeenCalledTimes(Number(hasWithdrawn));
+    },
+  );
 });
 
 describe('a server that hears of a better candidate only after its election', () => {

@@ -88,6 +88,8 @@ describe('registration', () => {
     bench.role?.reportLookingSid(sid(2), voteFor(2));
     bench.role?.reportLookingSid(sid(3), voteFor(1));
     bench.role?.reportLookingSid(sid(2), { ...voteFor(1), electionEpoch: electionEpoch - 1n });
+    // Votes only improve within a round, so this is a late answer from Apache.
+    bench.role?.reportLookingSid(sid(2), voteFor(1));
     bench.role?.reportLookingSid(sid(2), voteFor(3));
     bench.until(() => bench.ended !== null, 'it gives up');
     expect(bench.ended && causeText(bench.ended)).toContain('server 2 now votes for server 3');
