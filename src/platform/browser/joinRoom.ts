@@ -8,7 +8,7 @@ import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
-import { whenNetworkChanges } from './net/networkChanges.ts';
+import { whenNetworkChanges, whenPageIsShown } from './net/networkChanges.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import { newId } from '../../room/membership/signalling/signalling.ts';
@@ -78,6 +78,7 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     opened = session;
     whenPageGoes(leave);
     whenNetworkChanges(globalThis, navigator, () => session.networkChanged());
+    whenPageIsShown(document, () => session.pageShown());
     // The page's timers run in the Worker, so without it the claim would never time out.
     const seat = await Promise.race([takeSeat(joining, link, options), worker.broken.then(refuse)]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.

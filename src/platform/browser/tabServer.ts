@@ -114,6 +114,11 @@ export class TabServer implements Admin {
     return this.#session.serverProblem;
   }
 
+  /** Whether the device has only just woken, so that missing servers may be back in a moment. */
+  get isWaking(): boolean {
+    return this.#session.isWaking;
+  }
+
   /** Whether this browser already had data for the room before this tab joined. */
   get knewRoom(): boolean {
     return this.#session.knewRoom;

@@ -31,6 +31,7 @@ import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { FROM_PHONE_GAP_MS, MIN_PHONE_TIMEOUT_MS } from './phoneKeepAlives.ts';
 import type { RoomServerChannel, SessionWorld } from './sessionWorld.ts';
 import { AvoidedServers, type FoundServer, pickServer, ServerSearch } from './serverSearch.ts';
+import { Waking } from './waking.ts';
 import { RelayLink } from '../transport/relayLink.ts';
 import { WaitingDials } from '../transport/waitingDials.ts';
 
@@ -102,6 +103,7 @@ export class RoomClient {
   readonly #links = new Map<number, Linked>();
   readonly #waiting = new Map<number, WaitingDials>();
   readonly #avoided: AvoidedServers;
+  readonly #waking: Waking;
   /** The sid that the address `room` resolves to. */
   #home: number | null = null;
   #serverProblem: string | null = null;
@@ -114,6 +116,12 @@ export class RoomClient {
     this.#world = world;
     this.#changed = changed;
     this.#avoided = new AvoidedServers(world.clock);
+    this.#waking = new Waking(world.clock, {
+      dropUnheardLinks: (sinceMs) => {
+        for (const { pair } of this.#links.values()) pair.dropIfUnheard(sinceMs);
+      },
+      changed: () => {},
+    });
     this.#right = new VotingRight(link);
     const network: Network = {
       connect: (address, port, handler) => {
@@ -148,7 +156,9 @@ export class RoomClient {
       world.roomServer?.({
         received: (sealed, identified) => this.#signalling.received(sealed, 'server', identified),
         connected: (tabCount) => {
-          this.#search.expect(tabCount);
+          // If this phone has slept, so have other guests' phones.
+          this.#search.expect(tabCount, this.#waking.isWaking);
+          this.#waking.reconnected();
           this.#setServerProblem(null);
         },
         away: (reason) => {
@@ -182,6 +192,12 @@ export class RoomClient {
   networkChanged(): void {
     this.#roomServer?.networkChanged();
     for (const { pair } of this.#links.values()) pair.networkChanged();
+  }
+
+  /** Call when the page becomes visible. Its connections may have died unnoticed while it was hidden. */
+  pageShown(): void {
+    this.#waking.shown();
+    this.#roomServer?.pageShown();
   }
 
   leave(): void {
@@ -344,6 +360,7 @@ export class RoomClient {
   /** Drops links that are dead or did not come up in time. */
   #tick(): void {
     if (this.#left) return;
+    this.#waking.tick();
     const nowMs = this.#world.clock.now();
     for (const [sid, dials] of this.#waiting) if (this.#isFrozen(sid)) dials.extend();
     for (const linked of [...this.#links.values()]) {

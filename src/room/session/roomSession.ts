@@ -35,6 +35,7 @@ import { ClientHub } from './clientHub.ts';
 import { ClientLinks } from './clientLinks.ts';
 import { toTransportFields, LinkManager } from './linkManager.ts';
 import { UnlinkedMembers } from './unlinkedMembers.ts';
+import { Waking } from './waking.ts';
 import type { LinkState } from '../transport/linkPair.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
 import type { RoomServerChannel, RoomSessionHandler, SessionWorld } from './sessionWorld.ts';
@@ -71,6 +72,7 @@ export class RoomSession {
   /** How each absent server left, by sid. */
   readonly departures = new Map<number, Departure>();
   readonly #unlinked: UnlinkedMembers;
+  readonly #waking: Waking;
   readonly #watches = new Map<TabId, () => void>();
   /** The tabs whose link is up. */
   readonly #linkedTabs = new Set<TabId>();
@@ -167,6 +169,10 @@ export class RoomSession {
       events: (tab, sid, text) => handler.events(tab, sid, text),
     });
     this.#unlinked = new UnlinkedMembers(this.roster, this.links);
+    this.#waking = new Waking(clock, {
+      dropUnheardLinks: (sinceMs) => this.links.dropUnheard(sinceMs),
+      changed: () => handler.changed(),
+    });
     this.clients = new ClientLinks({
       clock,
       makeLink: world.makeLink,
@@ -287,6 +293,7 @@ export class RoomSession {
     if (this.#isReportPending) this.roster.setReport(report);
     else this.roster.noteReport(report);
     this.#isReportPending = false;
+    this.#waking.tick();
     this.#unlinked.tick(this.#world.clock.now());
     this.links.tick(full);
     this.clients.tick(report);
@@ -295,6 +302,17 @@ export class RoomSession {
   networkChanged(): void {
     this.#server?.networkChanged();
     this.links.networkChanged();
+  }
+
+  /** Call when the page becomes visible. Its connections may have died unnoticed while it was hidden. */
+  pageShown(): void {
+    this.#waking.shown();
+    this.#server?.pageShown();
+  }
+
+  /** See {@link Waking.isWaking}. */
+  get isWaking(): boolean {
+    return this.#waking.isWaking;
   }
 
   /** Call when the page is about to close. The user may still cancel. */
@@ -327,6 +345,7 @@ export class RoomSession {
         this.roster.sayHello();
         // The network problem that cut off the room server may have affected the links too.
         this.links.networkChanged();
+        this.#waking.reconnected();
       },
       away: (reason) => {
         const isNews = this.#contact !== reason;

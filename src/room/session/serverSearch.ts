@@ -72,11 +72,11 @@ export class ServerSearch {
 
   /**
    * Sets the number of replies to expect; null if the room server is unreachable. A running search restarts, since its
-   * broadcast may have missed tabs.
+   * broadcast may have missed tabs. `mayBeAsleep`: some of those tabs will probably not reply.
    */
-  expect(tabCount: number | null): void {
+  expect(tabCount: number | null, mayBeAsleep = false): void {
     this.#expectedCount = tabCount;
-    this.#countedAtMs = tabCount === null ? -Infinity : this.#clock.now();
+    this.#countedAtMs = tabCount === null || mayBeAsleep ? -Infinity : this.#clock.now();
     if (this.#timer !== null && tabCount !== null) this.#begin();
   }
 

@@ -31,6 +31,8 @@ export interface RoomServerHandler {
 
 export interface RoomServerChannel extends SignallingChannel {
   networkChanged(): void;
+  /** Checks the connection at once, and keeps it if it works. */
+  pageShown(): void;
   /** The relay sockets that share this connection. */
   readonly shared?: SharedSockets;
 }

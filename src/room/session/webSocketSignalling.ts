@@ -4,12 +4,18 @@ import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { IceServer } from '../membership/signalling/iceServers.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import { type BackoffOptions, Backoff } from '../transport/backoff.ts';
-import { RelayConnection, type SocketToRoomServer } from '../transport/relayConnection.ts';
+import {
+  RelayConnection,
+  SILENT_REASON,
+  type SocketToRoomServer,
+} from '../transport/relayConnection.ts';
 import { SHARED_RELAY } from '../transport/sharedRecords.ts';
 import { SharedSockets } from '../transport/sharedSockets.ts';
 import type { RoomServerChannel, RoomServerHandler } from './sessionWorld.ts';
 
 const BACKOFF: BackoffOptions = { firstMs: 500, lastMs: 10_000 };
+/** How long a page that is shown again waits for a pong before it opens a spare connection. */
+const SPARE_AFTER_MS = 250;
 const CONNECTION_ID_BYTES = 4;
 /** The broadcast address. No connection has this id. */
 const EVERYBODY = 0;
@@ -19,6 +25,11 @@ export const NOT_ALLOWED = 'the browser does not allow the connection';
 
 interface Retry {
   readonly pause: Timer;
+}
+
+function cancel(attempt: RelayConnection | Retry): void {
+  if (attempt instanceof RelayConnection) attempt.close();
+  else attempt.pause.cancel();
 }
 
 export class WebSocketSignalling implements RoomServerChannel {
@@ -33,8 +44,11 @@ export class WebSocketSignalling implements RoomServerChannel {
   readonly #connections = new Map<TabId, number>();
   /** The current connection, or the timer for the next attempt. */
   #current: RelayConnection | Retry;
+  /** Races the current connection while that is in doubt, or is the timer that opens it. */
+  #spare: RelayConnection | Retry | null = null;
   readonly #backoff = new Backoff(BACKOFF);
   #iceServers: readonly IceServer[] = [];
+  #isClosed = false;
 
   constructor(openSocket: () => SocketToRoomServer, clock: Clock, handler: RoomServerHandler) {
     this.#openSocket = openSocket;
@@ -68,9 +82,31 @@ export class WebSocketSignalling implements RoomServerChannel {
     this.#current = this.#connect();
   }
 
+  /**
+   * A late pong may only mean that the page is busy drawing. So the connection stays in use, and is replaced only if a
+   * new one is welcomed first.
+   */
+  pageShown(): void {
+    const current = this.#current;
+    if (this.#isClosed) return;
+    if (!(current instanceof RelayConnection)) return this.networkChanged();
+    this.#dropSpare();
+    // One that is still opening may have died too. Its welcome counts as its answer.
+    if (current.isWelcomed && !current.probe(() => this.#dropSpare())) return;
+    this.#spare = {
+      pause: this.#clock.after(SPARE_AFTER_MS, () => (this.#spare = this.#connect())),
+    };
+  }
+
   close(): void {
-    if (this.#current instanceof RelayConnection) this.#current.close();
-    else this.#current.pause.cancel();
+    this.#isClosed = true;
+    this.#dropSpare();
+    cancel(this.#current);
+  }
+
+  #dropSpare(): void {
+    if (this.#spare !== null) cancel(this.#spare);
+    this.#spare = null;
   }
 
   #connect(): RelayConnection | Retry {
@@ -79,29 +115,48 @@ export class WebSocketSignalling implements RoomServerChannel {
       socket = this.#openSocket();
     } catch (error) {
       // Reported asynchronously, because the constructor may be the caller.
-      return { pause: this.#clock.soon(() => this.#ended(`${NOT_ALLOWED} (${String(error)})`)) };
+      const refused: Retry = {
+        pause: this.#clock.soon(() => this.#ended(refused, `${NOT_ALLOWED} (${String(error)})`)),
+      };
+      return refused;
     }
     const opened: RelayConnection = new RelayConnection(socket, this.#clock, {
       received: (bytes) => this.#received(bytes),
       welcomed: (peerCount, sharesLinks) => {
+        if (opened === this.#spare) this.#switchTo(opened);
+        this.#dropSpare();
         if (sharesLinks) this.shared.connected((message) => opened.send(message));
         this.#backoff.restart();
         this.#handler.connected(peerCount);
       },
       iceServers: (servers) => (this.#iceServers = servers),
       left: (connection) => this.#left(connection),
-      ended: (reason) => this.#ended(reason),
+      ended: (reason) => this.#ended(opened, reason),
     });
     return opened;
   }
 
-  #ended(reason: string): void {
-    this.#tabs.clear();
-    this.#connections.clear();
+  #switchTo(spare: RelayConnection): void {
+    cancel(this.#current);
+    this.#current = spare;
+    this.#spare = null;
+    this.#disconnected(SILENT_REASON);
+  }
+
+  #ended(connection: RelayConnection | Retry, reason: string): void {
+    const isSpare = connection === this.#spare;
+    this.#dropSpare();
+    if (isSpare) return;
     const connect = (): void => {
       this.#current = this.#connect();
     };
     this.#current = { pause: this.#clock.after(this.#backoff.next(), connect) };
+    this.#disconnected(reason);
+  }
+
+  #disconnected(reason: string): void {
+    this.#tabs.clear();
+    this.#connections.clear();
     this.#handler.away(reason);
     this.shared.disconnected('the room server cannot be reached');
   }

@@ -7,7 +7,7 @@
 /** The timeout is this many times the longest recent gap. */
 const PAUSE_COUNT = 4;
 /** ZooKeeper's own limit in a room (`syncLimit`). A longer gap is an outage, not lateness. */
-const MAX_TIMEOUT_MS = 10_000;
+export const MAX_TIMEOUT_MS = 10_000;
 /** The initial estimate is the maximum, because a tab that has just opened is busy. */
 const FIRST_PAUSE_MS = MAX_TIMEOUT_MS / PAUSE_COUNT;
 /** The factor by which the longest gap decays with each keep-alive. The gap halves after ten keep-alives. */

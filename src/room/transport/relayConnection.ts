@@ -31,6 +31,7 @@ export type SocketToRoomServer = Pick<
 >;
 /** The reason reported when the room server times out, for example because the route to it is blocked. */
 export const NO_ANSWER_REASON = 'it does not answer';
+export const SILENT_REASON = 'it does not answer any more';
 export const UNREACHABLE_REASON = 'it cannot be reached';
 /** `WebSocket.OPEN`, which Node may not have. */
 const OPEN = 1;
@@ -56,8 +57,11 @@ export class RelayConnection {
   readonly #socket: SocketToRoomServer;
   /** First the welcome timeout, then the timer for the next ping. */
   #timer: Timer;
+  #isWelcomed = false;
   #answersPings = false;
   #unansweredCount = 0;
+  /** The pings that are still without a pong, each with the function that its pong calls. */
+  readonly #pings: (() => void)[] = [];
 
   constructor(socket: SocketToRoomServer, clock: Clock, handler: RelayConnectionHandler) {
     this.#clock = clock;
@@ -67,6 +71,10 @@ export class RelayConnection {
     this.#socket.onmessage = ({ data }: MessageEvent<unknown>) => this.#received(data);
     this.#socket.onclose = (event) => this.#end(whyClosed(event));
     this.#timer = clock.after(WELCOME_WITHIN_MS, () => this.#end(NO_ANSWER_REASON));
+  }
+
+  get isWelcomed(): boolean {
+    return this.#isWelcomed;
   }
 
   send(bytes: Uint8Array<ArrayBuffer>): void {
@@ -81,6 +89,15 @@ export class RelayConnection {
     }
     this.#unansweredCount = MAX_UNANSWERED_COUNT - 1;
     this.#ping(PONG_AFTER_CHANGE_MS);
+  }
+
+  /**
+   * Calls `answered` once the room server has shown that this connection still works. Other messages do not show that,
+   * since they may have waited while the page slept. Returns false if the room server cannot be asked.
+   */
+  probe(answered: () => void): boolean {
+    if (this.#answersPings) this.#sendPing(answered);
+    return this.#answersPings;
   }
 
   /** Closes without notifying the handler. */
@@ -102,18 +119,24 @@ export class RelayConnection {
   #ping(nextMs: number): void {
     this.#timer.cancel();
     if (this.#unansweredCount >= MAX_UNANSWERED_COUNT) {
-      this.#end('it does not answer any more');
+      this.#end(SILENT_REASON);
       return;
     }
     this.#unansweredCount++;
-    this.#socket.send(PING);
+    this.#sendPing(() => {});
     this.#timer = this.#clock.after(nextMs, () => this.#ping(PING_INTERVAL_MS));
+  }
+
+  #sendPing(answered: () => void): void {
+    this.#pings.push(answered);
+    this.#socket.send(PING);
   }
 
   #received(data: unknown): void {
     this.#unansweredCount = 0;
     if (data instanceof ArrayBuffer) this.#handler.received(data);
-    else if (typeof data !== 'string' || data === PONG) return;
+    else if (typeof data !== 'string') return;
+    else if (data === PONG) this.#pings.shift()?.();
     else if (data.startsWith(ICE_MESSAGE_PREFIX))
       this.#handler.iceServers(readIceServers(data.slice(ICE_MESSAGE_PREFIX.length)));
     else this.#receivedCommand(data.split(' '));
@@ -129,6 +152,7 @@ export class RelayConnection {
 
   #welcomed(peerCount: number, answersPings: boolean, sharesLinks: boolean): void {
     this.#timer.cancel();
+    this.#isWelcomed = true;
     this.#answersPings = answersPings;
     if (answersPings)
       this.#timer = this.#clock.after(PING_INTERVAL_MS, () => this.#ping(PING_INTERVAL_MS));

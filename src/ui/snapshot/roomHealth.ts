@@ -64,6 +64,8 @@ export interface Circumstances {
   /** Only this computer can reach the room server, and this page could change that. */
   readonly isSharingOff?: boolean;
   readonly wasShared?: boolean;
+  /** This device has only just woken, and its connections are still coming back. */
+  readonly isWaking?: boolean;
 }
 
 interface Shortage {

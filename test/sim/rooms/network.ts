@@ -11,6 +11,7 @@ import type {
   RoomServerChannel,
   RoomServerHandler,
 } from '../../../src/room/session/sessionWorld.ts';
+import { WebSocketSignalling } from '../../../src/room/session/webSocketSignalling.ts';
 import type {
   LinkKind,
   PeerLink,
@@ -20,6 +21,7 @@ import type {
 import { RelayLink } from '../../../src/room/transport/relayLink.ts';
 import { BURST_SECONDS, DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
 import { SimRelay } from './relay.ts';
+import type { SimSignallingServer } from './signallingServer.ts';
 import { SimWebRtcLink } from './webRtcLink.ts';
 import { Wire } from './wire.ts';
 
@@ -64,6 +66,8 @@ export class RoomNetwork {
   carriesEvents = false;
   /** Whether there are relayed links and BroadcastChannels too, as in every search. An offline browser always has the latter. */
   hasFallbacks = false;
+  /** If set before the first tab opens, signalling uses the real client on simulated WebSockets, which is slower. */
+  signallingServer: SimSignallingServer | null = null;
   /** When the last tab reconnects after the room server's latest restart. */
   restartedAtMs = 0;
   /** Gets each message that a tab receives from the room server or a peer link. */
@@ -101,7 +105,15 @@ export class RoomNetwork {
     };
   }
 
-  roomServer(tab: Endpoint, handler: RoomServerHandler): RoomServerChannel {
+  roomServer(tab: Endpoint, handler: RoomServerHandler, isClient = false): RoomServerChannel {
+    const { signallingServer } = this;
+    if (signallingServer !== null) {
+      const { browser, clock } = tab;
+      const makeWire = () =>
+        this.#makeWire([browser], () => browser.latencyMs + browser.signallingDelayMs);
+      const openSocket = () => signallingServer.open(tab, isClient, makeWire);
+      return new WebSocketSignalling(openSocket, clock, handler);
+    }
     this.#handlers.set(tab, {
       ...handler,
       received: (sealed, identified) => {
@@ -115,6 +127,7 @@ export class RoomNetwork {
     return {
       kind: 'server',
       networkChanged: () => {},
+      pageShown: () => {},
       close: () => this.remove(tab),
       send: (sealed, to) => {
         const { nowMs } = this.#time;
@@ -171,6 +184,11 @@ export class RoomNetwork {
         tab.clock.soon(() => handler.away('it does not answer'));
       }
     }
+  }
+
+  /** Ends a page's relayed links without telling it. Its WebRTC links break while its browser is offline. */
+  silenceRelay(clock: SimClock): void {
+    this.#streams.silence(clock);
   }
 
   /** A gap in its Wi-Fi. TCP and SCTP retransmit, so everything arrives some time after it. */

@@ -15,7 +15,7 @@ import {
   formatMemberLines,
   toRoomMembership,
 } from '../../../src/room/membership/seats/roomMembership.ts';
-import type { Sealer } from '../../../src/room/membership/signalling/sealing.ts';
+import { Sealer } from '../../../src/room/membership/signalling/sealing.ts';
 import type { WaitReason } from '../../../src/room/membership/seats/seating.ts';
 import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import type { RoomSession } from '../../../src/room/session/roomSession.ts';
@@ -74,7 +74,7 @@ export class SimTab {
     const joining: JoiningMember = new JoiningMember(
       this.id,
       link,
-      NO_SEALER,
+      network.signallingServer === null ? NO_SEALER : new Sealer(link.room, link.key, random),
       {
         clock,
         random,
@@ -83,7 +83,7 @@ export class SimTab {
         disks: browser.seatDisks(clock),
         makeLink: (...details) => network.makeLink(this, ...details),
         nearby: (received) => network.nearby(this, received),
-        roomServer: (handler) => network.roomServer(this, handler),
+        roomServer: (handler, suffix) => network.roomServer(this, handler, suffix === '/hub'),
       },
       this.server,
       {
@@ -148,6 +148,7 @@ export class SimTab {
         isClosed,
         roomServerProblem,
         isSharingOff,
+        isWaking: this.session.isWaking,
         wasShared: true,
       },
       nowMs: seated.parts.events.nowMs,

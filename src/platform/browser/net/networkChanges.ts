@@ -1,4 +1,4 @@
-/** Reports when the browser switches to another network or comes back online. */
+/** Reports the moments at which a page must check its connections. */
 
 /**
  * Calls `changed` on each network change. `navigator.connection` also fires for every new round-trip estimate, so only
@@ -13,6 +13,19 @@ export function whenNetworkChanges(page: EventTarget, browser: object, changed: 
     const before = type;
     type = typeOf(connection);
     if (type !== before) changed();
+  });
+}
+
+/**
+ * Calls `shown` when the page becomes visible. A page that returns from the back-forward cache has left its room, and
+ * loads again instead.
+ */
+export function whenPageIsShown(
+  page: EventTarget & Pick<Document, 'visibilityState'>,
+  shown: () => void,
+): void {
+  page.addEventListener('visibilitychange', () => {
+    if (page.visibilityState === 'visible') shown();
   });
 }
 

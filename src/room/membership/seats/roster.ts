@@ -313,11 +313,9 @@ export class Roster {
       return;
     }
     if (message.type === 'state') {
-      // A new peer may not know us. Our state must reach it before our offer of a link, which it would otherwise drop.
-      const isNew = member === undefined;
-      if (isNew) this.own.sendTo(from, false);
+      // It may not know us. Our state must reach it before our offer of a link, which it would otherwise drop.
+      if (member === undefined || message.answer) this.own.sendTo(from, false);
       this.#receivedState(envelope, message, via);
-      if (message.answer && !isNew) this.own.sendTo(from, false);
       return;
     }
     if (message.type === 'claim') {

@@ -1,7 +1,10 @@
 /** The state of an audience member's page: its server, the leader, the current question and the shared counter. */
 
 import { openRoomClient } from '../../../platform/browser/openRoomClient.ts';
-import { whenNetworkChanges } from '../../../platform/browser/net/networkChanges.ts';
+import {
+  whenNetworkChanges,
+  whenPageIsShown,
+} from '../../../platform/browser/net/networkChanges.ts';
 import { ZooKeeper } from '../../../client/zooKeeper.ts';
 import { Answerer } from '../../../room/audience/answerer.ts';
 import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
@@ -40,6 +43,7 @@ export class AudienceState {
     this.#zk = this.#openClient();
     this.#answerer = this.#openAnswerer();
     whenNetworkChanges(globalThis, navigator, () => this.#roomClient.networkChanged());
+    whenPageIsShown(document, () => this.#roomClient.pageShown());
     globalThis.addEventListener('pagehide', () => this.#roomClient.leave(), { once: true });
     globalThis.addEventListener('pageshow', ({ persisted }) => {
       // Restored from the back-forward cache. It already left the room, so it joins again.

@@ -12,7 +12,9 @@ import { describeOutcome } from './outcomeCaption.ts';
 
 export interface Advice extends Caption {
   /** Only for a stopped server or lost data. Shown in a notice below the headline. */
-  readonly trouble?: { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' };
+  readonly trouble?:
+    | { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' }
+    | undefined;
 }
 
 type HealthMessage = Omit<Advice, 'topic'>;
@@ -33,8 +35,11 @@ export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
   if (!room?.advice) return null;
   const { advice: health, status, circumstances } = room;
   const { mayControl = true, isOneWindow = false } = circumstances;
-  const message = describeProblem(health, status, { mayControl, isOneWindow });
-  if (message === null) return null;
+  const described = describeProblem(health, status, { mayControl, isOneWindow });
+  if (described === null) return null;
+  // The missing servers are probably back in a moment, and a new room would leave them behind.
+  const isTooEarly = circumstances.isWaking === true && described.trouble?.action === 'continue';
+  const message = isTooEarly ? { ...described, trouble: undefined } : described;
   const isMute =
     health.kind === 'stopped' && (health.halt === 'frozen' || health.halt === 'poweredOff');
   if (health.kind === 'stopped' && !isMute) return { ...message, topic: 'stopped' };

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { whenNetworkChanges } from '../../../../src/platform/browser/net/networkChanges.ts';
+import {
+  whenNetworkChanges,
+  whenPageIsShown,
+} from '../../../../src/platform/browser/net/networkChanges.ts';
 
 it('a change of network is reported, a new speed estimate is not', () => {
   const page = new EventTarget();
@@ -22,4 +25,17 @@ it('the `online` event reports a change where the browser offers nothing better'
   whenNetworkChanges(page, {}, () => changes++);
   page.dispatchEvent(new Event('online'));
   expect(changes).toBe(1);
+});
+
+it('a page that becomes visible is reported, one that is hidden is not', () => {
+  const page = Object.assign(new EventTarget(), {
+    visibilityState: 'visible' as DocumentVisibilityState,
+  });
+  const shown: string[] = [];
+  whenPageIsShown(page, () => shown.push(page.visibilityState));
+  for (const state of ['hidden', 'visible'] as const) {
+    page.visibilityState = state;
+    page.dispatchEvent(new Event('visibilitychange'));
+  }
+  expect(shown).toEqual(['visible']);
 });

@@ -166,7 +166,14 @@ class TestRelay {
       });
     }
     const close = () => this.#shared.left(end);
-    return { kind: 'server', shared, close, networkChanged: () => {}, send: () => {} };
+    return {
+      kind: 'server',
+      shared,
+      close,
+      networkChanged: () => {},
+      pageShown: () => {},
+      send: () => {},
+    };
   }
 
   #deliver(sealed: Uint8Array, to: TabId): void {

@@ -150,6 +150,75 @@ describe('the connection to the room server', () => {
     expect(FakeSocket.all).toHaveLength(count + 1);
   });
 
+  describe('when the page is shown', () => {
+    /** Returns the connection, which answers nothing from now on. */
+    function showWithSilentConnection(): FakeSocket {
+      const first = newest();
+      first.says('welcome 0 pings');
+      first.pong = null;
+      signalling.pageShown();
+      time.runFor(250);
+      expect(FakeSocket.all).toHaveLength(2);
+      return first;
+    }
+
+    it('is replaced as soon as a spare one is welcomed', () => {
+      const first = showWithSilentConnection();
+      newest().says('welcome 1 pings');
+      expect(first.readyState).toBe(2);
+      time.runFor(60_000);
+      expect(told).toEqual(['connected 0', 'it does not answer any more', 'connected 1']);
+    });
+
+    it('stays if its pong is only late', () => {
+      showWithSilentConnection().says('pong');
+      expect([told, newest().readyState]).toEqual([['connected 0'], 2]);
+    });
+
+    it('stays if the spare one is refused', () => {
+      const first = showWithSilentConnection();
+      newest().onclose?.({ code: 1013, reason: 'no place left' });
+      expect([told, first.readyState]).toEqual([['connected 0'], 1]);
+    });
+
+    it('is not saved by a pong that has waited since before', () => {
+      newest().says('welcome 0 pings');
+      newest().pong = null;
+      time.runFor(5_000);
+      signalling.pageShown();
+      newest().says('pong');
+      time.runFor(250);
+      expect(FakeSocket.all).toHaveLength(2);
+    });
+
+    it('is replaced if it was still opening, and never does', () => {
+      signalling.pageShown();
+      time.runFor(250);
+      newest().says('welcome 1 pings');
+      expect(FakeSocket.all.map(({ readyState }) => readyState)).toEqual([2, 1]);
+    });
+
+    it('is tried again at once if it was away', () => {
+      newest().onclose?.({ code: 1006, reason: '' });
+      signalling.pageShown();
+      expect(FakeSocket.all).toHaveLength(2);
+    });
+
+    it('is left alone if the room server is too old to answer pings', () => {
+      newest().says('welcome 0');
+      signalling.pageShown();
+      time.runFor(60_000);
+      expect([FakeSocket.all.length, newest().said]).toEqual([1, []]);
+    });
+
+    it('stays closed in a page that has left the room', () => {
+      signalling.close();
+      signalling.pageShown();
+      time.runFor(60_000);
+      expect(FakeSocket.all).toHaveLength(1);
+    });
+  });
+
   it('explains a refusal for a message that is too large', () => {
     newest().onclose?.({ code: 1009, reason: '' });
     expect(told).toEqual(['it takes no messages as large as one of this tab']);

@@ -1,0 +1,87 @@
+/**
+ * Recognizes a page that is shown again after its device has slept. iOS closes such a page's connections without telling
+ * it, so its peer links look healthy until their deadlines.
+ *
+ * A link is given up early only if the page has slept, has lost its connection to the room server too, and hears nothing
+ * on the link. Switching between tabs does none of that.
+ */
+
+import type { Clock, Timer } from '../../core/ports/clock.ts';
+import { MAX_TIMEOUT_MS } from '../transport/adaptiveTimeout.ts';
+
+/** A gap between two ticks that counts as sleep. A shorter one is a busy page. */
+const SLEEP_MS = 2_000;
+/** How long a page takes to read what had arrived before its connections died. That does not show that they work. */
+const BACKLOG_MS = 150;
+/** A little more than one keep-alive interval. */
+const KEEP_ALIVE_WAIT_MS = 550;
+/** Long enough for a phone to rejoin its Wi-Fi, and for its peer links to come back. */
+const WAKING_MS = 10_000;
+
+export interface WakingHandler {
+  /** Gives up the links to other browsers that have not been heard after this time. */
+  dropUnheardLinks(sinceMs: number): void;
+  /** `isWaking` has changed. */
+  changed(): void;
+}
+
+export class Waking {
+  readonly #clock: Clock;
+  readonly #handler: WakingHandler;
+  /** By the wall clock, because the monotonic clock may stop while the device sleeps. */
+  #tickedAtMs: number;
+  #resumedMs = -Infinity;
+  #sleptMs = 0;
+  #hasReconnected = false;
+  #end: Timer | null = null;
+
+  constructor(clock: Clock, handler: WakingHandler) {
+    this.#clock = clock;
+    this.#handler = handler;
+    this.#tickedAtMs = clock.wallTime();
+  }
+
+  /** Whether the page has only just woken, and so cannot tell yet who is gone. */
+  get isWaking(): boolean {
+    return this.#end !== null;
+  }
+
+  /** Call at least once a second. */
+  tick(): void {
+    const wallTimeMs = this.#clock.wallTime();
+    if (wallTimeMs - this.#tickedAtMs >= SLEEP_MS) {
+      this.#sleptMs = wallTimeMs - this.#tickedAtMs;
+      this.#resumedMs = this.#clock.now();
+      this.#hasReconnected = false;
+    }
+    this.#tickedAtMs = wallTimeMs;
+  }
+
+  /** The page has become visible. That can come before its first tick, or seconds after it, when the phone is unlocked. */
+  shown(): void {
+    this.tick();
+    if (this.#clock.now() - this.#resumedMs >= WAKING_MS) return;
+    this.#end?.cancel();
+    this.#end = this.#clock.after(WAKING_MS, () => {
+      this.#end = null;
+      this.#handler.changed();
+    });
+    this.#handler.changed();
+    this.#checkLinks();
+  }
+
+  /** A new connection to the room server is up. */
+  reconnected(): void {
+    this.#hasReconnected = true;
+    this.#checkLinks();
+  }
+
+  #checkLinks(): void {
+    if (!this.isWaking || !this.#hasReconnected) return;
+    const sinceMs = this.#resumedMs + BACKLOG_MS;
+    // After a longer sleep no keep-alive will come, because the other end has given the link up.
+    const dueMs = this.#sleptMs < MAX_TIMEOUT_MS ? sinceMs + KEEP_ALIVE_WAIT_MS : sinceMs;
+    const waitMs = Math.max(0, dueMs - this.#clock.now());
+    this.#clock.after(waitMs, () => this.#handler.dropUnheardLinks(sinceMs));
+  }
+}
