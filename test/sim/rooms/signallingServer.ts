@@ -41,7 +41,7 @@ export class SimSignallingServer {
       readyState: 1 as const,
       onmessage: null as ((event: MessageEvent) => void) | null,
       onclose: null,
-      send: (data: string | Uint8Array) => toServer(() => this.#received(connection, data)),
+      send: (data: unknown) => toServer(() => this.#received(connection, data)),
       close: () => toServer(() => this.#leave(connection)),
     };
     const connection: Connection = {
@@ -89,8 +89,8 @@ export class SimSignallingServer {
     for (const tab of this.#tabs) tab.send(`left ${connection.id}`);
   }
 
-  #received(from: Connection, data: string | Uint8Array): void {
-    if (typeof data === 'string') return data === PING ? from.send(PONG) : undefined;
+  #received(from: Connection, data: unknown): void {
+    if (!(data instanceof Uint8Array)) return data === PING ? from.send(PONG) : undefined;
     const message = Uint8Array.from(data);
     const header = new DataView(message.buffer);
     const to = header.getUint32(0);
