@@ -3,6 +3,7 @@
   import type { PageState } from './pageState.svelte.ts';
   import CannotJoin from './pages/room/CannotJoin.svelte';
   import Joining from './pages/room/Joining.svelte';
+  import { keepHiddenTabRunning } from './pages/room/keepHiddenTabRunning.ts';
   import RoomPage from './pages/room/RoomPage.svelte';
   import ServerLine from './pages/room/ServerLine.svelte';
   import Waiting from './pages/room/Waiting.svelte';
@@ -14,6 +15,10 @@
   const { state }: Props = $props();
 
   const page = $derived(state.page);
+  /** A waiting tab must keep running too, or it would not notice that its room is back. */
+  const mustKeepRunning = $derived(page.kind === 'room' || page.kind === 'waiting');
+
+  $effect(() => (mustKeepRunning ? keepHiddenTabRunning() : undefined));
 </script>
 
 {#if page.kind === 'joining'}

@@ -11,6 +11,19 @@ import { join } from 'node:path';
 import { WITHOUT_ADDRESS_BAR } from '../../chromium.ts';
 import { RemoteCalls, RemoteTab, startBrowser } from './remoteBrowser.ts';
 
+export const PLAIN_FLAGS = [
+  '--headless=new',
+  '--remote-debugging-port=0',
+  '--no-first-run',
+  '--disable-dev-shm-usage',
+  // Otherwise macOS, or a Linux desktop, asks for the keychain's password.
+  '--use-mock-keychain',
+  '--password-store=basic',
+  // On Windows, Edge and a browser from an elevated shell would start a second process, and the first would exit.
+  '--edge-skip-compat-layer-relaunch',
+  '--do-not-de-elevate',
+];
+
 /** Attaches to a tab that is already open. */
 export async function attachTo(devTools: RemoteCalls, targetId: string): Promise<PlainTab> {
   const { sessionId } = await devTools.send<{ sessionId: string }>('Target.attachToTarget', {
@@ -30,10 +43,7 @@ export function startChromium(
   args: readonly string[],
 ): Promise<{ process: ChildProcess; endpoint: string }> {
   const all = [
-    '--headless=new',
-    '--remote-debugging-port=0',
-    '--no-first-run',
-    '--disable-dev-shm-usage',
+    ...PLAIN_FLAGS,
     `--user-data-dir=${profile}`,
     // That flag also carries Playwright's switches, which an ordinary browser does not have.
     ...args.filter((arg) => arg !== WITHOUT_ADDRESS_BAR),
@@ -61,8 +71,8 @@ export class PlainChromium {
     this.#devTools = devTools;
   }
 
-  /** Opens a new foreground tab, which hides the previous one. */
-  async open(url: string): Promise<PlainTab> {
+  /** Opens a new foreground tab, which hides the previous one, or with `isHidden` a tab behind it. */
+  async open(url: string, { isHidden = false } = {}): Promise<PlainTab> {
     const origin = new URL(url).origin;
     await this.#devTools.send('Browser.grantPermissions', {
       origin,
@@ -70,6 +80,7 @@ export class PlainChromium {
     });
     const { targetId } = await this.#devTools.send<{ targetId: string }>('Target.createTarget', {
       url,
+      background: isHidden,
     });
     const tab = await attachTo(this.#devTools, targetId);
     this.tabs.push(tab);
