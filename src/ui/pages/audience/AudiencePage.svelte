@@ -8,6 +8,7 @@
   import Logo from '../../base/shell/Logo.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import type { AudienceState } from './audienceState.svelte.ts';
+  import { ScreenLock } from './screenLock.ts';
   import { loadPart } from '../../base/util/loadPart.ts';
 
   interface Props {
@@ -43,6 +44,13 @@
       : `Not this time. The answer is: ${answer}.`;
   });
 
+  const screenLock = new ScreenLock();
+  const needsScreen = $derived(demoRun !== null || (question !== null && outcome === null));
+  $effect(() => {
+    screenLock.setWanted(needsScreen);
+    return () => screenLock.setWanted(false);
+  });
+
   async function tap(): Promise<void> {
     try {
       await audience.tap();
@@ -52,6 +60,11 @@
     }
   }
 </script>
+
+<svelte:document
+  onvisibilitychange={() => screenLock.renew()}
+  onclick={() => screenLock.tapped()}
+/>
 
 <!-- Not the app's shell: its links would lead the audience away from the talk. -->
 <header>
