@@ -14,7 +14,12 @@ export interface JoinedRoom {
 }
 
 export type JoinFailure =
-  | { readonly kind: 'unsupported'; readonly missingFeatures: readonly string[] }
+  | {
+      readonly kind: 'unsupported';
+      readonly missingFeatures: readonly string[];
+      /** This page has just created the link, so nobody else is in the room. */
+      readonly isNewRoom: boolean;
+    }
   | { readonly kind: 'refused'; readonly reason: string; readonly isFull?: boolean };
 
 export interface RoomWait {

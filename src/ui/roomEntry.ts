@@ -110,7 +110,7 @@ async function join(
   waiting: (wait: RoomWait) => void,
 ): Promise<Page> {
   const missingFeatures = REQUIRED_FEATURES.flatMap(([name, has]) => (has() ? [] : [name]));
-  if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures };
+  if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures, isNewRoom };
   if (!mayKeepData()) return { kind: 'refused', reason: STORAGE_BLOCKED };
   const signallingUrl = await loadPart('the site’s settings', findRoomServer);
   try {

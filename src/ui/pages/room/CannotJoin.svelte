@@ -16,6 +16,16 @@
     : null;
 </script>
 
+{#snippet joinAudience()}
+  <a
+    class="button primary"
+    href={invitationUrl(location.href, toAudienceLink)}
+    data-testid="join-audience"
+  >
+    Join the audience
+  </a>
+{/snippet}
+
 <AppShell page="room">
   <section class="card stack">
     {#if failure.kind === 'unsupported'}
@@ -25,7 +35,17 @@
         {new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(failure.missingFeatures)}. Use
         a current Chrome, Edge, Firefox or Safari. A private window or a privacy setting can also
         turn these features off.
+        {#if failure.missingFeatures.includes('IndexedDB')}
+          On an iPhone, iPad or Mac, Lockdown Mode turns IndexedDB off, unless you exclude this site
+          in Safari’s website settings.
+        {/if}
       </p>
+      {#if !failure.isNewRoom && failure.missingFeatures.every((name) => name === 'IndexedDB')}
+        <p class="muted">
+          The audience page shows the servers and the polls, and needs no IndexedDB.
+        </p>
+        <div class="row">{@render joinAudience()}</div>
+      {/if}
       <p>
         <a href={pageUrl('inspect')}>Inspect</a>, which reads ZooKeeper’s files, needs fewer
         features.
@@ -38,13 +58,7 @@
       {/if}
       <div class="row">
         {#if failure.isFull}
-          <a
-            class="button primary"
-            href={invitationUrl(location.href, toAudienceLink)}
-            data-testid="join-audience"
-          >
-            Join the audience
-          </a>
+          {@render joinAudience()}
         {:else if linkWithoutSid !== null}
           <a class="button primary" href={linkWithoutSid}>Take any free seat</a>
         {/if}
