@@ -80,6 +80,32 @@ test(
   },
 );
 
+test('the checklist has what an Android phone needs', async ({ page, urls }) => {
+  await openInvite(page, urls.local);
+  await share(page);
+  await page.getByText('No device yet. What to check').click();
+  await expect(page.getByText(/Android.*Nearby devices.*mobile data/s)).toBeVisible();
+});
+
+test('Invite names the options of the command if Safari blocks the control port', async ({
+  page,
+  urls,
+}) => {
+  // With `--https`, that socket is mixed content. WebKit reports it with an `error` event, and no `close` event.
+  await page.addInitScript(() => {
+    globalThis.WebSocket = new Proxy(WebSocket, {
+      construct(Real, [url]: [string]) {
+        if (new URL(url).host === location.host) return new Real(url);
+        const blocked = Object.assign(new EventTarget(), { close: () => {} });
+        queueMicrotask(() => blocked.dispatchEvent(new Event('error')));
+        return blocked;
+      },
+    });
+  });
+  await openInvite(page, urls.local);
+  await expect(page.getByTestId('share-panel')).toContainText('npm start -- --host');
+});
+
 test('the next room starts with “Viewers cannot edit” too, and says when sharing has ended', async ({
   page,
   context,

@@ -55,6 +55,10 @@
       <summary>No device yet. What to check</summary>
       <ul>
         <li>The phone is on the same Wi-Fi, with its VPN off.</li>
+        <li>
+          On Android, the browser is allowed to use “Nearby devices”. On a hotspot without internet,
+          mobile data is off.
+        </li>
         <li>This computer’s firewall lets Node accept connections.</li>
         <li>
           Guest and conference Wi-Fi often isolates devices. Use a hotspot, or share on the internet

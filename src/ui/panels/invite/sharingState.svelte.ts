@@ -75,9 +75,10 @@ export class SharingState {
     const socket = new WebSocket(info.controlUrl + relayName);
     socket.addEventListener('message', ({ data }) => this.#received(String(data)), { signal });
     // It never opens if only the app's port is forwarded, as with `ssh -L`. The dialog then explains `--public-url`.
-    socket.addEventListener('close', () => this.#ended(this.status === null ? null : NO_CONTROL), {
-      signal,
-    });
+    const ended = (): void => this.#ended(this.status === null ? null : NO_CONTROL);
+    socket.addEventListener('close', ended, { signal });
+    // Safari blocks it on an HTTPS page, and sends no `close` event.
+    socket.addEventListener('error', () => this.status === null && ended(), { signal });
     signal.addEventListener('abort', () => {
       socket.close();
       this.#ended(null);
