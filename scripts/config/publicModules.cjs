@@ -179,6 +179,7 @@ const PUBLIC_MODULES = {
     'restorePlan',
     'shownChildren',
     'snapshotInspection',
+    'systemFiles',
     'treeHistory',
     'txnFields',
     'txnRow',

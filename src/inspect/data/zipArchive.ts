@@ -8,6 +8,7 @@ import { INFLATE_STEP_BYTES, joinChunks } from '../../core/storage/gzipReader.ts
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { CRC32_START, crc32Bytes, crc32Finish } from '../../core/tree/crc32.ts';
 import type { NamedBytes } from './dataFiles.ts';
+import { isSystemFile } from './systemFiles.ts';
 
 export interface ZipLimits {
   readonly entryCount: number;
@@ -146,7 +147,7 @@ function readEntries(archive: Uint8Array, view: DataView): readonly Entry[] {
     });
     offset = pathStart + pathBytes + extraBytes + commentBytes;
   }
-  return entries;
+  return entries.filter(({ path }) => !isSystemFile(path));
 }
 
 /** Finds the end-of-central-directory record. Searches backward, since a comment may follow it. */

@@ -2,9 +2,10 @@
 
 import { createReadStream, createWriteStream, type Stats } from 'node:fs';
 import { access, constants, open, readdir, realpath, stat } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { isSystemFile } from '../../../inspect/data/systemFiles.ts';
 import { type ByteSource, type InputFile, MAX_READ_BYTES, tooLargeError } from '../contents.ts';
 
 const STANDARD_INPUT = '-';
@@ -41,6 +42,7 @@ export async function findInputs(
   }
 
   async function add(path: string, stats: Stats): Promise<void> {
+    if (isSystemFile(basename(path))) return;
     const real = await withPathInError(path, realpath(path));
     if (seen.has(real)) return;
     seen.add(real);

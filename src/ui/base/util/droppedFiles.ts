@@ -10,6 +10,7 @@ import {
   lengthWithoutZeros,
   SMALLEST_LOG_BYTES,
 } from '../../../inspect/data/directoryFiles.ts';
+import { isSystemFile } from '../../../inspect/data/systemFiles.ts';
 import { MAX_HELD_BYTES } from '../../../inspect/data/unpackedFiles.ts';
 import { sizeText } from './sizeText.ts';
 
@@ -40,9 +41,12 @@ export async function foundInDrop(transfer: DataTransfer): Promise<readonly Foun
 }
 
 export const foundInList = (list: Iterable<File>): readonly FoundFile[] =>
-  [...list].map((file) => ({ path: file.webkitRelativePath || file.name, file }));
+  [...list]
+    .map((file) => ({ path: file.webkitRelativePath || file.name, file }))
+    .filter(({ path }) => !isSystemFile(path));
 
 async function walk(entry: FileSystemEntry): Promise<FoundFile[]> {
+  if (isSystemFile(entry.fullPath)) return [];
   if (isFile(entry)) {
     const file = await new Promise<File>((resolve, reject) => entry.file(resolve, reject));
     return [{ path: entry.fullPath.replace(/^\//, ''), file }];

@@ -3,6 +3,7 @@
 import { gzipSync, strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { unpackDirectory, unpackFiles } from '../../../../src/inspect/data/unpackedFiles.ts';
+import { listZip } from '../../../../src/inspect/data/zipArchive.ts';
 import { inflateNatively } from '../../../../src/ui/panels/storage/inflateNatively.ts';
 
 const unpackWithin = (files: Parameters<typeof unpackDirectory>[0], maxBytes: number) =>
@@ -126,4 +127,22 @@ test('logs that are too large are refused before the slow, checked unpacking', a
   const files = [{ path: 'all.zip', bytes: bytes.fill(0, firstChecksum, firstChecksum + 4) }];
   await expect(unpackWithin(files, 1_000)).rejects.toThrow('more in it than a tab can hold');
   await expect(unpackWithin(files, 2_000)).rejects.toThrow('checksum');
+});
+
+test('the files that macOS and Windows add to a folder are left out of a zip', () => {
+  const metadata = strToU8('Mac OS X');
+  const bytes = zipSync({
+    'server.1/version-2/log.1': strToU8('a log'),
+    'server.1/version-2/log.1:Zone.Identifier': metadata,
+    'server.1/version-2/log.1\uf03aZone.Identifier': metadata,
+    'server.1/version-2/._log.1': metadata,
+    'server.1/.DS_Store': metadata,
+    'server.1/Thumbs.db': metadata,
+    'server.1/Desktop.ini': metadata,
+    '__MACOSX/server.1/version-2/._snapshot.0.gz': metadata,
+    '__MACOSX/._server.2.zip': metadata,
+  });
+  const kept = ['server.1/version-2/log.1'];
+  expect(unpackFiles([{ path: 'data.zip', bytes }]).map(({ path }) => path)).toEqual(kept);
+  expect(listZip(bytes)).toEqual(kept);
 });

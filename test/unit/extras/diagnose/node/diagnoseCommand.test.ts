@@ -83,6 +83,14 @@ test('folders are searched recursively, and a file that is reached twice counts 
   });
 });
 
+test('the files that macOS and Windows add are not read, even if a shell’s pattern names them', async () => {
+  mkdirSync(join(folder, '__MACOSX'));
+  write('zk.log', HEALTHY);
+  for (const name of ['__MACOSX/._zk.log', '._zk.log', '.DS_Store']) write(name, 'Mac OS X');
+  const inputs = await findInputs([folder, write('Thumbs.db', '')], () => Promise.resolve(folder));
+  expect(inputs).toMatchObject([{ path: expect.stringMatching(/\/zk\.log$/) }]);
+});
+
 test('"-" reads standard input', async () => {
   const stdin = Readable.from([Buffer.from(HEALTHY)]) as typeof process.stdin;
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(stdin);

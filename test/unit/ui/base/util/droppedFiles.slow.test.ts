@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { filesOfList } from '../../../../../src/ui/base/util/droppedFiles.ts';
+import { filesOfList, foundInDrop } from '../../../../../src/ui/base/util/droppedFiles.ts';
 
 const GIB = 1024 * 1024 * 1024;
 /** Chromium refuses to read much more in one piece. */
@@ -56,4 +56,27 @@ test('the inspector names a file that the browser cannot read', async () => {
   await expect(filesOfList([gone])).rejects.toThrow(
     'log.1 cannot be read. The browser says: It was moved.',
   );
+});
+
+test('the files that macOS and Windows add are left out of a chosen or dropped folder', async () => {
+  const files = ['.DS_Store', '._log.1', 'log.1', 'log.1:Zone.Identifier', 'my._notes'].map(
+    (name) => new File(['text'], name),
+  );
+  const entries = files.map((file) => ({
+    isFile: true,
+    name: file.name,
+    fullPath: `/data/${file.name}`,
+    file: (done: (found: File) => void) => done(file),
+  }));
+  const createReader = () => ({
+    readEntries: (done: (batch: unknown) => void) => done(entries.splice(0)),
+  });
+  const folder = { isDirectory: true, name: 'data', fullPath: '/data', createReader };
+  const drop = { items: [{ webkitGetAsEntry: () => folder }] } as unknown as DataTransfer;
+
+  expect((await filesOfList(files)).map(({ path }) => path)).toEqual(['log.1', 'my._notes']);
+  expect((await foundInDrop(drop)).map(({ path }) => path)).toEqual([
+    'data/log.1',
+    'data/my._notes',
+  ]);
 });
