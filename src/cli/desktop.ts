@@ -32,12 +32,17 @@ export function findCodespaceUrl(env: NodeJS.ProcessEnv, port: number): string |
   return name && domain ? `https://${name}-${port}.${domain}/` : null;
 }
 
-/** The program that opens a URL. Null if nobody would see the browser, or a text browser would take the terminal. */
-export function findUrlOpener(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): string | null {
+/** The command that opens the URL that is appended to it. Null if nobody would see the browser, or a text browser would take the terminal. */
+export function findUrlOpener(
+  env: NodeJS.ProcessEnv,
+  platform: NodeJS.Platform,
+): readonly [program: string, ...args: string[]] | null {
   if (env['CI'] || env['SSH_CONNECTION']) return null;
-  if (platform === 'darwin') return 'open';
-  if (platform === 'win32' || env['WSL_DISTRO_NAME']) return 'explorer.exe';
-  return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? 'xdg-open' : null;
+  if (platform === 'darwin') return ['open'];
+  // `explorer.exe` opens a folder if the URL contains `=`, and `start` needs a shell.
+  if (platform === 'win32' || env['WSL_DISTRO_NAME'])
+    return ['rundll32.exe', 'url.dll,FileProtocolHandler'];
+  return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? ['xdg-open'] : null;
 }
 
 /** Opens the browser if the command runs in an interactive terminal. Scripts that run `tabkeeper` get no window. */
@@ -45,8 +50,9 @@ export function openBrowserIfInteractive(url: string): void {
   const { env, platform, stdin, stdout } = process;
   const opener = findUrlOpener(env, platform);
   if (opener === null || !stdout.isTTY || !stdin.isTTY) return;
+  const [program, ...args] = opener;
   // Detached, so that Ctrl+C does not close the browser and its rooms.
-  spawn(opener, [url], { stdio: 'ignore', detached: true })
+  spawn(program, [...args, url], { stdio: 'ignore', detached: true })
     .on('error', ({ message }) => console.log(`Could not open the browser (${message}).`))
     .unref();
 }

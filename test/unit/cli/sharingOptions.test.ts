@@ -41,12 +41,22 @@ it('a codespace’s address comes from its variables', () => {
 });
 
 it('a browser opens only on a desktop, and not with --no-open', () => {
-  expect(findUrlOpener({ DISPLAY: ':0' }, 'linux')).toBe('xdg-open');
+  expect(findUrlOpener({ DISPLAY: ':0' }, 'linux')).toEqual(['xdg-open']);
   expect(findUrlOpener({}, 'linux')).toBeNull();
   expect(findUrlOpener({ SSH_CONNECTION: 'yes' }, 'darwin')).toBeNull();
   expect(readCommand([], undefined)).toMatchObject({ mayOpenBrowser: true });
   expect(readCommand(['--no-open'], undefined)).toMatchObject({ mayOpenBrowser: false });
 });
+
+it.each([
+  [{}, 'win32'],
+  [{ WSL_DISTRO_NAME: 'Debian', DISPLAY: ':0' }, 'linux'],
+] as const)(
+  'with %j on %s, a URL goes neither to explorer.exe, which misreads "=", nor to a shell',
+  (env, platform) => {
+    expect(findUrlOpener(env, platform)).toEqual(['rundll32.exe', 'url.dll,FileProtocolHandler']);
+  },
+);
 
 it.each([
   [{}, '', '', undefined],
