@@ -232,3 +232,19 @@ test('Firefox finds the same failure as Chromium', async ({ page, firefox, appUr
   await tab.until('it ends', () => document.querySelector('[data-testid=account]') !== null, null);
   expect(await tab.evaluate(readAccount)).toBe(await page.evaluate(readAccount));
 });
+
+for (const [platform, keys] of [
+  ['MacIntel', 'Control+Enter'],
+  ['MacIntel', 'Meta+Enter'],
+  ['Win32', 'Control+Enter'],
+] as const) {
+  test(`${keys} starts the search on ${platform}`, async ({ page, appUrl }) => {
+    await page.addInitScript((value) => {
+      Object.defineProperty(navigator, 'platform', { value });
+    }, platform);
+    await page.goto(`${appUrl}code`);
+    await page.getByTestId('code').press(keys);
+    await expect(resultOf(page)).toHaveAttribute('data-state', 'result');
+    await expect(page.getByTestId('break-code')).toHaveAttribute('title', /Ctrl\+Enter or ⌘Enter/);
+  });
+}

@@ -8,7 +8,20 @@ export async function copyText(text: string): Promise<void> {
     event.preventDefault();
   };
   document.addEventListener('copy', supplyText);
-  const isCopied = document.execCommand('copy');
+  const isCopied = document.execCommand('copy') || copyWithSelection(text);
   document.removeEventListener('copy', supplyText);
   if (!isCopied) throw new Error('the browser does not allow it');
+}
+
+/** Safari before 18.4 copies only if something is selected. Unlike a field, a `span` can be selected without taking the focus. */
+function copyWithSelection(text: string): boolean {
+  const span = document.createElement('span');
+  span.textContent = text;
+  span.style.cssText = 'position: fixed; top: 0; opacity: 0; -webkit-user-select: text';
+  document.body.append(span);
+  getSelection()?.selectAllChildren(span);
+  const isCopied = document.execCommand('copy');
+  getSelection()?.removeAllRanges();
+  span.remove();
+  return isCopied;
 }

@@ -73,7 +73,7 @@
   <!-- One button, so that it keeps the focus when it changes. -->
   <button
     class={['search', { primary: !isRunning }]}
-    title={isRunning ? null : 'Search for faults that break the code (Ctrl+Enter)'}
+    title={isRunning ? null : 'Search for faults that break the code (Ctrl+Enter or ⌘Enter)'}
     onclick={searchOrCancel}
     data-testid={isRunning ? 'cancel-run' : 'break-code'}
   >

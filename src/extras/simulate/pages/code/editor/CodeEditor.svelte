@@ -29,7 +29,7 @@
     testid: string;
     /** Without it, the editor is read-only. */
     onchange?: (code: string) => void;
-    /** Called for Ctrl+Enter. */
+    /** Called for Ctrl+Enter, and on a Mac also for ⌘Enter. */
     onsubmit?: () => void;
     /** What the code's functions receive, for completion. */
     received?: ApiEntries;
@@ -57,6 +57,7 @@
     View.highlightActiveLineGutter(),
     View.keymap.of([
       { key: 'Mod-Enter', run: submit },
+      { mac: 'Ctrl-Enter', run: submit },
       { key: 'Tab', run: acceptCompletion },
       ...closeBracketsKeymap,
       ...defaultKeymap,
