@@ -30,7 +30,7 @@ const PROGRAM = `
   await ensemble.close();`;
 
 const project = resolve(import.meta.dirname, '../..');
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-git-')));
+const scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-git-')));
 const repository = join(scratch, 'repository');
 const consumer = join(scratch, 'My Project');
 const nodeFolder = join(scratch, 'Program Files', 'bin');

@@ -61,7 +61,7 @@ const DEFAULT_LINK = 'http://127.0.0.1:8080/';
 const CLIENT_LIMIT_BYTES = 176_000;
 const CONSUMER_TOOLS = ['typescript', '@types/node', 'undici-types', '@playwright/test'];
 const project = resolve(import.meta.dirname, '../..');
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-package-')));
+const scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-package-')));
 const installed = join(scratch, 'node_modules/tabkeeper');
 const playwrightCli = join(scratch, 'node_modules/@playwright/test/cli.js');
 const json = (file) => JSON.parse(readFileSync(file, 'utf8'));

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { copySources } from './copySources.mjs';
 import { runVisibly } from '../setup/programs.mjs';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-clone-')));
+const scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-clone-')));
 const cwd = join(scratch, 'My Projects', 'tabkeeper');
 try {
   copySources('.', cwd);

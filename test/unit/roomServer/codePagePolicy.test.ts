@@ -20,7 +20,7 @@ const sourceOf = (script: string): string =>
   `'sha256-${createHash('sha256').update(script).digest('base64')}'`;
 
 test('a page may run its own inline script, and only the Code page those of the sandbox', async () => {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-policy-')));
+  const root = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-policy-')));
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [name, html] of Object.entries(PAGES)) writeFileSync(join(root, name), html);
   const input = Object.keys(PAGES).map((name) => join(root, name));

@@ -12,7 +12,7 @@ import { counter } from './programs.ts';
 let folder = '';
 
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-simulate-')));
+  folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-simulate-')));
   vi.spyOn(process, 'cwd').mockReturnValue(folder);
 });
 

@@ -1,17 +1,31 @@
 /** A dial that the operating system has completed is never reset, because Apache ZooKeeper logs a warning for that. */
 
-import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import { expect, it, onTestFinished } from 'vitest';
 import { PendingDials } from '../../../../src/core/election/pendingDials.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../../src/platform/node/tcpNetwork.ts';
 
+const ACCEPT_TIMEOUT_MS = 60_000;
+
+/** Runs in another thread, so that it can accept the connection while this one is busy. */
+const SERVER = `
+  const { parentPort, workerData: accepted } = require('node:worker_threads');
+  const server = require('node:net').createServer((socket) => {
+    socket.on('error', () => socket.destroy());
+    Atomics.store(accepted, 0, 1);
+    Atomics.notify(accepted, 0);
+  });
+  server.listen(0, '127.0.0.1', () => parentPort.postMessage(server.address().port));
+`;
+
 it('a crossed dial is not taken for a slow one because the process was busy', async () => {
-  const server = createServer((socket) => socket.on('error', () => socket.destroy()));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
+  const accepted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const server = new Worker(SERVER, { eval: true, workerData: accepted, execArgv: [] });
+  onTestFinished(async () => void (await server.terminate()));
+  const [port] = await once(server, 'message');
   let busyMs = 0;
   const clock = { ...nodeClock, now: () => nodeClock.now() + busyMs };
 
@@ -20,9 +34,11 @@ it('a crossed dial is not taken for a slow one because the process was busy', as
       connected: (_, connection) => (connection.close(), resolve('connected'), null),
       failed: (_, __, ___, reason) => resolve(reason),
     });
-    dials.start(sid(3), `127.0.0.1:${(server.address() as AddressInfo).port}`);
+    dials.start(sid(3), `127.0.0.1:${port}`);
     busyMs = 100;
     dials.cancelIfSlow(sid(3), () => resolve('cancelled'));
+    // Node connects in the next tick. Only Linux completes the handshake in that call, so stay busy until the server has accepted.
+    process.nextTick(() => Atomics.wait(accepted, 0, 0, ACCEPT_TIMEOUT_MS));
   });
   expect(outcome).toBe('connected');
 });

@@ -22,7 +22,7 @@ const config = (lines: readonly string[], version: string) =>
   parseQuorumVerifier([...lines, `version=${version}`].join('\n'));
 
 function setUp(encode: (text: string) => string | Uint8Array = (text) => text, prefix = 'cfg-') {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), prefix)));
+  const folder = realpathSync.native(mkdtempSync(join(tmpdir(), prefix)));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'zoo.cfg');
   const dataDir = folder.replaceAll('\\', '/');

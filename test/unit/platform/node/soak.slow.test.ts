@@ -54,7 +54,7 @@ it.runIf(existsSync(DESCRIPTORS))(
   'keeps descriptors and disk use level',
   { timeout: 240_000 },
   async () => {
-    const dataDir = realpathSync(mkdtempSync(join(tmpdir(), 'tabkeeper-soak-')));
+    const dataDir = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-soak-')));
     onTestFinished(() => rmSync(dataDir, { recursive: true, maxRetries: 3 }));
     const { statfs } = promises;
     // Not `vi.mock`, whose modules would stay loaded for later test files.
