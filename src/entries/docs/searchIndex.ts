@@ -114,6 +114,36 @@ function listQueryTerms(words: readonly string[], isQuestion: boolean): readonly
   });
 }
 
+interface Match {
+  readonly result: SearchResult;
+  readonly isInternal: boolean;
+  /** How many of the query's words it matches. */
+  readonly wordCount: number;
+  /** How many different words match in its heading or its page's title. */
+  readonly titleCount: number;
+}
+
+/** Moves each internal section below the last user's section that matches as well. A boost cannot, since scores vary too much. */
+function demoteInternals(matches: readonly Match[]): SearchResult[] {
+  const findRank = (own: Match, index: number): number => {
+    if (!own.isInternal) return index;
+    const lastRival = matches.findLastIndex(
+      ({ isInternal, wordCount, titleCount }) =>
+        !isInternal && wordCount >= own.wordCount && titleCount >= own.titleCount,
+    );
+    return Math.max(index, lastRival + 0.5);
+  };
+  return matches
+    .map((match, index) => ({ result: match.result, rank: findRank(match, index) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ result }) => result);
+}
+
+function countTitleMatches({ match }: SearchResult): number {
+  const terms = Object.keys(match).filter((term) => match[term]?.some((field) => field !== 'text'));
+  return new Set(terms.map(stem)).size;
+}
+
 export function createSearch(all: readonly Section[]): Search {
   const sections = new Map(all.map((section) => [section.href, section]));
   const index = new MiniSearch({
@@ -146,8 +176,9 @@ export function createSearch(all: readonly Section[]): Search {
     const minCount = termsByWord.length * (isQuestion ? MIN_MATCHED_SHARE : 1);
     // A longer question that mentions a term does not ask for its definition.
     const asksForDefinition = !isQuestion || terms.length === 1;
-    const hasEnough = ({ queryTerms }: SearchResult): boolean =>
-      termsByWord.filter((own) => own.some((term) => queryTerms.includes(term))).length >= minCount;
+    const countWords = ({ queryTerms }: SearchResult): number =>
+      termsByWord.filter((own) => own.some((term) => queryTerms.includes(term))).length;
+    const hasEnough = (result: SearchResult): boolean => countWords(result) >= minCount;
     const options: SearchOptions = {
       // Of a question, only the last word can be half typed.
       prefix: (_, at) => !isQuestion || (at === terms.length - 1 && !query.endsWith('?')),
@@ -172,7 +203,18 @@ export function createSearch(all: readonly Section[]): Search {
         words.length > 1 &&
           tokenize(sections.get(String(id))?.heading?.toLowerCase() ?? '').join() === words.join(),
       );
-    return [...results.filter(hasEnough).sort((a, b) => isNamed(b) - isNamed(a)), ...partial];
+    const ranked = [
+      ...results.filter(hasEnough).sort((a, b) => isNamed(b) - isNamed(a)),
+      ...partial,
+    ];
+    return demoteInternals(
+      ranked.map((result) => ({
+        result,
+        isInternal: sections.get(String(result.id))?.isInternal === true,
+        wordCount: countWords(result),
+        titleCount: countTitleMatches(result),
+      })),
+    );
   };
   return (query) =>
     find(query)

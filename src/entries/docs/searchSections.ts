@@ -19,6 +19,8 @@ export interface Section {
   readonly passages: readonly Passage[];
   /** Multiplies the section's score. */
   readonly boost: number;
+  /** It is written for Tabkeeper's developers, and not for its users. */
+  readonly isInternal: boolean;
 }
 
 /** Text that teaches ranks above the rest, and listings, internals and notes on compatibility below it. */
@@ -30,7 +32,6 @@ const PAGE_BOOSTS: ReadonlyMap<string, number> = new Map([
   ['guide', TEACHING_BOOST],
   ['concepts', CONCEPTS_BOOST],
   ['api', LISTING_BOOST],
-  ['contributing', COMPATIBILITY_BOOST],
   ['fidelity', COMPATIBILITY_BOOST],
   ['upgrading', COMPATIBILITY_BOOST],
   ['changelog', COMPATIBILITY_BOOST],
@@ -55,9 +56,8 @@ export function splitIntoSections(
   pageTitle: string,
   html: string,
 ): readonly Section[] {
-  const pageBoost = page.startsWith('internals/')
-    ? COMPATIBILITY_BOOST
-    : (PAGE_BOOSTS.get(page) ?? 1);
+  const isInternal = page.startsWith('internals/') || page === 'contributing';
+  const pageBoost = isInternal ? COMPATIBILITY_BOOST : (PAGE_BOOSTS.get(page) ?? 1);
   return html.split(/(?=<h[23] )/).map((part) => {
     const [headingHtml = '', level, id] = /^<h([123]) id="(.*?)">.*?<\/h\1>/s.exec(part) ?? [];
     const isIntroduction = level === undefined || level === '1';
@@ -65,7 +65,7 @@ export function splitIntoSections(
     const heading = isIntroduction ? '' : stripHtml(headingHtml).trim();
     const text = stripHtml(part.slice(headingHtml.length));
     const boost = page === 'concepts' && heading.endsWith('?') ? ANSWER_BOOST : pageBoost;
-    return { href, pageTitle, heading, passages: [{ href, text }], boost };
+    return { href, pageTitle, heading, passages: [{ href, text }], boost, isInternal };
   });
 }
 
@@ -85,5 +85,12 @@ export const listLessonSections = (chapters: readonly Chapter[]): readonly Secti
           text: joinParagraphs([...text, question?.text ?? '', ...javaNames]),
         })),
       ];
-      return { href, pageTitle: 'Lesson', heading: title, passages, boost: TEACHING_BOOST };
+      return {
+        href,
+        pageTitle: 'Lesson',
+        heading: title,
+        passages,
+        boost: TEACHING_BOOST,
+        isInternal: false,
+      };
     });

@@ -98,6 +98,21 @@ it('ranks Internals as low as the changelog', () => {
   expect(new Set(boosts)).toEqual(new Set([readPage('changelog')[0]?.boost]));
 });
 
+it('ranks a user’s page above an internal one, unless that matches more words or more of its heading', () => {
+  const filler = 'Other words. '.repeat(200);
+  const find = createSearch([
+    ...splitIntoSections('internals/tests', 'Tests', '<p>Zebra, zebra, zebra and a lion.</p>'),
+    ...splitIntoSections('contributing', 'Giraffes', '<p>Zebra, zebra.</p>'),
+    ...splitIntoSections('upgrading', 'Title', `<p>A zebra and a giraffe. ${filler}</p>`),
+  ]);
+  const findFirst = (query: string): string | undefined => find(query)[0]?.href;
+  expect(findFirst('zebra')).toBe('#docs/upgrading');
+  expect(findFirst('zebra tiger')).toBe('#docs/upgrading');
+  expect(findFirst('Where does the zebra sleep?')).toBe('#docs/upgrading');
+  expect(findFirst('zebra lion')).toBe('#docs/internals/tests');
+  expect(findFirst('giraffe')).toBe('#docs/contributing');
+});
+
 it('reads a page as text, by its headings', () => {
   const { html } = renderManualPage(
     '# T\n\nUse `<id>` & "x".\n\n## A `b`\n\nC',
@@ -150,6 +165,12 @@ it.each([
   ['what does the leader do', /concepts#leader$/],
   ['what is an epoch', /concepts#epoch$/],
   ['what does zxid mean', /concepts#zxid$/],
+  ['Kafka controller', /concepts#.*kafka/],
+  ['Does Kafka still need ZooKeeper?', /concepts#.*kafka/],
+  ['Why does a server have three ports?', /concepts#.*three-ports$/],
+  ['How can I update several nodes atomically?', /concepts#.*several-znodes/],
+  ['Why is the old leader a follower when it comes back?', /concepts#.*former-leader/],
+  ['Is a write lost if only one server has it?', /concepts#.*only-one-server/],
   ['backup rest', /#backup-and-restore$/],
   ['BACKUP restorr', /#backup-and-restore$/],
   ['restoring backups', /#backup-and-restore$/],
