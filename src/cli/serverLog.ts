@@ -4,11 +4,12 @@ import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { Clock } from '../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeTopic, StopCause } from '../core/ports/probe.ts';
 import { RECONNECTED_CLOSE_REASON } from '../core/quorum/leader/connectedAgain.ts';
-import type { Sid } from '../core/wire/ids.ts';
+import { counterOf, type Sid } from '../core/wire/ids.ts';
 import { type LogLevel, type LogMessage, logMessagesFor } from './logMessages.ts';
 import { nodeClock } from '../platform/node/nodeClock.ts';
 import { RepeatedLines } from './repeatedLines.ts';
 import { RefusalLog } from './refusalLog.ts';
+import { SilentPeers } from './silentPeers.ts';
 
 /** The topics that are logged. Individual packets and requests appear only in the page's views. */
 const LOGGED_TOPICS: ReadonlySet<ProbeTopic> = new Set([
@@ -69,12 +70,15 @@ export class LogProbe implements Probe {
   readonly #stopped: (cause: StopCause) => void;
   readonly #output: LogOutput;
   readonly #duplicateMyids: DuplicateMyidDetector;
+  readonly #silentPeers: SilentPeers;
   readonly #refusals: RefusalLog;
   readonly #repeated: RepeatedLines;
   /** The servers that cannot be reached, and why. They are retried every few seconds. */
   readonly #notReached = new Map<Sid, string>();
   /** Each server's last vote. Votes are resent until the election ends. */
   readonly #votes = new Map<Sid, string>();
+  /** The versions of the reconfigurations in the last logged membership. */
+  #reconfigurations = '';
   /** Whether the server is giving up its role. A leader then closes its learners' connections itself. */
   #isLeavingRole = false;
 
@@ -84,6 +88,7 @@ export class LogProbe implements Probe {
     this.#stopped = stopped;
     this.#output = output;
     this.#duplicateMyids = new DuplicateMyidDetector(output.clock);
+    this.#silentPeers = new SilentPeers(output.clock);
     this.#refusals = new RefusalLog(output.clock);
     this.#repeated = new RepeatedLines(output.clock, (message) => this.#write(message));
   }
@@ -98,17 +103,20 @@ export class LogProbe implements Probe {
     }
     if (this.#isLeavingRole && event.type === 'learnerDropped') return;
     if (this.#isAlreadyLogged(event)) return;
+    const changesMembers = this.#changesMembers(event);
     for (const message of logMessagesFor(event, this.#sid)) {
       const namesFolder = event.type === 'warning' && event.folder !== undefined;
       // Once a tree differs, every later transaction has the wrong digest.
       const mayRepeat =
         event.type === 'digestMismatch' ||
         (message.level !== 'ERROR' && REPEATED_TOPICS.has(event.topic) && !namesFolder);
-      if (mayRepeat) this.#repeated.add(message);
+      if (mayRepeat && !changesMembers) this.#repeated.add(message);
       else this.#write(message);
     }
     const warning = this.#duplicateMyids.warningFor(event);
     if (warning !== null) this.#write({ level: 'WARN', source: 'Leader', text: warning });
+    const silence = this.#silentPeers.warningFor(event);
+    if (silence !== null) this.#write({ level: 'WARN', source: 'QuorumCnxManager', text: silence });
     if (event.topic === 'connection') {
       for (const text of this.#refusals.linesFor(event)) {
         this.#write({ level: 'WARN', source: 'ServerCnxn', text });
@@ -119,6 +127,19 @@ export class LogProbe implements Probe {
 
   #write({ level, text, source }: LogMessage): void {
     log(level, text, source, this.#sid, this.#output);
+  }
+
+  /** Such lines differ only in their numbers, but a reader needs every one to know who the voters are. */
+  #changesMembers(event: ProbeEvent): boolean {
+    if (event.topic !== 'peer') return false;
+    if (event.type === 'state') return event.cause.kind === 'reconfigured';
+    if (event.type !== 'membership') return false;
+    const previous = this.#reconfigurations;
+    // Every leader gives the initial configuration a new version, whose counter is 0.
+    this.#reconfigurations = [event.active, event.next]
+      .map((config) => (config !== null && counterOf(config.version) !== 0n ? config.version : ''))
+      .join();
+    return this.#reconfigurations !== previous;
   }
 
   /** Whether the event is already in the log, and nothing has changed since. */

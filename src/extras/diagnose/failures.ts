@@ -5,32 +5,8 @@
  * `causes/`. Pure.
  */
 
-import type { CauseKind, Certainty } from './incident.ts';
-
-export interface KnownFailure {
-  readonly kind: CauseKind;
-  /** `certain` only if this is the only possible cause of the message. */
-  readonly certainty: Certainty;
-  /**
-   * Every pattern must match the message or its stack trace. A row without patterns is selected by
-   * id in the code.
-   */
-  readonly patterns?: readonly RegExp[];
-  /**
-   * May contain the placeholders `{servers}` (the servers that logged it), `{peers}` (the servers
-   * they could not reach) and `{reason}` (from the stack trace).
-   */
-  readonly title: string;
-  readonly cause: string;
-  readonly remedy: string;
-  /**
-   * When to ignore the failure on a server that served clients: if it occurs only `once`, if it
-   * lasts only `briefly`, or (`ifRecovered`) if it is brief and the log shows a recovery.
-   */
-  readonly tolerated?: 'once' | 'briefly' | 'ifRecovered';
-  /** Dropped if the server logs a more specific failure at the same time. */
-  readonly isFallback?: true;
-}
+import type { KnownFailure } from './knownFailure.ts';
+import { REFUSALS } from './refusals.ts';
 
 const STARTING = /exiting abnormally|^Unable to load database on disk/;
 const BINDING =
@@ -363,6 +339,8 @@ const TABLE = {
   peerCloses: {
     kind: 'noQuorum',
     certainty: 'likely',
+    patterns: [/^Election connections to server \d+ at \S+ keep closing without a vote/],
+    tolerated: 'rarely',
     title: '{servers} found no leader: the election connections kept closing.',
     cause:
       'Something accepts each connection and then closes it. Typically it is a proxy, a service mesh or a published container port with no server behind it.',
@@ -423,6 +401,7 @@ const TABLE = {
     patterns: [
       /failed to authenticate quorum learner|Authentication failed against server|Failed to authenticate using SASL|Learner not trying to authenticate/,
     ],
+    isRefusal: true,
     title: '{servers} reported failed SASL authentication on a quorum or election port.',
     cause: 'The two ends have different credentials, or only one requires authentication.',
     remedy:
@@ -430,6 +409,7 @@ const TABLE = {
   },
 
   // Synchronizing with the leader.
+  ...REFUSALS,
   leaderUnreachable: {
     kind: 'unreachablePeer',
     certainty: 'likely',
@@ -437,6 +417,7 @@ const TABLE = {
       /Failed connect to |^Unexpected exception, (?:retries|connectToLeader|initLimit) exceeded|exceeded on retries/,
     ],
     tolerated: 'ifRecovered',
+    isGuess: true,
     title: '{servers} could not connect to the elected leader.',
     cause: 'The election port works, but the quorum port is blocked or the leader did not open it.',
     remedy: 'Open the first port of the server.N lines (usually 2888), and read the leader’s log.',
@@ -446,6 +427,7 @@ const TABLE = {
     certainty: 'likely',
     // No data is transferred before the epoch is agreed, so a longer timeout would only prolong the outage.
     patterns: [/Timeout while waiting for epoch/],
+    isGuess: true,
     title: '{servers} won the election, but too few followers connected and accepted its epoch.',
     cause:
       'The followers could not reach the quorum port, or gave up. A TCP proxy causes that if it accepts a connection before the leader listens, and then closes it.',
@@ -458,6 +440,7 @@ const TABLE = {
     patterns: [
       /Timeout while waiting for NEWLEADER|Perhaps the initTicks need|Waiting for a quorum of followers/,
     ],
+    isGuess: true,
     title: '{servers} won the election, but too few followers synchronized within initLimit.',
     cause: 'The followers could not reach the quorum port, or needed too long to load the data.',
     remedy: 'Check the quorum port (usually 2888). With large snapshots, raise initLimit.',
@@ -484,7 +467,7 @@ const TABLE = {
     kind: 'failedSync',
     certainty: 'likely',
     patterns: [
-      /is less than accepted epoch|is less than our accepted epoch|Epoch of leader is lower|Follower is ahead of the leader|^This server has writes up to 0x/m,
+      /is less than accepted epoch|is less than our accepted epoch|Epoch of leader is lower|^This server has writes up to 0x/m,
     ],
     title: '{servers} reported a follower that is ahead of its leader.',
     cause:

@@ -158,6 +158,8 @@ export interface Cause {
   readonly evidence: readonly Clue[];
   /** The ensemble has repaired it by itself, so it comes after all other causes. */
   readonly isRecovered?: true;
+  /** One server has refused another, and its log says why. */
+  readonly isRefusal?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];
 }

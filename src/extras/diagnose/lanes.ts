@@ -75,8 +75,15 @@ interface OpenLane {
 
 export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): ServerLanes {
   const repeated = new Map<number, number>();
-  const outputs = findLogsOfOutputs(parts);
   const myids = new Map(groupBy(parts, stemOf).flatMap(assignMyids));
+  const named = findLogsOfOutputs(parts);
+  const copies = findCopies(
+    parts.filter((each) => !named.has(each)),
+    myids,
+  );
+  const outputs = new Map(
+    [...named, ...copies].map(([part, log]) => [part, copies.get(log) ?? log]),
+  );
   const groups = groupBy(
     parts.filter((each) => !outputs.has(each)).sort(byTime),
     (part) => myids.get(part) ?? stemOf(part),
@@ -86,10 +93,10 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
     groups.flatMap((group) => group.lanes),
     repeated,
   );
-  const named = groups.sort((one, other) => (one.myid ?? Infinity) - (other.myid ?? Infinity));
+  const sorted = groups.sort((one, other) => (one.myid ?? Infinity) - (other.myid ?? Infinity));
   let free = highestSid(parts, ({ type }) => type === 'vote');
   const highestMentioned = highestSid(parts, () => true);
-  const lanes = named.flatMap(({ myid, lanes: own }) => {
+  const lanes = sorted.flatMap(({ myid, lanes: own }) => {
     // Do not give a log without an id the number of a server that any log mentions.
     if (myid === null) free = Math.max(free, highestMentioned);
     return own.map((each, at) =>
@@ -201,6 +208,44 @@ function findLogsOfOutputs(parts: readonly LogPart[]): ReadonlyMap<LogPart, LogP
     }
   }
   return outputs;
+}
+
+/**
+ * Maps the files of a log without an id to a file of another log that shares its lines, as Kafka's `server.log` and
+ * `zookeeper.out` do. The members of an ensemble also log the same lines, such as a new session. So one of the two must
+ * be from a standalone server, or be the console output beside the other.
+ */
+function findCopies(
+  parts: readonly LogPart[],
+  myids: ReadonlyMap<LogPart, number | null>,
+): ReadonlyMap<LogPart, LogPart> {
+  const logs = groupBy(parts, stemOf).map((files) => ({
+    files,
+    hasId: myids.get(files[0]) !== null,
+    isStandalone: files.some((part) => !Number.isNaN(standaloneStartMs(part))),
+    isOutput: stemOf(files[0]).includes('.out '),
+    folder: files[0].path.replace(/[^/]*$/, ''),
+  }));
+  const copies = new Map<LogPart, LogPart>();
+  if (logs.length === 1 || logs.every(({ hasId }) => hasId)) return copies;
+  type Original = { readonly part: LogPart; readonly log: (typeof logs)[number] };
+  const byMark = new Map<string, Original>();
+  for (const log of logs.sort((one, other) => Number(other.hasId) - Number(one.hasId))) {
+    const sharesLines = (part: LogPart): LogPart | undefined =>
+      [...new Set(part.source.facts.flatMap((fact) => byMark.get(markOf(fact)) ?? []))]
+        .slice(0, MAX_NEIGHBOUR_COUNT)
+        .find(({ part: other, log: { isStandalone, isOutput, folder } }) => {
+          const isBeside = isOutput !== log.isOutput && folder === log.folder;
+          return (isStandalone || log.isStandalone || isBeside) && isDuplicate(part, other);
+        })?.part;
+    const [original] = log.hasId ? [] : log.files.flatMap((part) => sharesLines(part) ?? []);
+    for (const part of log.files) {
+      const own = { part, log };
+      if (original !== undefined) copies.set(part, original);
+      else for (const fact of part.source.facts) byMark.set(markOf(fact), own);
+    }
+  }
+  return copies;
 }
 
 /** Adds to each lane what its console output has beyond the log, such as an uncaught error or an earlier period. */

@@ -78,7 +78,7 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   ],
   [/^Still no leader; asking again in (\d+) ms$/, (waitMs) => `Notification time out: ${waitMs}`],
   [
-    /^(?:Cannot reach server \d+ at \S+|Refused \S+ at the \w+ port): (SASL authentication failed: .*)/,
+    /^(?:Cannot reach server \d+ at \S+|Refused \S+ at the \w+ port|Lost (?:the leader, )?server -?\d+(?:: server \d+ did not answer in \d+ \w+)?): (SASL authentication failed: .*)/,
     (exception) => ({ message: 'Failed to authenticate using SASL', exception }),
   ],
   [
@@ -131,6 +131,11 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
       message: 'Exception when following the leader',
       exception: exceptionFor(reason),
     }),
+  ],
+  [
+    // A peer that is refused at its first packet has no id yet.
+    /^Lost server -1: (it sent .*)/,
+    (exception) => ({ message: 'Unexpected exception in LearnerHandler', exception }),
   ],
   [
     /^Lost server (\d+): (.*)/,

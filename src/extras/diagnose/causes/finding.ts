@@ -126,8 +126,11 @@ export function findCauses(log: MergedLog): Finding {
   // The stops that are now reported account for their own lost connections.
   const maintenance = new Maintenance(log, outages, found);
   found.push(...diagnoseUnreachablePeers(log, outages, maintenance, ofServers()));
-  found.push(...diagnoseMissingQuorums(log, outages, ofServers()));
-  const signs = findUnexplained(log, maintenance, ofServers());
+  // A refused login explains a server without a leader, but not one that has stopped.
+  const withRefusals = (): Cause[] =>
+    found.filter((cause) => SERVER_KINDS.includes(cause.kind) || isFirmRefusal(cause));
+  found.push(...diagnoseMissingQuorums(log, outages, withRefusals()));
+  const signs = findUnexplained(log, maintenance, withRefusals());
   const unclear = signs
     .filter(({ event }) => event.type !== 'unrecognized')
     .map(({ atMs }) => ({ span: { fromMs: atMs, toMs: atMs } }));
@@ -171,6 +174,9 @@ export function findCauses(log: MergedLog): Finding {
         collect: [ALL_LOGS, ...collect],
       };
 }
+
+const isFirmRefusal = ({ isRefusal, certainty }: Cause): boolean =>
+  isRefusal === true && certainty !== 'possible';
 
 /** Whether so many voters are down or without a leader at the end that the others cannot be a quorum. */
 function isNobodyServing(
@@ -281,10 +287,12 @@ function byCertaintyAndEffect(
   const downtime = new SpanIndex(
     outages.filter((each) => !isStartUp(each) || each.end !== 'serving' || isLongOutage(each)),
   );
-  const isMinor = ({ kind, certainty, span }: Cause): boolean =>
-    SURVIVABLE_KINDS.includes(kind)
-      ? certainty !== 'certain' && !downtime.overlaps(span.fromMs, span.toMs + log.syncLimitMs)
-      : CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
+  const isMinor = ({ kind, certainty, span, isRefusal }: Cause): boolean => {
+    const hasDowntime = downtime.overlaps(span.fromMs, span.toMs + log.syncLimitMs);
+    if (SURVIVABLE_KINDS.includes(kind)) return certainty !== 'certain' && !hasDowntime;
+    if (isRefusal === true) return !hasDowntime;
+    return CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
+  };
   return (one, other) =>
     Number(one.isRecovered === true) - Number(other.isRecovered === true) ||
     Number(one.certainty === 'possible') - Number(other.certainty === 'possible') ||

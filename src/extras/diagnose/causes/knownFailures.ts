@@ -19,6 +19,10 @@ const SAME_FAILURE_MS = 5_000;
 /** See `KnownFailure.tolerated`. */
 const BRIEF_MS = 30_000;
 const BURST_GAP_MS = 60_000;
+/** Tabkeeper logs a repeated line only this often in a minute. */
+const FREQUENT_COUNT = 5;
+/** A refusal explains a timeout up to this much later. It covers `initLimit`, and the minute in which lines are suppressed. */
+export const REFUSAL_EFFECT_MS = 90_000;
 const QUICK_SNAPSHOT_MS = 1_000;
 /** Failures that do harm by keeping a server from serving. */
 const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
@@ -49,12 +53,23 @@ export function diagnoseKnownFailures(
       new SpanIndex(own),
     ]),
   );
+  const refusals = reported.filter(({ event }) => {
+    const { isRefusal, certainty } = FAILURES[event.id];
+    return isRefusal === true && certainty !== 'possible';
+  });
+  const findRefusal = ({ atMs }: Occurrence): Occurrence | undefined =>
+    firstBetween(refusals, atMs - REFUSAL_EFFECT_MS, atMs + SAME_FAILURE_MS);
   // Each server has its own reason for not starting.
   return groupBy(reported, ({ event, lane }) =>
     FAILURES[event.id].kind === 'failedStart' ? `${event.id} ${lane.server}` : event.id,
   ).map((group) => {
     const { id, reason } = (group.at(-1) ?? group[0]).event;
     const cause = causeFromTable(id, group, log, reason);
+    const refusal = FAILURES[id].isGuess === true ? findRefusal(group[0]) : undefined;
+    if (refusal !== undefined && group.every((each) => findRefusal(each) !== undefined)) {
+      const text = 'One server refused another at that time, which explains this too.';
+      return { ...cause, certainty: 'possible', against: [createLineClue(text, refusal)] };
+    }
     if (
       !STOPPING_KINDS.includes(cause.kind) ||
       !group.every((each) => hadNoEffect(each, log, outages.get(each.lane)))
@@ -109,6 +124,12 @@ function withoutTolerated(
   return splitIntoBursts(own, BURST_GAP_MS).flatMap((burst) => {
     const { fromMs, toMs } = computeTimeSpan(burst);
     const outage = ownOutages.find(toMs);
+    if (tolerated === 'rarely') {
+      const isHarmless =
+        outage === undefined || (outage.end === 'serving' && !isLongOutage(outage));
+      const byLearner = groupBy(burst, (each) => log.learnerOf(each));
+      return isHarmless && byLearner.every(({ length }) => length < FREQUENT_COUNT) ? [] : burst;
+    }
     const isOver =
       outage === undefined ? log.endOf(lane) >= toMs + BRIEF_MS : outage.end === 'serving';
     return (isOver || tolerated === 'briefly') && toMs - fromMs < BRIEF_MS ? [] : burst;
@@ -122,7 +143,7 @@ export function causeFromTable(
   log: MergedLog,
   reason = '',
 ): Cause {
-  const { kind, certainty, title, cause, remedy } = FAILURES[id];
+  const { kind, certainty, title, cause, remedy, isRefusal } = FAILURES[id];
   const lanes = [...new Set(entries.map(({ lane }) => lane))];
   const values: Readonly<Record<string, string>> = {
     servers: formatLaneNames(lanes),
@@ -144,6 +165,7 @@ export function causeFromTable(
       createLineClue(`${each.lane.name}: ${describe(each)}`, each),
     ),
     against: [],
+    ...(isRefusal && { isRefusal }),
   };
 }
 

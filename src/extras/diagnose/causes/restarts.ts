@@ -1,5 +1,6 @@
 /** Diagnoses overlapping restarts and restart loops. Pure. */
 
+import { FAILURES } from '../failures.ts';
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
@@ -12,6 +13,7 @@ import {
 } from './clues.ts';
 import { groupBy, sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
+import { REFUSAL_EFFECT_MS } from './knownFailures.ts';
 import { findLastShutdown } from './maintenance.ts';
 import type { Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
@@ -48,7 +50,9 @@ export function diagnoseOverlappingRestarts(
     groupBy(log.all, (each) => log.peerOf(each)).map((own) => [log.peerOf(own[0]), own]),
   );
   byPeer.delete(null);
-  const absences = log.lanes.flatMap((lane) => absencesOf(lane, byPeer.get(lane.myid) ?? [], log));
+  const absences = log.lanes.flatMap((lane) =>
+    absencesOf(lane, withoutRefused(byPeer.get(lane.myid) ?? [], lane, log), log),
+  );
   const causes: Cause[] = [];
   const outagesByLane = groupBy(outages, ({ lane }) => lane).map((own) => ({
     lane: own[0].lane,
@@ -139,6 +143,22 @@ function causeOf(
 
 const hasKnownStop = ({ noticed, shutDown }: Absence): boolean =>
   noticed !== null || shutDown !== null;
+
+/** A learner that its leader refuses also logs that it has lost the leader, which is still running. */
+function withoutRefused(
+  failures: readonly Occurrence[],
+  leader: ServerLane,
+  log: MergedLog,
+): readonly Occurrence[] {
+  const refusals = log.of('failure', leader).filter(({ event }) => FAILURES[event.id].isRefusal);
+  return failures.filter(({ event, lane, atMs }) => {
+    if (event.type !== 'leaderLost') return true;
+    const refusal = firstBetween(refusals, atMs - REFUSAL_EFFECT_MS, atMs + NOTICE_MARGIN_MS);
+    const electedMs = findLastAtOrBefore(log.of('electionStarted', lane), atMs - 1)?.atMs;
+    if (refusal === undefined || electedMs === undefined) return true;
+    return firstBetween(log.of('upToDate', lane), electedMs, atMs) !== undefined;
+  });
+}
 
 /** `failures` are the lost and failed connections to this server. */
 function absencesOf(

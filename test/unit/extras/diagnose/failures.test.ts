@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { type FailureId, FAILURES } from '../../../../src/extras/diagnose/failures.ts';
-import { read } from './serverLogs.ts';
+import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
+import { file, read, START } from './serverLogs.ts';
 
 const error = (text: string): string => `03:12:00.000 ERROR ${text}`;
 const warn = (text: string): string => `03:12:00.000 WARN ${text}`;
@@ -29,6 +30,8 @@ const length = (bytes: number): string =>
   );
 const refusal = (seen: string, ours: string): string =>
   `03:12:00.000 INFO Refusing session request for client /10.0.0.9:5000 as it has seen zxid ${seen} our last zxid is ${ours} client must try another server`;
+const handler = (exception: string): string =>
+  error(`Unexpected exception in LearnerHandler: | java.io.IOException: ${exception}`);
 /** Five minutes without a leader, with this line every minute. */
 const looking = (line: string): readonly string[] => [
   '03:12:00.000 INFO LOOKING',
@@ -109,6 +112,7 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
   ],
   peerCloses: [
     looking('WARN Connection broken for id 2, my id = 1, error = | java.io.EOFException'),
+    warn('Election connections to server 2 at zk2:3888 keep closing without a vote (8 in a row)'),
   ],
   noCallback: [
     looking('INFO Have smaller server identifier, so dropping the connection: (2, 1)'),
@@ -154,6 +158,38 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     warn(
       'Exception when following the leader | java.io.IOException: Leaders epoch, 2 is less than accepted epoch, 7',
     ),
+  ],
+  followerAhead: [
+    handler('Follower is ahead of the leader, leader summary: 1 (current epoch), 5 (last zxid)'),
+    handler('it has more history than its leader'),
+  ],
+  laterConfiguration: [
+    handler('Follower is ahead of the leader (has a later activated configuration)'),
+    handler('it has a later configuration than its leader'),
+  ],
+  outdatedConfiguration: [
+    handler('its configuration is out of date; it will learn the current one in an election'),
+  ],
+  voterAtObserverMaster: [
+    handler('Non observer attempting to connect to ObserverMaster. type = 11'),
+    handler('it sent FOLLOWERINFO to a server that is not the leader'),
+  ],
+  observerOutOfStep: [
+    error('LearnerHandler is too far behind (0x5 < 0x9), disconnecting 4 at /10.0.0.4:4004'),
+    handler('its last transaction is not committed here'),
+  ],
+  syncThrottled: [
+    error('too many concurrent sync.'),
+    handler('too many learners are synchronizing; it can retry later'),
+  ],
+  syncBacklog: [handler('more than 1000 bytes are queued behind its DIFF or SNAP')],
+  unexpectedPacket: [
+    error('First packet 5,0,, is not FOLLOWERINFO or OBSERVERINFO!'),
+    error('3,0,, is not ACKEPOCH'),
+    error('Next packet was supposed to be an ACK, but received packet: PING'),
+    warn('unexpected quorum packet, type: COMMIT'),
+    handler('it sent PING instead of a valid ACKEPOCH'),
+    handler('its protocol version 0x1 predates ZooKeeper 3.4'),
   ],
   oversizedPacket: [
     warn(
@@ -273,4 +309,59 @@ test('a full disk is blamed, and not the start that it prevents', async () => {
 test('a reason that is a sentence does not double the full stop', async () => {
   const { finding } = await read([error('Unable to load database on disk | It is damaged.')]);
   expect(finding.causes[0]?.title).toMatch(/: It is damaged\.$/);
+});
+
+const NO_FOLLOWERS = warn(
+  'Unexpected exception | java.lang.InterruptedException: Timeout while waiting for epoch from quorum',
+);
+const WRONG_PASSWORD = error(
+  'Server failed to authenticate quorum learner, addr: /10.0.0.2:4002, closing connection',
+);
+
+test('a refusal outranks the guess that the quorum port is blocked', async () => {
+  const { finding } = await read(['03:11:50.000 INFO LOOKING', WRONG_PASSWORD, NO_FOLLOWERS]);
+  expect(finding.causes).toMatchObject([
+    { kind: 'failedAuthentication' },
+    {
+      kind: 'failedSync',
+      certainty: 'possible',
+      against: [{ text: expect.stringContaining('refused') }],
+    },
+  ]);
+});
+
+test('a refusal that kept a server out of service outranks other likely causes', async () => {
+  const { finding } = await read([
+    '03:11:50.000 INFO LOOKING',
+    WRONG_PASSWORD,
+    dialing('java.net.ConnectException: Connection refused'),
+  ]);
+  expect(finding.causes.map(({ kind }) => kind)).toEqual([
+    'failedAuthentication',
+    'unreachablePeer',
+  ]);
+});
+
+test('a refusal long before does not weaken that guess', async () => {
+  const { finding } = await read([
+    WRONG_PASSWORD.replace('03:12', '03:02'),
+    '03:11:50.000 INFO LOOKING',
+    NO_FOLLOWERS,
+  ]);
+  expect(finding.causes[0]).toMatchObject({ kind: 'failedSync', certainty: 'likely' });
+});
+
+test('a follower of Tabkeeper whose password is refused does not blame the quorum port', async () => {
+  const line =
+    '2026-12-22T03:12:00.000Z WARN [myid:1] Learner: Lost the leader, server 3: server 3 did not answer in 5 tries: SASL authentication failed: the peer rejected user zk or its password\n';
+  const { finding } = await new IncidentHost().read([file('zk1.log', line)], () => {});
+  expect(finding.causes.map(({ kind }) => kind)).toEqual(['failedAuthentication']);
+});
+
+test('one refusal by a leader that goes on serving is no cause', async () => {
+  const [one = [], two = [], three = []] = START;
+  const refused = handler('Follower is ahead of the leader (has a later activated configuration)');
+  const later = '03:14:00.000 INFO Committing global session 0x100000000000002';
+  const { finding } = await read([...one, later], [...two, later], [...three, refused, later]);
+  expect(finding.outcome).toBe('nothingWrong');
 });

@@ -242,3 +242,76 @@ test('Kafka’s log folder has one server, and that server has only its own GC l
     { path: 'logs/zookeeper-gc.log', kind: 'collector' },
   ]);
 });
+
+const kafkaLine = (time: string, text: string): string =>
+  `[2026-12-22 ${time}] INFO ${text} (org.apache.zookeeper.server.ZooKeeperServer)\n`;
+const standaloneStart = (ms: string): string =>
+  kafkaLine(`03:00:00,${ms}`, 'Starting server') +
+  kafkaLine(`03:00:01,${ms}`, 'Using checkIntervalMs=60000 maxPerMinute=10000');
+const kafkaSession = (hour: number): string =>
+  kafkaLine(`0${hour}:30:00,000`, `Committing global session 0x10000000000000${hour}`);
+const STANDALONE = standaloneStart('000');
+
+test.each<[string, Record<string, string>]>([
+  ['the same lines', { 'server.log': STANDALONE, 'zookeeper.out': STANDALONE }],
+  ['other names and folders', { 'a/zk.log': STANDALONE, 'b/console.txt': STANDALONE }],
+  [
+    'a rotated log',
+    {
+      'server.log.2026-12-22-03': STANDALONE + kafkaSession(3),
+      'server.log': kafkaSession(4),
+      'zookeeper.out': STANDALONE + kafkaSession(3) + kafkaSession(4),
+    },
+  ],
+  [
+    'a log whose start is gone',
+    { 'server.log': kafkaSession(4), 'zookeeper.out': STANDALONE + kafkaSession(4) },
+  ],
+  [
+    'a member whose id is only in the console output',
+    {
+      'server.log': kafkaSession(4),
+      'zookeeper.out':
+        kafkaLine('03:00:00,000', 'New election. My id = 2, proposed zxid=0x0') + kafkaSession(4),
+    },
+  ],
+])('files that share their lines are one server: %s', async (_, texts) => {
+  const { servers, finding } = await read(
+    ...Object.entries(texts).map(([path, text]) => file(path, text)),
+  );
+  expect(servers).toHaveLength(1);
+  expect(finding.causes).toEqual([]);
+});
+
+test('what only one of two such files has is still diagnosed', async () => {
+  const error = kafkaLine('03:40:00,000', 'java.lang.OutOfMemoryError: Java heap space').replace(
+    'INFO',
+    'ERROR',
+  );
+  for (const [log, output] of [
+    [error, ''],
+    ['', error],
+  ]) {
+    const { finding } = await read(
+      file('server.log', STANDALONE + log),
+      file('zookeeper.out', STANDALONE + output),
+    );
+    expect(finding.causes.map(({ kind }) => kind)).toEqual(['pause']);
+  }
+});
+
+test('standalone servers with lines of their own stay apart', async () => {
+  const { finding } = await read(
+    file('server.log', STANDALONE),
+    file('zookeeper.out', standaloneStart('007')),
+  );
+  expect(finding.causes.map(({ kind }) => kind)).toEqual(['splitEnsemble']);
+});
+
+test('members without ids stay apart, although they log a session at the same time', async () => {
+  const { servers } = await read(
+    file('zk1.log', kafkaSession(4)),
+    file('zk2.log', kafkaSession(4)),
+  );
+  expect(servers).toHaveLength(2);
+});

@@ -1,0 +1,33 @@
+/** A row of the failure table in `failures.ts`. */
+
+import type { CauseKind, Certainty } from './incident.ts';
+
+export interface KnownFailure {
+  readonly kind: CauseKind;
+  /** `certain` only if this is the only possible cause of the message. */
+  readonly certainty: Certainty;
+  /**
+   * Every pattern must match the message or its stack trace. A row without patterns is selected by
+   * id in the code.
+   */
+  readonly patterns?: readonly RegExp[];
+  /**
+   * May contain the placeholders `{servers}` (the servers that logged it), `{peers}` (the servers
+   * they could not reach) and `{reason}` (from the stack trace).
+   */
+  readonly title: string;
+  readonly cause: string;
+  readonly remedy: string;
+  /**
+   * When to ignore the failure on a server that served clients: if it occurs only `once`, if it
+   * lasts only `briefly`, or (`ifRecovered`) if it is brief and the log shows a recovery. With
+   * `rarely`, it is ignored if it occurs only a few times, and there is no outage or only a short one.
+   */
+  readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely';
+  /** Dropped if the server logs a more specific failure at the same time. */
+  readonly isFallback?: true;
+  /** One server has refused another, and the message says why. */
+  readonly isRefusal?: true;
+  /** The message shows only that a learner and its leader did not meet. A refusal at that time is a better explanation. */
+  readonly isGuess?: true;
+}
