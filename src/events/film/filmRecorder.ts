@@ -42,6 +42,11 @@ export class FilmRecorder {
     (isRareHere ? this.#rare : this.#frequent).add({ ...record, event: copyPacketPayload(event) });
   }
 
+  /** The records that are still kept, in order of time. */
+  get records(): readonly ProbeRecord[] {
+    return byTime([...this.#rare.last(1), ...this.#frequent.last(1)]);
+  }
+
   /**
    * Yields the file's lines. `share` and `rareShare` are the fractions of the frequent and rare events to include; the
    * newest are kept.
@@ -52,12 +57,15 @@ export class FilmRecorder {
     const addedCount = this.#frequent.addedCount + this.#rare.addedCount;
     const missedCount = addedCount - frequent.length - rare.length;
     yield formatFilmHeader({ ...head, missedCount });
-    for (const record of [...rare, ...frequent].sort((one, other) => one.timeMs - other.timeMs)) {
+    for (const record of byTime([...rare, ...frequent])) {
       const line = formatFilmRecord(record);
       if (line !== null) yield line;
     }
   }
 }
+
+const byTime = (records: ProbeRecord[]): readonly ProbeRecord[] =>
+  records.sort((one, other) => one.timeMs - other.timeMs);
 
 /** Drops the payload bytes that will not be saved. Large znodes would otherwise fill the memory. */
 function trimPayload(event: ProbeEvent, withData: boolean): ProbeEvent {

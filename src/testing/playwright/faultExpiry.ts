@@ -1,5 +1,6 @@
 /** Warns when a fault ends although the test has not asked for that: it runs out, or the last tab that knew it closes. */
 
+import type { ClientNames } from '../../events/text/clientNames.ts';
 import type { AutomationFault } from '../../platform/browser/automationContract.ts';
 import { describeFaults, stopsServer } from './roomState.ts';
 
@@ -9,11 +10,13 @@ const MARGIN_MS = 250;
 export class FaultExpiry {
   readonly #read: () => void;
   readonly #warn: (text: string) => void;
+  readonly #names: ClientNames | undefined;
   #known: readonly (AutomationFault & { readonly dueMs: number })[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   /** `read` must lead to a call of {@link update}. */
-  constructor(read: () => void, warn: (text: string) => void) {
+  constructor(read: () => void, warn: (text: string) => void, names?: ClientNames) {
+    this.#names = names;
     this.#read = read;
     this.#warn = warn;
   }
@@ -34,13 +37,13 @@ export class FaultExpiry {
     const lost = gone.filter((fault) => isRestarted && fault.dueMs > nowMs && !stopsServer(fault));
     if (lost.length > 0) {
       this.#warn(
-        `These faults ended because every tab was closed: ${describeFaults(lost).join('; ')}. Inject them again after the first restart().`,
+        `These faults ended because every tab was closed: ${describeFaults(lost, this.#names).join('; ')}. Inject them again after the first restart().`,
       );
     }
     const expired = gone.filter(({ isTimed, dueMs }) => !isTimed && dueMs <= nowMs);
     if (expired.length > 0) {
       this.#warn(
-        `A fault ran out and healed by itself: ${describeFaults(expired).join('; ')}. Faults last one minute by default, and up to an hour with openEnsemble({ autoHeal: false }).`,
+        `A fault ran out and healed by itself: ${describeFaults(expired, this.#names).join('; ')}. Faults last one minute by default, and up to an hour with openEnsemble({ autoHeal: false }).`,
       );
     }
     this.#known = faults.map((fault) => ({ ...fault, dueMs: askedMs + fault.leftMs }));

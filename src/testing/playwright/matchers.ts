@@ -11,6 +11,7 @@ import {
 import { errorMessage } from '../../core/base/errors.ts';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { checkOneOf, checkOptionNames, wrongArgument } from '../shared/arguments.ts';
+import { describeClient } from '../shared/sessionLabels.ts';
 import { MAX_TIMEOUT_MS } from '../shared/waits.ts';
 import {
   describeRoom,
@@ -27,9 +28,11 @@ import type { TabEnsemble } from './tabEnsemble.ts';
 import { isPage, type ServerRef } from './tabOptions.ts';
 import { read } from './tabs.ts';
 import { withPlainErrors } from './pageErrors.ts';
-import { describeParent, findDifference, readTree } from './tabTrees.ts';
+import { describeParent, findDifference, readTree, readVersion } from './tabTrees.ts';
+import { clientsByRoom } from './testClients.ts';
 import { isServing, poll } from './waiting.ts';
 import { within } from './within.ts';
+import { describeWrites } from './znodeWrites.ts';
 
 const PLAYWRIGHT_DEFAULT_TIMEOUT_MS = 5_000;
 /** Replaces Playwright's default, because servers take `syncLimit`, 10 s, to notice a partition. */
@@ -132,19 +135,30 @@ const matchers = {
       text !== null && (data instanceof RegExp ? text.search(data) >= 0 : text === (data ?? text));
     const expected = data === undefined ? path : `${path} with ${show(data)}`;
     let lacking: number | undefined;
+    let holder: number | undefined;
+    const report = (): Promise<string> => reportWrites(tabs, path, holder);
     const explain = async (): Promise<string | null> =>
       lacking === undefined
         ? null
         : withPlainErrors(describeParent(tabs.tab(lacking), lacking, path));
     return retry(
       this,
-      { name: 'toHaveZnode', subject: JSON.stringify(path), tabs, expected, options, explain },
+      {
+        name: 'toHaveZnode',
+        subject: JSON.stringify(path),
+        tabs,
+        expected,
+        options,
+        explain,
+        report,
+      },
       async (room) => {
         const sids = isPage(target) ? [tabs.id(target)] : servingIds(room);
         const texts = await Promise.all(
           sids.map(async (sid) => readFor(tabs.tab(sid), path, data)),
         );
         lacking = this.isNot ? undefined : sids[texts.indexOf(null)];
+        holder = sids[texts.findIndex((text) => text !== null)];
         const found = texts.map(
           (text, at) =>
             `${text === null ? 'no znode' : data === undefined ? 'the znode' : show(text)} on server ${sids[at]}`,
@@ -178,11 +192,13 @@ interface Assertion {
   readonly options: Timeout | undefined;
   /** A further line for the message, once the assertion has failed. */
   readonly explain?: () => Promise<string | null>;
+  /** A paragraph for the message, before the state of the room. */
+  readonly report?: () => Promise<string>;
 }
 
 async function retry(
   { isNot, timeout: configuredMs }: ExpectMatcherState,
-  { name, subject = '', tabs, expected, options = {}, explain }: Assertion,
+  { name, subject = '', tabs, expected, options = {}, explain, report }: Assertion,
   check: (room: RoomState) => Finding | Promise<Finding>,
 ): Result {
   checkOptionNames(options, ['timeout']);
@@ -208,9 +224,23 @@ async function retry(
     `Received: ${received}`,
     ...(typeof detail === 'string' ? [`          ${detail}`] : []),
     `Timeout:  ${timeout}ms\n`,
+    ...(report === undefined ? [] : [`${await report()}\n`]),
     describeRoom(await tabs.read()),
   ];
   return { pass: isNot, message: () => lines.join('\n') };
+}
+
+/** `holder` is a server that has the znode. Without its answer, the list has fewer versions. */
+async function reportWrites(tabs: RoomTabs, path: string, holder?: number): Promise<string> {
+  const tab = holder === undefined ? undefined : tabs.find(holder);
+  const stat = tab === undefined ? null : await within(EXPLAIN_TIMEOUT_MS, readVersion(tab, path));
+  await tabs.channel.collectLastEvents();
+  return describeWrites(
+    path,
+    tabs.channel.filmRecords,
+    stat instanceof Error ? null : stat,
+    (id) => clientsByRoom.get(tabs)?.describeOwner(id) ?? describeClient(id),
+  );
 }
 
 function roomOf(target: object): RoomTabs {

@@ -2,11 +2,13 @@
 
 import { canCommit } from '../../events/committingLeader.ts';
 import { majorityOf } from '../../events/membership.ts';
+import type { ClientNames } from '../../events/text/clientNames.ts';
 import type {
   AutomationFault,
   AutomationMember,
   AutomationStatus,
 } from '../../platform/browser/automationContract.ts';
+import { nameSessionIn } from '../shared/sessionLabels.ts';
 
 export interface TabState extends AutomationStatus {
   readonly members: readonly AutomationMember[];
@@ -24,6 +26,7 @@ export interface RoomState {
   readonly faults: readonly AutomationFault[];
   /** A leader drops a learner whose acknowledgements take longer. */
   readonly syncLimitMs: number;
+  readonly clientNames?: ClientNames;
 }
 
 export interface Quorum {
@@ -184,10 +187,16 @@ export function roleOf({ tabs, silent, faults }: RoomState, server: number): Ser
 }
 
 /** Every server has a copy of a client's fault, but it gets one line. */
-export function describeFaults(faults: readonly AutomationFault[]): readonly string[] {
-  const lines = faults.map(({ server, part, state, text }) => {
+export function describeFaults(
+  faults: readonly AutomationFault[],
+  names: ClientNames = new Map(),
+): readonly string[] {
+  const lines = faults.map(({ server, part, state, text: unnamed }) => {
+    const [kind, client = ''] = part.split(' ');
+    if (kind !== 'session') return `server ${server} ${unnamed}`;
+    const text = nameSessionIn(unnamed, client, names);
     const copies = faults.filter((other) => other.part === part && other.state === state);
-    if (!part.startsWith('session ') || copies.length === 1) return `server ${server} ${text}`;
+    if (copies.length === 1) return `server ${server} ${text}`;
     return `each of servers ${copies
       .map((copy) => copy.server)
       .sort((one, other) => one - other)
@@ -208,5 +217,5 @@ export function describeRoom(room: RoomState): string {
     lines.map((line) => `\n  ${line}`).join('') || ' none';
   const lacksQuorum = room.tabs.length > 0 && isComplete(room) && findQuorum(room) === null;
   const verdict = lacksQuorum ? 'No leader has a quorum, so writes cannot succeed.\n' : '';
-  return `Servers:${list(servers)}\n${verdict}Faults in force:${list(describeFaults(room.faults))}`;
+  return `Servers:${list(servers)}\n${verdict}Faults in force:${list(describeFaults(room.faults, room.clientNames))}`;
 }

@@ -34,7 +34,7 @@ export class RoomTabs {
   readonly #open = new Set<Page>();
   /** Includes closed tabs. Oldest first. */
   readonly #sids = new Map<Page, number>();
-  readonly #expiry = new FaultExpiry(() => void this.read(), reportWarning);
+  readonly #expiry: FaultExpiry;
   /** The servers for which a tab is being opened. */
   readonly #returning = new Set<number | undefined>();
   #lastLoads: readonly number[] = [];
@@ -47,6 +47,7 @@ export class RoomTabs {
     contextForNewServer: () => Promise<BrowserContext>,
   ) {
     this.channel = new TestChannel(url, options, (wait) => timeoutError(this, wait));
+    this.#expiry = new FaultExpiry(() => void this.read(), reportWarning, this.channel.labels.all);
     this.timeoutMs = options.timeoutMs;
     this.#url = url;
     this.#syncLimitMs = getSyncLimitMs(options);
@@ -157,7 +158,8 @@ export class RoomTabs {
         ({ server }) => tab === (tabs.find(({ sid }) => sid === server) ?? tabs[0]),
       ),
     );
-    const room = { tabs, silent, faults, syncLimitMs: this.#syncLimitMs };
+    const clientNames = this.channel.labels.all;
+    const room = { tabs, silent, faults, syncLimitMs: this.#syncLimitMs, clientNames };
     if (isComplete(room) && tabs.length > 0) {
       const loads = tabs.map(({ loadedAtMs }) => loadedAtMs);
       this.#expiry.update(faults, askedMs, !loads.some((load) => this.#lastLoads.includes(load)));

@@ -36,6 +36,10 @@ export class TabFilm {
     return this.#lastMs.size === 0;
   }
 
+  get records(): readonly ProbeRecord[] {
+    return this.#recorder.records;
+  }
+
   /** Records that a tab has opened or gone. Its server's events never come after its departure. */
   setPresence(server: number, state: Presence, atMs: number): void {
     const timeMs = Math.max(atMs, this.#lastMs.get(server) ?? atMs);

@@ -3,6 +3,7 @@
 import type { Page } from '@playwright/test';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { listSome } from '../shared/testHistory.ts';
+import type { ZnodeVersion } from './znodeWrites.ts';
 
 /** For each path, the znode's stat fields and its `data`, as text. */
 export type Tree = Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -23,6 +24,10 @@ export async function describeParent(tab: Page, sid: number, missing: string): P
   const names = children.toSorted().map((name) => JSON.stringify(name));
   return `Children of ${path} on server ${sid}: ${listSome(names, MAX_SHOWN_CHILD_COUNT) || 'none'}`;
 }
+
+/** Null if the znode does not exist. */
+export const readVersion = (tab: Page, path: string): Promise<ZnodeVersion | null> =>
+  tab.evaluate(async (asked) => (await globalThis.tabkeeper?.client.exists(asked)) ?? null, path);
 
 /** Syncs first. Leaves out `/zookeeper`, parts of which each server writes by itself. */
 export const readTree = (tab: Page): Promise<Tree> =>

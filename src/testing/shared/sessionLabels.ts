@@ -1,7 +1,11 @@
-/** The names that a test gives its clients with `connect({ name })`. They are for reports, and never reach the servers. */
+/**
+ * The names that a test gives its clients with `connect({ name })`, and how its reports show a session. The names never
+ * reach the servers.
+ */
 
-import type { SessionId } from '../../core/wire/ids.ts';
-import type { ClientNames } from '../../events/text/clientNames.ts';
+import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
+import { type ClientNames, withClientName } from '../../events/text/clientNames.ts';
+import { tryParseSessionId } from '../../faults/sessionNames.ts';
 import { wrongArgument } from './arguments.ts';
 
 const MAX_NAME_LENGTH = 40;
@@ -18,6 +22,20 @@ export function checkClientName(name: unknown): void {
   if (isPlain && Array.from(name).length <= MAX_NAME_LENGTH) return;
   const accepted = `one line of plain text with 1 to ${MAX_NAME_LENGTH} characters, such as 'billing'`;
   throw wrongArgument("a client's name", accepted, name);
+}
+
+/** Within a sentence, such as `0x100002f3a8d0000 "billing"`. */
+export const describeSession = (id: SessionId, names: ClientNames): string =>
+  withClientName(sessionIdToString(id), names.get(id));
+
+/** As an author or owner, such as `billing, session 0x100002f3a8d0000`. */
+export const describeClient = (id: SessionId, owner?: string): string =>
+  `${owner === undefined ? '' : `${owner}, `}session ${sessionIdToString(id)}`;
+
+/** Adds its name to the session that a command or a fault's description mentions as `client`. */
+export function nameSessionIn(text: string, client: string, names: ClientNames): string {
+  const id = tryParseSessionId(client);
+  return id === null ? text : text.replace(client, () => describeSession(id, names));
 }
 
 export class SessionLabels {

@@ -2,10 +2,11 @@
 
 import type { EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
-import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
-import { type ClientNames, withClientName } from '../../events/text/clientNames.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import type { ClientNames } from '../../events/text/clientNames.ts';
 import { isClientDelay } from '../../faults/fault.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
+import { describeSession, nameSessionIn } from './sessionLabels.ts';
 
 const MAX_KEPT_COUNT = 1_000;
 const MAX_LINE_COUNT = 20;
@@ -66,9 +67,7 @@ export class TestHistory {
 
   addText(text: string, timeMs: number, command?: EnsembleCommand): void {
     const client = command !== undefined && 'client' in command ? command.client : '';
-    const session = tryParseSessionId(client);
-    const named = withClientName(client, session === null ? undefined : this.#names.get(session));
-    this.#push({ timeMs, text: text.replace(client, () => named), command });
+    this.#push({ timeMs, text: nameSessionIn(text, client, this.#names), command });
   }
 
   /** Lists what happened since `startMs`, with times counted from then. */
@@ -129,9 +128,6 @@ function trackHolds(held: Set<SessionId>, command: EnsembleCommand): void {
   if (command.verb === 'holdClient') held.add(session);
   else held.delete(session);
 }
-
-const describeSession = (id: SessionId, names: ClientNames): string =>
-  withClientName(sessionIdToString(id), names.get(id));
 
 function describeEvent(server: number, event: ProbeEvent, names: ClientNames): string | null {
   if (event.type === 'established')

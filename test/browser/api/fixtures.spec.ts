@@ -165,6 +165,25 @@ test('faults that end with the last tab are reported', async ({ openEnsemble }, 
   ]);
 });
 
+test('a failed toHaveZnode lists who wrote the znode, and names a held client', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(SHARED);
+  const [alice, other] = [await ensemble.connect({ name: 'alice' }), await ensemble.connect()];
+  await alice.create('/counter', '0');
+  await other.setData('/counter', '1');
+  await alice.setData('/counter', '1');
+  await ensemble.holdClient(alice.sessionId);
+  const writes = [
+    'create, version 0, by alice',
+    'setData, version 1, by client 2',
+    'setData, version 2, by alice',
+  ].map((text) => `\\n  0x\\w+  ${text}, session 0x\\w+`);
+  await expect(expect(ensemble).toHaveZnode('/counter', '2', BRIEFLY)).rejects.toThrow(
+    new RegExp(`Writes to /counter:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`),
+  );
+});
+
 test('toHaveZnode finds a protected znode, but says nothing of its data', async ({
   openEnsemble,
 }) => {

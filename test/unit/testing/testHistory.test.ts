@@ -109,6 +109,9 @@ it('names a hold once, although every server has it', () => {
     'server 2 is frozen',
     'server 1 is frozen',
   ]);
+  expect(describeFaults(faults, new Map([[sessionId(7n), '$& billing']]))[0]).toBe(
+    'each of servers 1, 2 holds the traffic of session 0x7 "$& billing"',
+  );
 });
 
 it('leaves out the expiry of a tab’s own session, unless it deleted a znode or had a fault', () => {
