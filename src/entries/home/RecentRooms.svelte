@@ -17,14 +17,11 @@
 {#if rooms.length > 0}
   <section class="row" aria-labelledby="recent-rooms" data-testid="recent-rooms">
     <h2 id="recent-rooms">Recent rooms</h2>
-    {#each rooms as { url, name, voterCount, lastVisitedMs } (url)}
+    {#each rooms as { url, name, lastVisitedMs } (url)}
       <div class="room">
         <a href={url}>
           <span>Room <span class="mono" translate="no">{name}</span></span>
-          <span class="muted small">
-            {voterCount === 1 ? '1 server' : `${voterCount} servers`} ·
-            {VISIT_TIME.format(lastVisitedMs)}
-          </span>
+          <span class="muted small">{VISIT_TIME.format(lastVisitedMs)}</span>
         </a>
         <IconButton
           class="ghost small"

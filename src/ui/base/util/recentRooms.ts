@@ -6,7 +6,7 @@ const KEY = 'tabkeeper.rooms';
 const VERSION = 1;
 const MAX_ROOM_COUNT = 8;
 const NAME_LENGTH = 6;
-const ROOM_URL = /^https?:\/\/[^#]+#room=([\w-]+)&servers=(\d)&/;
+const ROOM_URL = /^https?:\/\/[^#]+#room=([\w-]+)&servers=\d&/;
 /** The parameters that give a link its rights, weakest first. */
 const RIGHTS = ['&key=', '&vote=', '&control='];
 
@@ -18,7 +18,6 @@ interface Visit {
 export interface RecentRoom extends Visit {
   /** The first characters of the room's id. */
   readonly name: string;
-  readonly voterCount: number;
 }
 
 /** Newest first. Empty if storage is forbidden or damaged. */
@@ -27,7 +26,6 @@ export function listRecentRooms(): readonly RecentRoom[] {
     url,
     lastVisitedMs,
     name: parseRoomId(url).replace(/^-/, '').slice(0, NAME_LENGTH),
-    voterCount: Number(ROOM_URL.exec(url)?.[2]),
   }));
 }
 

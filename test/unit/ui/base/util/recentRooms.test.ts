@@ -29,8 +29,8 @@ describe('the list of recent rooms', () => {
     rememberRoom(link('other'), 2);
     rememberRoom(link('-abcdefghij'), 3);
     expect(listRecentRooms()).toEqual([
-      { url: link('-abcdefghij'), name: 'abcdef', voterCount: 5, lastVisitedMs: 3 },
-      { url: link('other'), name: 'other', voterCount: 5, lastVisitedMs: 2 },
+      { url: link('-abcdefghij'), name: 'abcdef', lastVisitedMs: 3 },
+      { url: link('other'), name: 'other', lastVisitedMs: 2 },
     ]);
   });
 
