@@ -183,7 +183,8 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
     Sid,
     {
       fromMs: number;
-      isReturn: boolean;
+      /** Null until its first vote shows whether it has started with data. */
+      isReturn: boolean | null;
       isElector: boolean;
       isObserver?: boolean;
       lost: Sid | null;
@@ -194,17 +195,20 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
     const search = searches.get(sid);
-    if (event.type === 'established') epochStarts.set(event.epoch, { atMs, faults });
-    else if (event.type === 'deed') faults = event.faults ?? faults;
+    if (event.type === 'established') {
+      epochStarts.set(event.epoch, { atMs, faults });
+      if (search !== undefined) search.isReturn = true;
+    } else if (event.type === 'deed') faults = event.faults ?? faults;
     else if (event.type === 'state' && event.state === 'LOOKING') {
       searches.set(sid, {
         fromMs: atMs,
-        isReturn: event.cause.kind !== 'started',
+        // A first attempt to join can fail, which does not make the second one a return.
+        isReturn: event.cause.kind === 'started' ? null : (search?.isReturn ?? true),
         isElector: false,
         lost: event.cause.kind === 'leaderLost' ? event.cause.leader : null,
       });
     } else if (search === undefined) continue;
-    else if (event.type === 'roundStarted') search.isReturn ||= event.vote.peerEpoch > 0n;
+    else if (event.type === 'roundStarted') search.isReturn ??= event.vote.peerEpoch > 0n;
     else if (event.type === 'state') {
       search.isObserver = event.state === 'OBSERVING';
       search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
@@ -223,7 +227,8 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
             : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));
-      if (isJoin || wasCutOff) spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn });
+      if (isJoin || wasCutOff)
+        spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn: isReturn === true });
     }
   }
   return spans;
