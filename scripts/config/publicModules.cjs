@@ -190,7 +190,7 @@ const PUBLIC_MODULES = {
   'inspect/runs': ['*'],
   'room/demo': ['*'],
   'room/audience': ['*'],
-  'room/membership': ['admin', 'readOnlyCommands', 'roomConfig'],
+  'room/membership': ['admin', 'devices', 'readOnlyCommands', 'roomConfig'],
   'room/membership/seats': [
     'bindings',
     'claimSeat',

@@ -24,7 +24,7 @@ import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.
 import { markRoomOpen } from './base/util/openRooms.ts';
 import { viewsLoader } from './pages/room/viewsLoader.ts';
 import { rememberRoom } from './base/util/recentRooms.ts';
-import { mayKeepData } from './base/util/siteData.ts';
+import { mayKeepData, tryToKeep } from './base/util/siteData.ts';
 import { loadForAction, loadPart } from './base/util/loadPart.ts';
 
 const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => boolean])[] = [
@@ -103,6 +103,9 @@ async function runInFrame(link: RoomLink, makeWorker: () => Worker): Promise<voi
   reportToParent(page.kind === 'refused' ? page.reason : null);
 }
 
+/** The number is the format's version. */
+const devicesKey = (room: string): string => `tabkeeper/${room}/devices.1`;
+
 async function join(
   link: RoomLink,
   isNewRoom: boolean,
@@ -122,6 +125,10 @@ async function join(
       isNewRoom,
       waiting: (reason, serverProblem) => waiting({ reason, signallingUrl, serverProblem }),
       sidStorage: isServerFrame() ? null : sessionStorage,
+      deviceStore: {
+        read: () => localStorage.getItem(devicesKey(link.room)),
+        write: (text) => void tryToKeep(devicesKey(link.room), text),
+      },
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
     demoLauncher.watch(server);

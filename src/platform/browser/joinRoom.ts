@@ -7,6 +7,7 @@ import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
+import { detectDevice } from './detectDevice.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
 import { whenNetworkChanges, whenPageIsShown } from './net/networkChanges.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
@@ -46,6 +47,7 @@ export interface JoinOptions {
    * tab's own server.
    */
   readonly sidStorage: Storage | null;
+  readonly deviceStore: TabParts['deviceStore'];
   /** This tab has just created the link. */
   readonly isNewRoom?: boolean;
   /** Called repeatedly while the tab waits for a seat. `serverProblem` says why the room server is unusable. */
@@ -80,12 +82,15 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     whenNetworkChanges(globalThis, navigator, () => session.networkChanged());
     whenPageIsShown(document, () => session.pageShown());
     // The page's timers run in the Worker, so without it the claim would never time out.
-    const seat = await Promise.race([takeSeat(joining, link, options), worker.broken.then(refuse)]);
+    const seat = await Promise.race([
+      takeSeat(joining, link, options, test?.wantsNewObserver),
+      worker.broken.then(refuse),
+    ]);
     // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
     globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
     if (test !== null) await test.seated(seat.sid);
-    const { pageUrl, loadCode } = options;
-    server = new TabServer(link, { pageUrl, loadCode, seat, joining, worker });
+    const { pageUrl, loadCode, deviceStore } = options;
+    server = new TabServer(link, { pageUrl, loadCode, deviceStore, seat, joining, worker });
     test?.started(server);
     session.reportEarlierProblems();
     return server;
@@ -118,6 +123,7 @@ async function openMember(
     clock,
     random,
     memory,
+    device: detectDevice(navigator, screen),
     ...createRoomTransports(serverUrl, relayName, link.key, clock, random),
     locks: {
       areReal: hasLocks(),
@@ -136,12 +142,17 @@ async function takeSeat(
   joining: JoiningMember,
   link: RoomLink,
   { sidStorage, isNewRoom }: JoinOptions,
+  wantsNewObserver = false,
 ): Promise<ClaimedSeat> {
   const { knownServers, knowsAnotherKey } = joining.session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  const result = await joining.claimSeat(readLastSid(link, sidStorage), isNewRoom);
+  const result = await joining.claimSeat(
+    readLastSid(link, sidStorage),
+    isNewRoom,
+    wantsNewObserver,
+  );
   if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
   preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;

@@ -24,6 +24,7 @@ import {
   getRoomRight,
 } from '../../room/membership/invites/roomLink.ts';
 import type { EventSharing } from '../../room/session/eventSharing.ts';
+import type { DeviceStore } from '../../room/member/voterDevices.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
 import { DeletedError, convertStorageError } from './disk/diskFailure.ts';
@@ -38,6 +39,7 @@ export interface TabParts {
   readonly seat: ClaimedSeat;
   readonly joining: JoiningMember;
   readonly worker: ServerWorker;
+  readonly deviceStore: DeviceStore;
   /** Downloads the code for an action, with the page's retries and notices. */
   readonly loadCode: <Code>(name: string, load: () => Promise<Code>) => Promise<Code>;
 }
@@ -58,7 +60,7 @@ export class TabServer implements Admin {
   readonly #session: RoomSession;
   readonly #worker: ServerWorker;
 
-  constructor(link: RoomLink, { pageUrl, seat, joining, worker, loadCode }: TabParts) {
+  constructor(link: RoomLink, { pageUrl, seat, joining, worker, loadCode, deviceStore }: TabParts) {
     this.#link = link;
     this.#session = joining.session;
     this.#worker = worker;
@@ -75,6 +77,7 @@ export class TabServer implements Admin {
           () => import('../../room/control/reconfigurer.ts'),
         ),
       statusChanged: () => this.directory.opened(),
+      deviceStore,
     });
     this.member = member;
     this.eventSharing = member.eventSharing;

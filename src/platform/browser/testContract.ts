@@ -18,6 +18,8 @@ export interface TestSetup extends ServerTestOptions {
   readonly faultMs: number | undefined;
   /** Whether this tab draws the room's views. */
   readonly ui: boolean;
+  /** The ensemble has opened this tab, so `&observer` must add a server even if a voter's tab is closed. */
+  readonly wantsNewObserver?: boolean;
 }
 
 export type TestReport =

@@ -30,6 +30,10 @@ export class TabTest {
     return setup === null ? null : new TabTest(link, worker, setup);
   }
 
+  get wantsNewObserver(): boolean {
+    return this.#setup.wantsNewObserver === true;
+  }
+
   /** Call before the server starts. */
   async seated(sid: number): Promise<void> {
     const seated = { kind: 'seated', sid, knowsPaths: true } as const;

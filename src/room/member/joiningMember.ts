@@ -57,10 +57,17 @@ export class JoiningMember {
   }
 
   /** `lastSid` is the seat to try first. `isNewRoom`: this member has just created the link. */
-  claimSeat(lastSid: number | null, isNewRoom = false): Promise<ClaimResult> {
+  claimSeat(
+    lastSid: number | null,
+    isNewRoom = false,
+    wantsNewObserver = false,
+  ): Promise<ClaimResult> {
     const { link } = this.#parts;
-    const observer = link.observer || getRoomRight(link) === 'watch';
-    return this.session.join({ sid: link.sid, observer, lastSid }, isNewRoom);
+    const right = getRoomRight(link);
+    const observer = link.observer || right === 'watch';
+    const mayControl = right === 'control';
+    const request = { sid: link.sid, observer, lastSid, wantsNewObserver, mayControl };
+    return this.session.join(request, isNewRoom);
   }
 
   /** The caller then starts the server. */

@@ -1,17 +1,18 @@
 /**
- * What this tab knows of the voters that it does not hear now: their last role, and where their logs end. It is passed on
+ * What this tab knows of the voters that it does not hear now: their last role, their device, and where their logs end. It is passed on
  * to tabs that open later. It is for display only, and no decision about seats or data may read it.
  */
 
-import type { LastRole, SeatView } from '../../core/ports/probe.ts';
+import type { LastRole } from '../../core/ports/probe.ts';
 import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import { listOf, maybe, readOrNull, shape, whole } from '../../core/wire/fieldCodec.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import { departureField, lastRoleField, logEndField } from '../../events/statusCodec.ts';
 import { isTxnZxid, maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
 import type { EventBatch, Member } from '../membership/admin.ts';
+import { deviceField } from '../membership/devices.ts';
 
-interface LastReport extends Pick<SeatView, 'lastRole' | 'departure'> {
+interface LastReport extends Pick<Member, 'lastRole' | 'departure' | 'device'> {
   readonly sid: number;
   readonly logEnd: LogEnd;
 }
@@ -24,6 +25,7 @@ const reportsField = listOf(
     logEnd: logEndField,
     lastRole: maybe(lastRoleField),
     departure: maybe(departureField),
+    device: deviceField,
   }),
   MAX_VOTER_COUNT,
 );
@@ -56,7 +58,8 @@ export class LastReports {
         lacksAfter: voter.logEnd?.lacksAfter ?? boundByLeader(sid, leader, kept),
       };
       const lastRole = voter.state === null ? known?.lastRole : readRole(voter);
-      return { sid, logEnd, lastRole, departure: findDeparture(voter, known) };
+      const device = voter.device ?? (voter.presence === 'absent' ? known?.device : undefined);
+      return { sid, logEnd, lastRole, departure: findDeparture(voter, known), device };
     });
     this.#voters = voters;
     this.#reports = new Map(reports.map((report) => [report.sid, report]));
@@ -100,6 +103,7 @@ export class LastReports {
         logEnd: { hasUpTo, lacksAfter: tighter(lacksAfter, known.logEnd.lacksAfter) },
         lastRole: report.lastRole ?? known.lastRole,
         departure: report.departure ?? known.departure,
+        device: known.device ?? report.device,
       });
     }
   }

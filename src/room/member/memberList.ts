@@ -12,6 +12,7 @@ import { readLogEnd, readStatus } from '../membership/signalling/serverReport.ts
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import type { RoomSession } from '../session/roomSession.ts';
 import type { RoomRight } from '../membership/invites/roomLink.ts';
+import type { VoterDevices } from './voterDevices.ts';
 
 /** The others notice a departure a little sooner or later than this tab, so their links count only after this long. */
 const LINK_REPORT_LAG_MS = 4_000;
@@ -20,12 +21,14 @@ export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
   readonly #right: RoomRight;
+  readonly #devices: VoterDevices;
   /** Since when others have reported a link to each voter that this tab takes for gone. */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
   readonly #watcherSids = new Set<number>();
 
-  constructor(sid: number, session: RoomSession, right: RoomRight) {
+  constructor(sid: number, session: RoomSession, right: RoomRight, devices: VoterDevices) {
+    this.#devices = devices;
     this.#right = right;
     this.#sid = sid;
     this.#session = session;
@@ -135,13 +138,16 @@ export class MemberList {
     } = member === null || report === null ? {} : this.#session.links.extrasOf(member.tab);
     // Only signalling would say that the server runs again.
     const logEnd = member?.reach.size === 0 ? undefined : member?.state.logEnd;
+    const disk = this.#session.diskOf(sid);
+    const device = disk === 'here' ? undefined : this.#deviceOf(sid, member);
     return {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
       isSelf: false,
       ...(this.#isWatcher(sid, member) && { isWatcher: true }),
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
-      disk: this.#session.diskOf(sid),
+      disk,
+      ...(device && { device }),
       presence: this.#presence(sid, member),
       ...readStatus(report && { ...report, sessions }),
       ...(isOverdue && { isOverdue: true }),
@@ -153,6 +159,19 @@ export class MemberList {
       clientCount: report?.clientCount ?? 0,
       link: member === null ? null : this.#session.links.linkTo(member.tab),
     };
+  }
+
+  #deviceOf(sid: number, member: RosterMember | null): Member['device'] {
+    if (member === null) {
+      const binding = this.#session.roster.ledger.bindings[sid];
+      return binding && this.#devices.get(binding.diskId);
+    }
+    // This tab may not have read yet that the browser has a new tab's disk.
+    if (member.reach.has('broadcast')) return undefined;
+    const { seat, device } = member.state;
+    if (device !== undefined && seat.kind === 'holding' && this.#kindOf(sid) === 'participant')
+      this.#devices.set(seat.diskId, device);
+    return device;
   }
 
   #isWatcher(sid: number, holder: RosterMember | null): boolean {

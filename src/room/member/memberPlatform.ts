@@ -8,6 +8,7 @@ import type { TabFault } from '../membership/admin.ts';
 import type { OwnStatus } from '../membership/signalling/serverReport.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
+import type { DeviceStore } from './voterDevices.ts';
 
 export interface RunOptions {
   readonly sid: number;
@@ -68,6 +69,8 @@ export interface SeatPlatform {
   readonly restartsAfterFullDisk?: boolean;
   /** Replaces the random password of the server's super user. */
   readonly superPassword?: string;
+  /** Without it, the labels of absent voters last only as long as this member. */
+  readonly deviceStore?: DeviceStore;
   statusChanged?(): void;
   faultsChanged?(faults: readonly TabFault[]): void;
   /** The server has stopped without a command, or could not start. `reason` is a message for the user. */

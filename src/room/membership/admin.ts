@@ -10,6 +10,7 @@ import type { ProbeRecord, ProbeTopic, SeatView } from '../../core/ports/probe.t
 import type { KnownStatus, ReportedStatus } from '../../core/ports/serverStatus.ts';
 import type { SnapshotRequestResult } from '../../core/quorum/runningPeer.ts';
 import type { Sid, Zxid } from '../../core/wire/ids.ts';
+import type { Device } from './devices.ts';
 import type { RoomRight } from './invites/roomLink.ts';
 import type { Refusal, VoterChangePreview } from './seats/voterChange.ts';
 import type { ActiveFault } from '../../core/ports/command.ts';
@@ -43,6 +44,8 @@ export interface Member extends KnownStatus, Pick<SeatView, 'lastRole' | 'depart
    */
   readonly disk: 'none' | 'here' | 'elsewhere' | 'unknown';
   readonly presence: 'absent' | 'here' | 'closed' | 'crashed' | 'silent' | 'cutOff';
+  /** What it runs on, or last ran on. Never set for this browser's servers, and unknown for version 1.10.0 and older. */
+  readonly device?: Device | undefined;
   /** The leader that another tab reports. */
   readonly leader?: number | undefined;
   /** Only its peer link reaches it, so no new tab can link to it. */

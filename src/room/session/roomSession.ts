@@ -140,6 +140,7 @@ export class RoomSession {
         problem: (message) => this.#warn(message),
       },
     );
+    this.roster.own.device = world.device;
     this.sharedFaults = new SharedFaults(link.room, this.roster, clock);
     this.seating = new Seating(
       this.roster,

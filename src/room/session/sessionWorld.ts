@@ -4,6 +4,7 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Port } from '../../core/ports/network.ts';
 import type { RoomEvent } from '../../core/ports/probe.ts';
 import type { Random } from '../../core/ports/random.ts';
+import type { Device } from '../membership/devices.ts';
 import type { SeatLock } from '../membership/seats/claimSeat.ts';
 import type { RoomMemory } from '../membership/seats/memory.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
@@ -65,6 +66,8 @@ export interface SessionWorld {
   readonly locks: RoomLocks;
   readonly makeLink: LinkManagerWorld['makeLink'];
   readonly disks: SeatDisks;
+  /** What the other browsers' cards call this member. */
+  readonly device?: Device | undefined;
   /** Opens the signalling channel to the other tabs of this browser. */
   nearby(received: (sealed: Uint8Array) => void): SignallingChannel;
   /** Opens the signalling channel to the room server. Null if there is none. */

@@ -34,16 +34,22 @@ export function newLink(servers: VoterCount): string {
 }
 
 export async function openTab(context: BrowserContext, url: string): Promise<Page> {
-  return await openServerTab(context, url);
+  const page = await context.newPage();
+  await explainTimeout(page, 'load', page.goto(url));
+  return page;
 }
 
-/** `sid` names the tab in errors until it has a seat. */
+/** The tabs that an ensemble has opened, as opposed to the test itself. */
+export const ensembleTabs = new WeakSet<Page>();
+
+/** Opens a tab of an ensemble. `sid` names it in errors until it has a seat. */
 export async function openServerTab(
   context: BrowserContext,
   url: string,
   sid?: number,
 ): Promise<Page> {
   const page = await context.newPage();
+  ensembleTabs.add(page);
   if (sid !== undefined) expectedSids.set(page, sid);
   await explainTimeout(page, 'load', page.goto(url));
   return page;

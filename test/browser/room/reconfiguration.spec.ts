@@ -214,3 +214,17 @@ test('release 365a8b7 blocks a reconfiguration while it is a member, and cannot 
   expect(await read(await ensemble.reopen(), '/kept')).toBe('yes');
   await server.stop();
 });
+
+test('an observer’s link returns to a promoted seat, but `addServer` still adds a server', async ({
+  context,
+  appUrl,
+}) => {
+  const ensemble = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
+  await ensemble.addServer();
+  await ensemble.closeTab(await ensemble.addServer());
+  await ensemble.waitForQuorum();
+  expect(ensemble.id(await ensemble.addServer({ observer: true }))).toBe(4);
+  const returned = await openTab(context, `${ensemble.url}&observer`);
+  await serving(returned);
+  expect((await status(returned)).sid).toBe(3);
+});

@@ -2,6 +2,7 @@
 
 import type { ClockSettings, SimClock } from '../../../src/platform/sim/simClock.ts';
 import { SimDisk } from '../../../src/platform/sim/simDisk.ts';
+import type { Device } from '../../../src/room/membership/devices.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../src/room/membership/seats/bindings.ts';
 import {
   type DiskMeta,
@@ -37,6 +38,8 @@ export class SimBrowser implements Machine {
   connection: Machine['connection'] = 'online';
   signallingDelayMs = 0;
   blocksWebRtc = false;
+  /** Undefined, as in version 1.10.0, unless a test sets it. */
+  device: Device | undefined;
   readonly clockSettings: ClockSettings = { wallOffsetMs: 0, rate: 1 };
   record: RoomRecord;
   readonly disks = new Map<number, BrowserDisk>();

@@ -80,6 +80,7 @@ export class SimTab {
         random,
         memory: browser.memory(clock),
         locks: browser.locks(this),
+        device: browser.device,
         disks: browser.seatDisks(clock),
         makeLink: (...details) => network.makeLink(this, ...details),
         nearby: (received) => network.nearby(this, received),

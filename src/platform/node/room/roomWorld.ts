@@ -49,6 +49,7 @@ export const createMemberWorld = (
     watch: () => () => {},
   },
   disks,
+  device: 'Node',
 });
 
 /** Creates the environment for a room client, which does not appear in the member list. */

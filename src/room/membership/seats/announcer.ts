@@ -14,6 +14,7 @@ import {
 import { holdsVote, type RosterView } from './rosterView.ts';
 import type { RosterEntry } from './rosterEntry.ts';
 import { observerSids } from './seats.ts';
+import type { Device } from '../devices.ts';
 import type { VotingRight } from '../invites/votingRight.ts';
 
 export class Announcer {
@@ -21,6 +22,7 @@ export class Announcer {
   logEnd: MemberState['logEnd'];
   /** See {@link MemberState.startRank}. */
   startRank: number | undefined;
+  device: Device | undefined;
   readonly #view: () => RosterView;
   readonly #right: VotingRight;
   readonly #send: (to: TabId, message: RoomMessage) => void;
@@ -77,6 +79,7 @@ export class Announcer {
       boundObservers: observerSids(servers).filter((sid) => sid in storedBindings),
       hasStalePeer: hasStalePeer(view),
       startRank: this.startRank,
+      device: this.device,
     };
   }
 

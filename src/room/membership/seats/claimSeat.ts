@@ -34,6 +34,10 @@ export interface SeatRequest {
   readonly observer: boolean;
   /** This tab's sid before a reload. */
   readonly lastSid: number | null;
+  /** With `observer`: a test adds a server, and so does not want a closed voter's seat back. */
+  readonly wantsNewObserver?: boolean;
+  /** The link has full control, so its user can change the room's settings. */
+  readonly mayControl?: boolean;
 }
 
 /** The browser's lock on one sid of the room. */

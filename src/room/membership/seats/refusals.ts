@@ -2,9 +2,15 @@
 
 import type { DenyReason } from '../signalling/messages.ts';
 
+interface Refused {
+  readonly sid: number | null;
+  readonly observer: boolean;
+  readonly mayControl?: boolean;
+}
+
 export function refusalText(
   denial: DenyReason | 'otherData' | 'olderVersion',
-  { sid, observer }: { readonly sid: number | null; readonly observer: boolean },
+  { sid, observer, mayControl = false }: Refused,
   servers: number,
 ): string {
   switch (denial) {
@@ -13,7 +19,9 @@ export function refusalText(
     case 'rights':
       return 'The others do not accept this link’s right to vote. Copy the whole link again, or ask for another one.';
     case 'closed':
-      return 'This room is closed to newcomers. Ask the person who opened it to let you in.';
+      return mayControl
+        ? 'This room is closed to newcomers, which includes your own new servers. In a tab that is in the room, press Invite, and switch off “Close the room to newcomers” under More options.'
+        : 'This room is closed to newcomers. Ask the person who opened it to let you in.';
     case 'otherData':
       return 'Other data of this room is stored in that server’s place, and will not be overwritten. Choose another server.';
     case 'olderVersion':

@@ -45,9 +45,9 @@ export function listCandidates(
     .map(Number)
     .filter((sid) => sid in record.bindings);
   const observers = observerSids(servers).filter((sid) => !voters.includes(sid));
-  // A tab that joined as an observer may have been promoted since, and the room may need its vote.
-  const promoted = observerSids(servers).filter((sid) => sid === request.lastSid && view.mayVote);
-  const all = request.observer ? [...promoted, ...observers] : allSids(servers);
+  const all = request.observer
+    ? [...listSeatsToReturnTo(view, held, request), ...observers]
+    : allSids(servers);
   const known = all.filter((sid) => held.includes(sid));
   // A free voter's seat comes before an observer's seat for which this browser has data.
   const order = [
@@ -59,6 +59,26 @@ export function listCandidates(
     ...observers,
   ];
   return [...new Set(order)].filter((sid) => all.includes(sid));
+}
+
+/**
+ * The seats that a tab with an `&observer` link takes even if they vote, since only this browser has their disks. Its
+ * observer may have been promoted. An initial voter joined with another link, so that seat is taken only to restore the
+ * quorum: programs close a voter's tab, and then add an observer.
+ */
+function listSeatsToReturnTo(
+  view: RosterView,
+  held: readonly number[],
+  { lastSid, wantsNewObserver = false }: SeatRequest,
+): readonly number[] {
+  if (!view.mayVote) return [];
+  const isPromoted = (sid: number): boolean => sid > view.servers;
+  const isNeeded = !hasMajority(view);
+  const mayReturn = (sid: number): boolean =>
+    !wantsNewObserver && held.includes(sid) && (isPromoted(sid) || isNeeded || sid === lastSid);
+  return allSids(view.servers).filter(
+    (sid) => mayReturn(sid) || (sid === lastSid && isPromoted(sid)),
+  );
 }
 
 /** Rules a seat out without reading its disk or asking anyone. */

@@ -26,6 +26,7 @@ import {
   where,
   whole,
 } from '../../../core/wire/fieldCodec.ts';
+import { type Device, deviceField } from '../devices.ts';
 import type { Binding, Bindings } from '../seats/bindings.ts';
 import type { History } from '../seats/history.ts';
 import type { RoomMembership } from '../seats/roomMembership.ts';
@@ -97,6 +98,8 @@ export interface MemberState {
   readonly hasStalePeer?: boolean;
   /** Set while the tab is ready to start a history: the number of tabs that reached the room server before it. */
   readonly startRank?: number | undefined;
+  /** For display only. Version 1.10.0 and older do not send it. */
+  readonly device?: Device | undefined;
 }
 
 /** What a server reports about itself. */
@@ -307,6 +310,7 @@ const stateField = shape<MemberState>({
   boundObservers: maybe(listOf(seatNumber, 255)),
   hasStalePeer: maybe(flag),
   startRank: maybe(nonNegative),
+  device: deviceField,
 });
 
 const claimField = shape<Claim>({

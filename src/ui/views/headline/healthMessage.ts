@@ -269,7 +269,9 @@ function describeMissingQuorum(
     case 'admitNewcomers':
       return {
         title: 'No quorum.',
-        detail: `The room is closed to newcomers. The host can switch that off in Invite; then open ${more} more.`,
+        detail: mayControl
+          ? `The room is closed to newcomers. Switch that off in Invite, under More options; then open ${more} more.`
+          : `The room is closed to newcomers. The host can switch that off in Invite; then open ${more} more.`,
         why,
       };
     case 'askHost':

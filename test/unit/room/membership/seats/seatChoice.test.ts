@@ -9,7 +9,35 @@ test.for([
   ['does not take an initial voter’s seat that it had with another link', 2, true, 5],
   ['does not take a promoted seat that it has not had', null, true, 5],
 ] as const)('a tab that asks for an observer’s seat %s', ([, lastSid, mayVote, expected]) => {
-  const view = { servers: 3, voters: [1, 2, 3, 4], mayVote, members: [] } as unknown as RosterView;
+  const view = {
+    servers: 3,
+    voters: [1, 2, 3, 4],
+    mayVote,
+    members: [],
+    seat: { kind: 'none' },
+  } as unknown as RosterView;
   const record = { held: {}, bindings: {} } as RoomRecord;
   expect(listCandidates(view, record, { sid: null, observer: true, lastSid })[0]).toBe(expected);
+});
+
+test('a tab that a test adds as an observer leaves a closed voter’s seat alone', () => {
+  const view = {
+    servers: 3,
+    voters: [1, 2, 3, 4],
+    mayVote: true,
+    members: [],
+    seat: { kind: 'none' },
+  };
+  const disks = { 2: {}, 4: {} };
+  const first = (wantsNewObserver: boolean) =>
+    listCandidates(view as never, { held: disks, bindings: disks } as never, {
+      sid: null,
+      observer: true,
+      lastSid: null,
+      wantsNewObserver,
+    }).slice(0, 2);
+  expect([first(false), first(true)]).toEqual([
+    [2, 4],
+    [5, 6],
+  ]);
 });
