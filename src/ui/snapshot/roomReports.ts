@@ -48,6 +48,8 @@ export interface Reports extends RoomReports {
   readonly lacksRoomServer: boolean;
   /** The servers whose keep-alive is late. They count as present. */
   readonly late: ReadonlySet<number>;
+  /** The servers that this tab does not hear, and whose last role is from an earlier epoch than the room's. */
+  readonly outdated: ReadonlySet<number>;
 }
 
 /** A server that is present reports within milliseconds, and a tab that is in the room answers a greeting as soon. */
@@ -159,12 +161,29 @@ export function readReports(input: RoomInput, previous: Reports | null): Reports
         .map(({ sid }) => Number(sid)),
     ),
     late: new Set(input.members.filter(isLate).map(({ sid }) => Number(sid))),
+    outdated: new Set(
+      members
+        .filter((one) => lastKnown.has(Number(one.sid)) && isOfEarlierEpoch(one, members))
+        .map(({ sid }) => Number(sid)),
+    ),
     arrivals,
     isOffline,
     lacksRoomServer,
     linkBetween: (one, other) =>
       other === self ? linkFrom(other, one) : (linkFrom(one, other) ?? linkFrom(other, one)),
   };
+}
+
+/** A sleeping phone's last report still says that it serves, however many leaders the room has had since. */
+function isOfEarlierEpoch(member: Member, members: readonly Member[]): boolean {
+  const later = members.filter(({ epoch }) => (epoch ?? 0n) > (member.epoch ?? Infinity));
+  if (!member.serving || later.length === 0) return false;
+  // A new leader's report can overtake those of its followers, but it names the voters that have not joined it.
+  const hasJoined = later.some(
+    ({ state, lastSent = [] }) =>
+      state === 'LEADING' && !lastSent.some(({ voter }) => voter === Number(member.sid)),
+  );
+  return member.kind === 'observer' || !hasJoined;
 }
 
 /** Whether the room may well go on without this browser, which would not hear of it. */

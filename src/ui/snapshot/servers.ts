@@ -30,7 +30,7 @@ export type Condition =
   | 'down'
   /** This page has lost contact with it. */
   | 'unreachable'
-  /** Nothing says what it does: its log is missing, or this tab is offline or had not joined yet. */
+  /** Nothing says what it does: its log is missing, its last report is outdated, or this tab is offline or had not joined yet. */
   | 'unknown';
 
 export type End = 'poweredOff' | 'crashed' | 'closed' | 'stopped';
@@ -97,6 +97,7 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   if (halt !== null) return halt === 'frozen' ? 'frozen' : 'down';
   const awaits = reports?.arrivals.get(sid)?.awaits;
   if (awaits === 'link' || (awaits === 'ownLink' && presence !== 'here')) return 'reconnecting';
+  if (presence === 'here' && reports?.outdated.has(sid) === true) return 'unknown';
   if (server.isLoading) return 'starting';
   if (server.state !== null) return 'running';
   switch (presence) {

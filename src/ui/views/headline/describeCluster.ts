@@ -170,7 +170,9 @@ function leaderAwayCaption(
   const { sid, condition } = leader;
   const reasons = reasonsOf([leader]);
   const names = serverListTitle(sidsOf(followers));
-  if (condition === 'unknown' && leader.presence === 'silent') {
+  // In a live room, nothing is missing from a recording: the leader has fallen silent.
+  const isUnrecorded = condition === 'unknown' && !leader.isLastKnown;
+  if (isUnrecorded && leader.presence === 'silent') {
     return {
       ...electing(
         `Server ${sid} is not responding.`,
@@ -180,7 +182,7 @@ function leaderAwayCaption(
       reasons: reasonsOf(followers),
     };
   }
-  if (condition === 'unknown') {
+  if (isUnrecorded) {
     return {
       ...electing(
         followers.length === 1

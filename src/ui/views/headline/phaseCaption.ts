@@ -47,7 +47,8 @@ export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
       why: 'While its server is frozen or without power, this tab hears the others only through the room server. A server that has lost the room server may still have its links to the other servers.',
     };
   }
-  return scene === 'room' && servers.some(({ condition }) => condition === 'unknown')
+  const isPast = scene === 'room' && room === null;
+  return isPast && servers.some(({ condition }) => condition === 'unknown')
     ? {
         topic: 'unknown',
         title: 'This tab had not joined yet.',

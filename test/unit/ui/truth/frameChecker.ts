@@ -143,13 +143,18 @@ function* findStaleFacts({ snapshot, caption, cards }: Screen, recent: readonly 
     yield 'it is online';
   // Nobody can know what happens across a broken network.
   if (was(({ isSplit }) => isSplit)) return;
-  for (const { sid, condition, state, serving, isLastKnown } of snapshot.servers) {
+  for (const { sid, condition, state, serving, epoch, isLastKnown } of snapshot.servers) {
     // As in ZooKeeper, the events keep a role until it has shut down. `status()` says LOOKING at once.
     const isEndingRole =
       !serving && was(({ servers }) => servers.get(sid)?.status?.state === 'LOOKING');
     const isTrue = was(({ servers, awake, unheard }) => {
       const real = servers.get(sid);
       if (condition === 'unknown' && unheard.length > 0) return true;
+      // The last that this tab has heard from it is of an earlier epoch.
+      const hasMovedOn = [...servers.values()].some(
+        ({ status }) => (status?.epoch ?? 0n) > (epoch ?? Infinity),
+      );
+      if (condition === 'unknown' && isLastKnown && hasMovedOn) return true;
       if (condition === 'running')
         return isLastKnown
           ? awake.includes(sid)
