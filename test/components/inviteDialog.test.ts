@@ -4,6 +4,7 @@ import type { ComponentProps } from 'svelte';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { getRoomRight, parseRoomLink } from '../../src/room/membership/invites/roomLink.ts';
+import AddressStatus from '../../src/ui/panels/invite/AddressStatus.svelte';
 import InviteDialog from '../../src/ui/panels/invite/InviteDialog.svelte';
 import { setProjector } from '../../src/ui/base/shell/theme.ts';
 import { show } from './harness/shown.svelte.ts';
@@ -172,7 +173,7 @@ test('a viewer is told that its link can edit, but cannot forbid that', async ()
 });
 
 test.each([
-  ['http://127.0.0.1:8080', false, 'Works only on this computer'],
+  ['http://127.0.0.1:8080', false, 'This room is not shared yet'],
   [LAN, false, 'Shared on this network'],
   ['https://rooms.example', false, 'Shared on the internet'],
   ['https://rooms.example', true, 'Works only in this browser'],
@@ -229,7 +230,7 @@ test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'
   'at %s the dialog says that no other machine can open the link, and shows no code',
   async (origin) => {
     invite(`${origin}/${ROOM}`);
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('only on this computer');
+    await expect.element(page.getByRole('dialog')).toHaveTextContent('not shared yet');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('npm start -- --host');
     await expect.element(page.getByRole('dialog')).toHaveTextContent('--public-url');
     await expect.element(code).not.toBeInTheDocument();
@@ -276,6 +277,40 @@ test.each([LAN, 'http://127.0.0.1:8080'])(
     await expect.element(page.getByTestId('close-room')).not.toBeInViewport();
     await page.getByTestId('close-room').click();
     expect(control.isDoorClosed).toBe(false);
+  },
+);
+
+test('each role says whom it is for, outside the name by which programs find it', async () => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`);
+  for (const [name, purpose] of [
+    ['Can join as a server', /vote/],
+    ['Watch only', /diagram/],
+    ['Audience', /large class/],
+    ['Full control', /co-host/],
+  ] as const) {
+    await expect
+      .element(page.getByRole('radio', { name, exact: true }))
+      .toHaveAccessibleDescription(purpose);
+  }
+  expect(page.getByTestId('invite-role').element().textContent).toBe('Full control');
+});
+
+test.each([
+  [null, false],
+  [null, true],
+  ['https://rooms.example/', false],
+  ['https://rooms.example/', true],
+])(
+  'at the public address %s, “No device yet” is said only without guests: %s',
+  (publicUrl, hasGuests) => {
+    const { host } = show(AddressStatus, {
+      sharing: { check: { problem: null } } as never,
+      status: { publicUrl, addresses: [{ address: 'lan' }], deviceCount: 0 } as never,
+      hasGuests,
+      hostname: 'lan',
+      onnewtunnel: () => {},
+    });
+    expect(host.textContent.includes('No device yet')).toBe(!hasGuests);
   },
 );
 

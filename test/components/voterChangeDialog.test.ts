@@ -14,11 +14,17 @@ async function startChange() {
     preview: () => ({ before: outlook([1, 2, 3]), after: outlook([1, 2, 3, 4]), obstacle: null }),
     fault: () => new Promise((resolve) => (finish = resolve)),
   };
-  const room = { members: [], server: { roomControl }, voterChangeProblem: null };
+  const snapshot = { room: { seats: [] } };
+  const room = { members: [], snapshot, server: { roomControl }, voterChangeProblem: null };
   const onclose = vi.fn<() => void>(() => void unmount(dialog));
   const dialog = mount(VoterChangeDialog, {
     target: document.body,
-    props: { room: room as never, command: { verb: 'promote', members: [4] }, onclose },
+    props: {
+      room: room as never,
+      command: { verb: 'promote', members: [4] },
+      onswitch: () => {},
+      onclose,
+    },
   });
   await page.getByTestId('voter-change-confirm').click();
   return { room, onclose, finish };

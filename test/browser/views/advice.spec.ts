@@ -12,6 +12,7 @@ import {
   sees,
   serving,
 } from '../harness/room.ts';
+import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
 
@@ -144,4 +145,25 @@ test('the tab offered to an observer becomes a voter, and observers do not count
   await expect(observer.locator('[data-testid=member][data-sid="4"]')).toContainText('Looking');
   expect(await seated(await openAnotherTab(observer))).toBe(2);
   await serving(observer);
+});
+
+test('a page without a leader says that the computer is too busy while its timers run seconds late', async ({
+  context,
+  appUrl,
+}) => {
+  const page = await openTab(context, appUrl + newLink(3));
+  await expect(page.getByTestId('open-tab').first()).toBeVisible();
+  const notice = page.getByTestId('too-busy');
+  await expect(notice).toHaveCount(0);
+  await page.evaluate(async () => {
+    for (let count = 0; count < 4; count++) {
+      const endMs = performance.now() + 3_200;
+      while (performance.now() < endMs);
+      // Runs after the timers that are overdue.
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  });
+  await expect(notice).toContainText('Close other programs or tabs');
+  await saveScreenshot(page, 'too-busy', 'allow');
+  await expect(notice).toHaveCount(0);
 });

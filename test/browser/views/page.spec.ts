@@ -18,7 +18,7 @@ test('a user opens a room from the front page, copies its link, and finds it the
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await page.getByRole('button', { name: 'Invite' }).click();
   // The tests' room server is reachable from this machine only.
-  await expect(page.getByRole('dialog')).toContainText('Works only on this computer');
+  await expect(page.getByRole('dialog')).toContainText('This room is not shared yet');
   await page.getByRole('button', { name: 'Copy' }).click();
   await expect(page.getByText('Copied.')).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());

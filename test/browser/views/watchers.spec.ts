@@ -85,6 +85,7 @@ test('three watchers move no card, and a paused election keeps its picture @dema
   const { sid } = await status(phone);
   await host.getByTestId('watchers').click();
   const row = host.locator(`[data-testid=watcher][data-sid="${sid}"]`);
+  await expect(row.getByTestId('server-tag')).toHaveText(/^(Linux|Mac|Windows)$/);
   await row.getByTestId('server-menu').click();
   await host.getByTestId('fault-crash').click();
   await expect(row).toContainText('Crashed');

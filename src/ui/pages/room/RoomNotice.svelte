@@ -5,6 +5,7 @@
   import Notice from '../../base/design/Notice.svelte';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
   import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
+  import { lacksLeaderWithoutFault, watchLateTimers } from './lateTimers.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';
   import { describeObserver } from './observerText.ts';
@@ -22,6 +23,7 @@
 
   let dismissedChange: string | null = $state(null);
   let webRtcRefusal: string | null = $state(null);
+  let areTimersLate = $state(false);
 
   const trouble = $derived(room.advice?.trouble);
   const host = watchHost(() => trouble?.action === 'start');
@@ -35,9 +37,10 @@
   const divergedSids = $derived(
     room.members.flatMap(({ sid, hasDiverged }) => (hasDiverged ? sid : [])),
   );
-  const observerText = $derived(describeObserver(room.members, room.server.right));
+  const observerText = $derived(describeObserver(room.snapshot, room.server.right));
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
+  onMount(() => watchLateTimers(document, (areLate) => (areTimersLate = areLate)));
 </script>
 
 {#if room.newerData !== null && room.status.stopped !== null}
@@ -48,6 +51,11 @@
   />
 {:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
   <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
+{:else if areTimersLate && room.health.kind !== 'stopped' && lacksLeaderWithoutFault(room.snapshot)}
+  <Notice tone="danger" data-testid="too-busy">
+    <strong>This computer is too busy.</strong> Close other programs or tabs, so that the servers
+    can answer each other in time.
+  </Notice>
 {:else if trouble?.action === 'continue'}
   <MissingServersNotice {room} text={trouble.text} />
 {:else if trouble !== undefined}

@@ -8,25 +8,31 @@
   import Dialog from '../../base/design/Dialog.svelte';
   import Notice from '../../base/design/Notice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
-  import { describeCommand, describeRisk } from './voterChangeText.ts';
+  import { adviseVoterChange, type VoterChangeAdvice } from './voterChangeAdvice.ts';
+  import { describeCommand } from './voterChangeText.ts';
 
   interface Props {
     room: RoomState;
     command: MembershipCommand;
+    /** The user has chosen the change that the advice offers. */
+    onswitch: (command: MembershipCommand) => void;
     onclose: () => void;
   }
 
-  const { room, command, onclose }: Props = $props();
+  const { room, command, onswitch, onclose }: Props = $props();
 
-  /** The preview that the user confirmed. It stays in view while the room changes. */
-  let confirmed: VoterChangePreview | null = $state.raw(null);
+  /** What the user confirmed. It stays in view while the room changes. */
+  let confirmed: {
+    readonly preview: VoterChangePreview | null;
+    readonly advice: VoterChangeAdvice | null;
+  } | null = $state.raw(null);
   let refusal: string | null = $state(null);
   let isClosed = false;
 
   const { title, effect } = $derived(describeCommand(command));
   /** Null if the command no longer applies, because somebody else has changed the voters. */
   const preview: VoterChangePreview | null = $derived.by(() => {
-    if (confirmed !== null) return confirmed;
+    if (confirmed !== null) return confirmed.preview;
     // Recomputed whenever a server comes or goes.
     void room.members;
     try {
@@ -39,10 +45,21 @@
   const obstacle = $derived(
     preview === null ? 'The voters have changed already.' : (preview.obstacle?.text ?? null),
   );
-  const risk = $derived(preview === null ? null : describeRisk(preview));
+  const advice: VoterChangeAdvice | null = $derived.by(() =>
+    confirmed === null
+      ? preview && adviseVoterChange(preview, room.snapshot.room.seats)
+      : confirmed.advice,
+  );
+  let confirmButton: HTMLElement | undefined = $state();
+
+  function switchTo(alternative: MembershipCommand): void {
+    // The pressed button is about to disappear.
+    confirmButton?.focus();
+    onswitch(alternative);
+  }
 
   async function confirm(): Promise<void> {
-    confirmed = preview;
+    confirmed = { preview, advice };
     refusal = null;
     room.voterChangeProblem = null;
     const result = await room.server.roomControl.fault(formatMembershipCommand(command));
@@ -89,8 +106,23 @@
   {/if}
   {#if obstacle !== null || refusal !== null}
     <Notice tone="danger" data-testid="voter-change-refused">{obstacle ?? refusal}</Notice>
-  {:else if risk !== null}
-    <Notice data-testid="voter-change-risk">{risk}</Notice>
+  {:else if advice !== null}
+    {const { text, isWarning, alternative } = $derived(advice)}
+    <Notice tone={isWarning ? 'danger' : 'info'} data-testid="voter-change-risk">
+      {text}
+      {#snippet actions()}
+        {#if alternative !== undefined}
+          <button
+            class="small primary"
+            disabled={confirmed !== null}
+            onclick={() => switchTo(alternative.command)}
+            data-testid="voter-change-alternative"
+          >
+            {alternative.label}
+          </button>
+        {/if}
+      {/snippet}
+    </Notice>
   {/if}
   {#snippet footer()}
     <span class="grow muted small" role="status">
@@ -99,7 +131,8 @@
         : 'The change continues if you close this.'}
     </span>
     <button
-      class="primary"
+      bind:this={confirmButton}
+      class={{ primary: advice?.alternative === undefined }}
       disabled={obstacle !== null || confirmed !== null}
       onclick={confirm}
       data-testid="voter-change-confirm"

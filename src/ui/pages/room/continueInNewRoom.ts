@@ -8,14 +8,10 @@ import type { StorageWorker } from '../../panels/storage/storageWorker.ts';
 import { openSeededRoom } from '../../panels/storage/openSeededRoom.ts';
 
 /** @throws Error with a message for the user */
-export function continueInNewRoom({
-  room,
-  storedSids,
-  voterCount,
-  roomControl,
-}: TabServer): Promise<void> {
+export function continueInNewRoom(server: TabServer): Promise<void> {
+  const { room, storedSids, roomControl } = server;
   const databaseNames = storedSids.map((sid) => diskDatabaseName(room, sid));
-  return openSeededRoom(voterCount, roomControl, async (link, settings) => {
+  return openSeededRoom(server, roomControl, async (link, settings) => {
     const worker = new OwnWorker<StorageWorker>(makeStorageWorker);
     try {
       await worker.answer(worker.remote.copyToNewRoom(databaseNames, link, settings));

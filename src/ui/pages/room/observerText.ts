@@ -1,13 +1,21 @@
 /** Tells the user why this tab's server has no vote. Pure. */
 
-import type { Member } from '../../../room/membership/admin.ts';
 import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
 import { areSeatsTaken } from '../../base/util/isSeatFree.ts';
+import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { listReclaims } from './voterChanges.ts';
 
 /** Null if this tab's server is a voter, or a watch-only guest, whose header says so. */
-export function describeObserver(members: readonly Member[], right: RoomRight): string | null {
-  if (!members.some(({ isSelf, kind }) => isSelf && kind === 'observer')) return null;
-  if (right === 'watch') return null;
+export function describeObserver(snapshot: RoomSnapshot, right: RoomRight): string | null {
+  const { members } = snapshot.room;
+  const self = members.find(({ isSelf }) => isSelf);
+  if (self?.kind !== 'observer' || right === 'watch') return null;
+  const reclaim = listReclaims(snapshot).find(({ command }) =>
+    command.members.includes(Number(self.sid)),
+  );
+  // A phone shows only the start of the notice.
+  if (reclaim !== undefined)
+    return `Press Replace on server ${reclaim.sid} to give this tab its vote. That server is absent, and this tab is an observer.`;
   if (right === 'control')
     return 'This tab is an observer: it copies the data but has no vote. You can make it a voter in its ⋯ menu.';
   return areSeatsTaken(members)

@@ -1,41 +1,51 @@
-/** The menu entries that change a room's voters. Pure. */
+/** The changes of a room's voters that the page offers. Pure. */
 
-import ArrowLeftRight from '@lucide/svelte/icons/arrow-left-right';
-import Eye from '@lucide/svelte/icons/eye';
-import Vote from '@lucide/svelte/icons/vote';
 import type { MembershipCommand } from '../../../core/ports/command.ts';
-import type { Member } from '../../../room/membership/admin.ts';
-import type { MenuAction } from '../../base/design/menuItems.ts';
+import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
 
-/** `ask` opens the confirmation. */
-export function voterMenu(
+/** Takes back the vote of a guest who has left. */
+export interface Reclaim {
+  readonly sid: number;
+  /** Of the button on that voter's card. */
+  readonly label: string;
+  readonly command: MembershipCommand;
+}
+
+/** One of this browser's observers, preferably this tab. */
+function findSuccessor(seats: readonly OwnedSeat[]): OwnedSeat | undefined {
+  const own = seats.filter(({ owner, isPromotable }) => owner === 'thisBrowser' && isPromotable);
+  return own.find(({ isSelf }) => isSelf) ?? own[0];
+}
+
+/** Empty while no change could commit, or if this tab is the one that has lost the others. */
+export function listReclaims({
+  room,
+  hasQuorum,
+  unreachedLeader,
+}: RoomSnapshot): readonly Reclaim[] {
+  if (room.circumstances.mayControl !== true || !hasQuorum || unreachedLeader !== null) return [];
+  const successor = findSuccessor(room.seats);
+  return listAbsentGuests(room.seats).map(({ sid }) =>
+    successor === undefined
+      ? { sid, label: 'Remove…', command: { verb: 'remove', members: [sid] } }
+      : { sid, label: 'Replace…', command: { verb: 'replace', members: [sid, successor.sid] } },
+  );
+}
+
+/** The changes in that server's menu. */
+export function listVoterChanges(
   sid: number,
-  members: readonly Member[],
-  ask: (command: MembershipCommand) => void,
-): readonly MenuAction[] {
+  { room: { members, seats } }: RoomSnapshot,
+): readonly MembershipCommand[] {
   const member = members.find((each) => Number(each.sid) === sid);
   if (member === undefined) return [];
-  const item = (
-    label: string,
-    icon: MenuAction['icon'],
-    command: MembershipCommand,
-  ): MenuAction => ({
-    label,
-    icon,
-    testid: `voters-${command.verb}`,
-    onselect: () => ask(command),
-  });
-  if (member.kind === 'observer') {
-    return [item('Make it a voter…', Vote, { verb: 'promote', members: [sid] })];
-  }
-  if (members.filter(({ kind }) => kind === 'participant').length === 1) return [];
-  if (member.presence === 'here') {
-    return [item('Make it an observer…', Eye, { verb: 'demote', members: [sid] })];
-  }
-  const remove = item('Remove from the voters…', Eye, { verb: 'remove', members: [sid] });
-  const observers = members.filter(({ kind, serving }) => kind === 'observer' && serving);
-  const successor = observers.find(({ mayVote }) => mayVote !== false);
-  if (successor === undefined) return [remove];
-  const command = { verb: 'replace', members: [sid, Number(successor.sid)] } as const;
-  return [item(`Replace with server ${successor.sid}…`, ArrowLeftRight, command), remove];
+  if (member.kind === 'observer') return [{ verb: 'promote', members: [sid] }];
+  if (seats.filter(({ isVoter }) => isVoter).length === 1) return [];
+  if (member.presence === 'here') return [{ verb: 'demote', members: [sid] }];
+  const remove = { verb: 'remove', members: [sid] } as const;
+  const successor = findSuccessor(seats) ?? seats.find(({ isPromotable }) => isPromotable);
+  return successor === undefined
+    ? [remove]
+    : [{ verb: 'replace', members: [sid, successor.sid] }, remove];
 }

@@ -310,7 +310,7 @@ function describeOutOfReach(missing: readonly Server[], { right }: RoomView): Hi
     title: `Bring server ${sid} back`,
     text:
       right === 'control'
-        ? `Reopen it in the browser that has its data. If that is gone, add a server and choose Replace in server ${sid}’s ⋯ menu.`
+        ? 'Reopen it in the browser that has its data. If that is gone, remove or replace it with the button on its card.'
         : 'Reopen it in the browser that has its data. If that is gone, the host can replace it.',
   };
 }

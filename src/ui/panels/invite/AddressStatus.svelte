@@ -7,11 +7,12 @@
   interface Props {
     sharing: SharingState;
     status: SharingStatus;
+    hasGuests: boolean;
     hostname: string;
     onnewtunnel: () => void;
   }
 
-  const { sharing, status, hostname, onnewtunnel }: Props = $props();
+  const { sharing, status, hasGuests, hostname, onnewtunnel }: Props = $props();
 
   const { addresses, deviceCount, tunnel } = $derived(status);
   const isPublic = $derived(status.publicUrl !== null);
@@ -41,7 +42,7 @@
   {:else if isPublic && sharing.check === null}
     <p class="muted">Checking the address…</p>
   {:else if isPublic}
-    <p class="muted">The address reaches this server. No device yet.</p>
+    <p class="muted">The address reaches this server.{hasGuests ? '' : ' No device yet.'}</p>
   {:else}
     {#if status.isolation !== undefined}
       <p>
@@ -52,7 +53,7 @@
       </p>
     {/if}
     <details class="muted">
-      <summary>No device yet. What to check</summary>
+      <summary>{hasGuests ? 'If a guest cannot connect' : 'No device yet. What to check'}</summary>
       <ul>
         <li>The phone is on the same Wi-Fi, with its VPN off.</li>
         <li>

@@ -16,16 +16,21 @@
 
 <fieldset aria-describedby={describedBy}>
   <legend><h3>What the link allows</h3></legend>
-  {#each roles as { id, label } (id)}
-    <label class="check" data-testid={id === role.id ? 'invite-role' : null}>
+  {#each roles as { id, label, purpose } (id)}
+    <label class="check">
       <input
         type="radio"
         name={uid}
         checked={id === role.id}
         onchange={() => onchoose(id)}
+        aria-labelledby="{uid}-{id}"
+        aria-describedby="{uid}-{id}-purpose"
         data-testid="invite-{id}"
       />
-      {label}
+      <span class="texts">
+        <span id="{uid}-{id}" data-testid={id === role.id ? 'invite-role' : null}>{label}</span>
+        <span id="{uid}-{id}-purpose" class="purpose muted">{purpose}</span>
+      </span>
     </label>
   {/each}
 </fieldset>
@@ -49,6 +54,16 @@
     cursor: pointer;
   }
 
+  .texts {
+    display: grid;
+    line-height: 1.15;
+  }
+
+  .purpose {
+    font-size: var(--text-xs);
+    font-weight: 400;
+  }
+
   label:has(:checked) {
     border-color: var(--accent);
     background: var(--accent-soft);
@@ -66,6 +81,13 @@
 
     label {
       min-height: 1.875rem;
+    }
+
+    .texts {
+      display: flex;
+      flex-wrap: wrap;
+      column-gap: var(--space-2);
+      align-items: baseline;
     }
   }
 </style>

@@ -1,30 +1,27 @@
-/** Opens a new room in this tab that starts with given data, and with this room's size and settings. The old room keeps its data. */
+/** Opens a new room in this tab that starts with given data, and with this room's settings. The old room keeps its data. */
 
 import { assert } from '../../../core/base/assert.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { ControlKey, newRoomLink } from '../../../room/membership/invites/control.ts';
-import {
-  formatRoomLink,
-  type RoomLink,
-  VOTER_COUNTS,
-} from '../../../room/membership/invites/roomLink.ts';
+import { formatRoomLink, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
 import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
 import { voterSids } from '../../../room/membership/seats/seats.ts';
 import { signFirstSettings } from '../../../room/control/roomSettings.ts';
 import { saveFrames } from '../../base/util/savedFrames.ts';
+import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
 /** `seed` stores the new room's data. @throws Error with a message for the user */
 export async function openSeededRoom(
-  voterCount: number,
+  oldRoom: OldRoom,
   {
     isDoorClosed: isClosed,
     viewersCannotEdit,
   }: { readonly isDoorClosed: boolean; readonly viewersCannotEdit: boolean },
   seed: (link: RoomLink, settings: AdmissionSetting) => Promise<void>,
 ): Promise<void> {
-  const servers = VOTER_COUNTS.find((count) => count >= voterCount) ?? 3;
+  const servers = chooseNewRoomSize(oldRoom);
   const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));
   assert(link.secret !== null, 'a new room has a control secret');
   await seed(

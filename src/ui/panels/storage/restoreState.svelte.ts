@@ -61,7 +61,7 @@ export class RestoreState {
     const { server } = this.#storage;
     await this.#attempt(worker, () =>
       this.work.run('Opening a new room', null, async ({ signal }) =>
-        openSeededRoom(server.voterCount, await server.control(), (link, settings) =>
+        openSeededRoom(server, await server.control(), (link, settings) =>
           worker.answer(worker.remote.restoreToNewRoom(link, settings), signal),
         ),
       ),

@@ -57,6 +57,8 @@
 
   /** Longer labels leave no room for a badge beside the button. */
   const MAX_SHORT_LABEL_LENGTH = 7;
+  /** A longer tag, such as Chromebook, fills a chip's line. */
+  const MAX_SHORT_TAG_LENGTH = 8;
 
   const isCard = $derived(isCardShaped(box));
   const hasIcon = $derived(!isCard && !isSlim(box));
@@ -65,6 +67,11 @@
   const isActionWide = $derived(
     action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
   );
+  /** A card that has no room for the button beside its badge gives it the line below. */
+  const isActionBelow = $derived(
+    action?.keepsBadge === true && (box.shape === 'tile' || label.length > 8),
+  );
+  const shownTag = $derived(server.isSelf ? 'this tab' : tag);
   const epochText = $derived(
     status.role === null || server.epoch === null ? '' : `epoch ${server.epoch}`,
   );
@@ -72,18 +79,20 @@
   const needsEpoch = $derived(
     epochText !== '' && !shownLines.some((line) => line.includes(epochText)),
   );
-  /** A slim card has room for this tag only while its line has nothing unusual to say. */
-  const hasSelfTag = $derived(
+  const isTagLong = $derived((shownTag?.length ?? 0) > MAX_SHORT_TAG_LENGTH);
+  /** A slim card, or one with a long tag, has room for it only while its line has nothing unusual to say. */
+  const hasChipTag = $derived(
     box.place !== undefined &&
-      server.isSelf &&
+      shownTag !== null &&
       status.isRunning &&
       status.fault === null &&
       timeout === undefined &&
-      (!isSlim(box) || (status.role === 'OBSERVING' && status.chipLine === undefined)),
+      ((!isSlim(box) && !isTagLong) ||
+        (status.role === 'OBSERVING' && status.chipLine === undefined)),
   );
   const chipLine = $derived.by(() => {
     if (!status.isRunning) return label;
-    if (hasSelfTag || isSlim(box)) return status.chipLine ?? label;
+    if (hasChipTag || isSlim(box)) return status.chipLine ?? label;
     return (
       lines[0] ??
       status.chipLine ??
@@ -102,6 +111,15 @@
     [label, status.fault, ...(lines.length > 0 ? lines : [status.line])].filter(Boolean).join(', '),
   );
 </script>
+
+{#snippet owner()}
+  <span
+    class={['tag', server.isSelf ? 'accent' : 'truncate', { long: isTagLong }]}
+    data-testid="server-tag"
+  >
+    {shownTag}
+  </span>
+{/snippet}
 
 {#snippet ring()}
   {#if timeout !== undefined}
@@ -147,16 +165,14 @@
     <!-- Beside the badge, there is room for either the epoch or the ring. -->
     {#if isCard && needsEpoch && timeout !== undefined}
       {@render ring()}
-    {:else if isCard && (server.isSelf || tag !== null)}
-      <span class={['tag', { accent: server.isSelf }]}>
-        {server.isSelf ? 'this tab' : tag}
-      </span>
+    {:else if isCard && shownTag !== null}
+      {@render owner()}
     {/if}
     {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
   </div>
   {#if isCard}
     <div class="body">
-      {#if action !== null && isActionWide}
+      {#if action !== null && isActionWide && action.keepsBadge !== true}
         <SeatButton sid={server.sid} {action} class="wide" />
       {:else}
         <div class="badges">
@@ -165,7 +181,7 @@
             fallback={status.label}
             isFrozen={status.isFrozen === true}
           />
-          {#if action !== null}
+          {#if action !== null && !isActionBelow}
             <SeatButton sid={server.sid} {action} class="small" />
           {:else}
             {#if needsEpoch}<span class="epoch">{epochText}</span>{:else}{@render ring()}{/if}
@@ -175,7 +191,12 @@
         {#each lines as line, index (index)}
           <p class="truncate">{line}</p>
         {:else}
-          {#if status.fault === null}
+          {#if action !== null && isActionBelow && status.fault === null}
+            <p class="action">
+              <span class="visually-hidden">{status.line}</span>
+              <SeatButton sid={server.sid} {action} class="link" />
+            </p>
+          {:else if status.fault === null}
             <p class={['truncate', { vote: status.ballot !== undefined }]}>
               {box.shape === 'tile' ? (status.tileLine ?? status.line) : status.line}
               {#if status.zxid !== undefined}<Zxid value={status.zxid} />{/if}
@@ -194,22 +215,22 @@
     <p class="caption">
       {#if status.fault !== null}
         <span class="error" data-testid="disk">{status.fault}</span>
-      {:else if hasSelfTag && role !== null && isSlim(box)}
-        <role.icon />
+      {:else if hasChipTag && (isTagLong || isSlim(box))}
+        {#if role !== null && !isTagLong}<role.icon />{/if}
       {:else if !isActionWide && !(isSlim(box) && action !== null)}
         <span class="truncate">{chipLine}</span>
       {/if}
       {#if action !== null}
         <SeatButton sid={server.sid} {action} class="link" />
-      {:else if hasSelfTag}
-        <span class="tag accent">this tab</span>
+      {:else if hasChipTag}
+        {@render owner()}
       {:else}
         {@render ring()}
       {/if}
     </p>
     {#if status.isRunning}<span class="visually-hidden">{description}</span>{/if}
   {:else}
-    <span class="visually-hidden">{server.isSelf ? `this tab, ${description}` : description}</span>
+    <span class="visually-hidden">{[shownTag, description].filter(Boolean).join(', ')}</span>
   {/if}
   {@render children()}
 </li>
@@ -342,6 +363,18 @@
     color: var(--text-muted);
   }
 
+  .action {
+    display: flex;
+  }
+
+  /* The padding makes a target for a finger, without making the line higher. */
+  .action > :global(.seat) {
+    min-height: 0;
+    margin: -0.3125rem;
+    padding: 0.3125rem;
+    line-height: inherit;
+  }
+
   p.vote {
     color: var(--text);
     font-weight: 550;
@@ -361,6 +394,11 @@
     height: 1.5rem;
     padding: 0 0 0 0.5rem;
     font-size: var(--text-sm);
+  }
+
+  .as-tile .long {
+    font-size: 0.625rem;
+    letter-spacing: -0.03em;
   }
 
   .as-tile .body {

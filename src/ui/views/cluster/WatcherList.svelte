@@ -1,6 +1,7 @@
 <!-- Lists the watchers of a room, each with its state and its menu. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import type { ServerView } from '../../../events/state/serverViews.ts';
   import Dialog from '../../base/design/Dialog.svelte';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import type { DiagramServer } from './diagram.svelte.ts';
@@ -8,11 +9,12 @@
   interface Props {
     watchers: readonly DiagramServer[];
     actions: Snippet<[watcher: DiagramServer]>;
+    tagOf: (server: ServerView) => string | null;
     onselect: (sid: number) => void;
     onclose: () => void;
   }
 
-  const { watchers, actions, onselect, onclose }: Props = $props();
+  const { watchers, actions, tagOf, onselect, onclose }: Props = $props();
 </script>
 
 <Dialog title="{watchers.length} watching" {onclose} testid="watcher-list">
@@ -23,11 +25,14 @@
   <ul>
     {#each watchers as watcher (watcher.server.sid)}
       {const { server, status } = $derived(watcher)}
+      {const tag = $derived(server.isSelf ? 'this tab' : tagOf(server))}
       <li class="row" data-testid="watcher" data-sid={server.sid}>
         <button class="link" aria-haspopup="dialog" onclick={() => onselect(server.sid)}>
           Server {server.sid}
         </button>
-        {#if server.isSelf}<span class="tag accent">this tab</span>{/if}
+        {#if tag !== null}
+          <span class={['tag', { accent: server.isSelf }]} data-testid="server-tag">{tag}</span>
+        {/if}
         <RoleBadge
           state={status.role}
           fallback={status.label}

@@ -12,6 +12,8 @@ export type SeatAction = {
   /** The accessible name, if it says more than the label. */
   readonly name?: string;
   readonly isPrimary?: boolean;
+  /** The badge says why the button is there, so a long label must not take its place. */
+  readonly keepsBadge?: boolean;
   readonly testid?: string;
 } & ({ readonly href: string } | { readonly onselect: () => void });
 

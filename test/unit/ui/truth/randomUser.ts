@@ -5,6 +5,7 @@ import { findHalt } from '../../../../src/events/state/recordedFaults.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
+import { teachClass } from './classWithGuests.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkLogClaims } from './logClaims.ts';
@@ -186,6 +187,17 @@ export const listSeeds = (voterCount: 3 | 5): number[] =>
     ]),
   ].filter((seed) => countVoters(seed) === voterCount);
 
+async function checkScreens(room: WatchedRoom): Promise<void> {
+  await room.settle();
+  expect(
+    [
+      ...room.frames.untruths.values(),
+      ...[...room.pages.keys()].flatMap((sid) => findUntruths(room, sid)),
+    ],
+    room.steps.join(', '),
+  ).toEqual([]);
+}
+
 export async function checkRandomUser(seed: number): Promise<void> {
   const random = new SimRandom(seed, 'user');
   const voterCount = countVoters(seed);
@@ -195,16 +207,7 @@ export async function checkRandomUser(seed: number): Promise<void> {
   const tabCount = voterCount + random.pick([0, 0, 1, 2]);
   for (let sid = 1; sid <= tabCount; sid++)
     await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
-  const check = async () => {
-    await room.settle();
-    expect(
-      [
-        ...room.frames.untruths.values(),
-        ...[...room.pages.keys()].flatMap((sid) => findUntruths(room, sid)),
-      ],
-      room.steps.join(', '),
-    ).toEqual([]);
-  };
+  const check = () => checkScreens(room);
   await room.settle();
   await room.write(1, 'first');
   expect(await room.room.until(() => room.writes.length === 1, 3_000)).toBe(true);
@@ -273,4 +276,14 @@ export async function checkUserWithoutFaults(seed: number): Promise<void> {
       room.close(random.pick(open));
     else await room.open(random.pick(room.closed));
   }
+}
+
+/** This user has guests who leave for good. */
+export async function checkUserWithGuests(seed: number): Promise<void> {
+  const random = new SimRandom(seed, 'user');
+  const room = new WatchedRoom(seed);
+  room.frameMs = 250;
+  room.setGuestSkew(pickGuestSkew(seed));
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid > 1 && random.chance(0.25) });
+  await teachClass(room, random, () => checkScreens(room));
 }

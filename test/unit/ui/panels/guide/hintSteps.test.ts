@@ -9,7 +9,6 @@ import {
   previewStep,
   type RoomView,
 } from '../../../../../src/ui/panels/guide/hintSteps.ts';
-import { describeObserver } from '../../../../../src/ui/pages/room/observerText.ts';
 import { snapshotOf } from '../../snapshot/snapshotOf.ts';
 
 const stepText = (...args: Parameters<typeof describeStep>) =>
@@ -217,18 +216,6 @@ describe('a step that is impossible now names what must happen first', () => {
     ).toContain('The host can');
     expect(stepText('return', view(room(down, leader, follower))).text).not.toContain('create');
   });
-});
-
-it('an observer is told why it has no vote, but only a reason that holds', () => {
-  const voter = { isSelf: false };
-  const self = { kind: 'observer', isSelf: true } as const;
-  expect(describeObserver(room(voter, voter, voter, self), 'vote')).toContain('seat is taken');
-  expect(describeObserver(room(voter, voter, voter, self), 'watch')).toBeNull();
-  expect(describeObserver(room(voter, voter, voter, self), 'control')).toContain('make it a voter');
-  expect(describeObserver(room(voter, voter, unused, self), 'vote')).toMatch(
-    /^This tab is an observer: [^.]+\.$/,
-  );
-  expect(describeObserver(room(leader, { kind: 'observer' }), 'vote')).toBeNull();
 });
 
 it('never asks to close a tab that also runs the other servers', () => {

@@ -1,0 +1,62 @@
+/** Whose each server of a live room is, and whether it is there. Labels, buttons and advice about guests all read this. Pure. */
+
+import type { Member } from '../../room/membership/admin.ts';
+import type { SnapshotServer } from './servers.ts';
+
+export interface OwnedSeat extends Pick<Member, 'device'> {
+  readonly sid: number;
+  readonly isVoter: boolean;
+  /** A `guest` is any other browser or process. An unused seat is `nobody`'s. */
+  readonly owner: 'thisBrowser' | 'guest' | 'nobody';
+  /** Its tab has closed or does not answer. A server that a fault has halted in an open tab is present. */
+  readonly isAbsent: boolean;
+  /** An observer that is in sync, and whose link may vote. */
+  readonly isPromotable: boolean;
+  readonly isSelf: boolean;
+}
+
+export function listOwnedSeats(
+  members: readonly Member[],
+  servers: readonly SnapshotServer[],
+): readonly OwnedSeat[] {
+  return members.map((member) => {
+    const { kind, serving, mayVote, isWatcher, isSelf, presence, device } = member;
+    const sid = Number(member.sid);
+    const { condition } = servers.find((server) => server.sid === sid) ?? {};
+    const hasLeft = presence === 'absent' || presence === 'closed' || presence === 'crashed';
+    const owner = findOwner(member);
+    return {
+      sid,
+      isVoter: kind === 'participant',
+      owner,
+      device: owner === 'guest' ? device : undefined,
+      isAbsent: condition === 'unreachable' || (hasLeft && condition !== 'unknown'),
+      isPromotable: kind === 'observer' && serving && mayVote !== false && isWatcher !== true,
+      isSelf,
+    };
+  });
+}
+
+export const isThisBrowsers = ({ isSelf, disk }: Member): boolean => isSelf || disk === 'here';
+
+function findOwner(member: Member): OwnedSeat['owner'] {
+  if (isThisBrowsers(member)) return 'thisBrowser';
+  const { disk, presence } = member;
+  // A watch-only tab does not learn which disks the other watchers have.
+  return disk === 'elsewhere' || presence !== 'absent' ? 'guest' : 'nobody';
+}
+
+/** The voters that this browser cannot bring back. */
+export const listAbsentGuests = (seats: readonly OwnedSeat[]): readonly OwnedSeat[] =>
+  seats.filter(({ isVoter, owner, isAbsent }) => isVoter && owner === 'guest' && isAbsent);
+
+/** An audience's pages have no seat, and count as their server's clients. */
+export const hasGuests = ({
+  seats,
+  members,
+}: {
+  readonly seats: readonly OwnedSeat[];
+  readonly members: readonly Member[];
+}): boolean =>
+  seats.some(({ owner, isAbsent }) => owner === 'guest' && !isAbsent) ||
+  members.some(({ clientCount }) => clientCount > 0);

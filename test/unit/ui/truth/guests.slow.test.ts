@@ -1,0 +1,137 @@
+/** Guests come, are promoted, fall asleep and leave for good. */
+
+import { expect, test } from 'vitest';
+import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import type { SimBrowser } from '../../../sim/rooms/browser.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+/** Server 2 leads. */
+async function openRoom(tabCount: number, guests: readonly number[] = [], servers: 3 | 5 = 3) {
+  const room = new WatchedRoom(1, servers);
+  room.frameMs = 1_000;
+  for (let sid = 1; sid <= tabCount; sid++) await room.open(sid, { isGuest: guests.includes(sid) });
+  await room.write(1, 'hello');
+  await room.room.run(1_000);
+  return room;
+}
+
+async function order(room: WatchedRoom, ...lines: string[]) {
+  for (const line of lines) expect(await room.fault(1, line)).toBeNull();
+  await room.settle();
+}
+
+/** Returns the seat that a new tab of that browser takes with an `&observer` link. */
+async function openAsObserver(room: WatchedRoom, browser: number) {
+  const tab = room.room.open(room.room.browsers[browser] as SimBrowser, { observer: true });
+  await room.room.until(() => tab.sid !== null, 30_000);
+  return tab.sid;
+}
+
+test('a promoted observer’s browser returns to its seat in a new tab', async () => {
+  const room = await openRoom(4, [4]);
+  await order(room, 'promote 4');
+  room.close(4);
+  await room.settle();
+  expect(await openAsObserver(room, 1)).toBe(4);
+});
+
+test('an observer’s link takes an initial voter’s seat only if the quorum needs it', async () => {
+  const room = await openRoom(3);
+  room.close(3);
+  await room.settle();
+  expect(await openAsObserver(room, 0)).toBe(4);
+  room.close(2);
+  await room.settle();
+  expect(await openAsObserver(room, 0)).toBe(2);
+});
+
+test('a frozen tab does not draw a sleeping leader beside its successor', async () => {
+  const room = await openRoom(5, [3], 5);
+  expect(room.leader?.sid).toBe(3);
+  await order(room, 'freeze 1');
+  room.page(3).tab.clock.freeze();
+  await room.room.run(40_000);
+  const { cards, snapshot, headline } = room.page(1).read();
+  expect(cards.filter(({ role }) => role === 'LEADING').map(({ sid }) => sid)).toEqual([5]);
+  expect(cards[2]).toMatchObject({ label: 'Unknown', line: 'was the leader of epoch 1' });
+  expect([snapshot.leader?.sid, headline]).toEqual([
+    5,
+    expect.stringMatching(/[Ss]erver 5 is the leader/),
+  ]);
+
+  // Without a quorum there is no current leader, and the old report is still past.
+  room.close(4);
+  await room.room.run(40_000);
+  expect(room.page(1).read().cards[2]?.role).toBeNull();
+});
+
+test('a frozen tab does not draw a sleeping follower as following the next leader', async () => {
+  const room = await openRoom(6, [4, 6], 5);
+  await order(room, 'freeze 1');
+  for (const sid of [4, 6]) room.page(sid).tab.clock.freeze();
+  await order(room, 'stop 3', 'start 3');
+  const { cards } = room.page(1).read();
+  expect([room.leader?.sid, cards[3]?.role, cards[5]?.role]).toEqual([5, null, null]);
+});
+
+const listReturns = (room: WatchedRoom, sid: number) =>
+  findJoinSpans(room.page(1).timeline.explained)
+    .filter((join) => join.sid === sid)
+    .map(({ isReturn }) => isReturn);
+
+test('a new server whose first synchronization fails has not returned, but it has after a later break', async () => {
+  const room = await openRoom(3);
+  void room.page(1).tab.seated.control.setSlowMotion(true);
+  await room.room.run(1_000);
+  await room.open(4);
+  await room.room.until(() => room.peer(4)?.status().state === 'OBSERVING', 30_000);
+  await room.room.run(500);
+  expect(room.peer(4)?.status().serving).toBe(false);
+  await order(room, 'break 2 4');
+  expect(listReturns(room, 4)).toEqual([false]);
+  await order(room, 'break 2 4');
+  expect(listReturns(room, 4)).toEqual([false, true]);
+});
+
+test('another browser’s server has its device, also when it is absent and in a tab that opens later', async () => {
+  const room = new WatchedRoom(1);
+  const [host, guests] = room.room.browsers as [SimBrowser, SimBrowser];
+  [host.device, guests.device] = ['Mac', 'iPhone'];
+  for (const sid of [1, 2, 3, 4]) await room.open(sid, { isGuest: sid > 2 });
+  const devicesAt = (viewer: number) =>
+    room
+      .page(viewer)
+      .read()
+      .snapshot.room.seats.map(({ device }) => device);
+  expect(devicesAt(1)).toEqual([undefined, undefined, 'iPhone', 'iPhone']);
+  expect(devicesAt(4)).toEqual(['Mac', 'Mac', undefined, undefined]);
+  for (const sid of [3, 4]) room.close(sid);
+  await room.settle();
+  expect(devicesAt(1)).toEqual([undefined, undefined, 'iPhone']);
+  const older = room.room.addBrowser();
+  await room.open(5, { browser: older });
+  await room.settle();
+  expect(devicesAt(5)).toEqual(['Mac', 'Mac', 'iPhone', undefined]);
+
+  // The label belongs to the disk, and not to the seat.
+  await room.open(3, { browser: older, takesOver: true });
+  await room.settle();
+  room.close(3);
+  await room.settle();
+  expect(devicesAt(1)).toEqual([undefined, undefined, undefined, undefined]);
+});
+
+test('a closed room tells its host which setting to change, and others to ask the host', async () => {
+  const room = await openRoom(3);
+  void room.page(1).tab.seated.control.setDoor(true);
+  await room.room.run(2_000);
+  const tabs = [
+    room.room.open(room.room.browsers[0] as SimBrowser),
+    room.room.open(room.room.addBrowser(), { secret: null, observer: true }),
+  ];
+  await room.room.until(() => tabs.every(({ refusal }) => refusal !== null), 30_000);
+  expect(tabs.map(({ refusal }) => refusal)).toEqual([
+    expect.stringContaining('switch off “Close the room to newcomers”'),
+    expect.stringContaining('Ask the person who opened it'),
+  ]);
+});
