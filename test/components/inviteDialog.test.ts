@@ -108,7 +108,7 @@ describe.each([
       const control = invite(`${origin}/${ROOM}&control=${SECRET}`, { areSeatsTaken: true });
       await expect
         .element(page.getByTestId('share-panel'))
-        .toHaveTextContent(/Works only|Shared on/);
+        .toHaveTextContent(/not shared yet|Shared on/);
       const controls = ['input', 'button.ghost', '.settings', 'a'].flatMap((selector) => [
         ...page.getByRole('dialog').element().querySelectorAll(selector),
       ]);

@@ -159,8 +159,8 @@ test('a page without a leader says that the computer is too busy while its timer
     for (let count = 0; count < 4; count++) {
       const endMs = performance.now() + 3_200;
       while (performance.now() < endMs);
-      // Runs after the timers that are overdue.
-      await new Promise((resolve) => setTimeout(resolve));
+      // A timer without a delay could overtake those that are overdue.
+      await new Promise((resolve) => setTimeout(resolve, 1));
     }
   });
   await expect(notice).toContainText('Close other programs or tabs');
