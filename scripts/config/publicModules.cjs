@@ -270,7 +270,13 @@ const PUBLIC_MODULES = {
     'storedDirectory',
   ],
   'platform/browser/guest': ['consent', 'guestAcceptor'],
-  'platform/browser/net': ['browserLocks', 'networkChanges', 'signallingUrl', 'webRtcRefusal'],
+  'platform/browser/net': [
+    'browserLocks',
+    'networkChanges',
+    'signallingUrl',
+    'webRtcRefusal',
+    'webSocketFault',
+  ],
   'platform/browser/worker': ['workerWorld'],
   'platform/node': [
     'client',

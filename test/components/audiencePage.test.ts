@@ -13,10 +13,11 @@ afterEach(() => vi.unstubAllGlobals());
 
 /** Makes every WebSocket close immediately with this reason. */
 function closeSockets(code: number, reason: string): void {
-  class ClosedSocket {
+  class ClosedSocket extends EventTarget {
     onclose: ((event: Pick<CloseEvent, 'code' | 'reason'>) => void) | null = null;
 
     constructor() {
+      super();
       queueMicrotask(() => this.onclose?.({ code, reason }));
     }
 

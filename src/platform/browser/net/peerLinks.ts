@@ -10,6 +10,7 @@ import type { PeerLink, PeerLinkHandler, RefusedLink } from '../../../room/trans
 import { RelayLink } from '../../../room/transport/relayLink.ts';
 import { relaySocketOpener } from '../../../room/transport/relaySocket.ts';
 import type { Random } from '../../../core/ports/random.ts';
+import { pageWebSockets } from './webSocketFault.ts';
 import { BroadcastLink } from './broadcastLink.ts';
 import { SimplePeerLink } from './simplePeerLink.ts';
 import { setWebRtcRefusal } from './webRtcRefusal.ts';
@@ -39,7 +40,7 @@ export function createRoomTransports(
   return {
     makeLink: createPeerLinkFactory(relay, () => signalling?.iceServers ?? []),
     roomServer: (handler, suffix) => {
-      const openSocket = (): WebSocket => new WebSocket(`${serverUrl}/${path}${suffix ?? ''}`);
+      const openSocket = (): WebSocket => openWebSocket(`${serverUrl}/${path}${suffix ?? ''}`);
       const channel = new WebSocketSignalling(openSocket, clock, handler);
       signalling ??= channel;
       return channel;
@@ -58,13 +59,19 @@ export function createPeerLinkFactory(
         return new BroadcastLink(id, opens, handler);
       case 'relay': {
         if (relay === null) return { refused: 'there is no room server' };
-        const openSocket = relaySocketOpener(relay.url, (url) => new WebSocket(url));
+        const openSocket = relaySocketOpener(relay.url, openWebSocket);
         return new RelayLink({ id, ...relay }, opens, openSocket, handler);
       }
       case 'webrtc':
         return makeWebRtcLink(opens, iceServers(), handler);
     }
   };
+}
+
+function openWebSocket(url: string): WebSocket {
+  const socket = new WebSocket(url);
+  pageWebSockets.watch(socket, url);
+  return socket;
 }
 
 function makeWebRtcLink(

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { getSettingsProblem } from '../../../platform/browser/roomServerElsewhere.ts';
   import { errorMessage } from '../../../core/base/errors.ts';
+  import { describeBlockedWebSocket } from '../../base/util/blockedWebSocket.ts';
   import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../../room/transport/relayConnection.ts';
   import type PhoneDemo from '../../panels/demo/PhoneDemo.svelte';
@@ -30,6 +31,7 @@
   });
 
   const { question, roomServerProblem, demoRun } = $derived(audience);
+  const blockedText = $derived(describeBlockedWebSocket(roomServerProblem));
   const leader = $derived(audience.leadership?.leader ?? null);
   const formerLeader = $derived(audience.leadership?.formerLeader ?? null);
   const server = $derived(isDemoOffline ? null : audience.server);
@@ -102,6 +104,8 @@
       <p class="muted">
         {#if getSettingsProblem() !== null}
           {getSettingsProblem()}
+        {:else if blockedText !== null}
+          {blockedText}
         {:else if
           roomServerProblem === NO_ANSWER_REASON || roomServerProblem === UNREACHABLE_REASON
         }

@@ -3,6 +3,7 @@
   import { untrack } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
   import Notice from '../../base/design/Notice.svelte';
+  import { describeBlockedWebSocket } from '../../base/util/blockedWebSocket.ts';
   import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
   import { FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
   import { SharingState } from '../../panels/invite/sharingState.svelte.ts';
@@ -34,6 +35,10 @@
     cause === 'noRoomServer' && isQuickTunnelHost(location.hostname)
       ? 'This tab cannot reach the host. It keeps trying, but if they have stopped sharing and share the room again, you need their new link.'
       : null,
+  );
+  const unreachableText = $derived(
+    (cause === 'noRoomServer' ? describeBlockedWebSocket(room.roomServerProblem) : null) ??
+      endedTunnelText,
   );
   /** The other causes begin their text with what is wrong, and waiting alone would not help. */
   const awaited = $derived(
@@ -77,7 +82,7 @@
   {#if awaited !== null}<strong>{awaited}</strong>{/if}
   {#if !isWaiting}
     {room.addressProblem ?? ''}
-    {endedTunnelText ?? addressChange ?? text}
+    {unreachableText ?? addressChange ?? text}
     {#if error !== null}
       <strong>{error}</strong>
     {:else if hasData}
@@ -87,8 +92,8 @@
         To start without data, <a href={FRONT_URL + NEW_ROOM_HASH}>open a new room</a>.
       {/if}
     {/if}
-  {:else if endedTunnelText !== null}
-    {endedTunnelText}
+  {:else if unreachableText !== null}
+    {unreachableText}
   {:else}
     {#if cause === 'noRoomServer'}
       This tab cannot reach the host. Check your network, and that they still share the room.

@@ -3,12 +3,14 @@
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../../base/design/Notice.svelte';
+  import { isSecondWebSocketHanging } from '../../base/util/blockedWebSocket.ts';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
   import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
   import { lacksLeaderWithoutFault, watchLateTimers } from './lateTimers.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import NewerDataNotice from './NewerDataNotice.svelte';
   import { describeObserver } from './observerText.ts';
+  import OneWebSocketNotice from './OneWebSocketNotice.svelte';
   import OtherCopyNotice from './OtherCopyNotice.svelte';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
@@ -36,6 +38,9 @@
   );
   const divergedSids = $derived(
     room.members.flatMap(({ sid, hasDiverged }) => (hasDiverged ? sid : [])),
+  );
+  const needsRelay = $derived(
+    room.health.kind === 'electing' && room.health.waitsFor?.kind === 'link',
   );
   const observerText = $derived(describeObserver(room.snapshot, room.server.right));
 
@@ -72,6 +77,8 @@
       {/if}
     {/snippet}
   </Notice>
+{:else if needsRelay && isSecondWebSocketHanging()}
+  <OneWebSocketNotice />
 {:else if room.frames.failure !== null}
   <Notice tone="danger" ondismiss={() => (room.frames.failure = null)} data-testid="frame-failed">
     <strong>Server {room.frames.failure.sid} could not start in this window.</strong>

@@ -4,6 +4,7 @@
   import { NOT_ALLOWED } from '../../../room/session/webSocketSignalling.ts';
   import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../../room/transport/relayConnection.ts';
   import Notice from '../../base/design/Notice.svelte';
+  import { describeBlockedWebSocket } from '../../base/util/blockedWebSocket.ts';
   import { docsUrl } from '../../base/util/pageUrl.ts';
   import { isForeignFrame } from '../../base/util/foreignFrame.ts';
   import { isLocalHost, isLoopback, isQuickTunnelHost } from '../../base/util/localNetwork.ts';
@@ -20,6 +21,7 @@
   const { url, problem, pageHost = location.hostname, ondismiss }: Props = $props();
 
   const isUnreachable = $derived(problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON);
+  const blockedText = $derived(describeBlockedWebSocket(problem));
   /** This page came from another computer's room server on the local network, so no proxy is to blame. */
   const isLanGuest = $derived(
     url !== null &&
@@ -29,8 +31,10 @@
   );
 </script>
 
-<Notice {ondismiss} data-testid="room-server-away">
-  {#if isLanGuest && isUnreachable}
+<Notice {ondismiss} isOpen={blockedText !== null} data-testid="room-server-away">
+  {#if blockedText !== null}
+    {blockedText}
+  {:else if isLanGuest && isUnreachable}
     <strong>This tab cannot reach the host.</strong>
     Check your Wi-Fi, and that they still share the room. This tab keeps trying.
   {:else if isUnreachable && isQuickTunnelHost(pageHost)}

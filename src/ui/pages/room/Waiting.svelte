@@ -3,6 +3,7 @@
   import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
   import type { RoomWait } from '../../pageState.svelte.ts';
   import AppShell from '../../base/shell/AppShell.svelte';
+  import { describeBlockedWebSocket } from '../../base/util/blockedWebSocket.ts';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../../base/util/pageUrl.ts';
   import RoomServerNotice from './RoomServerNotice.svelte';
 
@@ -11,6 +12,9 @@
   }
 
   const { wait }: Props = $props();
+
+  /** The members may well be there, so waiting for them would not help. */
+  const isBlocked = $derived(describeBlockedWebSocket(wait.serverProblem) !== null);
 </script>
 
 <AppShell page="room" keepsOpen>
@@ -40,10 +44,12 @@
           ? 'Nobody is in this room right now'
           : 'This tab cannot reach the room'}
       </h1>
-      <p>
-        Its data is in its members’ browsers. Keep this tab open, and you will join as soon as they
-        are back.
-      </p>
+      {#if !isBlocked}
+        <p>
+          Its data is in its members’ browsers. Keep this tab open, and you will join as soon as
+          they are back.
+        </p>
+      {/if}
     {/if}
     <span class="state" role="status">Waiting for the room</span>
     {#if wait.serverProblem !== null}
@@ -64,7 +70,7 @@
       <a class="button" href={FRONT_URL + NEW_ROOM_HASH}>Open a room of your own</a>
       <a class="button" href={pageUrl('learn')} target="_blank">Learn ZooKeeper meanwhile</a>
     </div>
-    {#if wait.reason === 'nobody'}
+    {#if wait.reason === 'nobody' && !isBlocked}
       <span class="muted small" data-testid="unknown-room">
         Is this your room? Open the link at the address and port where it was written. This one is
         <span translate="no">{location.origin}</span>.

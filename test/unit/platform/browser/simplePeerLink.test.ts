@@ -29,7 +29,9 @@ it('a link asks the STUN and TURN servers that the room server names, and no oth
     hopeless: vi.fn(),
     closed: vi.fn(),
   };
-  const socket = { onmessage: (_event: { data: string }): void => {} };
+  const socket = Object.assign(new EventTarget(), {
+    onmessage: (_event: { data: string }): void => {},
+  });
   vi.stubGlobal('WebSocket', function () {
     return socket;
   });
