@@ -24,7 +24,7 @@ import {
   getRoomRight,
 } from '../../room/membership/invites/roomLink.ts';
 import type { EventSharing } from '../../room/session/eventSharing.ts';
-import type { DeviceStore } from '../../room/member/voterDevices.ts';
+import type { DeviceStore } from '../../room/member/memberPlatform.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
 import type { Pipe, PipeHandler } from '../../room/transport/pipe.ts';
 import { DeletedError, convertStorageError } from './disk/diskFailure.ts';

@@ -8,7 +8,6 @@ import type { TabFault } from '../membership/admin.ts';
 import type { OwnStatus } from '../membership/signalling/serverReport.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
-import type { DeviceStore } from './voterDevices.ts';
 
 export interface RunOptions {
   readonly sid: number;
@@ -56,6 +55,12 @@ export interface ServerHandler {
   tick(): void;
   /** Connects the server to another one. Returns null if that server is not in the room. */
   dial(header: PipeHeader, handler: PipeHandler): Pipe | null;
+}
+
+/** Keeps the text of `VoterDevices`: one for each room, shared by the tabs of a browser. */
+export interface DeviceStore {
+  read(): string | null;
+  write(text: string): void;
 }
 
 export interface SeatPlatform {

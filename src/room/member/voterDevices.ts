@@ -3,12 +3,7 @@
 import { listOf, readOrNull, shape, text, tryParseJson } from '../../core/wire/fieldCodec.ts';
 import { type Device, deviceField } from '../membership/devices.ts';
 import type { DiskId } from '../membership/signalling/messages.ts';
-
-/** One text for each room, shared by the tabs of a browser. */
-export interface DeviceStore {
-  read(): string | null;
-  write(text: string): void;
-}
+import type { DeviceStore } from './memberPlatform.ts';
 
 /** More than a room has voters. The oldest entries are dropped. */
 const MAX_ENTRY_COUNT = 16;
