@@ -116,8 +116,13 @@ export class TxnLogs {
           event.vote.leader === sid ? endHere(this.#extend(log, event.vote.zxid, timeMs)) : log,
         );
       case 'syncChosen':
-        if (log.isServing && this.#starts.hasReports)
-          return set(commit(this.#extend(log, event.leaderZxid, timeMs), event.leaderZxid));
+        if (log.isServing && this.#starts.hasReports) {
+          // Until its first write, a leader names the start of its epoch, which is not on its disk.
+          const known = isTxnZxid(event.leaderZxid)
+            ? this.#extend(log, event.leaderZxid, timeMs)
+            : log;
+          return set(commit(known, event.leaderZxid));
+        }
         // A leader that took over without an election has cast no vote that shows the end of its log.
         if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
         return set(this.#extend(log, event.leaderZxid, timeMs));
