@@ -4,7 +4,7 @@ import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../core/wire/ids.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import { Membership } from '../membership.ts';
-import { idList, serverList } from '../text/sentence.ts';
+import { idList } from '../text/sentence.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
 import { forgetOldTxns } from './txnFacts.ts';
 
@@ -116,21 +116,22 @@ function compare(before: Membership, after: Membership): MemberChange {
   };
 }
 
-/** Its names, longest first, such as "server 4 votes". None if it only changes addresses. */
+/** Its names, longest first, such as "add voter 4". None if it only changes addresses. */
 export function nameChange({
   voting,
   observing,
   removed,
   voters,
 }: MemberChange): readonly string[] {
-  const name = (sids: readonly number[], one: string, many: string): readonly string[] => {
-    const verb = sids.length === 1 ? one : many;
-    return [`${serverList(sids)} ${verb}`, `${sids.map((sid) => `S${sid}`).join(', ')} ${verb}`];
+  const name = (verb: string, role: string, sids: readonly number[]): readonly string[] => {
+    const start = `${verb} ${role}${sids.length === 1 ? '' : 's'}`;
+    const short = sids.map((sid) => `S${sid}`).join(', ');
+    return [`${start} ${idList(sids)}`, `${start} ${sids.join(',')}`, `${verb} ${short}`];
   };
   const [first, ...others] = [
-    ...(voting.length > 0 ? [name(voting, 'votes', 'vote')] : []),
-    ...(observing.length > 0 ? [name(observing, 'observes', 'observe')] : []),
-    ...(removed.length > 0 ? [name(removed, 'removed', 'removed')] : []),
+    ...(voting.length > 0 ? [name('add', 'voter', voting)] : []),
+    ...(observing.length > 0 ? [name('add', 'observer', observing)] : []),
+    ...(removed.length > 0 ? [name('remove', 'server', removed)] : []),
   ];
   if (first === undefined || others.length === 0) return first ?? [];
   return [

@@ -85,7 +85,7 @@ test('guests move no voter, and a room of five voters draws its leader’s lines
   await promote(host, 7);
   await host.mouse.move(0, 0);
   await expect.poll(() => listDrawnLinks(host)).toEqual(linksTo([1, 2, 3, 6, 7, 4, 5]));
-  await expect(host.getByTestId('log-cell').last()).toHaveText(/^(server |S)7 votes$/);
+  await expect(host.getByTestId('log-cell').last()).toHaveText('add voter 7');
   await expectRowsInView(host, [1, 2, 3, 6, 7]);
   await expectRowsInView(laptop, [1, 2, 3, 6, 7, 4]);
   await look('five-voters');

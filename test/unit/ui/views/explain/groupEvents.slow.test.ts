@@ -392,8 +392,8 @@ test('a promotion while a voter is closed is one row, which explains its steps, 
     );
     expect(labelsOf(room, sid).slice(1)).toEqual([
       'refused',
-      'reconfig: server 4 removed',
-      'reconfig: server 4 votes',
+      'reconfig: remove server 4',
+      'reconfig: add voter 4',
     ]);
   }
 });
@@ -408,5 +408,5 @@ test('a user’s refused reconfig stays a failed write, also right before a chan
   expect(await refusal).toBeLessThan(0);
   await room.fault(1, 'demote 3');
   await room.room.run(5_000);
-  expect(labelsOf(room).slice(1)).toEqual(['failed write', 'reconfig: server 3 observes']);
+  expect(labelsOf(room).slice(1)).toEqual(['failed write', 'reconfig: add observer 3']);
 });

@@ -32,11 +32,11 @@ function play(steps: readonly (string | null)[], isRoom = true) {
 }
 
 it.each([
-  [PROMOTED, 'server 4 votes', 'server 4 votes'],
-  [REMOVED, 'server 4 removed', 'S4 removed'],
-  ['12 345', 'server 3 observes', 'S3 observes'],
-  ['12345 ', 'servers 4 and 5 vote', 'S4, S5 vote'],
-  ['124 5', 'server 4 votes, server 3 removed', 'voters 1,2,4'],
+  [PROMOTED, 'add voter 4', 'add voter 4'],
+  [REMOVED, 'remove server 4', 'remove S4'],
+  ['12 345', 'add observer 3', 'add observer 3'],
+  ['12345 ', 'add voters 4 and 5', 'add voters 4,5'],
+  ['124 5', 'add voter 4, remove server 3', 'voters 1,2,4'],
 ])('names a change to %j by what it does, also in a narrow cell', (members, name, short) => {
   const [label = expect.fail()] = play([members]);
   expect([formatTxnLabel(label), fitLabel(label, 7.7)]).toEqual([`reconfig: ${name}`, short]);
