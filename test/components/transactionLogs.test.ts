@@ -391,3 +391,35 @@ test.each(['50rem', '23rem'])(
     expect(select('table')[0]?.offsetWidth).toBeLessThan(host.offsetWidth);
   },
 );
+
+const applied = (counter: number, txnType: number, path: string | null): ProbeRecord => ({
+  ...seatAt(1 + counter, 1, 1),
+  event: {
+    topic: 'txn',
+    type: 'applied',
+    zxid: nth(counter),
+    sessionId: sessionId(1n),
+    txnType,
+    path,
+  },
+});
+const rowOf = (server: number) => textsOf(`[data-sid="${server}"] [data-testid=log-cell]`);
+
+test('rows that differ only by sessions get one cell for those, unless a report is merely late', async () => {
+  const { fake } = await showLogs('50rem', { isDense: true });
+  await fake.addEvents([
+    seatAt(1, 1, 6, { state: 'LEADING' }),
+    seatAt(1, 2, 6),
+    seatAt(1, 3, 1),
+    applied(1, OpCode.create, '/a'),
+    ...[2, 3, 4, 5, 6].map((counter) => applied(counter, OpCode.createSession, null)),
+  ]);
+  await expect
+    .poll(() => textsOf('[data-testid=last-zxid]'))
+    .toEqual(['0x100000006', '0x100000006', '0x100000001']);
+  expect([1, 3].map(rowOf)).toEqual([['create /a'], ['create /a']]);
+  await fake.addEvents([seatAt(20, 3, 1, { state: 'LOOKING', serving: false })]);
+  await expect.poll(() => [1, 3].map(rowOf)).toEqual([['create /a', '5 sessions'], ['create /a']]);
+  await fake.addEvents([seatAt(30, 3, 6)]);
+  await expect.poll(() => [1, 3].map(rowOf)).toEqual([['create /a'], ['create /a']]);
+});

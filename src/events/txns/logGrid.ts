@@ -12,8 +12,11 @@ import {
 } from './logRuns.ts';
 import { type ServerLog, showsCommit } from './txnLogs.ts';
 
-/** `sessions`: transactions that open or close one. `unlabelled`: old ones whose content is not known. */
-export type GroupKind = 'sessions' | 'unlabelled';
+/**
+ * `sessions`: transactions that open or close one. `extraSessions`: those of them by which alone some logs differ.
+ * `unlabelled`: old ones whose content is not known.
+ */
+export type GroupKind = 'sessions' | 'extraSessions' | 'unlabelled';
 
 /** One transaction, several of little interest, or a collapsed stretch of those between two shown columns. */
 export type LogColumn =
