@@ -93,9 +93,9 @@ test('the live view explains a dashed cell that stays, until its write is commit
 });
 
 test.each([
-  [['/worker-eu-01', '/worker-us-01', '/worker-us-02']],
+  [['/background-worker-eu-01', '/background-worker-us-01', '/background-worker-us-02']],
   [['/service-payments-eu-west-0000000112', '/service-payments-us-east-0000000112']],
-  [['/configuration-a1.json', '/configuration-a2.json', '/configuration-b1.json']],
+  [['/app-configuration-a1.json', '/app-configuration-a2.json', '/app-configuration-b1.json']],
 ])('the cells of %j have different texts', async (paths) => {
   const { fake } = await showLogs();
   await fake.addEvents([
@@ -422,4 +422,32 @@ test('rows that differ only by sessions get one cell for those, unless a report 
   await expect.poll(() => [1, 3].map(rowOf)).toEqual([['create /a', '5 sessions'], ['create /a']]);
   await fake.addEvents([seatAt(30, 3, 6)]);
   await expect.poll(() => [1, 3].map(rowOf)).toEqual([['create /a'], ['create /a']]);
+});
+
+test('a cell is as wide as its label, up to a limit, and keeps its width', async () => {
+  const { fake } = await showLogs('50rem', { isDense: true });
+  const readWidths = () =>
+    select('[data-sid="1"] [data-testid=log-cell]').map((cell) => cell.offsetWidth);
+  await fake.addEvents([
+    ...[1, 2, 3].map((server) => seatAt(1, server, 1)),
+    applied(1, OpCode.create, '/controller'),
+  ]);
+  await expect.poll(() => rowOf(1)).toEqual(['create /controller']);
+  const [first = 0] = readWidths();
+  await fake.addEvents([
+    ...[1, 2, 3].map((server) => seatAt(2, server, 3)),
+    applied(2, OpCode.create, '/a'),
+    applied(3, OpCode.create, '/a-name-that-is-much-too-long-for-any-cell'),
+  ]);
+  await expect
+    .poll(() => rowOf(1))
+    .toEqual([
+      'create /controller',
+      'create /a',
+      expect.stringMatching(/^create \/a-name-that.*…ll$/),
+    ]);
+  const [kept, short = 0, long = 0] = readWidths();
+  expect([kept, short < first, long > first]).toEqual([first, true, true]);
+  for (const cell of select('[data-testid=log-cell]'))
+    expect(cell.scrollWidth).toBe(cell.clientWidth);
 });

@@ -16,7 +16,7 @@ export const STATE_TEXTS: Readonly<Record<CellState, string>> = {
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1) || path;
 
-const KEPT_LENGTHS = [8, 6, 5, 4, 3, 2, 1, 0];
+const KEPT_LENGTHS = [14, 12, 10, 8, 6, 5, 4, 3, 2, 1, 0];
 
 /** Ever shorter forms of `name`. Those that could also stand for one of `others` come last. */
 function shortenName(name: string, others: readonly string[]): readonly string[] {

@@ -1,0 +1,31 @@
+/** Gives each column of the logs the room that its label needs, in multiples of the font size. Pure. */
+
+import type { Zxid } from '../../../core/wire/ids.ts';
+import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
+import { textWidth } from '../../base/util/textWidth.ts';
+import { fitLabel } from './logText.ts';
+
+/** About 24 characters. */
+const MAX_LABEL_EM = 13;
+/** Far more than the columns that one drawing considers. */
+const MAX_KEPT_COUNT = 1_000;
+
+/** Remembers each width, because details such as a value can arrive later, and must not move the other columns. */
+export class LabelWidths {
+  /** The most recently used come last. */
+  readonly #widths = new Map<string, number>();
+
+  /** `name` replaces the label's text. */
+  find(zxid: Zxid, label: TxnLabel, name?: string): number {
+    // The lab uses a zxid again in its next run.
+    const key = `${zxid} ${label.action} ${label.path}`;
+    const width =
+      this.#widths.get(key) ??
+      Math.min(MAX_LABEL_EM, textWidth(name ?? fitLabel(label, MAX_LABEL_EM), 1));
+    this.#widths.delete(key);
+    this.#widths.set(key, width);
+    const [oldest] = this.#widths.keys();
+    if (this.#widths.size > MAX_KEPT_COUNT && oldest !== undefined) this.#widths.delete(oldest);
+    return width;
+  }
+}

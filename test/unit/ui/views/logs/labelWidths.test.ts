@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { zxid } from '../../../../../src/core/wire/ids.ts';
+import { LabelWidths } from '../../../../../src/ui/views/logs/labelWidths.ts';
+
+const LABEL = { action: 'set', path: '/controller', value: null, session: null };
+const WITH_VALUE = { ...LABEL, value: 'broker-1' };
+
+it('a column keeps its width when its value arrives later, however many others follow', () => {
+  const widths = new LabelWidths();
+  const first = widths.find(zxid(1n), LABEL);
+  for (let counter = 2n; counter < 3_000n; counter++) {
+    expect(widths.find(zxid(counter), WITH_VALUE)).toBeGreaterThan(first);
+    expect(widths.find(zxid(1n), WITH_VALUE)).toBe(first);
+  }
+});
+
+it('another write with the same zxid gets its own width', () => {
+  const widths = new LabelWidths();
+  expect(widths.find(zxid(1n), LABEL)).toBeGreaterThan(
+    widths.find(zxid(1n), { ...LABEL, path: '/a' }),
+  );
+});
