@@ -37,12 +37,9 @@
     onselect: (row: MessageRow) => void;
     /** Reports how many messages of the last second were drawn, or '' if nearly all were. */
     onnote: (text: string) => void;
-    /** Reports whether any pill in flight has a label, which would cover those of the strands. */
-    onlabelled: (isAny: boolean) => void;
   }
 
-  const { cluster, servers, links, space, directionOf, onselect, onnote, onlabelled }: Props =
-    $props();
+  const { cluster, servers, links, space, directionOf, onselect, onnote }: Props = $props();
 
   /** More labels than this cannot be read while they move. */
   const MAX_LABEL_COUNT = 12;
@@ -171,10 +168,6 @@
     void cluster.servers;
     if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });
-
-  $effect(() =>
-    onlabelled([...pills.values()].some((pill) => pill !== null && pill.label !== null)),
-  );
 
   onDestroy(() => (isDestroyed = true));
 </script>

@@ -50,7 +50,7 @@
     pointer-events: none;
   }
 
-  /* The delay keeps a label from blinking between two messages. */
+  /* The delay keeps a label from blinking between two steps of slow motion. */
   span {
     transition: visibility 0s 1s;
   }
