@@ -21,8 +21,6 @@
   <!-- Not a live region, which would be read out every second. -->
   <StatusItem role="note" data-testid="last-known">
     <strong>Last known data, from {agoText(ageMs)}.</strong>
-    {isServing
-      ? 'This tab cannot reach a quorum, so it may be out of date.'
-      : 'This server is not serving clients, so it may be out of date.'}
+    {isServing ? 'No quorum is in reach.' : 'This server is not serving.'}
   </StatusItem>
 {/if}
