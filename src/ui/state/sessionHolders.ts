@@ -111,17 +111,25 @@ export class SessionHolders {
 
 const sidOf = (holder: Holder): bigint | null => (holder.kind === 'ended' ? null : holder.sid);
 
+/** Whether a frame of this window runs that server. */
+export type IsInFrame = (sid: number) => boolean;
+
 /** `server 2 (another tab)` */
-export function serverText(sid: bigint, members: readonly Member[]): string {
+export function serverText(sid: bigint, members: readonly Member[], isInFrame: IsInFrame): string {
   const member = members.find((each) => each.sid === sid);
   if (member === undefined) return `server ${sid}`;
   if (member.isSelf) return `server ${sid} (this tab)`;
-  return member.presence === 'here' ? `server ${sid} (another tab)` : `server ${sid} (offline)`;
+  if (member.presence !== 'here') return `server ${sid} (offline)`;
+  return isInFrame(Number(sid)) ? `server ${sid} (this window)` : `server ${sid} (another tab)`;
 }
 
-export function holderText(holder: Holder | null, members: readonly Member[]): string {
+export function holderText(
+  holder: Holder | null,
+  members: readonly Member[],
+  isInFrame: IsInFrame,
+): string {
   if (holder === null) return 'unknown';
   if (holder.kind === 'ended') return 'ended';
-  const server = serverText(holder.sid, members);
+  const server = serverText(holder.sid, members, isInFrame);
   return holder.kind === 'held' ? `connected to ${server}` : `last connected to ${server}`;
 }

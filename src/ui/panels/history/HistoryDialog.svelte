@@ -4,12 +4,14 @@
   import Dialog from '../../base/design/Dialog.svelte';
   import Lazy from '../../base/design/Lazy.svelte';
   import type { SessionSource } from '../../state/roomSessions.ts';
+  import type { IsInFrame } from '../../state/sessionHolders.ts';
   import type { HistoryStart } from './historyState.svelte.ts';
 
   interface Props {
     server: Admin;
     status: TabServerStatus;
     members: readonly Member[];
+    isInFrame: IsInFrame;
     sessions: SessionSource;
     /** The znode whose history is shown first. Null shows the whole log. */
     path: string | null;

@@ -123,13 +123,17 @@ describe('the holder of a session, according to the servers’ events,', () => {
   });
 
   test('is named together with the tab that runs it', () => {
-    const members = [member(1), member(2), member(3, { presence: 'closed' })];
-    expect(serverText(1n, members)).toBe('server 1 (this tab)');
-    expect(serverText(2n, members)).toBe('server 2 (another tab)');
-    expect(serverText(3n, members)).toBe('server 3 (offline)');
-    expect(serverText(9n, members)).toBe('server 9');
-    expect(holderText({ kind: 'held', sid: 1n }, members)).toBe('connected to server 1 (this tab)');
-    expect(holderText(null, members)).toBe('unknown');
+    const members = [member(1), member(2), member(3, { presence: 'closed' }), member(4)];
+    const isInFrame = (sid: number): boolean => sid === 4;
+    expect(serverText(4n, members, isInFrame)).toBe('server 4 (this window)');
+    expect(serverText(1n, members, isInFrame)).toBe('server 1 (this tab)');
+    expect(serverText(2n, members, isInFrame)).toBe('server 2 (another tab)');
+    expect(serverText(3n, members, isInFrame)).toBe('server 3 (offline)');
+    expect(serverText(9n, members, isInFrame)).toBe('server 9');
+    expect(holderText({ kind: 'held', sid: 1n }, members, isInFrame)).toBe(
+      'connected to server 1 (this tab)',
+    );
+    expect(holderText(null, members, isInFrame)).toBe('unknown');
   });
 });
 
