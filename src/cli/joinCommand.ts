@@ -3,7 +3,7 @@
 import { parseArgs } from 'node:util';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
 import { readInvitation } from '../platform/node/room/invitation.ts';
-import { RoomMember } from '../platform/node/room/roomMember.ts';
+import { RejoiningMember } from './rejoiningMember.ts';
 import { log, LogProbe } from './serverLog.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { exitAfterFlush } from './exitAfterFlush.ts';
@@ -24,7 +24,7 @@ export async function runJoin(args: readonly string[]): Promise<void> {
   }
   const invitation = readInvitation(link, sid);
   await waitForStaleLocks(folder);
-  const member = new RoomMember(invitation, folder, {
+  const member = new RejoiningMember(invitation, folder, {
     log: (level, text) => log(level, text, 'room'),
     probe: (server) => new LogProbe(sidOf(server), () => undefined),
     failed: (reason) => {
@@ -39,7 +39,7 @@ export async function runJoin(args: readonly string[]): Promise<void> {
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => void stop(0));
   try {
-    log('INFO', `Joined as server ${await member.join()}, with its data in ${folder}.`, 'room');
+    await member.join();
   } catch (error) {
     // The user pressed Ctrl+C while the server was waiting for a seat.
     if (stopping !== null) return;

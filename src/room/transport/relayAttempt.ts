@@ -13,8 +13,10 @@ import { TimedState } from './timedState.ts';
  * within a second or two.
  */
 const START_AFTER_MS = 700;
-/** Timeout for the attempt. A busy tab reads the offer late. */
-const TIMEOUT_MS = 10_000;
+/** Interval between the offers of one attempt, since signals can be lost. */
+const OFFER_AGAIN_MS = 10_000;
+/** A busy tab reads the offer late, and opens its WebSockets one by one. Starting over would put it at the end of that queue. */
+const OFFER_COUNT = 3;
 
 type State =
   | { readonly kind: 'none' }
@@ -47,14 +49,19 @@ export class RelayAttempt {
     });
   }
 
-  /** Returns false if an attempt is already running or there is no room server. */
-  start(make: () => NamedLink | RefusedLink): boolean {
-    if (this.link !== null) return false;
+  /** Does nothing if an attempt is already running or there is no room server. */
+  start(make: () => NamedLink | RefusedLink, offer: () => void): void {
+    if (this.link !== null) return;
     const link = make();
-    if ('refused' in link) return false;
+    if ('refused' in link) return;
     this.#state.become({ kind: 'trying', link });
-    this.#state.limit(TIMEOUT_MS, () => this.end());
-    return true;
+    this.#offerAgain(offer, OFFER_COUNT);
+  }
+
+  #offerAgain(offer: () => void, count: number): void {
+    if (count === 0) return this.end();
+    this.#state.limit(OFFER_AGAIN_MS, () => this.#offerAgain(offer, count - 1));
+    offer();
   }
 
   /** Cancels the scheduled or running attempt. */

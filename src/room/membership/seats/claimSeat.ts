@@ -4,6 +4,7 @@
  */
 
 import { acceptDisk, heldSids, removeHeldDisk } from './bindings.ts';
+import { spreadOverSeats } from './crowds.ts';
 import { isConfirmed, mayVoteEmpty } from './grantRules.ts';
 import type { HistoryId } from './history.ts';
 import {
@@ -80,7 +81,7 @@ export const LOCK_WAIT_MS = 1_000;
 const MAX_LOCK_WAIT_MS = 10_000;
 /** Timeout for a grant. The tab then lets go of the seat, and tries again later. */
 const GRANT_TIMEOUT_MS = 10_000;
-/** Maximum passes over the candidates. Contested seats may become free as rival tabs settle on others. */
+/** Maximum passes over the candidates in a row. Contested seats may become free as rival tabs settle on others. */
 const MAX_ROUND_COUNT = 5;
 const ROUND_PAUSE_MS = 150;
 
@@ -97,7 +98,10 @@ export async function claimSeat(
     if ('sid' in outcome) return { kind: 'seated', seat: outcome };
     const last = outcome.at(-1) ?? 'held';
     if (last === 'ungranted') return null;
-    if (FINAL_OBSTACLES.has(last) || !outcome.includes('claimed') || round === MAX_ROUND_COUNT) {
+    const isContested = !FINAL_OBSTACLES.has(last) && outcome.includes('claimed');
+    if (!isContested || round === MAX_ROUND_COUNT) {
+      // The room is not full while a rival may still give a seat up.
+      if (isContested && request.sid === null) return null;
       const isFull = last === 'closed' || (request.sid === null && !FINAL_OBSTACLES.has(last));
       return { kind: 'refused', reason: refusalText(last, request, roster.view.servers), isFull };
     }
@@ -136,7 +140,8 @@ class Claimer {
     const hasReplacedDisk = held.some(
       (sid) => ledger.bindings[sid]?.diskId !== ledger.record.held[sid]?.diskId,
     );
-    for (const sid of listCandidates(view, ledger.record, this.#request)) {
+    const candidates = listCandidates(view, ledger.record, this.#request);
+    for (const sid of spreadOverSeats(view, ledger.record, candidates)) {
       // Waiting for a vote is more useful than observing, unless the page has stored data to offer.
       if (obstacles.includes('ungranted') && !held.includes(sid) && !hasReplacedDisk) continue;
       const result = await this.#try(sid, this.#request.sid === sid ? 'takeover' : 'unused');
@@ -180,7 +185,9 @@ class Claimer {
     if (typeof result !== 'string') return result;
     this.#roster.setSeat({ kind: 'none' });
     lock.release();
-    return result;
+    // A rival that waits for its grant or its storage objects as if it already held the seat.
+    const isClaimed = occupantOf(this.#roster.view, sid)?.state.seat.kind === 'claiming';
+    return result === 'held' && isClaimed ? 'claimed' : result;
   }
 
   /** A page that is unloading holds its lock, but answers nobody. A tab that answers for the seat will not release it. */

@@ -380,6 +380,20 @@ describe('a link between two browsers', () => {
     expect(tabs.bothUp(1_000)).toBe(true);
   });
 
+  it('does not start over on the relay while a busy tab has yet to read the offer', () => {
+    tabs.refusal = 'this process has no WebRTC';
+    tabs.signalMs = 14_000;
+    tabs.first.pair.connect();
+    expect(tabs.bothUp(15_000)).toBe(true);
+    expect(tabs.first.links.size).toBe(1);
+  });
+
+  it('offers the relay again if the offer was lost', () => {
+    tabs.loses = ({ kind }) => kind === 'relay' && tabs.time.nowMs < 5_000;
+    tabs.first.pair.connect();
+    expect(tabs.bothUp(11_000)).toBe(true);
+  });
+
   it('still uses WebRTC with a tab of an older build, which ignores the offer of a relay', () => {
     tabs.loses = ({ kind }) => kind === 'relay';
     tabs.first.pair.connect();

@@ -14,6 +14,7 @@ import { ClientPorts } from '../../../../../src/platform/node/room/clientPorts.t
 import type { Invitation } from '../../../../../src/platform/node/room/invitation.ts';
 import { nodeClock, nodeRandom } from '../../../../../src/platform/node/nodeClock.ts';
 import { RoomBridge } from '../../../../../src/platform/node/room/roomBridge.ts';
+import { RejoiningMember } from '../../../../../src/cli/rejoiningMember.ts';
 import { RoomDirectory } from '../../../../../src/platform/node/room/roomDirectory.ts';
 import { RoomMember } from '../../../../../src/platform/node/room/roomMember.ts';
 import { type RoomServer, startRoomServer } from '../../../../../src/roomServer/roomServer.ts';
@@ -101,6 +102,34 @@ it('three processes form an ensemble, and a restarted one is the same server', a
   expect(await fourth.member.join()).toBe(4);
   expect(fourth.said).toContainEqual(expect.stringContaining('cannot keep the room running alone'));
 });
+
+it.for([
+  { asks: 'any seat', sid: null, outcome: 'Joined as server 5' },
+  { asks: 'that seat', sid: 4, outcome: 'failed: Another member has taken this server’s seat' },
+])(
+  'a process that has asked for $asks and loses an observer’s seat: $outcome',
+  async ({ sid, outcome }) => {
+    for (const name of ['a', 'b', 'c']) await open(name).member.join();
+    const joins = vi.spyOn(RoomSession.prototype, 'join');
+    const said: string[] = [];
+    const guest = new RejoiningMember(invitation({ sid }), join(folder, 'guest'), {
+      log: (_level, text) => said.push(text),
+      probe: () => ({ watches: () => false, emit: () => {} }),
+      failed: (reason) => said.push(`failed: ${reason}`),
+    });
+    try {
+      await guest.join();
+      const { seating, roster } = joins.mock.contexts[0] as RoomSession;
+      // As if server 1 had heard of a rival for the seat first.
+      seating.refused(roster.holderOf(1) ?? expect.fail(), 4, newId(nodeRandom));
+      await vi.waitFor(() => expect(said).toContainEqual(expect.stringContaining(outcome)), WITHIN);
+      expect(said.filter((text) => text.startsWith('failed'))).toHaveLength(sid === null ? 0 : 1);
+    } finally {
+      joins.mockRestore();
+      await guest.leave();
+    }
+  },
+);
 
 it('the ensemble serves again after the room server restarts', async () => {
   const three = ['a', 'b', 'c'].map((name) => open(name));
