@@ -4,9 +4,10 @@ import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { findHalt } from '../../events/state/recordedFaults.ts';
 import { FaultEvents } from '../control/faultEvents.ts';
 import { listActiveFaults } from '../control/faultText.ts';
+import type { EventFeed } from '../session/eventReceiver.ts';
 import type { SeatedMember } from './seatedMember.ts';
 
-export function recordFaults(member: SeatedMember): FaultEvents {
+export function recordFaults(member: SeatedMember, feed: EventFeed): FaultEvents {
   const { clock, session, events } = member.parts;
   const faultEvents = new FaultEvents({
     sid: member.sid,
@@ -22,9 +23,8 @@ export function recordFaults(member: SeatedMember): FaultEvents {
           ({ sid, presence }) =>
             Number(sid) === id && (presence === 'here' || presence === 'silent'),
         ),
-    emit: (record) => member.eventSharing.addLocal(record),
+    emit: (record) => feed.add({ sid: record.sid, records: [record], missedCount: 0 }),
   });
-  member.eventSharing.faultEvents = faultEvents;
   member.onChange(() => faultEvents.update());
   return faultEvents;
 }

@@ -7,7 +7,7 @@ import { FaultError } from '../../faults/fault.ts';
 import { RoomControl } from '../control/roomControl.ts';
 import { type FaultyServer, SeatFaults } from '../control/seatFaults.ts';
 import { formatSeatHost } from '../membership/seats/seats.ts';
-import { recordFaults, recordLinkTimeouts } from './faultRecording.ts';
+import { recordLinkTimeouts } from './faultRecording.ts';
 import type { SeatPlatform } from './memberPlatform.ts';
 import type { SeatedMember } from './seatedMember.ts';
 
@@ -19,10 +19,9 @@ export function connectControl(
   member: SeatedMember,
   platform: SeatPlatform,
 ): { control: RoomControl; faults: SeatFaults; start: () => void } {
-  const { sid, superCredentials, clientWorld } = member;
+  const { sid, superCredentials, clientWorld, faultEvents } = member;
   const { link, session, clock, random } = member.parts;
   const { roster, links, tab, memory, sharedFaults } = session;
-  const faultEvents = recordFaults(member);
   recordLinkTimeouts(member);
   const faults: SeatFaults = new SeatFaults(toFaultyServer(member), sharedFaults, clock, () => {
     const hasWoken = links.isMuted && !faults.isSilent;

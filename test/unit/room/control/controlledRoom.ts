@@ -1,6 +1,5 @@
 /** A simulated room of three voters and an observer, each in its own browser, whose tabs can give commands. */
 
-import { expect } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { scene } from '../scene.ts';
@@ -30,7 +29,7 @@ function observe(tab: SimTab) {
     if (injected.type === 'crash') server.crashCount++;
     fault(injected);
   };
-  return { tab, control, server, records, events: eventSharing.faultEvents ?? expect.fail() };
+  return { tab, control, server, records, events: tab.seated.faultEvents };
 }
 
 export async function controlledRoom() {

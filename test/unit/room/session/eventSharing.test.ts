@@ -4,6 +4,7 @@ import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../../../src/core/p
 import type { EventBatch } from '../../../../src/room/membership/admin.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { applied } from './appliedEvent.ts';
+import { createSharingParts, type SharingParts } from './sharingParts.ts';
 
 /** Pages that share their events over links. The test can fill or cut those links. */
 class Pages {
@@ -11,8 +12,8 @@ class Pages {
   readonly watchers = new Set<number>();
   nowMs = 0;
 
-  add(number: number): Page {
-    const page = new Page(this, number);
+  add(number: number, parts: Partial<SharingParts> = {}): Page {
+    const page = new Page(this, number, { ...createSharingParts(), ...parts });
     this.pages.push(page);
     return page;
   }
@@ -40,19 +41,21 @@ class Page {
   readonly sid: number;
   #sequence = 0;
 
-  constructor(pages: Pages, sid: number) {
+  constructor(pages: Pages, sid: number, parts: SharingParts) {
     this.sid = sid;
     this.tab = `tab ${sid}`;
     this.sharing = new EventSharing({
+      ...parts,
       sid,
-      now: () => pages.nowMs,
-      wallTime: () => pages.nowMs,
-      linked: () =>
-        new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
-      isSameBrowser: () => true,
+      clock: { now: () => pages.nowMs, wallTime: () => pages.nowMs },
+      links: {
+        linked: () =>
+          new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
+        isSameBrowser: () => true,
+        sendEvents: (to, text) => pages.deliver(this, to, text),
+        closeEvents: (from) => this.closed.push(from),
+      },
       isWatcher: (seat) => pages.watchers.has(seat),
-      send: (to, text) => pages.deliver(this, to, text),
-      close: (from) => this.closed.push(from),
       watch: (topics, perSecondCount) => {
         this.watched = topics;
         this.perSecondCount = perSecondCount;
@@ -130,12 +133,13 @@ describe('tabs that share their events', () => {
 
   it('pass the earlier faults on to a new tab', () => {
     const pages = new Pages();
-    const first = pages.add(1);
-    const history = [first.record({ topic: 'room', type: 'deed', command: '', faults: [] })];
+    const history: ProbeRecord[] = [];
+    const first = pages.add(1, { faultEvents: { history, nowMs: 7, adopt: () => {} } });
+    history.push(first.record({ topic: 'room', type: 'deed', command: '', faults: [] }));
     const adopted: unknown[] = [];
-    first.sharing.faultEvents = { history, nowMs: 7, adopt: () => {} };
-    const second = pages.add(2);
-    second.sharing.faultEvents = { history: [], nowMs: 0, adopt: (...all) => adopted.push(all) };
+    const second = pages.add(2, {
+      faultEvents: { history: [], nowMs: 0, adopt: (...all) => adopted.push(all) },
+    });
     first.sharing.linkUp(second.tab, 2);
     expect(adopted).toEqual([[history, 7]]);
   });

@@ -156,8 +156,9 @@ function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
     // Each tab records the room's faults by its own clock.
     const recorder = isRoomFault(record.event) ? witnessOf(record, viewer) : Number(record.sid);
     const lateMs = atMs - room.skewMsOf(viewer) - (record.timeMs - room.skewMsOf(recorder));
-    if (lateMs > MAX_SHIFT_MS + room.clockErrorMs) {
-      yield `"${why?.sentence}" is listed ${Math.round(lateMs)} ms late`;
+    if (Math.abs(lateMs) > MAX_SHIFT_MS + room.clockErrorMs) {
+      const shift = `${Math.round(Math.abs(lateMs))} ms ${lateMs > 0 ? 'late' : 'early'}`;
+      yield `"${why?.sentence}" is listed ${shift}`;
       return;
     }
   }

@@ -158,7 +158,7 @@ test('the donor is the voter with the most commits, and a follower rather than t
   await room.room.run(5_000);
   expect(donors()).toEqual([3]);
   expect(readRowTexts(room, 4)).toEqual(readRowTexts(room, 3));
-  expect(room.page(4).tab.seated.eventSharing.past?.offer).toBeUndefined();
+  expect(room.page(4).tab.seated.past.offer).toBeUndefined();
 });
 
 test('a tab that makes no offer, like one of 1.8.0, gets no message that it does not know', async () => {
@@ -246,8 +246,7 @@ test('the past is loading until it has come, or no tab offers one, and never in 
   room.frameMs = 100;
   const openAndList = async (sid: number) => {
     const states = new Set<unknown>();
-    const onscreen = () =>
-      states.add(room.page(sid).tab.seated.eventSharing.past?.loadingUntilMs !== null);
+    const onscreen = () => states.add(room.page(sid).tab.seated.past.loadingUntilMs !== null);
     await room.open(sid, { onscreen });
     return [...states];
   };
@@ -337,6 +336,19 @@ test('the events of a guest’s stopped server are dated by the tabs’ own comp
   room.setGuestSkew(300_000);
   for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
   await room.fault(1, 'stop 3');
+  room.passNoPastOn();
+  await room.open(4);
+  await room.settle();
+  expect(room.page(4).timeline.explained.some(({ record }) => record.sid === 3n)).toBe(true);
+  expect(findUntruths(room, 4)).toEqual([]);
+});
+
+test('the events of a partitioned guest whose clock is behind are not dated too early', async () => {
+  const room = new WatchedRoom(1);
+  room.frameMs = 1_000;
+  room.setGuestSkew(-300_000);
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
+  expect(await room.fault(1, 'partition 3 | 1 2')).toBeNull();
   room.passNoPastOn();
   await room.open(4);
   await room.settle();
@@ -457,6 +469,25 @@ test('another browser sees a catch-up without its values and ACLs, and later wri
       row?.type === 'message' && row.to === 3 && record.sid === 3n && !originOf(record);
     expect(findSecrets(room.page(sid), ofCatchUp)).toEqual(['secret1', 'secret2', 'secret3']);
   }
+});
+
+test('a follower that stops and starts repeatedly shows a guest no deleted values', async () => {
+  const room = await open();
+  const guest = await room.open(4, { isGuest: true });
+  const client = connect(room);
+  for (const count of [1, 2, 3]) {
+    await room.fault(1, 'stop 3');
+    guest.tab.seated.eventSharing.watch([], 0);
+    await room.room.run(1_000);
+    void client.create('/vault', `secret${count}`);
+    void client.delete('/vault');
+    await room.room.run(1_000);
+    guest.tab.seated.eventSharing.watch(room.topics, 200);
+    await room.fault(1, 'start 3');
+    await room.room.run(3_000);
+  }
+  expect(findSecrets(room.page(3))).toEqual(['secret1', 'secret2', 'secret3']);
+  expect(findSecrets(guest)).toEqual([]);
 });
 
 test('a tab whose test films the data sends a catch-up’s values to all pages', async () => {

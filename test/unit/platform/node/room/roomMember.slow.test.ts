@@ -26,6 +26,7 @@ import { newRoomLink } from '../../../../../src/room/membership/invites/control.
 import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
+import { createSharingParts } from '../../../room/session/sharingParts.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 
 /** Generous, for busy machines. */
@@ -294,16 +295,12 @@ async function watchingPage(): Promise<WatchingPage> {
   });
   const result = await session.join({ sid: null, observer: true, lastSid: null });
   if (result.kind === 'refused') throw new Error(result.reason);
-  const { links } = session;
   sharing = new EventSharing({
+    ...createSharingParts(),
     sid: result.seat.sid,
-    now: () => performance.now(),
-    wallTime: () => Date.now(),
-    linked: () => links.linked(),
-    isSameBrowser: (tab) => links.isSameBrowser(tab),
+    clock: nodeClock,
+    links: session.links,
     isWatcher: () => false,
-    send: (tab, text) => links.sendEvents(tab, text),
-    close: (tab) => links.closeEvents(tab),
     watch: () => {},
   });
   control = new RoomControl(link, {

@@ -1,0 +1,144 @@
+/**
+ * Sends this tab's events to one other tab. ZooKeeper's traffic has priority: when the link is congested, rare events are
+ * sent later, and frequent ones are dropped and counted.
+ */
+
+import type { ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
+import { InvalidJsonError, nonNegative } from '../../core/wire/fieldCodec.ts';
+import { isTopic } from '../../events/eventCodec.ts';
+import { EventSampler, isRare } from '../../events/thinning.ts';
+import { CatchUpValues } from './catchUpValues.ts';
+import {
+  type EncodedEvent,
+  encodeEvents,
+  eventsAfter,
+  splitIntoMessages,
+} from './encodedEvents.ts';
+import { PACKING, packEvents } from './packedEvents.ts';
+import { chooseDelivery, type Delivery, findSubject } from './watcherEvents.ts';
+
+/** The number of past events kept for tabs that join later or have missed some. */
+const HISTORY_COUNT = 400;
+/** Maximum events per second for each tab: more than anyone can follow, and little beside ZooKeeper's own traffic. */
+export const MAX_PER_SECOND_COUNT = 2_000;
+
+/** What all senders know of this tab's events. */
+export class OwnEvents {
+  /** The rare ones. */
+  readonly history: EncodedEvent[] = [];
+  /** The guest that an event is about. It is noted at once, because seats change hands. */
+  readonly watcherOf = new WeakMap<ProbeRecord, number>();
+  readonly #catchUpValues = new CatchUpValues();
+
+  /** Returns the records as other browsers may see them. */
+  add(
+    records: readonly ProbeRecord[],
+    isWatcher: (sid: number) => boolean,
+  ): readonly ProbeRecord[] {
+    this.history.push(...encodeEvents(records.filter(({ event }) => isRare(event))));
+    const forGuests = this.#catchUpValues.remove(records);
+    for (const record of new Set([...records, ...forGuests])) {
+      const subject = findSubject(record.event);
+      if (subject !== null && isWatcher(subject)) this.watcherOf.set(record, subject);
+    }
+    return forGuests;
+  }
+
+  /** Returns the events that no longer fit. */
+  trim(): readonly EncodedEvent[] {
+    return this.history.splice(0, this.history.length - HISTORY_COUNT);
+  }
+}
+
+interface Subscription {
+  readonly topics: readonly ProbeTopic[];
+  readonly perSecondCount: number;
+  readonly sampler: EventSampler;
+  /** Versions up to 1.3.0 read only plain JSON. */
+  readonly readsPacked: boolean;
+  /** It does not need the details about other watch-only guests. Versions up to 1.9.0 get everything. */
+  readonly omitsWatchers: boolean;
+}
+
+export class EventSender {
+  /** Null until the tab has subscribed, and while it is away. */
+  subscription: Subscription | null = null;
+  readonly #sid: number;
+  readonly #own: OwnEvents;
+  readonly #send: (text: string) => boolean;
+  #skippedCount = 0;
+  #lastSent = 0;
+
+  constructor(sid: number, own: OwnEvents, send: (text: string) => boolean) {
+    this.#sid = sid;
+    this.#own = own;
+    this.#send = send;
+  }
+
+  /** Returns the number of the last event that the tab has. @throws InvalidJsonError */
+  subscribe(message: Record<string, unknown>): number {
+    const { want, after, answer, most = MAX_PER_SECOND_COUNT } = message;
+    if (typeof answer !== 'boolean' || !Array.isArray(want))
+      throw new InvalidJsonError('invalid subscription');
+    const perSecondCount = Math.min(nonNegative.read(most), MAX_PER_SECOND_COUNT);
+    this.subscription = {
+      topics: want.filter(isTopic),
+      perSecondCount,
+      sampler: new EventSampler(perSecondCount),
+      readsPacked: message['packing'] === PACKING,
+      omitsWatchers: message['omitsWatchers'] === true,
+    };
+    return nonNegative.read(after);
+  }
+
+  /** Without a gap, the events after `after` may still be in flight. */
+  resume(after: number, mayHaveGap: boolean, nowMs: number): void {
+    if (!mayHaveGap && this.#lastSent > after) this.#post([]);
+    else this.#lastSent = after;
+    this.send([], nowMs);
+  }
+
+  /** Sends new events, unless all of them can wait. `missedCount` earlier ones were lost. */
+  offer(records: readonly ProbeRecord[], missedCount: number, nowMs: number): void {
+    this.#skippedCount += missedCount;
+    const isDue = (record: ProbeRecord): boolean => this.#chooseDelivery(record) === 'now';
+    if (!this.subscription?.omitsWatchers || records.some(isDue)) this.send(records, nowMs);
+  }
+
+  countForgotten(events: readonly EncodedEvent[]): void {
+    this.#skippedCount += eventsAfter(events, this.#lastSent).length;
+  }
+
+  /** Sends the rare events that the tab has not received yet, then those of `records` that it subscribes to. */
+  send(records: readonly ProbeRecord[], nowMs: number): void {
+    const wanted = records.filter((record) => this.#chooseDelivery(record) !== 'never');
+    const sampler = this.subscription?.sampler;
+    const fresh = encodeEvents(wanted.filter(({ event }) => sampler?.keeps(event, nowMs)));
+    this.#skippedCount += wanted.length - fresh.length;
+    const firstNew = records[0]?.sequence ?? Infinity;
+    const owed = eventsAfter(this.#own.history, this.#lastSent).filter(
+      ({ record }) => record.sequence < firstNew,
+    );
+    for (const { texts, last } of splitIntoMessages([...owed, ...fresh])) {
+      if (!this.#post(texts)) break;
+      this.#lastSent = last;
+    }
+    const unsent = eventsAfter(fresh, this.#lastSent);
+    this.#skippedCount += unsent.filter(({ record }) => !isRare(record.event)).length;
+  }
+
+  #chooseDelivery(record: ProbeRecord): Delivery {
+    const { topics, omitsWatchers } = this.subscription ?? {};
+    if (!isRare(record.event) && topics?.includes(record.event.topic) !== true) return 'never';
+    const isAboutOther = (this.#own.watcherOf.get(record) ?? this.#sid) !== this.#sid;
+    return omitsWatchers === true && isAboutOther ? chooseDelivery(record.event) : 'now';
+  }
+
+  /** Even an empty batch shows the tab whether it has lost earlier ones. */
+  #post(texts: readonly string[]): boolean {
+    const message = `{"missed":${this.#skippedCount},"after":${this.#lastSent},"records":[${texts.join(',')}]}`;
+    const isSent = this.#send(this.subscription?.readsPacked ? packEvents(message) : message);
+    if (isSent) this.#skippedCount = 0;
+    return isSent;
+  }
+}
