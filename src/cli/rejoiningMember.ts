@@ -1,6 +1,6 @@
 /**
  * A {@link RoomMember} that takes another seat when it loses an observer's, as a tab does by reloading. Observers take
- * unused seats without a grant, so two of them can take the same one if they are too busy to object in time.
+ * unused seats without a grant, so two of them can take the same one if they do not hear each other.
  */
 
 import { errorMessage } from '../core/base/errors.ts';
@@ -25,8 +25,8 @@ export class RejoiningMember {
   }
 
   /** @throws Error with a message for the user */
-  async join(): Promise<void> {
-    const sid = await this.#member.join();
+  async join(needsNewSeat = false): Promise<void> {
+    const sid = await this.#member.join(needsNewSeat);
     this.#handler.log('INFO', `Joined as server ${sid}, with its data in ${this.#folder}.`);
   }
 
@@ -51,6 +51,6 @@ export class RejoiningMember {
     if (this.#hasLeft) return;
     this.#member = this.#open();
     this.#leaving = null;
-    await this.join();
+    await this.join(true);
   }
 }

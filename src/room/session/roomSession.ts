@@ -9,6 +9,7 @@
 import type { LinkLossCause } from '../../core/ports/probe.ts';
 import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import type { Member as SeatMember } from '../membership/admin.ts';
+import { heldSids } from '../membership/seats/bindings.ts';
 import { NEWCOMER_WAIT_MS } from '../membership/seats/claims.ts';
 import type { ClaimedSeat, ClaimResult, SeatRequest } from '../membership/seats/claimSeat.ts';
 import { locateDisk } from '../membership/seats/seatChoice.ts';
@@ -374,7 +375,10 @@ export class RoomSession {
     await this.roster.when(() => this.#contact !== null, SERVER_WAIT_MS);
     const contact = this.#contact;
     if (typeof contact === 'number') {
-      const hasDisk = Object.keys(this.memory.record.held).length > 0;
+      const { held, bindings } = this.memory.record;
+      const hasDisk = heldSids(this.memory.record).some(
+        (sid) => held[sid]?.diskId === bindings[sid]?.diskId,
+      );
       const waitMs = hasDisk ? ANSWER_WAIT_MS : NEWCOMER_WAIT_MS;
       const isHeard = (): boolean => this.roster.answeredCount + this.#otherBuilds.size >= contact;
       await this.roster.when(isHeard, waitMs);

@@ -16,7 +16,7 @@ import {
 import { refusalText } from './refusals.ts';
 import type { Roster } from './roster.ts';
 import { preventsReuse } from './olderVersions.ts';
-import { findLeader, occupantOf } from './rosterView.ts';
+import { findLeader, needsGrant, occupantOf } from './rosterView.ts';
 import { listReusable, mayReuse } from './seatReuse.ts';
 import {
   findKnownObstacle,
@@ -236,7 +236,16 @@ class Claimer {
         [sid]: { diskId: verdict.bound.diskId, generation: verdict.bound.generation },
       });
     }
-    return this.#takeWithNewDisk(seat, disk?.hasData === true, application);
+    const asksLeader = application === 'unused' && verdict.isInDoubt && this.#mayAskLeader(sid);
+    return this.#takeWithNewDisk(seat, disk?.hasData === true, asksLeader ? 'reuse' : application);
+  }
+
+  /** Silence may come from a busy tab that wants the same unused seat. The leader grants it to only one of us. */
+  #mayAskLeader(sid: number): boolean {
+    const { view } = this.#roster;
+    const leader = findLeader(view);
+    if (leader === undefined || preventsReuse(view, leader)) return false;
+    return !needsGrant(view, sid) && mayReuse(view, sid);
   }
 
   /** `hasOldData`: the new disk will overwrite a replaced or discarded one, which must wait until it has the seat. */

@@ -8,10 +8,12 @@ import { findObjection } from './objections.ts';
 import {
   type Claim,
   type DenyReason,
+  isSeated,
   type RoomMessage,
   type TabId,
 } from '../signalling/messages.ts';
 import type { Roster } from './roster.ts';
+import { holdsVote } from './rosterView.ts';
 import type { VotingRight } from '../invites/votingRight.ts';
 
 /** Time for the other tabs to object. Frozen tabs never answer, so silence counts as agreement. */
@@ -23,6 +25,11 @@ export interface Verdict {
   readonly denied: DenyReason | null;
   /** The disk that the responding tab's browser has bound to the sid. */
   readonly bound: Binding | null;
+}
+
+interface Outcome extends Verdict {
+  /** A voter or a possible rival has not answered in time. */
+  readonly isInDoubt: boolean;
 }
 
 type ClaimsRoster = Pick<Roster, 'tab' | 'view' | 'members' | 'when' | 'wake'>;
@@ -46,7 +53,7 @@ export class Claims {
   }
 
   /** Asks the tabs of our history. Returns the first denial, and the newest disk that any of them knows for the sid. */
-  async ask(request: Omit<Claim, 'number'>): Promise<Verdict> {
+  async ask(request: Omit<Claim, 'number'>): Promise<Outcome> {
     const { members, tab: ownTab } = this.#roster;
     const proof = this.#right.proofFor(ownTab, { kind: 'claiming', ...request });
     const claim = { ...request, number: ++this.#count, proof, canReconfigure: true };
@@ -64,7 +71,12 @@ export class Claims {
     const [newest = null] = [...verdicts.values()]
       .flatMap(({ bound }) => bound ?? [])
       .sort((one, other) => other.generation - one.generation);
-    return { denied: denial(), bound: newest };
+    const { view } = this.#roster;
+    const isInDoubt = asked.some(
+      ({ tab, state: { seat } }) =>
+        !verdicts.has(tab) && members.has(tab) && (!isSeated(seat) || holdsVote(view, seat)),
+    );
+    return { denied: denial(), bound: newest, isInDoubt };
   }
 
   verdictReceived(from: TabId, number: number, verdict: Verdict): void {

@@ -349,6 +349,9 @@ test('the events of a partitioned guest whose clock is behind are not dated too 
   room.setGuestSkew(-300_000);
   for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
   expect(await room.fault(1, 'partition 3 | 1 2')).toBeNull();
+  // The new tab's server exchanges no message with any other, which would correct its clock.
+  room.close(3);
+  await room.open(3);
   room.passNoPastOn();
   await room.open(4);
   await room.settle();

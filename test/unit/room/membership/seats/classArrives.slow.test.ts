@@ -55,6 +55,30 @@ test('a class gets all the seats although its devices are too busy to object in 
   expect(await settle(guests)).toEqual(SEATS);
 });
 
+test('two who are too busy to answer each other do not take the same seat', async () => {
+  const { room, b, c, settle } = await openRoom();
+  const guests = [b, c].map((browser) =>
+    room.open(Object.assign(browser, { latencyMs: 20, storeMs: 100 })),
+  );
+  for (const { session } of guests) {
+    const { roster } = session;
+    const received = roster.received.bind(roster);
+    // Each reads what the other has said about a seat only 10 s later.
+    roster.received = (envelope, via) => {
+      const { from, message } = envelope;
+      const isAboutSeat =
+        message.type === 'claim' ||
+        (message.type === 'state' && message.state.seat.kind !== 'none');
+      const isLate = isAboutSeat && guests.some(({ id }) => id === from);
+      if (isLate) room.time.schedule(10_000, () => received(envelope, via));
+      else received(envelope, via);
+    };
+  }
+  expect(await settle(guests)).toEqual([4, 5]);
+  await room.run(15_000);
+  expect(guests.filter((tab) => tab.latest !== tab).map(String)).toEqual([]);
+});
+
 test('a few who come together get the first seats', async () => {
   const { arrive, settle } = await openRoom();
   expect(await settle(arrive(4))).toEqual(SEATS.slice(0, 4));
