@@ -149,6 +149,10 @@ const OTHERS: readonly LogMessage[] = [
     purged('the disk is nearly full'),
   ].map(peerWarning),
   at('WARN', 'Leader')(render('cli/serverLog.ts', 'Two servers have')),
+  at(
+    'WARN',
+    'QuorumCnxManager',
+  )(render('cli/silentPeers.ts', 'keep closing without a vote', '2', 'zk2:3888', '5')),
   ...[
     ...['zoo.cfg', '/etc/my zk/zk1.cfg', 'conf/zk', 'zk, line 7', 'configuration'].map(
       (source) => `${source}: ${render('core/config/zooCfg.ts', 'could give out the same')}`,
@@ -320,7 +324,7 @@ test('the lists above cover every place that logs a warning or an error', () => 
       "cli/monitoring/adminServer.ts 1",
       "cli/monitoring/httpListener.ts 2",
       "cli/repeatedLines.ts 1",
-      "cli/serverLog.ts 3",
+      "cli/serverLog.ts 4",
       "cli/serverMain.ts 18",
       "core/election/electionListener.ts 1",
       "core/quorum/learner/learner.ts 1",
