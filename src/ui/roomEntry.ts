@@ -103,9 +103,6 @@ async function runInFrame(link: RoomLink, makeWorker: () => Worker): Promise<voi
   reportToParent(page.kind === 'refused' ? page.reason : null);
 }
 
-/** The number is the format's version. */
-const devicesKey = (room: string): string => `tabkeeper/${room}/devices.1`;
-
 async function join(
   link: RoomLink,
   isNewRoom: boolean,
@@ -115,6 +112,9 @@ async function join(
   const missingFeatures = REQUIRED_FEATURES.flatMap(([name, has]) => (has() ? [] : [name]));
   if (missingFeatures.length > 0) return { kind: 'unsupported', missingFeatures, isNewRoom };
   if (!mayKeepData()) return { kind: 'refused', reason: STORAGE_BLOCKED };
+  const { room } = link;
+  // The number is the format's version.
+  const devicesKey = `tabkeeper/${room}/devices.1`;
   const signallingUrl = await loadPart('the site’s settings', findRoomServer);
   try {
     const server = await joinRoom(link, {
@@ -126,8 +126,8 @@ async function join(
       waiting: (reason, serverProblem) => waiting({ reason, signallingUrl, serverProblem }),
       sidStorage: isServerFrame() ? null : sessionStorage,
       deviceStore: {
-        read: () => localStorage.getItem(devicesKey(link.room)),
-        write: (text) => void tryToKeep(devicesKey(link.room), text),
+        read: () => localStorage.getItem(devicesKey),
+        write: (text) => void tryToKeep(devicesKey, text),
       },
     });
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
