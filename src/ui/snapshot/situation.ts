@@ -161,7 +161,8 @@ export function listUnheardVoters(
 /** Nothing is known about a server that this page does not hear. */
 function toRunning(voter: Voter): RunningServer {
   const { sid, state, isSynced, epoch, facts } = voter;
-  if (!isUp(voter)) return { sid };
+  // Observers have no link to each other, so one that has just been promoted is not heard until it has one.
+  if (!isUp(voter) || (voter.isLastKnown && state === 'OBSERVING')) return { sid };
   return {
     sid,
     state,
