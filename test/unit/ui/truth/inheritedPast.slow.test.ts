@@ -234,7 +234,7 @@ test('a tab without a leader waits 8 s before it fetches the past', async () => 
   const room = await open();
   for (const sid of [2, 3]) room.close(sid);
   await room.room.run(10_000);
-  const { timeline } = await room.open(4);
+  const { timeline } = await room.open(4, { isGuest: true });
   await room.room.run(5_500);
   expect(timeline.inheritance).toBeNull();
   await room.room.run(2_000);
