@@ -15,7 +15,8 @@ export function watchPastClaims(room: WatchedRoom, page: SimPage) {
   const isNewRoom = room.history.list('epochAccepted').length === 0;
   const hadEpoch = readEpoch(page) > 0;
   let hasClaimed = false;
-  let mayMissDonor = false;
+  // With only observers' tabs open there is no donor to wait for, although a promotion can make one later.
+  let mayMissDonor = ![...room.pages.keys()].some((other) => other !== sid && room.isVoter(other));
   return function* ({ snapshot }: Screen): Generator<string> {
     const { loadingUntilMs } = snapshot.room;
     const own = snapshot.servers.find(({ isSelf }) => isSelf);
