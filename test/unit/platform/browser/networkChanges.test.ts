@@ -29,12 +29,12 @@ it('the `online` event reports a change where the browser offers nothing better'
 
 it('a page that becomes visible is reported, one that is hidden is not', () => {
   const page = Object.assign(new EventTarget(), {
-    visibilityState: 'visible' as DocumentVisibilityState,
+    visibilityState: 'visible' as const,
   });
   const shown: string[] = [];
   whenPageIsShown(page, () => shown.push(page.visibilityState));
   for (const state of ['hidden', 'visible'] as const) {
-    page.visibilityState = state;
+    Object.assign(page, { visibilityState: state });
     page.dispatchEvent(new Event('visibilitychange'));
   }
   expect(shown).toEqual(['visible']);
