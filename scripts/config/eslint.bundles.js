@@ -19,6 +19,7 @@ const GUARDED = [
   'Segmenter',
   'setImmediate',
   'toHex',
+  'wakeLock',
 ];
 /** Methods of our own classes or of libraries, which share their name with a newer one of the platform. */
 const NAMESAKES = [
