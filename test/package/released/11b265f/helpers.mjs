@@ -23,11 +23,16 @@ export async function startCommand(program, args, ready = /^/) {
   throw new Error(`tabkeeper ${args.join(' ')} exited with: ${output}`);
 }
 
+const givenPorts = new Set();
+
+/** Never the same one twice. The system offers a port again until the server that it is meant for has started. */
 export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address();
   await once(server.close(), 'close');
+  if (givenPorts.has(port)) return freePort();
+  givenPorts.add(port);
   return port;
 }
 
