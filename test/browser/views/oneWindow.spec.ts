@@ -8,6 +8,16 @@ import { expect, test } from '../harness/servers.ts';
 const fault = (page: Page, line: string): Promise<unknown> =>
   page.evaluate((text) => globalThis.tabkeeper?.fault(text), line);
 
+/** The visibility of each port's label. Empty unless a proposal is drawn now. */
+const readLabelsDuringProposal = (page: Page): Promise<string[]> =>
+  page.evaluate(() =>
+    document.querySelector('[data-testid=message][data-kind=proposal]') === null
+      ? []
+      : [...document.querySelectorAll('[data-testid=strand-label]')].map(
+          (label) => getComputedStyle(label).visibility,
+        ),
+  );
+
 test('port labels stay during a write, History names a server of this window, and the stale notice fits', async ({
   context,
   appUrl,
@@ -20,17 +30,21 @@ test('port labels stay during a write, History names a server of this window, an
   const labels = page.getByTestId('strand-label');
   await expect(labels.filter({ visible: true })).toHaveText(['election port', 'quorum port']);
 
-  const labelDuringProposal = page.waitForFunction(() => {
-    const hasProposal =
-      document.querySelector('[data-testid=message][data-kind=proposal]') !== null;
-    const label = document.querySelector('[data-testid=strand-label]');
-    return hasProposal && label !== null && getComputedStyle(label).visibility;
-  });
-  await page
-    .frameLocator('iframe[title="Server 2"]')
-    .locator('html')
-    .evaluate(() => globalThis.tabkeeper?.client.create('/controller', 'broker-1'));
-  expect.soft(await (await labelDuringProposal).jsonValue()).toBe('visible');
+  const second = page.frameLocator('iframe[title="Server 2"]').locator('html');
+  await second.evaluate(() => globalThis.tabkeeper?.client.create('/controller', 'broker-1'));
+  const seen: string[] = [];
+  // A busy page draws only a sample of the messages, so one write may show no proposal.
+  await expect
+    .poll(
+      async () => {
+        await second.evaluate(() => globalThis.tabkeeper?.client.setData('/controller', 'broker'));
+        seen.push(...(await readLabelsDuringProposal(page)));
+        return seen.length;
+      },
+      { intervals: [100] },
+    )
+    .toBeGreaterThan(0);
+  expect.soft(seen).toEqual(['visible', 'visible']);
 
   await page.getByRole('treeitem', { name: /^controller/ }).click();
   await page.getByTestId('znode-history').click();
