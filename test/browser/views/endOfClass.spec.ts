@@ -58,7 +58,8 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   }
   await expect(tag(host, 4)).toHaveText('iPhone');
   await expect(tag(host, 5)).toHaveText('Chromebook');
-  await expect(tag(host, 2)).toHaveCount(0);
+  // Tabs that open together take their seats in any order.
+  for (const own of pages.slice(1)) await expect(tag(host, (await status(own)).sid)).toHaveCount(0);
   await look(host, '1-observers');
   await host.getByTestId('share').click();
   await look(host, '2-invite');
