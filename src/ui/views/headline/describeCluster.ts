@@ -282,17 +282,21 @@ function noQuorumCaption(
     if (running.length < quorumSize)
       return { ...noQuorum('No quorum in reach.', detail), ...explanation };
   }
-  return { ...noQuorum('No quorum.', shortfallText(running, snapshot)), ...explanation };
+  return { ...noQuorum('No quorum.', shortfallText(running, voters, snapshot)), ...explanation };
 }
 
-function shortfallText(up: readonly Voter[], { membership }: ClusterSnapshot): string {
+function shortfallText(
+  up: readonly Voter[],
+  voters: readonly Voter[],
+  { membership }: ClusterSnapshot,
+): string {
   const { quorumSize, voterCount } = membership;
-  if (up.length === 0) return 'No voting server is running.';
+  const isUncertain = voters.some(({ condition }) => condition === 'unknown');
+  const running = isUncertain ? 'known to be running' : 'running';
+  if (up.length === 0) return `No voting server is ${running}.`;
   if (up.length >= quorumSize) {
     return `The network is split, and no side has ${quorumSize} of the ${voterCount} servers.`;
   }
-  const names = serverList(sidsOf(up));
-  return up.length === 1
-    ? `Only ${names} is running, and a quorum needs ${quorumSize} of ${voterCount}.`
-    : `Only ${names} are running, and a quorum needs ${quorumSize} of ${voterCount}.`;
+  const subject = `${serverList(sidsOf(up))} ${up.length === 1 ? 'is' : 'are'}`;
+  return `Only ${subject} ${running}, and a quorum needs ${quorumSize} of ${voterCount}.`;
 }

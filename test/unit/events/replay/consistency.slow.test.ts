@@ -21,6 +21,8 @@ import { parseRun } from '../../../../src/extras/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';
 import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
 import { showFaults } from '../../../../src/ui/views/cluster/faults.ts';
+import { isMute } from '../../../../src/ui/snapshot/roomReports.ts';
+import type { Member } from '../../../../src/room/membership/admin.ts';
 import { sampleSize } from '../../seed.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
@@ -228,7 +230,10 @@ it.each(SEEDS)('the replays of fault run %i do not depend on the servers’ word
   expect(other).toEqual(original);
 });
 
-it.each(SEEDS)(
+/** In these, the tab loses power while another server still serves in an earlier epoch. */
+const OUTDATED_SEEDS = [48, 56, 114];
+
+it.each([...new Set([...SEEDS, ...OUTDATED_SEEDS])])(
   'header, headline and cards agree in fault run %i, with late and lost events',
   (seed) => {
     const room = new SimulatedRoom({
@@ -246,9 +251,24 @@ it.each(SEEDS)(
         faults: snapshot.room.faults,
         directionOf: snapshot.picture.cable.bind(snapshot.picture),
       };
-      expect(snapshot.servers.map((server) => describeCard(server, context).role)).toEqual(
-        members.map(({ state }, index) => (snapshot.servers[index]?.halt === null ? state : null)),
+      const cards = snapshot.servers.map((server) => describeCard(server, context));
+      const halts = snapshot.servers.map(({ halt }) => halt);
+      // A tab without links cannot tell such a report from the last one of a sleeping phone.
+      const mayBeOutdated = ({ serving, epoch }: Member) =>
+        isMute(halts[0] ?? null) &&
+        serving &&
+        members.some((other) => (other.epoch ?? 0n) > (epoch ?? Infinity));
+      const roles = members.map(({ state }, index) => (halts[index] === null ? state : null));
+      expect(cards.map(({ role }) => role)).toEqual(
+        members.map((member, index) =>
+          mayBeOutdated(member) && cards[index]?.label === 'Unknown' ? null : roles[index],
+        ),
       );
+      const { detail = '' } = describeCluster(snapshot, true);
+      const onlyRunning = /^(No voting server|Only servers? (\d|, | and )+) (is|are) running/;
+      const named = onlyRunning.exec(detail)?.[0];
+      for (const [index, role] of named === undefined ? [] : roles.entries())
+        assert(role === null || numbersIn(named).includes(index + 1), detail);
     }
   },
 );
