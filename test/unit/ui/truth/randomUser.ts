@@ -33,9 +33,9 @@ const PRESENTER_SEEDS = [915901718, 915901728, 915901730, 915901751, 915901754, 
  * These had untrue rows in Events. 4: a frozen tab has missed a change of voters. 6 and 79: an election is known only from a late follower.
  * 37 and 98: a tab has missed that the leader stepped down. 74: a crashed leader's tab closes. 409195033: a frozen tab has missed that the leader stopped.
  * 409195070: a reloaded learner's events arrive before its leader's. 78: a reopened tab's donor is frozen.
- * 81: the tab of a server that a full disk has stopped closes.
+ * 81: the tab of a server that a full disk has stopped closes. 832850301: a tab that lacks the election sees a demotion.
  */
-const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070];
+const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070, 832850301];
 /**
  * 332156712: a frozen tab misses a SNAP. 332156713: only a wiped server's tab has the past.
  * 332156717: a promotion needs a voter that is cut off. 332156748: a frozen tab loses the guests one by one.

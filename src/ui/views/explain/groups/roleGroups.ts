@@ -45,6 +45,8 @@ export function groupRoleEvents(
   const byEpoch = new Map<Epoch, Explained[]>();
   const byJoinEnd = new Map<number, Explained[]>();
   const losses: Explained[] = [];
+  /** When each epoch was first seen in service. */
+  const servedMs = new Map<Epoch, number>();
 
   const isInElection = ({ atMs }: Entry): boolean =>
     elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
@@ -58,6 +60,15 @@ export function groupRoleEvents(
     if (cause.wasJoining === true || isInElection(entry)) return false;
     return snapshotBefore(timeline, entry).picture.facts.lastLeader === Number(cause.leader);
   }
+
+  /** A server whose vote is given or taken synchronizes again with the same leader. The change of voters has the row for that. */
+  const isResync = (sid: number, epoch: Epoch): boolean =>
+    (searches.get(sid) ?? []).some(
+      ({ atMs, record: { event } }) =>
+        event.type === 'state' &&
+        event.cause.kind === 'reconfigured' &&
+        atMs > (servedMs.get(epoch) ?? Infinity),
+    );
 
   function endSearch(sid: number, group: Explained[]): void {
     for (const entry of searches.get(sid) ?? []) group.push(entry);
@@ -74,12 +85,14 @@ export function groupRoleEvents(
     else if (event.type === 'serving' && event.serving) lastGroups.get(sid)?.push(entry);
     else listAt(searches, sid).push(entry);
 
+    if (event.type !== 'established' && event.type !== 'upToDate') continue;
+    const { epoch } = event;
+    if (!servedMs.has(epoch)) servedMs.set(epoch, atMs);
     if (event.type === 'established') {
       for (const each of [sid, ...event.supporters])
-        endSearch(Number(each), listAt(byEpoch, event.epoch));
-    } else if (event.type === 'upToDate') {
-      endSearch(sid, joins.has(atMs) ? listAt(byJoinEnd, atMs) : listAt(byEpoch, event.epoch));
-    }
+        endSearch(Number(each), listAt(byEpoch, epoch));
+    } else if (joins.has(atMs)) endSearch(sid, listAt(byJoinEnd, atMs));
+    else endSearch(sid, isResync(sid, epoch) ? [] : listAt(byEpoch, epoch));
   }
 
   const unfinished = elections.find(({ untilMs }) => untilMs === null);
