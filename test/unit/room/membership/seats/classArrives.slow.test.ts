@@ -84,6 +84,26 @@ test('a few who come together get the first seats', async () => {
   expect(await settle(arrive(4))).toEqual(SEATS.slice(0, 4));
 });
 
+test.for(
+  [5, 6, 7, 8].flatMap((seed) => [
+    { seed, where: 'one browser' },
+    { seed, where: 'separate browsers' },
+  ]),
+)('twelve tabs that open a room together in $where get sids 1 to 12, seed $seed', async (run) => {
+  const { room, a: host } = scene(3, 'plain', run.seed);
+  const tabs: SimTab[] = [];
+  for (let count = 0; count < 12; count++) {
+    const browser = run.where === 'one browser' ? host : room.addBrowser();
+    browser.storeMs = room.random.between(1, 200);
+    tabs.push(room.open(browser));
+    await room.run(room.random.between(0, 100));
+  }
+  await room.until(() => tabs.every(({ latest }) => latest.isServing), 120_000);
+  expect(new Set(tabs.map(({ latest }) => latest.sid))).toEqual(
+    new Set(tabs.map((_tab, index) => index + 1)),
+  );
+});
+
 test.for([
   { ends: 'leaves', outcome: 4 },
   { ends: 'takes it', outcome: expect.stringContaining('Every seat of this room is taken') },
