@@ -52,6 +52,7 @@ const LATER_RELEASES = [
   '8be322d',
   '966fe96',
   '155b5f3',
+  '46e806b',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const IN_NODE = 'An ensemble in Node';

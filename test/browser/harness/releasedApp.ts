@@ -16,6 +16,7 @@ const KEPT = {
   '8be322d': new URL('../../package/released/8be322d/data/app.json.br', import.meta.url),
   '966fe96': new URL('../../package/released/966fe96/data/app.json.br', import.meta.url),
   '155b5f3': new URL('../../package/released/155b5f3/data/app.json.br', import.meta.url),
+  '46e806b': new URL('../../package/released/46e806b/data/app.json.br', import.meta.url),
 };
 
 /** Runs `use` with a folder that contains the released pages. */

@@ -88,6 +88,8 @@ for (const [release, starter] of [
   ['966fe96', 'this version'],
   ['155b5f3', 'that release'],
   ['155b5f3', 'this version'],
+  ['46e806b', 'that release'],
+  ['46e806b', 'this version'],
 ] as const) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
