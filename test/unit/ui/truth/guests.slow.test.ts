@@ -35,14 +35,26 @@ test('a promoted observer’s browser returns to its seat in a new tab', async (
   expect(await openAsObserver(room, 1)).toBe(4);
 });
 
-test('an observer’s link takes an initial voter’s seat only if the quorum needs it', async () => {
+test('an observer’s link takes no initial voter’s seat, even if the room has no quorum', async () => {
   const room = await openRoom(3);
   room.close(3);
   await room.settle();
   expect(await openAsObserver(room, 0)).toBe(4);
   room.close(2);
   await room.settle();
-  expect(await openAsObserver(room, 0)).toBe(2);
+  expect(await openAsObserver(room, 0)).toBe(5);
+  await room.settle();
+  expect(room.leader).toBeUndefined();
+});
+
+test('an observer’s link gives an observer while one of the two running voters is busy', async () => {
+  const room = await openRoom(3);
+  room.close(3);
+  await room.settle();
+  const { clock } = room.page(1).tab;
+  clock.freeze();
+  room.room.time.schedule(1_500, () => clock.thaw());
+  expect(await openAsObserver(room, 0)).toBe(4);
 });
 
 test('a frozen tab does not draw a sleeping leader beside its successor', async () => {

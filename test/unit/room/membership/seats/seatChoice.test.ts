@@ -37,7 +37,20 @@ test('a tab that a test adds as an observer leaves a closed voter’s seat alone
       wantsNewObserver,
     }).slice(0, 2);
   expect([first(false), first(true)]).toEqual([
-    [2, 4],
+    [4, 5],
     [5, 6],
   ]);
+});
+
+test('an observer’s link keeps an initial voter’s seat after a reload', () => {
+  const view = {
+    servers: 3,
+    voters: [1, 2, 3],
+    mayVote: true,
+    members: [],
+    seat: { kind: 'none' },
+  };
+  const record = { held: { 2: {} }, bindings: { 2: {} } };
+  const request = { sid: null, observer: true, lastSid: 2 };
+  expect(listCandidates(view as never, record as never, request)[0]).toBe(2);
 });
