@@ -55,6 +55,7 @@ export interface ClientLinksWorld {
 interface Client {
   readonly pair: LinkPair;
   readonly isRelayShared: boolean;
+  readonly generation: number;
   keptAliveAtMs: number;
   /** The progress of its first link. It stays `up` afterwards. */
   stage: 'queued' | 'offered' | 'answered' | 'relaying' | 'up';
@@ -80,6 +81,10 @@ export class ClientLinks {
   }
 
   signalled(tab: TabId, signal: LinkSignal, via: ChannelKind): void {
+    // A phone that wakes knows that its link is dead, seconds before the keep-alives would show it here.
+    const known = this.#clients.get(tab)?.generation ?? Infinity;
+    if (signal.kind === 'ask' && (signal.generation ?? 0) > known)
+      this.#drop(tab, 'that client has started over');
     const client =
       this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal) : null);
     if (client === null) return;
@@ -119,13 +124,14 @@ export class ClientLinks {
   }
 
   /** Adds a client to the queue. Returns null if the server is full. */
-  #admit(tab: TabId, { proof, relay: wanted }: Ask): Client | null {
+  #admit(tab: TabId, { proof, relay: wanted, generation = 0 }: Ask): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
     const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret, tab);
     const relay = wanted === 'shared' && !this.#world.hub.isPossible ? undefined : wanted;
     const client: Client = {
       pair: this.#pair(tab, isTrusted, relay),
       isRelayShared: relay === 'shared',
+      generation,
       keptAliveAtMs: -Infinity,
       stage: relay === undefined ? 'queued' : 'relaying',
       offeredAtMs: -Infinity,

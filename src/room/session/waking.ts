@@ -8,6 +8,7 @@
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import { MAX_TIMEOUT_MS } from '../transport/adaptiveTimeout.ts';
+import type { LinkKind } from '../transport/peerLink.ts';
 
 /** A gap between two ticks that counts as sleep. A shorter one is a busy page. */
 const SLEEP_MS = 2_000;
@@ -19,8 +20,8 @@ const KEEP_ALIVE_WAIT_MS = 550;
 const WAKING_MS = 10_000;
 
 export interface WakingHandler {
-  /** Gives up the links to other browsers that have not been heard after this time. */
-  dropUnheardLinks(sinceMs: number): void;
+  /** Gives up the links to other browsers that have not been heard after this time. With `via`, only those of that kind. */
+  dropUnheardLinks(sinceMs: number, via?: LinkKind): void;
   /** `isWaking` has changed. */
   changed(): void;
 }
@@ -79,9 +80,13 @@ export class Waking {
   #checkLinks(): void {
     if (!this.isWaking || !this.#hasReconnected) return;
     const sinceMs = this.#resumedMs + BACKLOG_MS;
-    // After a longer sleep no keep-alive will come, because the other end has given the link up.
-    const dueMs = this.#sleptMs < MAX_TIMEOUT_MS ? sinceMs + KEEP_ALIVE_WAIT_MS : sinceMs;
-    const waitMs = Math.max(0, dueMs - this.#clock.now());
-    this.#clock.after(waitMs, () => this.#handler.dropUnheardLinks(sinceMs));
+    const dropAt = (dueMs: number, via?: LinkKind): void => {
+      const waitMs = Math.max(0, dueMs - this.#clock.now());
+      this.#clock.after(waitMs, () => this.#handler.dropUnheardLinks(sinceMs, via));
+    };
+    // A long sleep that has closed one WebSocket to the room server has closed those of the relayed links too.
+    if (this.#sleptMs >= MAX_TIMEOUT_MS) dropAt(sinceMs, 'relay');
+    // A WebRTC link can survive any sleep if its other end has slept too, as with two browsers on one laptop.
+    dropAt(sinceMs + KEEP_ALIVE_WAIT_MS);
   }
 }

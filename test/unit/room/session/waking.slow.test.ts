@@ -130,6 +130,36 @@ describe.for(Object.entries(ROLES))('%s', ([, { hostSids, link }]) => {
   );
 });
 
+describe('a relayed audience page', () => {
+  async function openRelayed(hostSids: readonly number[], settleMs: number) {
+    const { room, phone, sleep } = await openRoom(hostSids);
+    phone.blocksWebRtc = true;
+    const page = openAudiencePage(room, phone);
+    await room.run(settleMs);
+    return async (sleepMs: number, isNoticed: boolean) => {
+      await sleep(page, sleepMs, isNoticed);
+      page.shown();
+      return measureTimeToSession(room, page);
+    };
+  }
+
+  test.for([2_500, 20_000])(
+    'does not wait for the WebRTC attempt that a sleep of %i ms has interrupted',
+    async (sleepMs) => {
+      // Its server tries WebRTC from the 10th to the 13th second.
+      const wake = await openRelayed([1, 2, 3], 11_000);
+      expect(await wake(sleepMs, true)).toBeLessThan(TARGET_MS);
+    },
+  );
+
+  test('gets a new link at once from a server that still trusts the old one', async () => {
+    // With only two servers, it must soon return to one that it has just left.
+    const wake = await openRelayed([1, 2], 2_000);
+    for (let count = 0; count < 6; count++)
+      expect(await wake(2_500, false)).toBeLessThan(TARGET_MS);
+  });
+});
+
 test('a phone is as quick if its monotonic clock has stopped while it slept', async () => {
   const { room, phone, sleep } = await openRoom([1, 2, 3]);
   const page = openAudiencePage(room, phone);
@@ -217,6 +247,23 @@ describe('a healthy link', () => {
     await room.run(SETTLE_MS);
     expect(disturbances).toEqual([]);
   });
+
+  test.for([0, 130, 260, 390])(
+    'survives a long sleep of both its ends, as of two browsers on one laptop (offset %i ms)',
+    async (offsetMs) => {
+      const { room, server, host, phone, leader, disturbances } = await openWithRemoteLeader();
+      await room.run(offsetMs);
+      // The monotonic clocks stop during the sleep, and only the WebSockets close.
+      for (const browser of [host, phone]) {
+        browser.clockSettings.wallOffsetMs += 600_000;
+        server.kill(browser, true);
+      }
+      const makeLink = vi.spyOn(room.network, 'makeLink');
+      leader.session.pageShown();
+      await room.run(SETTLE_MS);
+      expect([disturbances, makeLink.mock.calls]).toEqual([[], []]);
+    },
+  );
 
   test('survives between the tabs of a laptop that wakes, even if some of them are slow to', async () => {
     const { room, server, host, tabs } = await openRoom([1, 2, 3]);
