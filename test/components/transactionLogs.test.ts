@@ -143,7 +143,7 @@ test('sessions are hidden until they are unfolded, unless their end deletes a zn
   ]);
   const texts = () =>
     select('[data-sid="1"] [data-testid=log-cell]').map(({ textContent }) => textContent.trim());
-  await expect.poll(texts).toEqual(['create /lock', expect.stringMatching(/^end session/)]);
+  await expect.poll(texts).toEqual(['create /lock', 'delete /lock']);
   expect(host.textContent).toMatch(/Epoch 1.*0x100000003/s);
   host.querySelector<HTMLElement>('header button')?.click();
   await expect
@@ -361,7 +361,7 @@ test('a failed write has a cross, and not its epoch’s colour', async () => {
 });
 
 test.each(['50rem', '23rem'])(
-  'in %s, an epoch without writes has a bracket, and its column stays aligned',
+  'in %s, only the current epoch has a bracket without writes, and the columns stay aligned',
   async (width) => {
     const { fake, host } = await showLogs(width);
     const established = (number: number): ProbeRecord => ({
@@ -383,9 +383,7 @@ test.each(['50rem', '23rem'])(
         seatAt(5, server, 2, { epoch: epoch(4), ...(server === 1 && { state: 'LEADING' }) }),
       ),
     ]);
-    await expect
-      .poll(() => textsOf('[data-testid=log-epoch] b'))
-      .toEqual(['Epoch 1', 'Epoch 2', 'Epoch 4']);
+    await expect.poll(() => textsOf('[data-testid=log-epoch] b')).toEqual(['Epoch 1', 'Epoch 4']);
     const ends = select('tr').map((row) => row.lastElementChild?.getBoundingClientRect().left);
     expect(new Set(ends).size).toBe(1);
     expect(select('table')[0]?.offsetWidth).toBeLessThan(host.offsetWidth);

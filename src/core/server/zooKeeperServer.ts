@@ -485,14 +485,15 @@ export abstract class ZooKeeperServer implements SessionExpirer {
   /** Expires the session immediately. Returns false if it does not exist. */
   expireNow(sessionId: SessionId): boolean {
     const timeoutMs = this.db.sessionsWithTimeouts.get(sessionId);
-    if (timeoutMs !== undefined) this.expire(sessionId, timeoutMs);
+    if (timeoutMs !== undefined) this.expire(sessionId, timeoutMs, true);
     return timeoutMs !== undefined;
   }
 
-  expire(sessionId: SessionId, timeoutMs: number): void {
+  expire(sessionId: SessionId, timeoutMs: number, isForced = false): void {
     const { probe } = this.world;
     if (probe.watches('session')) {
-      probe.emit({ topic: 'session', type: 'expired', sessionId, timeoutMs });
+      const cause = isForced ? { isForced } : {};
+      probe.emit({ topic: 'session', type: 'expired', sessionId, timeoutMs, ...cause });
     }
     this.counters.stale_sessions_expired += 1;
     this.closeSession(sessionId);

@@ -4,6 +4,7 @@ import { OpCode } from '../../core/wire/opCodes.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import type { ReplayStep } from './replay.ts';
 import { type EntryOf, select, sidOf } from './stepBuilder.ts';
+import type { WriteWords } from './writeWords.ts';
 
 /**
  * `entries` are all events, and `own` those of the write. A room records no requests, but a server replies in the same
@@ -14,6 +15,7 @@ export function withClient(
   entries: readonly Entry[],
   own: readonly Entry[],
   proposed: EntryOf<'proposed'>,
+  words: WriteWords,
 ): readonly ReplayStep[] {
   const { sessionId, txnType } = proposed.record.event;
   const [first] = steps;
@@ -39,7 +41,7 @@ export function withClient(
       ...about,
       kind: 'request',
       method: 'ZooKeeperServer.processPacket',
-      title: `A client sends a write to server ${server}`,
+      title: words.request(server),
       detail: 'It then waits for the reply.',
     },
     ...steps,
@@ -60,8 +62,7 @@ export function withClient(
     kind: 'reply',
     method: 'FinalRequestProcessor.processRequest',
     atMs: Math.min(applied.atMs, all[at + 1]?.atMs ?? Infinity),
-    title: `Server ${server} replies to the client`,
-    detail: 'Only now does the client know the result.',
+    ...words.reply(server),
   });
   return all.map((step, index) => ({ ...step, client: { server, hasReply: index > at } }));
 }

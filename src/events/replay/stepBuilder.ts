@@ -192,7 +192,10 @@ function pictureAfter(timeline: Timeline, entry: Entry): EnsemblePicture {
   return timeline.pictureAt(timeline.entries[count - 1]?.atMs ?? entry.atMs);
 }
 
-function findCutLinks(picture: EnsemblePicture, sids: readonly number[]): ReplayStep['cutLinks'] {
+export function findCutLinks(
+  picture: EnsemblePicture,
+  sids: readonly number[],
+): ReplayStep['cutLinks'] {
   return sids.flatMap((low) =>
     sids
       .filter(

@@ -5,7 +5,6 @@ import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
 import { serverList } from '../text/sentence.ts';
-import { zxidText } from '../text/zxidText.ts';
 import { readRequestId } from '../txns/requestFacts.ts';
 import type { Evidence } from './replay.ts';
 import {
@@ -16,7 +15,7 @@ import {
   sidOf,
   type StepContext,
 } from './stepBuilder.ts';
-import { plural } from './stepText.ts';
+import type { WriteWords } from './writeWords.ts';
 
 const METHODS = {
   forward: 'Learner.request',
@@ -76,6 +75,7 @@ export function findWriteKeys(
   own: readonly Entry[],
   leader: number,
   zxid: Zxid,
+  words: WriteWords,
 ): readonly KeyEvent[] {
   const { membership } = excerpt;
   const evidence: Evidence = { kind: 'logs', sids: excerpt.sids, zxids: [zxid] };
@@ -117,24 +117,19 @@ export function findWriteKeys(
     }),
     ...keys('propose', select(own, 'proposed'), ({ draw }) => {
       draw(sentOfKind(own, 'proposal'));
-      return [
-        `Server ${leader} proposes the write`,
-        `It assigns the next transaction id (zxid), ${zxidText(zxid)}.`,
-      ];
+      const { title, detail } = words.propose(leader);
+      return [title, detail];
     }),
     ...keys('ack', [...acks, ...ownFlush], ({ sids, entries, draw }) => {
       draw(entries);
-      return [
-        plural(sids, '{Servers} saves it to disk', '{Servers} save it to disk'),
-        'A server acknowledges (ACK) only what would survive a crash.',
-      ];
+      return [words.ack(sids), 'A server acknowledges (ACK) only what would survive a crash.'];
     }),
     ...keys('commit', commits, ({ draw }, { record }) => {
       const { supporters } = record.event;
       draw(sentOfKind(own, 'commit'));
       return [
-        `Server ${leader} commits it`,
-        membership.isQuorum(supporters)
+        words.commit(leader),
+        membership.isQuorum(supporters) && membership.nextVoters === null
           ? `A majority has acknowledged it: ${serverList(supporters)}.`
           : `It was acknowledged by ${formatTally(membership, supporters)}.`,
       ];
@@ -150,10 +145,8 @@ export function findWriteKeys(
             sids.includes(Number(record.event.peer)),
           ),
         );
-        return [
-          plural(sids, '{Servers} applies it', '{Servers} apply it'),
-          'A server’s clients see the result only from then on.',
-        ];
+        const { title, detail } = words.apply(sids);
+        return [title, detail];
       },
     ),
   ];

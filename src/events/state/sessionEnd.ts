@@ -1,19 +1,59 @@
 /** Describes why a session ended. Pure. */
 
+import type { ProbeEvent } from '../../core/ports/probe.ts';
+import { type SessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import { counted } from '../text/sentence.ts';
 
-export interface SessionEnd {
-  /** True if the leader expired the session, false if its client closed it. */
-  readonly expired?: boolean;
-  /** The session timeout, or null if unknown. */
-  readonly timeoutMs?: number | null;
+/** Only the leader knows why it expired a session. The transaction is the same in both cases. */
+export type ExpiryCause =
+  | { readonly kind: 'forced' }
+  | { readonly kind: 'timeout'; readonly timeoutMs: number };
+
+/** Enough for all sessions whose end a view lists. */
+const MAX_SESSION_COUNT = 1_000;
+
+export class ExpiryCauses {
+  /** By the session's id as text. */
+  readonly #causes = new Map<string, ExpiryCause>();
+
+  of(sessionId: SessionId): ExpiryCause | undefined {
+    return this.#causes.get(sessionIdToString(sessionId));
+  }
+
+  /** Returns whether the event gave a cause. */
+  read(event: ProbeEvent): boolean {
+    // Leaders up to 1.11.0 do not report that an expiry was forced, but a room records the command.
+    if (event.type === 'deed' && event.parsed?.verb === 'expire')
+      this.#set(event.parsed.client, { kind: 'forced' });
+    else if (event.type !== 'expired') return false;
+    else if (this.of(event.sessionId)?.kind !== 'forced')
+      this.#set(sessionIdToString(event.sessionId), readExpiryCause(event));
+    return true;
+  }
+
+  #set(session: string, cause: ExpiryCause): void {
+    this.#causes.set(session, cause);
+    if (this.#causes.size <= MAX_SESSION_COUNT) return;
+    const [oldest] = this.#causes.keys();
+    if (oldest !== undefined) this.#causes.delete(oldest);
+  }
 }
 
-/** Returns a phrase such as `expired after 10 seconds without a heartbeat`. */
-export function sessionEndText({ expired, timeoutMs = null }: SessionEnd): string {
+const readExpiryCause = ({
+  isForced,
+  timeoutMs,
+}: Extract<ProbeEvent, { type: 'expired' }>): ExpiryCause =>
+  isForced === true ? { kind: 'forced' } : { kind: 'timeout', timeoutMs };
+
+/**
+ * Returns a phrase such as `expired after 10 seconds without a heartbeat`. `expired` is true if the leader expired the
+ * session, and false if its client closed it.
+ */
+export function sessionEndText(expired: boolean | undefined, cause?: ExpiryCause): string {
   if (expired === undefined) return 'ended';
   if (!expired) return 'was closed by its client';
-  return timeoutMs === null
-    ? 'expired because its client stopped sending heartbeats'
-    : `expired after ${counted(timeoutMs / 1_000, 'second')} without a heartbeat`;
+  if (cause === undefined) return 'expired';
+  return cause.kind === 'forced'
+    ? 'was expired on request'
+    : `expired after ${counted(cause.timeoutMs / 1_000, 'second')} without a heartbeat`;
 }

@@ -168,14 +168,16 @@ function sessionSentence(event: SessionEvent, self: Sid, clientName?: string): S
     case 'expired':
       return makeSentence(
         'step',
-        `Server ${self} expired session ${id} after ${event.timeoutMs} ms without a heartbeat.`,
+        event.isForced === true
+          ? `Server ${self} expired session ${id} on request.`
+          : `Server ${self} expired session ${id} after ${event.timeoutMs} ms without a heartbeat.`,
         source,
       );
     case 'closed':
       return detail(
         event.ephemerals.length === 0
-          ? `Server ${self} removed session ${id}, which ${sessionEndText(event)}.`
-          : `Server ${self} removed session ${id}, which ${sessionEndText(event)}. That deleted ${event.ephemerals.map(pathText).join(', ')}.`,
+          ? `Server ${self} removed session ${id}, which ${sessionEndText(event.expired)}.`
+          : `Server ${self} removed session ${id}, which ${sessionEndText(event.expired)}. That deleted ${event.ephemerals.map(pathText).join(', ')}.`,
       );
     case 'moved':
       return detail(`Server ${self} released session ${id}: ${event.reason}.`);

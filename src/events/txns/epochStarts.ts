@@ -9,11 +9,21 @@ import { isTxnZxid } from './logRuns.ts';
 
 const MAX_EPOCH_COUNT = 256;
 
+/** No transaction of an earlier epoch than `epoch` survives if it is later than `after`. */
+export interface EpochStart {
+  readonly epoch: Epoch;
+  readonly after: Zxid;
+}
+
 export class EpochStarts {
   readonly #lastBefore = new Map<Epoch, Zxid>();
 
   /** False outside a room, and in a room's film. */
   hasReports = false;
+
+  get all(): readonly EpochStart[] {
+    return [...this.#lastBefore].map(([epoch, after]) => ({ epoch, after }));
+  }
 
   lastBefore(epoch: Epoch): Zxid | undefined {
     return this.#lastBefore.get(epoch);

@@ -60,7 +60,7 @@ export function requestText(data: Uint8Array): string {
 const pathsOf = ({ type, payload }: ForwardedRequest): readonly string[] =>
   ABOUT_ONE_PATH.has(type) ? [new JuteReader(payload).string() ?? ''] : [];
 
-function unlessTruncated<Value>(read: () => Value): Value | null {
+export function unlessTruncated<Value>(read: () => Value): Value | null {
   try {
     return read();
   } catch (error) {

@@ -14,6 +14,7 @@ import type { RoomReports } from '../state/ensemblePicture.ts';
 import { readDeparture } from '../timeline/departures.ts';
 import { originOf } from '../timeline/witness.ts';
 import { EpochStarts } from './epochStarts.ts';
+import { FateTracker } from './fateTracker.ts';
 import {
   findRun,
   firstOfEpoch,
@@ -25,6 +26,7 @@ import {
   sliceRuns,
   subtractRuns,
 } from './logRuns.ts';
+import type { FateEvidence } from './writeFate.ts';
 
 /** Older runs are forgotten, and the log then counts as incomplete. */
 export const MAX_RUN_COUNT = 32;
@@ -46,6 +48,8 @@ export interface ServerLog extends History, LogEnd {
   readonly snapshot: Zxid;
   /** The transactions that it lost most recently, by TRUNC, SNAP or a disk failure. */
   readonly removed: Runs;
+  /** The newest transaction in any log when it lost those. */
+  readonly removedAfter?: Zxid | undefined;
   readonly isServing: boolean;
 }
 
@@ -67,6 +71,7 @@ export class TxnLogs {
   #histories = new Map<Epoch, History & { readonly sinceMs: number }>();
 
   readonly #starts: EpochStarts;
+  #fates = new FateTracker();
   /** Of the time before a page joined its room, it gets the elections but not the writes. */
   #hasJoined = false;
   /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
@@ -89,10 +94,16 @@ export class TxnLogs {
     );
   }
 
+  /** For `findFate`. */
+  get evidence(): FateEvidence {
+    return this.#fates.toEvidence([...this.logs.values()], this.#starts);
+  }
+
   copy(): TxnLogs {
     const copy = new TxnLogs(this.#starts);
     copy.#logs = new Map(this.#logs);
     copy.#histories = new Map(this.#histories);
+    copy.#fates = this.#fates.copy();
     copy.#hasJoined = this.#hasJoined;
     copy.#withEvents = new Set(this.#withEvents);
     copy.#witness = this.#witness;
@@ -104,6 +115,7 @@ export class TxnLogs {
     const server = Number(sid);
     const log = this.#logs.get(server) ?? UNKNOWN_LOG;
     const set = (next: ServerLog): void => this.#set(server, next, event.type === 'flushed');
+    this.#fates.read(record);
     switch (event.type) {
       case 'flushed':
         return set(endHere(this.#extend(log, event.zxid, timeMs)));
@@ -171,6 +183,7 @@ export class TxnLogs {
     for (const [server, seat] of seats) {
       const { state, serving, loggedZxid, epoch } = seat;
       const known = this.#logs.get(server) ?? UNKNOWN_LOG;
+      this.#fates.readSeat(seat);
       // A server reports zxid 0 while it loads its disk.
       if (state !== null && loggedZxid !== null && (serving || loggedZxid !== NO_ZXID)) {
         const isCut =
@@ -307,7 +320,7 @@ export class TxnLogs {
       earlier: log.earlier < to ? log.earlier : to,
       committed: log.committed < to ? log.committed : to,
       snapshot: log.snapshot < to ? log.snapshot : to,
-      removed: lost.length > 0 ? lost : log.removed,
+      ...this.#remove(log, lost),
       isServing: false,
     };
     return withoutRegained(this.#extend(kept, to, timeMs));
@@ -325,11 +338,17 @@ export class TxnLogs {
         : { runs: sliceRuns(source.runs, 0n, to), isComplete: source.isComplete };
     const comparable = isComplete ? log.runs : sliceRuns(log.runs, runs[0]?.first ?? to);
     const lost = subtractRuns(comparable, runs);
-    const removed = lost.length > 0 ? lost : log.removed;
+    const removal = this.#remove(log, lost);
     const committed = lost.length > 0 ? NO_ZXID : log.committed;
     return withoutRegained(
-      endHere({ ...log, runs, isComplete, committed, hasUpTo: to, snapshot: to, removed }),
+      endHere({ ...log, runs, isComplete, committed, hasUpTo: to, snapshot: to, ...removal }),
     );
+  }
+
+  #remove(log: ServerLog, lost: Runs): Pick<ServerLog, 'removed' | 'removedAfter'> {
+    if (lost.length === 0) return { removed: log.removed, removedAfter: log.removedAfter };
+    const ends = [...this.#logs.values()].map(({ hasUpTo }) => hasUpTo);
+    return { removed: lost, removedAfter: ends.reduce(maxZxid, NO_ZXID) };
   }
 
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {

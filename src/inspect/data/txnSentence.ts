@@ -1,11 +1,13 @@
 /** Describes a transaction in a sentence, using only information from the log. */
 
 import { sessionEndText } from '../../events/state/sessionEnd.ts';
-import { keeperError } from '../../core/wire/errorMeanings.ts';
+import { errorName } from '../../core/wire/errorCodes.ts';
 import { sidOfSession } from '../../core/wire/ids.ts';
 import { OpCode, Xid } from '../../core/wire/opCodes.ts';
-import type { TxnLogEntry } from '../../core/wire/txns.ts';
+import { findTxnError, type SubTxn, type TxnLogEntry } from '../../core/wire/txns.ts';
 import { pathText } from '../../events/text/pathText.ts';
+import { serverList } from '../../events/text/sentence.ts';
+import { unlessTruncated } from '../../events/txns/requestFacts.ts';
 import { formatCount } from './formatCount.ts';
 import { changeKind, changeText } from './nodeChange.ts';
 import type { NodeState } from './nodeReport.ts';
@@ -54,18 +56,15 @@ export function txnSentence(entry: TxnLogEntry | null, steps: readonly NodeStep[
     case OpCode.closeSession:
       return `A session that was opened on server ${sidOfSession(header.clientId)} ${endedText(header.cxid)}${deletedEphemeralsText(own)}.`;
     case OpCode.error:
-      return `${who} sent a request that the leader rejected (${keeperError(txn.err).message}). Nothing changed.`;
+      return `${who} sent a request that the leader refused with ${errorName(txn.err)}. Nothing changed, and the log has only the error.`;
     case OpCode.check:
       return `${who} checked that ${pathText(txn.path)} has version ${txn.version - 1}. Nothing changed.`;
     case OpCode.deleteContainer:
       return `The leader removed ${pathText(txn.path)}: it was an empty container, or its TTL had expired.`;
     case OpCode.reconfig:
-      return `${who} reconfigured the ensemble (version ${txn.version}).`;
+      return reconfigSentence(who, txn.data);
     case OpCode.multi:
-      return `${who} ${multiText(
-        txn.txns.map(({ type }) => type),
-        own,
-      )}.`;
+      return `${who} ${multiText(txn.txns, own)}.`;
     default:
       return `${who} ${own.length === 0 ? 'changed nothing' : stepsText(own)}.`;
   }
@@ -81,8 +80,7 @@ function whoText(session: bigint): string {
 const openedText = (session: bigint): string =>
   `A session was opened on server ${sidOfSession(session)}`;
 
-const endedText = (cxid: number): string =>
-  sessionEndText({ expired: cxid === Xid.SERVER, timeoutMs: null });
+const endedText = (cxid: number): string => sessionEndText(cxid === Xid.SERVER);
 
 const secondsText = (ms: number): string => formatCount(ms / 1_000, 'second');
 
@@ -92,10 +90,24 @@ function deletedEphemeralsText(own: readonly NodeStep[]): string {
   return `. Its ephemeral znodes were deleted: ${listed(named, own.length)}`;
 }
 
-function multiText(types: readonly number[], own: readonly NodeStep[]): string {
-  const operations = formatCount(types.length, 'operation');
-  if (types.includes(OpCode.error)) {
-    return `sent a multi with ${operations}; one failed, so none was applied`;
+/** The transaction has only the new configuration, and not what it changes. */
+function reconfigSentence(who: string, config: Uint8Array | null): string {
+  const members = new TextDecoder().decode(config ?? undefined).matchAll(/^server\.(\d+)=(.*)$/gm);
+  const voters = [...members].flatMap(([, sid, address]) =>
+    address?.includes(':observer') === true ? [] : Number(sid),
+  );
+  return voters.length === 0
+    ? `${who} reconfigured the ensemble.`
+    : `${who} reconfigured the ensemble, with ${serverList(voters)} voting.`;
+}
+
+function multiText(txns: readonly SubTxn[], own: readonly NodeStep[]): string {
+  const operations = formatCount(txns.length, 'operation');
+  const failedAt = txns.findIndex(({ type }) => type === OpCode.error);
+  if (failedAt >= 0) {
+    const code = unlessTruncated(() => findTxnError({ type: OpCode.multi, txns }));
+    const error = code === null ? 'an unreadable error' : errorName(code);
+    return `sent a multi with ${operations}; operation ${failedAt + 1} was refused with ${error}, so none was applied`;
   }
   if (own.length === 0) return `sent a multi with ${operations}, which changed nothing`;
   return `ran a multi with ${operations}: ${stepsText(own)}`;

@@ -41,6 +41,8 @@ export class Answerer {
   readonly #changed: () => void;
   readonly #followers: readonly NodeFollower[];
   #isWriting = false;
+  /** The answer's znode, once it is known to exist. Creating it again would only log an error. */
+  #existingPath: string | null = null;
   #question: PollQuestion | null = null;
   #questionZxid = 0n;
   /** When the demo last moved on to another suggestion. */
@@ -130,12 +132,16 @@ export class Answerer {
     const acl = answerAcl(generateDigest(credential), question.reader);
     try {
       await this.#zk.addAuth('digest', credential);
-      const isNew = await this.#create(path, text, acl);
-      if (!isNew && !(await this.#set(path, text))) return 'retry';
+      const isNew = path !== this.#existingPath && (await this.#create(path, text, acl));
+      const isWritten = isNew || (await this.#set(path, text));
+      this.#existingPath = isWritten ? path : null;
+      if (!isWritten) return 'retry';
       const stat = await this.#zk.exists(path, ({ type }) => {
         // The znode's session has ended. It was either the session before a reload, or this one expired while the phone
         // slept.
-        if (type === EventType.NodeDeleted) void this.#write();
+        if (type !== EventType.NodeDeleted) return;
+        this.#existingPath = null;
+        void this.#write();
       });
       return stat === null ? 'retry' : 'written';
     } catch (error) {

@@ -4,7 +4,7 @@
  */
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
-import type { Clock } from '../../core/ports/clock.ts';
+import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { deriveSecret } from '../membership/invites/derive.ts';
 import { toHex } from '../membership/invites/encoding.ts';
@@ -29,6 +29,11 @@ import { AnswerTally } from './tally.ts';
 
 export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter'>;
 
+/** The other pages settle a question only if the leader's page has not, and one after the other. */
+const FALLBACK_DELAY_MS = 2_000;
+const FALLBACK_STEP_MS = 250;
+const FALLBACK_STEP_COUNT = 16;
+
 export class Asker {
   /** Null until a question is asked. */
   question: PollQuestion | null = null;
@@ -44,7 +49,11 @@ export class Asker {
   #tally: AnswerTally | null = null;
   /** The latest leader known to this page. */
   #leader = { sid: 0, epoch: 0 };
-  #isSettling = false;
+  /** How long this page leaves it to others to settle a question about that leader. */
+  #delayMs = 0;
+  #fallback: Timer | null = null;
+  /** The question that this page is settling or has settled. Its znode is read again only afterwards. */
+  #settledId: string | null = null;
   #version = -1;
 
   /**
@@ -106,6 +115,7 @@ export class Asker {
     const [question, tally, version] = [this.question, this.#tally, this.#version];
     if (question === null || tally === null) return;
     await tally.read();
+    if (version !== this.#version) return;
     const settled = serializeQuestion({ ...question, outcome: { right, counts: tally.counts } });
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, settled, version));
   }
@@ -116,33 +126,43 @@ export class Asker {
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
   }
 
-  /** Records a new leader, which may decide an open "who will lead next?" question. */
-  ledBy(sid: number, epoch: number): Promise<void> {
+  /** Records a new leader, which may decide an open "who will lead next?" question. `ownSid` is this page's server. */
+  ledBy(sid: number, epoch: number, ownSid: number): Promise<void> {
     this.#leader = { sid, epoch };
+    this.#delayMs =
+      sid === ownSid ? 0 : FALLBACK_DELAY_MS + (ownSid % FALLBACK_STEP_COUNT) * FALLBACK_STEP_MS;
     return this.#settleLeaderQuestion();
   }
 
   stop(): void {
     this.#stopListening();
+    this.#fallback?.cancel();
     this.#follower.stop();
     this.#tally?.stop();
   }
 
   /** Closes a "who will lead next?" question once a new leader is known. */
-  async #settleLeaderQuestion(): Promise<void> {
-    const { leaderAfter, outcome } = this.question ?? {};
-    if (!leaderAfter || outcome !== null || this.#isSettling) return;
+  async #settleLeaderQuestion(delayMs = this.#delayMs): Promise<void> {
+    const { id = null, leaderAfter, outcome } = this.question ?? {};
+    if (!leaderAfter || outcome !== null || this.#settledId === id) return;
     const { sid, epoch } = this.#leader;
     if (epoch <= leaderAfter.epoch) return;
-    this.#isSettling = true;
+    if (delayMs > 0) {
+      this.#fallback ??= this.#clock.after(delayMs, () => {
+        this.#fallback = null;
+        void this.#settleLeaderQuestion(0);
+      });
+      return;
+    }
+    this.#settledId = id;
     const right = leaderAfter.sids.indexOf(sid);
     try {
       await this.settle(right < 0 ? null : right);
     } catch (error) {
       // Elections drop client connections. This is retried after reconnecting.
+      this.#settledId = null;
       if (!(error instanceof KeeperError)) throw error;
     }
-    this.#isSettling = false;
   }
 
   #setQuestion(question: PollQuestion | null): void {
@@ -167,6 +187,8 @@ export class Asker {
       { perms: Perms.ALL, id: { scheme: 'digest', id: this.#reader } },
       { perms, id: ANYONE_ID },
     ];
+    // A refused create would take a zxid, and appear in every log.
+    if ((await this.#zk.exists(path)) !== null) return;
     await ignoreError(ErrorCode.NodeExists, this.#zk.create(path, '', { mode, acl }));
   }
 }

@@ -64,6 +64,7 @@ async function byConsole(address: string, script: string): Promise<Printed> {
   };
   const session = new ConsoleSession(world, {
     print: (line) => void printed.push(line),
+    printState: (line) => void printed.push(line),
     printStderr: (line) => void complaints.push(line),
     fail: (line) => void complaints.push(line),
     typed: () => {},

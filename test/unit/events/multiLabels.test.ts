@@ -7,7 +7,8 @@ import { sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import { recordFromJson, recordToJson } from '../../../src/events/eventCodec.ts';
 import { isRare } from '../../../src/events/thinning.ts';
-import { formatTxnLabel, TxnLabels } from '../../../src/events/txns/txnLabels.ts';
+import { TxnLabels } from '../../../src/events/txns/txnLabels.ts';
+import { formatTxnLabel } from '../../../src/events/txns/writeText.ts';
 import { fitLabel } from '../../../src/ui/views/logs/logText.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 import { recorded } from './simulatedStory.ts';
@@ -37,13 +38,13 @@ it.each<[string, Ops]>([
   ['set /jobs done=1042…', JOB],
   ['set /jobs 7 and 1 more', [Op.setData('/jobs', '7'), Op.create('/a', '')]],
   ['delete /jobs', [Op.delete('/jobs')]],
-  ['failed write', [Op.create('/a', ''), Op.delete('/none')]],
-  ['failed write', [Op.setData('/jobs', JOBS), Op.delete('/none')]],
+  ['delete /none in a multi', [Op.create('/a', ''), Op.delete('/none')]],
+  ['delete /none in a multi', [Op.setData('/jobs', JOBS), Op.delete('/none')]],
   ['multi', [Op.check('/jobs', -1)]],
 ])('labels a multi "%s"', async (text, ops) => {
   const label = await labelOf(ops);
   expect(formatTxnLabel(label)).toBe(text);
-  expect(label.isFailed === true).toBe(text === 'failed write');
+  expect(label.error).toBe(text.includes('/none') ? 'NoNode' : undefined);
 });
 
 it('labels it without the events of single writes too', async () => {

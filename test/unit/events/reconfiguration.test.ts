@@ -226,10 +226,10 @@ describe('a leader that removes itself', () => {
     const rows = timelineOf((await handOver()).records).rows.filter(
       (row) => row.type === 'message',
     );
-    expect(rows.map(formatMessageLabel)).toContainEqual(
+    expect(rows.map((row) => formatMessageLabel(row))).toContainEqual(
       expect.stringMatching(/^PROPOSAL reconfig 0x/),
     );
-    expect(rows.map(explainMessage)).toContainEqual(
+    expect(rows.map((row) => explainMessage(row))).toContainEqual(
       expect.stringMatching(/and that server [124] leads it\.$/),
     );
   });

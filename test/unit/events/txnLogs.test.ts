@@ -9,7 +9,7 @@ import { lastZxid, type Runs } from '../../../src/events/txns/logRuns.ts';
 import { Membership } from '../../../src/events/membership.ts';
 import { isRare } from '../../../src/events/thinning.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { formatTxnLabel } from '../../../src/events/txns/txnLabels.ts';
+import { formatTxnLabel } from '../../../src/events/txns/writeText.ts';
 import type { ServerLog } from '../../../src/events/txns/txnLogs.ts';
 import { DiskHistory } from '../../../src/platform/sim/diskHistory.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';

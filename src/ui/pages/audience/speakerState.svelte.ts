@@ -40,7 +40,8 @@ export class SpeakerState {
         if (this.isOpen) this.#openAsker();
       });
     }
-    if (serving && leader !== null) void this.#asker?.ledBy(Number(leader), Number(epoch));
+    if (serving && leader !== null)
+      void this.#asker?.ledBy(Number(leader), Number(epoch), this.#sid);
   }
 
   /** Creates the znodes that the phones read. */

@@ -67,6 +67,7 @@
   const session = new ConsoleSession(roomConsole(server), {
     print: (text) => scrollback.add('stdout', text),
     printStderr: (text) => scrollback.add('stderr', text),
+    printState: (text) => scrollback.add('stderr', text),
     fail: (text) => scrollback.add('error', text),
     explain: (text) => scrollback.add('stderr', text),
     typed: (text) => scrollback.add('command', text),

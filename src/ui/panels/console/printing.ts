@@ -1,9 +1,11 @@
 /** Stats, ACLs and errors as zkCli prints them. */
 
 import { UnreadableReply } from '../../../client/outstanding.ts';
+import { parentPath } from '../../../core/tree/paths.ts';
 import type { ACL, Stat } from '../../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
 import { type Zxid, zxid, zxidToString } from '../../../core/wire/ids.ts';
+import { InvitePermissionError } from '../../../platform/browser/openClient.ts';
 import { PERMISSIONS } from '../../base/util/acl.ts';
 
 const hex = (value: Zxid | bigint): string => zxidToString(zxid(value));
@@ -114,19 +116,18 @@ export function errorText(error: KeeperError): string {
   return prefix === undefined ? codeText(error) : `${prefix}${error.path ?? 'null'}`;
 }
 
-const WRITES = [
-  'create',
-  'set',
-  'delete',
-  'deleteall',
-  'setAcl',
-  'setquota',
-  'delquota',
-  'reconfig',
-];
+const DELETIONS = ['delete', 'deleteall', 'delquota'];
+const WRITES = [...DELETIONS, 'create', 'set', 'setAcl', 'setquota', 'reconfig'];
 
 /** A second line for the errors that beginners misread. */
-export function explainError({ code }: KeeperError, command: string): string | null {
+export function explainError(error: KeeperError, command: string): string | null {
+  const { code, path } = error;
+  if (code === ErrorCode.NoNode && command === 'create' && path !== null)
+    return `Its parent, ${parentPath(path)}, does not exist. Create that first.`;
+  if (error instanceof InvitePermissionError)
+    return DELETIONS.includes(command)
+      ? 'This tab’s invite link does not let it delete znodes.'
+      : 'This tab’s watch-only link forbids writes while viewers cannot edit. If they can, an ACL forbids this one.';
   if (code === ErrorCode.ConnectionLoss && WRITES.includes(command))
     return 'No reply arrived, so this write may or may not have happened. Read the znode to find out.';
   if (code !== ErrorCode.BadVersion) return null;

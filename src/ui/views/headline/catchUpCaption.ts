@@ -2,9 +2,9 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import { findPrevious, lastZxid } from '../../../events/txns/logRuns.ts';
+import { findPrevious, isTxnZxid } from '../../../events/txns/logRuns.ts';
 import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
-import { type ServerLog, showsCommit } from '../../../events/txns/txnLogs.ts';
+import { findFate } from '../../../events/txns/writeFate.ts';
 import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
@@ -27,22 +27,18 @@ export interface CatchUpText {
 export const isRollback = (sync: SyncChosen): boolean =>
   methodOf(sync) === 'TRUNC' || sync.cause === 'uncommitted';
 
-/** A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference. Its log shows it. */
-function endsBeforeLearner({ learnerZxid }: SyncChosen, leaderLog: ServerLog | undefined): boolean {
-  const runs = leaderLog?.runs ?? [];
-  const end = runs.findLast(({ last }) => epochOf(last) === epochOf(learnerZxid))?.last;
-  return end !== undefined && end < learnerZxid && epochOf(lastZxid(runs)) > epochOf(learnerZxid);
-}
+/** Whether the learner's log ended with a transaction that is lost. */
+const hadLostTxn = ({ learnerZxid }: SyncChosen, { txnLogs }: ClusterSnapshot): boolean =>
+  isTxnZxid(learnerZxid) && findFate(learnerZxid, null, txnLogs.evidence).kind === 'lost';
 
 /** Of the servers that have just rejoined, as after a partition, one that has rolled back a known write. */
 export function describeLostWrite(
   situation: Leading,
   snapshot: ClusterSnapshot,
 ): Pick<Caption, 'title' | 'detail' | 'sids' | 'why'> | null {
-  const logs = [...snapshot.txnLogs.logs.values()];
   for (const sync of snapshot.picture.facts.recentSyncs) {
     // After the loss of a majority's disks, even a committed write can be dropped.
-    if (logs.some((log) => showsCommit(log, sync.learnerZxid))) continue;
+    if (!hadLostTxn(sync, snapshot)) continue;
     const text = describeCatchUp(situation, snapshot, sync);
     if (text?.isMainNews === true)
       return { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
@@ -70,11 +66,12 @@ export function describeCatchUp(
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
   const { labels } = snapshot;
-  const hasRolledBack =
-    isRollback(sync) || endsBeforeLearner(sync, snapshot.txnLogs.logs.get(leader.sid));
+  // A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference.
+  const isLost = hadLostTxn(sync, snapshot);
+  const hasRolledBack = isLost || isRollback(sync);
   const dropped = hasRolledBack ? findDropped(sync, snapshot) : null;
   const write = dropped === null ? null : labels.findEffect(dropped);
-  const effect = dropped === null ? describeReceipt(sync, labels) : describeRollback(write);
+  const effect = dropped === null ? describeReceipt(sync, labels) : describeRollback(write, isLost);
   const namesWrite = dropped === null ? effect !== '' : write !== null;
   const hasDiverged = method === 'SNAP' && isRollback(sync);
   return {
@@ -110,11 +107,12 @@ function findDropped(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot): Zx
   const removed = txnLogs.logs.get(Number(sync.learner))?.removed ?? [];
   // A leader that is cut off also logs the expiry of sessions, after the user's write.
   let zxid: Zxid | null = sync.learnerZxid;
-  while (zxid !== null && labels.find(zxid)?.session) zxid = findPrevious(removed, zxid);
+  while (zxid !== null && labels.isSession(zxid)) zxid = findPrevious(removed, zxid);
   return zxid;
 }
 
-function describeRollback(write: TxnEffect | null): string {
+function describeRollback(write: TxnEffect | null, isLost: boolean): string {
+  if (!isLost) return `It dropped ${write === null ? 'a transaction' : nameWrite(write)}.`;
   return write === null
     ? 'It rolled back a transaction that was never committed.'
     : `It rolled back ${nameWrite(write)}, which was never committed.`;

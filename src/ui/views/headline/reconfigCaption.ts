@@ -5,6 +5,7 @@ import type { Caption } from './caption.ts';
 import { formatQuorum, formatTally, type Membership } from '../../../events/membership.ts';
 import type { Explanation } from '../../../events/text/reasons.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import { compareMembers } from '../../../events/txns/reconfigs.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
 import type { SnapshotServer as Voter } from '../../snapshot/servers.ts';
 
@@ -50,8 +51,7 @@ export function pendingChange(leader: Voter, snapshot: ClusterSnapshot): ChangeR
 }
 
 function changeText(old: Membership, next: Membership, leader: number): string {
-  const added = next.voters.filter((sid) => !old.isVoter(sid));
-  const removed = old.voters.filter((sid) => !next.isVoter(sid));
+  const { promoted: added, demoted: removed } = compareMembers(old, next);
   if (removed.length === 0) return `It needs both quorums to give ${serverList(added)} a vote.`;
   const leaving = removed.length === 1 && removed[0] === leader ? 'itself' : serverList(removed);
   return added.length === 0

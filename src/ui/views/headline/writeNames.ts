@@ -2,14 +2,21 @@
 
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { pathText } from '../../../events/text/pathText.ts';
-import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
+import type { TxnEffect, TxnLabel } from '../../../events/txns/txnLabels.ts';
+import { formatTxnLabel } from '../../../events/txns/writeText.ts';
 
 /** A longer path would take the headline's space. */
 export const MAX_PATH_LENGTH = 30;
 
-function nameZnodes(path: string | null): string {
+export function nameZnodes(path: string | null): string {
   if (path === null) return 'several znodes';
   return path.length > MAX_PATH_LENGTH ? 'a znode' : pathText(path);
+}
+
+/** A refused write has no effect, so it is named by its request. */
+export function nameRequest(label: TxnLabel): string {
+  const isNamed = label.path !== null && label.path.length <= MAX_PATH_LENGTH;
+  return isNamed ? `“${formatTxnLabel(label)}”` : 'a write';
 }
 
 export function nameWrite({ txnType, path }: TxnEffect): string {
@@ -21,7 +28,6 @@ export function nameWrite({ txnType, path }: TxnEffect): string {
     case OpCode.createTTL:
       return `the creation of ${znodes}`;
     case OpCode.delete:
-    case OpCode.deleteContainer:
       return `the deletion of ${znodes}`;
     case OpCode.setACL:
       return `the new ACL of ${znodes}`;

@@ -1,34 +1,28 @@
-<!-- The heading above one epoch's columns of the logs, or of epochs that have none. It names the leader as fully as its width allows. -->
+<!-- The heading above one epoch's columns of the logs. It names the leader as fully as its width allows. -->
 <script lang="ts">
   import { epochColor } from '../../base/design/epochColor.ts';
   import LeaderStar from './LeaderStar.svelte';
 
   interface Props {
     epoch: bigint;
-    /** The end of a range of epochs. */
-    last?: bigint;
     leader: number | null;
     widthRem: number;
   }
 
-  const { epoch, last = epoch, leader, widthRem }: Props = $props();
+  const { epoch, leader, widthRem }: Props = $props();
 
   const NAME_REM = { word: 4, short: 6, full: 10 };
 
-  const [word, numbers] = $derived(
-    last === epoch ? ['Epoch', `${epoch}`] : ['Epochs', `${epoch}–${last}`],
-  );
   const isNarrow = $derived(widthRem < NAME_REM.word);
 </script>
 
 <div
   style:color={epochColor(epoch)}
   class={{ narrow: isNarrow }}
-  style:flex-grow={widthRem}
-  title={leader === null ? `${word} ${numbers}` : `Epoch ${epoch}, led by server ${leader}`}
+  title={leader === null ? `Epoch ${epoch}` : `Epoch ${epoch}, led by server ${leader}`}
   data-testid="log-epoch"
 >
-  <b><span class={{ 'visually-hidden': isNarrow }}>{word}</span> {numbers}</b>
+  <b><span class={{ 'visually-hidden': isNarrow }}>Epoch</span> {epoch}</b>
   {#if leader !== null && widthRem >= NAME_REM.full}
     led by server {leader}
   {:else if leader !== null && widthRem >= NAME_REM.short}
@@ -40,7 +34,6 @@
   div {
     position: relative;
     display: flex;
-    flex-basis: 0;
     gap: var(--space-1);
     align-items: center;
     padding-left: 0.125rem;

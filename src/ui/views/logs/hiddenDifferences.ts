@@ -1,7 +1,8 @@
 /** Finds the hidden transactions without which rows with different last zxids would look the same. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { findPrevious, findRun, lastZxid, maxZxid, NO_ZXID } from '../../../events/txns/logRuns.ts';
+import { findPrevious, lastZxid, maxZxid, NO_ZXID } from '../../../events/txns/logRuns.ts';
+import { hasTxn } from '../../../events/txns/logGrid.ts';
 import type { ServerLog } from '../../../events/txns/txnLogs.ts';
 
 /** Older differences lie in a collapsed column, which only some rows have. */
@@ -13,7 +14,7 @@ export interface ComparedLog {
 }
 
 /**
- * Returns the hidden transactions that only some logs have, unless a visible one sets the same logs apart. Servers that
+ * Returns the hidden transactions that only some logs have, unless visible ones tell all those logs from the others. Servers that
  * are in sync report at different times, so among them only transactions up to `due` count.
  */
 export function findHiddenDifferences(
@@ -24,25 +25,30 @@ export function findHiddenDifferences(
   const all = rows.flatMap(({ log }) => log.runs);
   const newest = rows.map(({ log }) => lastZxid(log.runs)).reduce(maxZxid, NO_ZXID);
   const oldestEnd = rows.reduce((end, { log }) => (log.hasUpTo < end ? log.hasUpTo : end), newest);
-  const hidden = new Map<Zxid, string>();
-  const visible = new Set<string>();
+  const hidden = new Map<Zxid, readonly boolean[]>();
+  const visible = new Map<string, readonly boolean[]>();
   let zxid = newest === NO_ZXID ? null : newest;
   for (let count = 0; zxid !== null && count < MAX_SEARCH_COUNT; count++) {
     const holders = listHolders(rows, zxid, due);
     if (holders.every(Boolean)) {
       // Logs that share a transaction also share all earlier ones.
       if (zxid <= oldestEnd) break;
-    } else if (isHidden(zxid)) hidden.set(zxid, holders.join());
-    else visible.add(holders.join());
+    } else if (isHidden(zxid)) hidden.set(zxid, holders);
+    else visible.set(holders.join(), holders);
     zxid = findPrevious(all, zxid);
   }
-  return new Set([...hidden].flatMap(([each, holders]) => (visible.has(holders) ? [] : [each])));
+  const looks = rows.map((_, index) =>
+    [...visible.values()].map((holders) => holders[index]).join(),
+  );
+  const tellsApart = (holders: readonly boolean[]): boolean =>
+    looks.some((look, one) =>
+      looks.some((other, at) => look === other && holders[one] !== holders[at]),
+    );
+  return new Set([...hidden].flatMap(([each, holders]) => (tellsApart(holders) ? [each] : [])));
 }
 
 /** For each row, whether it has the transaction or is about to report it. */
 function listHolders(rows: readonly ComparedLog[], zxid: Zxid, due: Zxid): readonly boolean[] {
-  const has = ({ runs, isComplete, hasUpTo }: ServerLog): boolean =>
-    findRun(runs, zxid) !== undefined || (!isComplete && zxid < (runs[0]?.first ?? hasUpTo));
-  const isSpreading = zxid > due && rows.some(({ log, isInSync }) => isInSync && has(log));
-  return rows.map(({ log, isInSync }) => has(log) || (isInSync && isSpreading));
+  const isSpreading = zxid > due && rows.some(({ log, isInSync }) => isInSync && hasTxn(log, zxid));
+  return rows.map(({ log, isInSync }) => hasTxn(log, zxid) || (isInSync && isSpreading));
 }

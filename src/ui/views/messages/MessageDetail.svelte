@@ -15,7 +15,7 @@
 
   interface Props {
     row: TimelineRow;
-    timeline: Pick<Timeline, 'wallTimeOf'>;
+    timeline: Pick<Timeline, 'wallTimeOf' | 'labels'>;
     onclose: () => void;
   }
 
@@ -47,13 +47,17 @@
 <section aria-label="Selected message" tabindex="0" data-testid="message-detail">
   <header>
     <strong class="grow">
-      {row.type === 'mark' ? describeMarkRow(row.record)?.text : explainMessage(row)}
+      {row.type === 'mark'
+        ? describeMarkRow(row.record, timeline.labels)?.text
+        : explainMessage(row, timeline.labels)}
     </strong>
     <IconButton icon={X} label="Close" class="ghost small" onclick={onclose} />
   </header>
   <p class="row small muted">
     {#if row.type === 'message'}
-      <b style:color="var(--{row.kind})" translate="no">{formatMessageLabel(row)}</b>
+      <b style:color="var(--{row.kind})" translate="no">
+        {formatMessageLabel(row, timeline.labels)}
+      </b>
     {/if}
     {#if record !== null}<span>{preciseTimeOfDay(timeline.wallTimeOf(record))}</span>{/if}
     {#if row.type === 'message'}<span>{describeLatency(row)}</span>{/if}

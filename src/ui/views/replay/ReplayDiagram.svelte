@@ -78,7 +78,7 @@
       ends: [row.from, row.to],
       kind: row.kind,
       labels: step.messages.length > MAX_LABEL_COUNT ? [] : pillLabels(row).slice(-1),
-      title: explainMessage(row),
+      title: explainMessage(row, player.cluster.timeline.labels),
       isDelivered,
     })),
   );

@@ -51,6 +51,7 @@
       cluster={player.cluster}
       excerpt={{
         zxids: evidence.zxids,
+        txnLogs: logs,
         rows: servers
           .filter(({ sid }) => evidence.sids.includes(sid))
           .map(({ sid, absence }) => ({

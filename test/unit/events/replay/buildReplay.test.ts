@@ -215,7 +215,7 @@ describe('in the lab', () => {
 
   it('the write of a cut-off leader is never called committed or applied, and TRUNC removes it', () => {
     const timeline = run(UNCOMMITTED);
-    expect(kinds(buildReplay(timeline, CREATE))).toBe('request propose ack lost');
+    expect(kinds(buildReplay(timeline, CREATE))).toBe('request propose ack lost serving');
     const [sync, joined] = join(timeline).steps.slice(-2);
     expect(sync?.detail).toMatch('(TRUNC)');
     expect([cellOf(sync, 3), cellOf(joined, 3)]).toEqual(['logged', 'removed']);

@@ -247,14 +247,14 @@ describe('the description of a transaction', () => {
     );
     expect(history.nodeHistory('/a', 1).lines[0]).toMatchObject({
       kind: 'deleted',
-      text: 'deleted /a, which held “me”. A session that was opened on server 2 expired because its client stopped sending heartbeats. Its ephemeral znodes were deleted: /a; /b.',
+      text: 'deleted /a, which held “me”. A session that was opened on server 2 expired. Its ephemeral znodes were deleted: /a; /b.',
       zxid: '0x100000003',
       time: 1_000,
     });
   });
 
   test('says that a rejected write changed nothing', () => {
-    expect(said({ type: OpCode.error, err: ErrorCode.NoNode })).toContain('rejected (NoNode');
+    expect(said({ type: OpCode.error, err: ErrorCode.NoNode })).toContain('refused with NoNode');
   });
 
   test('says that a multi did everything or nothing', () => {
@@ -263,7 +263,9 @@ describe('the description of a transaction', () => {
       'A client that first connected to server 2 ran a multi with 2 operations: created /a with “x”; created /b with “y”.',
     );
     const failed = [...parts, encodeSubTxn({ type: OpCode.error, err: ErrorCode.BadVersion })];
-    expect(said({ type: OpCode.multi, txns: failed })).toContain('one failed, so none was applied');
+    expect(said({ type: OpCode.multi, txns: failed })).toContain(
+      'operation 3 was refused with BadVersion, so none was applied',
+    );
   });
 
   test('shows a new ACL in zkCli notation', () => {

@@ -42,6 +42,15 @@ class TestHall {
     return Number(this.#ensemble.status(this.leader)?.epoch);
   }
 
+  /** The number of transactions in the leader's epoch. A refused write takes one too. */
+  get txnCount(): number {
+    return Number((this.#ensemble.status(this.leader)?.zxid ?? 0n) & 0xffffffffn);
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return this.#ensemble.simulation.sleep(durationMs);
+  }
+
   settle<T>(promise: Promise<T>): Promise<T> {
     return this.#ensemble.simulation.settle(promise);
   }
@@ -220,7 +229,46 @@ describe('a question to the audience', () => {
   });
 });
 
+it('a second question and a changed answer take no zxid for a refused create', async () => {
+  const hall = await TestHall.open();
+  const [speaker, phone] = [await hall.speaker(), await hall.phone(1)];
+  await hall.settle(speaker.ask(COLOURS));
+  await hall.until(() => phone.part.question !== null);
+  phone.part.answer(0);
+  await hall.until(() => speaker.counts[0] === 1);
+  const before = hall.txnCount;
+  phone.part.answer(1);
+  await hall.until(() => speaker.counts[1] === 1);
+  expect(hall.txnCount - before).toBe(1);
+  // The container of its answers, and the question.
+  await hall.settle(speaker.ask(COLOURS));
+  expect(hall.txnCount - before).toBe(3);
+});
+
 describe('the question who will lead next', () => {
+  it.each([
+    ['the leader’s page', true],
+    ['another page, if the leader has none', false],
+  ])('is settled in one write by %s', async (_, hasLeaderPage) => {
+    const hall = await TestHall.open();
+    const { leader, epoch } = hall;
+    const sids = [1, 2, 3].filter((sid) => hasLeaderPage || sid !== leader);
+    const pages = new Map<number, Asker>();
+    for (const sid of sids) pages.set(sid, await hall.speaker());
+    const [first = expect.fail()] = pages.values();
+    await hall.settle(first.ask({ ...COLOURS, leaderAfter: { epoch: epoch - 1, sids: [leader] } }));
+    await hall.until(() => [...pages.values()].every(({ question }) => question !== null));
+    const before = hall.txnCount;
+    // A page reports its leader again with every change of the room.
+    for (let count = 0; count < 50; count++) {
+      for (const [sid, page] of pages) void page.ledBy(leader, epoch, sid);
+      await hall.sleep(1);
+    }
+    expect(first.question?.outcome !== null).toBe(hasLeaderPage);
+    await hall.sleep(10_000);
+    expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 1]);
+  });
+
   it('gets its result from the next leader, even if the tab that asked has gone', async () => {
     const hall = await TestHall.open();
     const { leader, epoch } = hall;
@@ -234,12 +282,12 @@ describe('the question who will lead next', () => {
     await hall.until(() => phone.part.question !== null && stays.question !== null);
     phone.part.answer(0);
     await hall.until(() => stays.counts[0] === 1);
-    await hall.settle(stays.ledBy(leader, epoch));
+    await hall.settle(stays.ledBy(leader, epoch, leader));
     expect(stays.question?.outcome).toBeNull();
     asks.stop();
     hall.crash(leader);
     await hall.until(() => hall.leader !== 0 && hall.leader !== leader);
-    await hall.settle(stays.ledBy(hall.leader, hall.epoch));
+    await hall.settle(stays.ledBy(hall.leader, hall.epoch, hall.leader));
     await hall.until(() => phone.part.question?.outcome !== null);
     const right = sids.indexOf(hall.leader);
     expect(phone.part.question?.outcome).toEqual({ right, counts: [1, 0] });

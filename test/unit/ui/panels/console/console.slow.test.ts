@@ -37,6 +37,7 @@ async function consoleOf(reconfigure?: Reconfigure) {
     },
     {
       print: (line) => void said.push(line),
+      printState: (line) => void said.push(`~ ${line}`),
       printStderr: (line) => void said.push(`! ${line}`),
       fail: (line) => void said.push(`! ${line}`),
       explain: (line) => void said.push(`? ${line}`),
@@ -67,13 +68,17 @@ async function consoleOf(reconfigure?: Reconfigure) {
   };
 }
 
-const CLOSED = ['WATCHER::', 'WatchedEvent state:Closed type:None path:null zxid: -1'];
+const CLOSED = ['~ WatchedEvent state:Closed type:None path:null zxid: -1'];
+const NOT_CONNECTED = [
+  'Not connected',
+  '? This console’s session has ended. Type connect to open a new one.',
+];
 
 it('a console has its own session, and its ephemeral nodes are deleted when it closes', async () => {
   const { run } = await consoleOf();
   expect(await run('create -e /mine data')).toContain('! Created /mine');
   expect(await run('close')).toEqual(CLOSED);
-  expect(await run('ls /')).toEqual(['Not connected']);
+  expect(await run('ls /')).toEqual(NOT_CONNECTED);
   await run('connect');
   expect(await run('ls /')).toContain('[zookeeper]');
 });
@@ -101,8 +106,8 @@ it('connect moves to another server, and the prompt names the current one', asyn
 it('local commands work without a connection, and then print “Not connected” as zkCli does', async () => {
   const { run } = await consoleOf();
   await run('close');
-  expect((await run('history')).at(-1)).toBe('Not connected');
-  expect(await run('version')).toEqual(['Not connected']);
+  expect((await run('history')).slice(-2)).toEqual(NOT_CONNECTED);
+  expect(await run('version')).toEqual(NOT_CONNECTED);
   for (const [typed, advice] of [
     ['nothing', 'Type help for a list.'],
     ['x', 'Type help for a list.'],
@@ -156,10 +161,10 @@ it('a user sends four-letter words to one server, to several, to all, or as with
 
 it('a rejected login ends the session, and only the connection event reports it', async () => {
   const { run } = await consoleOf();
-  const refused = 'WatchedEvent state:AuthFailed type:None path:null zxid: -1';
+  const refused = '~ WatchedEvent state:AuthFailed type:None path:null zxid: -1';
   for (const line of ['addauth digest', 'addauth foo bar']) {
     expect((await run(line)).at(-1)).toBe(refused);
-    expect(await run('ls /')).toEqual(['Not connected']);
+    expect(await run('ls /')).toEqual(NOT_CONNECTED);
     await run('connect');
   }
 });

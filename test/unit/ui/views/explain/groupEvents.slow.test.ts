@@ -5,7 +5,8 @@ import { Op } from '../../../../../src/client/zooKeeper.ts';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
 import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
-import { formatTxnLabel } from '../../../../../src/events/txns/txnLabels.ts';
+import { TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
+import { formatTxnLabel } from '../../../../../src/events/txns/writeText.ts';
 import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';
 import type { Names } from '../../../../../src/ui/views/explain/groups/writeGroups.ts';
 import { checkRowClaims } from '../../truth/rowClaims.ts';
@@ -206,7 +207,11 @@ test('a replay and the leader’s card take a follower’s COMMIT as proof of th
 });
 
 test.each([
-  ['that a later epoch keeps is committed', 'partition 1 | 2 | 3', /^Committed as \w+\.$/],
+  [
+    'that a later epoch keeps is committed',
+    'partition 1 | 2 | 3',
+    /^Committed as \w+\. The next leader took over with it in its log\.$/,
+  ],
   ['that is truncated is rolled back', 'partition 2 | 1 3', /and rolled back, /],
 ])('a proposal %s', async (_, partition, outcome) => {
   const room = await open();
@@ -284,8 +289,8 @@ test('a refused write or multi names its error, alone and in a run', async () =>
   await room.room.run(500);
   await refused;
   expect(lastWriteOf(room)).toMatchObject({
-    detail: expect.stringMatching(/^Last: .* \(NoNode\)$/),
-    lines: [{ text: 'failed write (NodeExists)' }, {}],
+    detail: 'Last: delete /absent in a multi (refused with NoNode)',
+    lines: [{ text: 'create /hello (refused with NodeExists)' }, {}],
   });
 });
 
@@ -296,8 +301,13 @@ test('a multi reads as refused also if its leader reports no error, as in 1.8.0'
   const refused = expect(multi).rejects.toThrow(/NoNode/);
   await room.room.run(500);
   await refused;
-  for (const { record } of room.page(1).timeline.entries)
-    if (record.event.type === 'proposed') Reflect.deleteProperty(record.event, 'errorCode');
+  await room.room.run(2_000);
+  const { timeline } = room.page(1);
+  timeline.labels = new TxnLabels();
+  for (const { record } of timeline.entries) {
+    for (const field of ['errorCode', 'refused']) Reflect.deleteProperty(record.event, field);
+    timeline.labels.read(record);
+  }
   expect(lastWriteOf(room)?.detail).toMatch(/^Refused\. The error was logged/);
 });
 
@@ -391,14 +401,14 @@ test('a promotion while a voter is closed is one row, which explains its steps, 
       /^The leader refused the first attempt .* The room removed server 4 from the observers .* adopted/,
     );
     expect(labelsOf(room, sid).slice(1)).toEqual([
-      'refused',
+      'reconfig',
       'reconfig: remove server 4',
       'reconfig: add voter 4',
     ]);
   }
 });
 
-test('a user’s refused reconfig stays a failed write, also right before a change of voters', async () => {
+test('a user’s refused reconfig stays a refusal, also right before a change of voters', async () => {
   const room = await open();
   const request = { joiningServers: null, leavingServers: '3', newMembers: null, curConfigId: -1n };
   const refusal = connect(room)
@@ -408,5 +418,5 @@ test('a user’s refused reconfig stays a failed write, also right before a chan
   expect(await refusal).toBeLessThan(0);
   await room.fault(1, 'demote 3');
   await room.room.run(5_000);
-  expect(labelsOf(room).slice(1)).toEqual(['failed write', 'reconfig: add observer 3']);
+  expect(labelsOf(room).slice(1)).toEqual(['reconfig', 'reconfig: remove voter 3']);
 });

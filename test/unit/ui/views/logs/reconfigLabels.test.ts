@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { zxid } from '../../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
-import { formatTxnLabel, TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
+import { TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
+import { formatTxnLabel } from '../../../../../src/events/txns/writeText.ts';
 import { fitLabel } from '../../../../../src/ui/views/logs/logText.ts';
 
 /** The voters, then the observers. */
@@ -34,9 +35,12 @@ function play(steps: readonly (string | null)[], isRoom = true) {
 it.each([
   [PROMOTED, 'add voter 4', 'add voter 4'],
   [REMOVED, 'remove server 4', 'remove S4'],
-  ['12 345', 'add observer 3', 'add observer 3'],
+  ['12 345', 'remove voter 3', 'remove voter 3'],
+  ['12 45', 'remove voter 3', 'remove voter 3'],
+  ['123 456', 'add observer 6', 'add observer 6'],
+  ['124 35', 'replace voter 3 with 4', 'voters 1,2,4'],
   ['12345 ', 'add voters 4 and 5', 'add voters 4,5'],
-  ['124 5', 'add voter 4, remove server 3', 'voters 1,2,4'],
+  ['124 5', 'replace voter 3 with 4', 'voters 1,2,4'],
 ])('names a change to %j by what it does, also in a narrow cell', (members, name, short) => {
   const [label = expect.fail()] = play([members]);
   expect([formatTxnLabel(label), fitLabel(label, 7.7)]).toEqual([`reconfig: ${name}`, short]);
@@ -45,8 +49,8 @@ it.each([
 it('counts a refusal as a step of a promotion only if a room completes it', () => {
   const read = (...args: Parameters<typeof play>) =>
     play(...args).flatMap(({ isFailed, action }) => (isFailed ? action : []));
-  expect(read([null, REMOVED, null, PROMOTED])).toEqual(['refused', 'refused']);
-  expect(read([null])).toEqual(['failed write']);
-  expect(read([null, REMOVED, null, START])).toEqual(['failed write', 'failed write']);
-  expect(read([null, REMOVED, PROMOTED], false)).toEqual(['failed write']);
+  expect(read([null, REMOVED, null, PROMOTED])).toEqual(['reconfig', 'reconfig']);
+  expect(read([null])).toEqual(['write']);
+  expect(read([null, REMOVED, null, START])).toEqual(['write', 'write']);
+  expect(read([null, REMOVED, PROMOTED], false)).toEqual(['write']);
 });

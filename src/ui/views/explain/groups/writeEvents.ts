@@ -1,0 +1,56 @@
+/** The events of each write, and whether this tab saw it happen or only learned of it in a catch-up. Pure. */
+
+import type { TxnEvent } from '../../../../core/ports/probe.ts';
+import type { Sid, Zxid } from '../../../../core/wire/ids.ts';
+import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
+import type { Commit, Timeline } from '../../../../events/timeline/timeline.ts';
+import { type Explained, isExplained } from './eventGroup.ts';
+
+/** From `atMs` on, a server applies the transactions after `zxid` as they are committed. Null while it does not serve. */
+interface Service {
+  readonly atMs: number;
+  readonly zxid: bigint | null;
+}
+
+export class WriteEvents {
+  readonly committed = new Map<Zxid, Explained>();
+  readonly #timeline: Timeline;
+  readonly #services = new Map<Sid, Service[]>();
+
+  constructor(timeline: Timeline, untilMs: number) {
+    this.#timeline = timeline;
+    for (const entry of timeline.explained) {
+      const { atMs, record } = entry;
+      const { sid, event } = record;
+      if (atMs > untilMs) break;
+      if (event.type === 'committed' && isExplained(entry)) this.committed.set(event.zxid, entry);
+      else if (event.type === 'established') this.#noteService(sid, { atMs, zxid: 0n });
+      else if (event.type === 'upToDate') this.#noteService(sid, { atMs, zxid: event.zxid });
+      else if (event.type === 'state' || (event.type === 'serving' && !event.serving))
+        this.#noteService(sid, { atMs, zxid: null });
+    }
+  }
+
+  /** The server that was loading or catching up when the write first appeared in the events. Null if the write happened then. */
+  findLateReporter({ atMs, zxid }: Commit): number | null {
+    const record = this.#timeline.around(atMs).last;
+    if (record?.event.type !== 'applied' || record.event.zxid !== zxid) return null;
+    const services = this.#services.get(record.sid) ?? [];
+    const service = services[findIndexAtTime(services, atMs) - 1];
+    // Without one, it has served since before its first known event.
+    const isLive = service === undefined || (service.zxid !== null && zxid > service.zxid);
+    return isLive ? null : Number(record.sid);
+  }
+
+  /** Null if it has been evicted. */
+  firstEventOf({ atMs, zxid }: Commit): TxnEvent | null {
+    const event = this.#timeline.around(atMs).last?.event;
+    return event?.topic === 'txn' && event.zxid === zxid ? event : null;
+  }
+
+  #noteService(sid: Sid, service: Service): void {
+    const services = this.#services.get(sid) ?? [];
+    services.push(service);
+    this.#services.set(sid, services);
+  }
+}

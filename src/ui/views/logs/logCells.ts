@@ -1,0 +1,146 @@
+/** Describes the cells of the transaction log view: the state on one disk, which is drawn, and the write's fate, which is worded. Pure. */
+
+import type { Zxid } from '../../../core/wire/ids.ts';
+import { counted } from '../../../events/text/sentence.ts';
+import { zxidText } from '../../../events/text/zxidText.ts';
+import { findLast } from '../../../events/txns/logColumns.ts';
+import { type CellState, type LogCell, rangeOf } from '../../../events/txns/logGrid.ts';
+import { lastZxid, NO_ZXID, sliceRuns } from '../../../events/txns/logRuns.ts';
+import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
+import type { ServerLog } from '../../../events/txns/txnLogs.ts';
+import { type FateEvidence, findFate, type WriteFate } from '../../../events/txns/writeFate.ts';
+import { CAUSE_SENTENCES, formatFate, formatTxnLabel } from '../../../events/txns/writeText.ts';
+import type { LogLayout, PlacedColumn } from './logLayout.ts';
+import { findRowCell, listLogs, type LogRow } from './logRows.ts';
+import { fitLabel, type LogMark, MARK_TEXTS } from './logText.ts';
+import type { TxnKinds } from './txnKinds.ts';
+
+export interface ShownCell {
+  readonly state: CellState;
+  /** How it is drawn. */
+  readonly mark: CellState | 'lost' | 'unconfirmed';
+  /** It has a cross. */
+  readonly isFailed: boolean;
+  readonly text: string;
+  readonly title: string;
+}
+
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
+
+/** What the fate leaves unsaid about one server. */
+const DISK_SENTENCES: Readonly<Partial<Record<ShownCell['mark'], string>>> = {
+  logged: 'It is on this server’s disk',
+  earlier: 'It is on this server’s disk from earlier',
+  unconfirmed: 'This server has it on disk, and has not reported the commit',
+  lost: 'A later epoch began without it, but it is still on this server’s disk',
+  snapshot: 'This server got it in a snapshot',
+  removed: 'This server no longer has it',
+};
+
+/** For each row, its cell in each column. Null where the server has nothing. */
+export function describeCells(
+  rows: readonly LogRow[],
+  { columns, hidesCounts }: LogLayout,
+  kinds: TxnKinds,
+  evidence: FateEvidence,
+): readonly (readonly (ShownCell | null)[])[] {
+  const { labels, nameWrite } = kinds.names;
+  const logs = listLogs(rows);
+  /** A shortened name must not be mistaken for one of these. */
+  const paths = columns.flatMap(({ column }) =>
+    column.kind === 'txn' ? (labels.find(column.zxid)?.path ?? []) : [],
+  );
+
+  function describe({ column, labelEm }: PlacedColumn, cell: LogCell, last: Zxid): ShownCell {
+    const { state, count, writtenMs } = cell;
+    const isBare = hidesCounts && column.kind === 'collapsed';
+    if (state === 'unknown') {
+      const text = column.kind === 'collapsed' && !isBare ? 'earlier' : '?';
+      return { state, mark: state, isFailed: false, text, title: MARK_TEXTS.unknown };
+    }
+    const label = labels.find(last, writtenMs);
+    const fate = findFate(last, label, evidence, writtenMs);
+    const mark = chooseMark(state, fate);
+    if (column.kind === 'txn') {
+      const name = label === null ? undefined : nameWrite?.(label)?.text;
+      const text = label === null ? 'transaction' : (name ?? fitLabel(label, labelEm, paths));
+      const title = describeWrite(last, label, name, fate, mark);
+      return { state, mark, isFailed: label?.isFailed === true, text, title };
+    }
+    const group = { state, mark, isFailed: false };
+    if (column.kind === 'extraSessions') {
+      const text = counted(count, 'session');
+      return { ...group, text, title: `${text} opened or closed (${formatFate(fate, label)})` };
+    }
+    const countText = count.toLocaleString('en');
+    const more = isBare ? '…' : `… ${count < 10_000 ? countText : COMPACT.format(count)} more`;
+    return {
+      ...group,
+      text: column.kind === 'unlabelled' ? `${count} earlier` : more,
+      title: `${countText} more ${count === 1 ? 'transaction' : 'transactions'} (the last: ${formatFate(fate, label)})`,
+    };
+  }
+
+  return rows.map((row) => {
+    const isHatched = row.log !== null && !hasWriteSinceSnapshot(row.log, kinds);
+    return columns.map((placed) => {
+      const cell = findRowCell(row, placed.column, logs);
+      if (cell === null) return null;
+      const state = cell.state === 'snapshot' && !isHatched ? 'committed' : cell.state;
+      return describe(placed, { ...cell, state }, findLastInCell(row.log, placed));
+    });
+  });
+}
+
+/** A snapshot is news only until the next write. Afterwards it would hatch every old cell of that server for good. */
+const hasWriteSinceSnapshot = ({ runs, snapshot }: ServerLog, kinds: TxnKinds): boolean =>
+  snapshot !== NO_ZXID &&
+  findLast(
+    sliceRuns(runs, snapshot + 1n),
+    (zxid) => kinds.of(zxid) === 'write' && kinds.names.labels.find(zxid) !== null,
+    1,
+  ).length > 0;
+
+function findLastInCell(log: ServerLog | null, { column }: PlacedColumn): Zxid {
+  const [first, last] = rangeOf(column);
+  const ends = [log?.runs, log?.removed].map((runs = []) => lastZxid(sliceRuns(runs, first, last)));
+  return ends.find((end) => end !== NO_ZXID) ?? last;
+}
+
+function chooseMark(state: CellState, { kind }: WriteFate): ShownCell['mark'] {
+  if (state !== 'logged' && state !== 'earlier') return state;
+  if (kind === 'open') return state;
+  return kind === 'lost' ? 'lost' : 'unconfirmed';
+}
+
+function describeWrite(
+  zxid: Zxid,
+  label: TxnLabel | null,
+  name: string | undefined,
+  fate: WriteFate,
+  mark: ShownCell['mark'],
+): string {
+  const asked = label === null ? 'transaction' : formatTxnLabel(label);
+  const write = name === undefined ? asked : `${name}, ${asked}`;
+  return [
+    `${zxidText(zxid)}: ${write} (${formatFate(fate, label)})`,
+    fate.kind === 'refused' ? 'Only the error is logged, and nothing changed' : undefined,
+    label?.cause === undefined ? undefined : CAUSE_SENTENCES[label.cause].replace(/\.$/, ''),
+    DISK_SENTENCES[mark],
+  ]
+    .filter((sentence) => sentence !== undefined)
+    .join('. ');
+}
+
+/** The unusual marks among the cells, for the legend. Every write is dashed for a moment, so that needs `explainsDashed`. */
+export function listMarks(
+  cells: readonly (ShownCell | null)[],
+  explainsDashed: boolean,
+): readonly LogMark[] {
+  const dashed = explainsDashed ? (['logged', 'unconfirmed'] as const) : [];
+  const marks = [...dashed, ...(['lost', 'earlier', 'snapshot', 'removed'] as const)];
+  return [
+    ...marks.filter((mark) => cells.some((cell) => cell?.mark === mark)),
+    ...(cells.some((cell) => cell?.isFailed === true) ? (['failed'] as const) : []),
+  ];
+}

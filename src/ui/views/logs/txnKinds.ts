@@ -1,0 +1,76 @@
+/** Decides which transactions get a column of the logs. Pure. */
+
+import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
+import type { TxnKind } from '../../../events/txns/logColumns.ts';
+import { lastZxid, maxZxid, NO_ZXID } from '../../../events/txns/logRuns.ts';
+import { isPageRefusal } from '../../../events/txns/pageWrites.ts';
+import type { TxnLabel, TxnLabels } from '../../../events/txns/txnLabels.ts';
+import { type ClusterSnapshot, isInSync } from '../../snapshot/clusterSnapshot.ts';
+import type { WriteName } from '../../state/clusterState.svelte.ts';
+import { findHiddenDifferences } from './hiddenDifferences.ts';
+import { listLogs, type LogRow } from './logRows.ts';
+
+export interface TxnNames {
+  readonly labels: TxnLabels;
+  /** Set while the demo runs. */
+  readonly nameWrite: ((label: TxnLabel) => WriteName | null) | null;
+}
+
+/** The moment whose rows are compared. */
+interface Comparison {
+  readonly snapshot: ClusterSnapshot;
+  readonly isPaused: boolean;
+}
+
+export class TxnKinds {
+  readonly names: TxnNames;
+  /** The hidden transactions without which two different rows would look the same. */
+  readonly differences: ReadonlySet<Zxid>;
+  readonly #newestEpoch: bigint;
+
+  /** Without `comparison`, hidden transactions stay hidden even if the rows differ in nothing else. */
+  constructor(rows: readonly LogRow[], names: TxnNames, comparison: Comparison | null) {
+    this.names = names;
+    const ends = listLogs(rows).map(({ runs }) => lastZxid(runs));
+    this.#newestEpoch = epochOf(ends.reduce(maxZxid, NO_ZXID));
+    this.differences = comparison === null ? new Set() : this.#compare(rows, comparison);
+  }
+
+  of(zxid: Zxid): TxnKind {
+    if (!this.differences.has(zxid)) return this.#findUsualKind(zxid);
+    // A program's minor write is no session, so it gets its own column.
+    return this.names.labels.isSession(zxid) ? 'extraSessions' : 'write';
+  }
+
+  #findUsualKind(zxid: Zxid): TxnKind {
+    const { labels, nameWrite } = this.names;
+    const label = labels.find(zxid);
+    if (label === null) {
+      // The labels of the newest transactions may still arrive, so these keep their columns.
+      const isOld = epochOf(zxid) < this.#newestEpoch || zxid < labels.reportedZxid;
+      return isOld ? 'unlabelled' : 'write';
+    }
+    const isHidden =
+      (label.session !== null && label.path === null) ||
+      label.isAttempt === true ||
+      isPageRefusal(label) ||
+      nameWrite?.(label)?.isMinor === true;
+    return isHidden ? 'hidden' : 'write';
+  }
+
+  #compare(rows: readonly LogRow[], { snapshot, isPaused }: Comparison): ReadonlySet<Zxid> {
+    // The shared row of the observers has no sid.
+    const isFollowing = ({ sid, isStale }: LogRow): boolean =>
+      sid === null
+        ? !isStale
+        : snapshot.servers.some((one) => one.sid === sid && isInSync(one, snapshot));
+    const compared = rows.flatMap((row) =>
+      row.log === null ? [] : { log: row.log, isInSync: isFollowing(row) },
+    );
+    // No report is awaited while time stands still.
+    const due = isPaused
+      ? compared.map(({ log }) => log.hasUpTo).reduce(maxZxid, NO_ZXID)
+      : (snapshot.room?.commits.due ?? NO_ZXID);
+    return findHiddenDifferences(compared, due, (zxid) => this.#findUsualKind(zxid) === 'hidden');
+  }
+}
