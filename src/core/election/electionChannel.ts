@@ -25,7 +25,7 @@ export interface ElectionChannel {
    * last election ended) and then closed, and it has not tried to reconnect.
    */
   hasLost(sid: Sid): boolean;
-  /** Whether a connection to the server has completed its handshake. */
+  /** Whether a connection to the server has completed its handshake, or is just being replaced at our request. */
   connectedToPeer(sid: Sid): boolean;
   /** Whether a message waits in the server's send queue. */
   hasUnsent(sid: Sid): boolean;

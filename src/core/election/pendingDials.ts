@@ -25,6 +25,8 @@ const STALE_DIAL_MS = 400;
 const QUICK_DIAL_MS = 5;
 
 export interface DialEvents {
+  /** The dial that started at `startedMs` has reached the server, and will not be cancelled any more. */
+  handshakeStarted(sid: Sid, startedMs: number): void;
   /** The connection is up. Returns its worker, or null if the connection is closed. */
   connected(sid: Sid, connection: Connection): CnxWorker | null;
   failed(sid: Sid, connection: Connection, address: Address, reason: string): void;
@@ -34,6 +36,10 @@ interface Dial {
   readonly connection: Connection;
   readonly startedMs: number;
   readonly deadline: Timer;
+  /** Set by `cancelIfSlow`. */
+  cancellation: Timer | null;
+  /** A peer logs a TLS or SASL handshake that is cut off as a failure, so such a dial is left to finish. */
+  isInHandshake: boolean;
 }
 
 export class PendingDials {
@@ -59,6 +65,11 @@ export class PendingDials {
       this.#events.failed(sid, this.#remove(sid).connection, address, reason);
     };
     const handler = new DialledHandler({
+      handshakeStarted: () => {
+        dial.isInHandshake = true;
+        dial.cancellation?.cancel();
+        this.#events.handshakeStarted(sid, dial.startedMs);
+      },
       opened: () => {
         const worker = this.#events.connected(sid, this.#remove(sid).connection);
         handler.worker = worker;
@@ -71,7 +82,15 @@ export class PendingDials {
       connection.destroy();
       failed(`no answer from ${address} within ${this.#timeoutMs} ms`);
     });
-    this.#dials.set(sid, { connection, startedMs: clock.now(), deadline });
+    const startedMs = clock.now();
+    const dial: Dial = {
+      connection,
+      startedMs,
+      deadline,
+      cancellation: null,
+      isInHandshake: false,
+    };
+    this.#dials.set(sid, dial);
     return connection;
   }
 
@@ -84,40 +103,38 @@ export class PendingDials {
    */
   cancelIfStale(sid: Sid, wasUpMs: number): Connection | null {
     const dial = this.#dials.get(sid);
-    if (dial === undefined || dial.startedMs > wasUpMs) return null;
+    if (dial === undefined || dial.isInHandshake || dial.startedMs > wasUpMs) return null;
     if (this.#world.clock.now() - dial.startedMs < STALE_DIAL_MS) return null;
     dial.connection.destroy();
     return this.#remove(sid).connection;
   }
 
-  /** Cancels a dial that is no longer needed, unless it succeeds quickly. */
+  /** Cancels a dial that is no longer needed, unless it reaches the server quickly. */
   cancelIfSlow(sid: Sid, cancelled: (connection: Connection) => void): void {
     const dial = this.#dials.get(sid);
-    if (dial === undefined) return;
+    if (dial === undefined || dial.isInHandshake) return;
     const { clock } = this.#world;
     const cancel = (): void => {
       dial.connection.destroy();
       cancelled(this.#remove(sid).connection);
     };
-    const setDeadline = (deadline: Timer): void => void this.#dials.set(sid, { ...dial, deadline });
     const leftMs = Math.max(0, dial.startedMs + QUICK_DIAL_MS - clock.now());
-    dial.deadline.cancel();
+    dial.cancellation?.cancel();
     // A busy process may not have seen yet that the dial has succeeded, so pending events come first.
-    setDeadline(clock.after(leftMs, () => setDeadline(clock.soon(cancel))));
+    dial.cancellation = clock.after(leftMs, () => {
+      dial.cancellation = clock.soon(cancel);
+    });
   }
 
   cancelAll(): void {
-    for (const { connection, deadline } of this.#dials.values()) {
-      deadline.cancel();
-      connection.destroy();
-    }
-    this.#dials.clear();
+    for (const sid of [...this.#dials.keys()]) this.#remove(sid).connection.destroy();
   }
 
   #remove(sid: Sid): Dial {
     const dial = this.#dials.get(sid);
     assert(dial !== undefined, 'the dial has already finished');
     dial.deadline.cancel();
+    dial.cancellation?.cancel();
     this.#dials.delete(sid);
     return dial;
   }
@@ -144,13 +161,23 @@ function startDeadline(
   };
 }
 
+interface DialProgress {
+  handshakeStarted(): void;
+  opened(): void;
+  failed(reason: CloseReason): void;
+}
+
 /** Reports the result of a dial, then forwards the connection's events to its worker. */
 class DialledHandler implements ConnectionHandler {
   worker: CnxWorker | null = null;
-  readonly #dial: { opened(): void; failed(reason: CloseReason): void };
+  readonly #dial: DialProgress;
 
-  constructor(dial: { opened(): void; failed(reason: CloseReason): void }) {
+  constructor(dial: DialProgress) {
     this.#dial = dial;
+  }
+
+  handshakeStarted(): void {
+    this.#dial.handshakeStarted();
   }
 
   opened(): void {

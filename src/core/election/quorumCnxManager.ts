@@ -26,6 +26,7 @@ import { CnxWorker, SendQueue, type WorkerOwner } from './cnxWorker.ts';
 import type { ElectionChannel, MessageReceiver } from './electionChannel.ts';
 import { ElectionListener } from './electionListener.ts';
 import type { ElectionPeer } from './electionPeer.ts';
+import { ExpectedRedials } from './expectedRedials.ts';
 import { PendingDials } from './pendingDials.ts';
 import { dialableAddresses } from './preambleAddresses.ts';
 
@@ -82,6 +83,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   /** The host each member last connected from, with the addresses it advertised. */
   readonly #origins = new Map<Sid, string>();
   readonly #dials: PendingDials;
+  readonly #redials: ExpectedRedials;
   /** Number of dials per server, used to rotate through its addresses. */
   readonly #dialCounts = new Map<Sid, number>();
   /** Accepted connections that are unidentified or from non-members, oldest first. */
@@ -98,7 +100,11 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     this.#peer = peer;
     this.#config = config;
     this.#ownLine = this.#member(peer.sid);
+    this.#redials = new ExpectedRedials(world.clock);
     this.#dials = new PendingDials(world, config.cnxTimeoutMs, {
+      handshakeStarted: (sid, startedMs) => {
+        if (sid > peer.sid) this.#redials.handshakeStarted(sid, startedMs);
+      },
       connected: (sid, connection) => this.#dialled(sid, connection),
       failed: (sid, connection, address, reason) => {
         this.#dialFailed(sid, connection, address, reason);
@@ -175,7 +181,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   }
 
   connectedToPeer(sid: Sid): boolean {
-    return this.#workers.has(sid);
+    return this.#workers.has(sid) || this.#redials.isExpected(sid);
   }
 
   hasUnsent(sid: Sid): boolean {
@@ -188,6 +194,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     for (const listener of this.#listeners) listener.close();
     this.#listeners = [];
     this.#dials.cancelAll();
+    this.#redials.cancelAll();
     for (const accepted of [...this.#unknownPeers]) accepted.close('this server is shutting down');
     for (const worker of [...this.#workers.values()]) worker.close('this server is shutting down');
     this.#queues.clear();
@@ -207,13 +214,26 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
       this.#workers.delete(sid);
       // A server outside the configuration cannot be dialled, so its messages would wait forever.
       if (this.#memberAddresses(sid).length === 0) this.#queues.delete(sid);
-      else if (this.#wasStable(worker)) this.#lost.add(sid);
+      else if (!this.#expectRedial(worker, by) && this.#wasStable(worker)) this.#lost.add(sid);
     }
     for (const accepted of this.#unknownPeers) {
       if (accepted.connection === worker.connection) this.#unknownPeers.delete(accepted);
     }
     this.#emitClosed(worker.connection, sid, reason, by);
     if (this.#lost.has(sid)) this.#receiver?.lost(sid);
+  }
+
+  /** Whether the peer has probably closed the connection because we asked it to dial again. */
+  #expectRedial(worker: CnxWorker, by: EndedBy): boolean {
+    const { sid } = worker;
+    const wasStable = this.#wasStable(worker);
+    const missed = (): void => {
+      // If the election has ended meanwhile, the connection would have become stable.
+      if (!wasStable && this.#peer.serverState() === 'LOOKING') return;
+      this.#lost.add(sid);
+      this.#receiver?.lost(sid);
+    };
+    return by === 'them' && this.#redials.expect(sid, missed);
   }
 
   #wasStable({ startedMs, isStable }: CnxWorker): boolean {
@@ -244,6 +264,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
   }
 
   #dialFailed(peer: Sid, connection: Connection, address: Address, reason: string): void {
+    this.#redials.dialFailed(peer);
     this.#emitClosed(connection, peer, reason, 'them');
     const { probe } = this.#world;
     if (!probe.watches('election')) return;
@@ -254,6 +275,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     this.#emitOpened(connection, sid, 'dialled');
     if (!this.#config.quorumLearnerRequireSasl) connection.write(this.#preamble());
     if (sid > this.#peer.sid) {
+      this.#redials.dialSucceeded(sid);
       connection.close();
       this.#emitClosed(
         connection,
@@ -396,6 +418,7 @@ export class QuorumCnxManager implements ElectionChannel, WorkerOwner {
     worker.isStable = this.#peer.serverState() !== 'LOOKING';
     this.#workers.set(sid, worker);
     this.#lost.delete(sid);
+    this.#redials.reconnected(sid);
     this.#replace(older, conflictingOrigin, 'replaced by a newer connection to the same server');
     return worker;
   }

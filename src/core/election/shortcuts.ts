@@ -18,7 +18,8 @@
  * 6. Late leader (`connectToLeader`). Server 1 may decide long before its vote reaches leader 2 over a slow link. So it
  *    keeps dialling 2 beyond ZooKeeper's five attempts.
  * 7. Crossed dial (`QuorumCnxManager`). Server 2 connects to 1 while 1's own slow dial is under way. That dial would
- *    replace the connection later, which shortcut 5 takes for a crash, so it is cancelled.
+ *    replace the connection later, which shortcut 5 takes for a crash, so it is cancelled. If its TLS or SASL
+ *    handshake has started, it finishes, and server 1 expects the replacement (`ExpectedRedials`).
  * 8. Slow dial (`QuorumCnxManager`). On a slow link, server 1 keeps asking 2 to dial it back. If each request replaced
  *    the dial under way, none would finish. So 2 keeps a dial that it started after the request's connection arrived.
  *

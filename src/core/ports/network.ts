@@ -40,6 +40,8 @@ export interface Listener {
 
 /** Callbacks run one at a time, and never synchronously from a `Connection` method. */
 export interface ConnectionHandler {
+  /** An outgoing connection has reached its peer, and starts a TLS or SASL handshake. With both, it is called twice. */
+  handshakeStarted?(): void;
   /** An outgoing connection is established. Not called for incoming ones, which start out open. */
   opened(): void;
   /** The next bytes of the stream, split at any point. The handler owns them. */

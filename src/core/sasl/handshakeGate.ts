@@ -34,7 +34,12 @@ export class HandshakeGate implements ConnectionHandler {
     this.#handshake = handshake;
   }
 
+  handshakeStarted(): void {
+    this.#handler.handshakeStarted?.();
+  }
+
   opened(): void {
+    this.handshakeStarted();
     this.#handshake.opened?.();
   }
 

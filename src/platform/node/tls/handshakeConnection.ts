@@ -117,6 +117,7 @@ export class HandshakeConnection implements Connection {
     } catch (error) {
       return this.#fail(describeSocketError(error));
     }
+    if (this.#isDialled) this.#handler?.handshakeStarted?.();
     await this.#handshake.run(this.#socket).then(
       (secured) => this.#succeed(secured),
       (error: unknown) => this.#failHandshake(error),

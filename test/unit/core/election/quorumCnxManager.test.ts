@@ -8,10 +8,12 @@ import {
   QuorumCnxManager,
   type CnxManagerConfig,
 } from '../../../../src/core/election/quorumCnxManager.ts';
+import type { Clock } from '../../../../src/core/ports/clock.ts';
 import type {
   CloseReason,
   Connection,
   ConnectionHandler,
+  Network,
 } from '../../../../src/core/ports/network.ts';
 import type { ConnectionEvent, ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import { Simulation, type SimWorld } from '../../../../src/platform/sim/simWorld.ts';
@@ -56,7 +58,9 @@ class Server implements MessageReceiver {
   constructor(fixture: Fixture, number: number, config: Partial<CnxManagerConfig>) {
     this.world = fixture.simulation.machine(`tab-${number}`, sid(number)).boot();
     this.peer = new ElectingPeer(number, fixture.verifier);
-    this.manager = new QuorumCnxManager(this.world, this.peer, { ...CONFIG, ...config });
+    const { clock, probe, network } = this.world;
+    const world = { clock, probe, network: fixture.wrapNetwork(network, clock) };
+    this.manager = new QuorumCnxManager(world, this.peer, { ...CONFIG, ...config });
     fixture.simulation.subscribe(['connection'], ({ sid: at, event }) => {
       if (at === this.peer.sid && event.topic === 'connection') this.events.push(event);
     });
@@ -119,6 +123,7 @@ class RawSocket implements ConnectionHandler {
 class Fixture {
   readonly simulation = new Simulation(7);
   readonly verifier;
+  wrapNetwork = (network: Network, _: Clock): Network => network;
 
   constructor(verifier = verifierOf(5)) {
     this.verifier = verifier;
@@ -846,5 +851,90 @@ describe('a connection manager that stops', () => {
     expect(late.end?.kind).toBe('refused');
     expect(four.manager.connectedToPeer(sid(3))).toBe(false);
     expect([three.inbox, four.inbox]).toEqual([['4: vote'], []]);
+  });
+});
+
+describe('a dial whose handshake has started', () => {
+  const HANDSHAKE_MS = 600;
+
+  /** Every outgoing connection opens only after a handshake, as with TLS. */
+  function securedFixture(): Fixture {
+    const fixture = new Fixture();
+    fixture.wrapNetwork = (network, clock) => ({
+      listen: (...args) => network.listen(...args),
+      connect: (address, port, handler) =>
+        network.connect(address, port, {
+          opened() {
+            handler.handshakeStarted?.();
+            clock.after(HANDSHAKE_MS, () => handler.opened());
+          },
+          received: (bytes) => handler.received(bytes),
+          drained: () => handler.drained(),
+          closed: (reason) => handler.closed(reason),
+        }),
+    });
+    return fixture;
+  }
+
+  function connectAs(number: number, to: number, fixture: Fixture): RawSocket {
+    const socket = fixture.dial(to);
+    socket.write(preamble(number, `tab-${number}:3888`));
+    fixture.settle();
+    return socket;
+  }
+
+  /** Server 3 connects to server 1 during the handshake of the opposite dial, which has then just finished. */
+  function crossed() {
+    const fixture = securedFixture();
+    const ours = fixture.listen(3);
+    const one = fixture.server(1, { finalizeEarly: true });
+    one.send(3, 'vote');
+    fixture.settle();
+    const theirs = connectAs(3, 1, fixture);
+    one.manager.electionEnded();
+    fixture.settle(HANDSHAKE_MS);
+    return { fixture, one, ours, theirs };
+  }
+
+  it('finishes although the peer has dialled first', () => {
+    const { ours } = crossed();
+    expect(ours.map((socket) => [socket.preamble()?.sid, socket.end])).toEqual([
+      [1n, { kind: 'ended' }],
+    ]);
+  });
+
+  it('is not given up as stale when the peer asks to be dialled', () => {
+    const fixture = securedFixture();
+    const ours = fixture.listen(1);
+    fixture.server(3, { finalizeEarly: true }).send(1, 'vote');
+    fixture.settle(HANDSHAKE_MS - 2 * SETTLE_MS);
+    connectAs(1, 3, fixture);
+    fixture.settle(HANDSHAKE_MS);
+    expect(ours.map(({ end }) => end)).toEqual([null]);
+  });
+
+  it('makes the peer replace its connection, which is no loss', () => {
+    const { fixture, one, theirs } = crossed();
+    theirs.connection?.close();
+    fixture.settle(HANDSHAKE_MS);
+    expect(one.manager.connectedToPeer(sid(3))).toBe(true);
+    connectAs(3, 1, fixture);
+    fixture.settle(10 * HANDSHAKE_MS);
+    expect(one.losses).toEqual([]);
+  });
+
+  it('does not hide the loss of a peer that fails to dial back', () => {
+    const { fixture, one, theirs } = crossed();
+    theirs.connection?.close();
+    fixture.settle(3 * HANDSHAKE_MS);
+    expect([one.losses, one.manager.connectedToPeer(sid(3))]).toEqual([[3], false]);
+  });
+
+  it('does not delay the report of a later loss', () => {
+    const { fixture, one, theirs } = crossed();
+    fixture.settle(HANDSHAKE_MS);
+    theirs.connection?.close();
+    fixture.settle();
+    expect(one.losses).toEqual([3]);
   });
 });

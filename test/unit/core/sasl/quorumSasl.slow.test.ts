@@ -81,6 +81,34 @@ test.each([
   },
 );
 
+test.each([80, 150])(
+  'restarts on links of %i ms cut off no handshake on the election port',
+  async (latencyMs) => {
+    const { ensemble, records } = ensembleOf({
+      ...stage(3),
+      finalizeEarly: true,
+      tickTimeMs: 2_000,
+    });
+    ensemble.simulation.network.configure({ latencyMs: [latencyMs, 2 * latencyMs] });
+    ensemble.startAll();
+    await ensemble.untilServing();
+    for (const server of [1, 2, 3, 1, 2, 3]) {
+      await ensemble.simulation.sleep(10_000);
+      await ensemble.stop(server);
+      await ensemble.simulation.sleep(10_000);
+      records.length = 0;
+      ensemble.start(server);
+      await ensemble.untilServing();
+      await ensemble.simulation.sleep(10_000);
+      const received = (step: string): number =>
+        records
+          .filter(({ event }) => event.type === 'received' && 'onElectionPort' in event)
+          .filter((each) => stepOf(each) === step).length;
+      expect(received('SASL success')).toBe(received('SASL start'));
+    }
+  },
+);
+
 const OUTSIDERS = [
   ['a wrong password', stage(3, 'wrong'), 'wrong password for user zk'],
   ['no SASL', stage(0), /did not authenticate|set quorum.auth.enableSasl=true/],

@@ -31,6 +31,7 @@ it('a crossed dial is not taken for a slow one because the process was busy', as
 
   const outcome = await new Promise((resolve) => {
     const dials = new PendingDials({ clock, network: new TcpNetwork(null) }, 5_000, {
+      handshakeStarted: () => resolve('handshake'),
       connected: (_, connection) => (connection.close(), resolve('connected'), null),
       failed: (_, __, ___, reason) => resolve(reason),
     });

@@ -1,7 +1,11 @@
 /** TLS between servers. */
 
 import { connect } from 'node:net';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseZooCfg } from '../../../../../src/core/config/zooCfg.ts';
+import { readJaas } from '../../../../../src/platform/node/readJaas.ts';
+import { TcpNetwork } from '../../../../../src/platform/node/tcpNetwork.ts';
+import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecurity.ts';
 import { type Identity, issue } from './certificates.ts';
 import { allServe, freePorts, HOST, startServer, storeLines } from './tlsServers.ts';
 
@@ -69,6 +73,36 @@ test.each([
   await good.logs(`Refused ${HOST} at the election port: the TLS handshake failed: ${cause}`);
   await good.logs(`server 2 at ${HOST}:${ports[1]?.election}: the TLS handshake failed: ${cause}`);
   expect([good, bad].map(({ peer }) => peer.status().state)).toEqual(['LOOKING', 'LOOKING']);
+});
+
+test('a dial reports the start of its handshake, so that the election does not cut it off', async () => {
+  const port = (await freePorts())();
+  const lines = [
+    'dataDir=data',
+    'clientPort=1',
+    SECURE,
+    ...storeLines('ssl.quorum', member, ca.cert),
+  ];
+  const members = [1, 2].map((id) => `server.${id}=${HOST}:${id}:${id + 2}`);
+  const files = { myid: '1', dynamicConfig: null, readJaas };
+  const { tls } = parseZooCfg(
+    [...lines, ...members, 'initLimit=5', 'syncLimit=5'].join('\n'),
+    files,
+  );
+  const network = new TcpNetwork(serverSecurity(tls, null, (text) => expect.fail(text)));
+  const idle = { opened() {}, received() {}, drained() {}, closed() {} };
+  const address = await network.reserve(`${HOST}:${port}`);
+  const listener = network.listen('election', address, () => idle, expect.fail);
+  onTestFinished(() => listener.close());
+  const steps: string[] = [];
+  await new Promise<void>((resolve) => {
+    const connection = network.connect(address, 'election', {
+      ...idle,
+      handshakeStarted: () => steps.push('handshake'),
+      opened: () => (steps.push('open'), connection.close(), resolve()),
+    });
+  });
+  expect(steps).toEqual(['handshake', 'open']);
 });
 
 test('hostnameVerification=false admits a certificate for another host', async () => {
