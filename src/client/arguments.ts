@@ -101,6 +101,17 @@ export function checkedAcl(acl: readonly ACL[]): readonly ACL[] {
   throw badArgument('acl', 'a list of { perms: number, id: { scheme, id } }', acl);
 }
 
+/** Explains a server's BadArguments for this request. The reply has only the code. */
+export function explainBadReconfig({ joiningServers }: ReconfigRequest): string {
+  const incomplete = joiningServers
+    ?.split(',')
+    .map((line) => line.trim())
+    .find((line) => line.includes('=') && !/;\s*\S/.test(line));
+  return incomplete === undefined
+    ? 'the server refused the member lines or the resulting ensemble'
+    : `the member line "${incomplete}" has no client port; add one, as in server.4=host:2888:3888;2181`;
+}
+
 export function checkedReconfig(request: ReconfigRequest): ReconfigRequest {
   for (const field of ['joiningServers', 'leavingServers', 'newMembers'] as const) {
     const value: unknown = request[field];

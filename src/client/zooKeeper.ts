@@ -51,6 +51,7 @@ import {
   checkedReconfig,
   checkedVersion,
   encodeNodeContent,
+  explainBadReconfig,
   type NodeContent,
 } from './arguments.ts';
 import { Chroot } from './chroot.ts';
@@ -434,7 +435,11 @@ export class ZooKeeper {
       OpCode.reconfig,
       null,
       (writer) => writeReconfigRequest(writer, checkedReconfig(request)),
-      (reply) => readDataCopy(bodyOf(reply, null)),
+      (reply) => {
+        if (!reply.ok && reply.code === ErrorCode.BadArguments && reply.reason === undefined)
+          throw new KeeperError(reply.code, null, explainBadReconfig(request));
+        return readDataCopy(bodyOf(reply, null));
+      },
     );
   }
 

@@ -6,6 +6,7 @@ import {
   ZooKeeper,
   type ZooKeeperOptions,
 } from '../../../src/client/zooKeeper.ts';
+import type { PeerConfig } from '../../../src/core/config/peerConfig.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { CREATOR_ALL_ACL } from '../../../src/core/wire/dataRecords.ts';
@@ -16,8 +17,8 @@ import { AddWatchMode, WatcherType } from '../../../src/core/wire/watchTypes.ts'
 const SLOW_TEST_LIMIT_MS = 60_000;
 
 /** Starts real servers. Each client connects to all of them or to some. */
-async function ensembleOf(participantCount: number, seed = 1) {
-  const ensemble = new SimEnsemble({ seed, participantCount });
+async function ensembleOf(participantCount: number, seed = 1, config: Partial<PeerConfig> = {}) {
+  const ensemble = new SimEnsemble({ seed, participantCount, config });
   const { simulation } = ensemble;
   ensemble.startAll();
   await ensemble.untilServing();
@@ -353,4 +354,19 @@ describe('clients of servers that crash and return', () => {
     },
     SLOW_TEST_LIMIT_MS,
   );
+});
+
+it.each([
+  [
+    'server.4=h:1:2;3, server.5=h:4:5:observer',
+    'the member line "server.5=h:4:5:observer" has no client port',
+  ],
+  ['server.4=server-1:2888:1;2', 'the server refused the member lines or the resulting ensemble'],
+])('a refused reconfig of %s says what is known of the reason', async (joiningServers, reason) => {
+  const { client, settle } = await ensembleOf(3, 1, { reconfigEnabled: true });
+  const request = { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n };
+  await expect(settle((await client()).reconfigure(request))).rejects.toMatchObject({
+    code: ErrorCode.BadArguments,
+    message: expect.stringContaining(reason),
+  });
 });
