@@ -170,6 +170,12 @@ function electionMessages(event: ElectionEvent, self: Sid): readonly LogMessage[
     case 'timedOut':
       if (event.nextWaitMs < MIN_LOGGED_WAIT_MS) return [];
       return info(source, `Still no leader; asking again in ${event.nextWaitMs} ms`);
+    case 'ignored':
+      if (event.unknownLeader === undefined) return [];
+      return warn(
+        source,
+        `Ignoring the vote of server ${event.from} for server ${event.unknownLeader}, which is not a voter in this server's configuration; compare the server.N lines of the two`,
+      );
     case 'notReached':
       return warn(
         'QuorumCnxManager',

@@ -25,6 +25,11 @@ const LOGGED_TOPICS: ReadonlySet<ProbeTopic> = new Set([
 /** A server that keeps rejoining its leader repeats the lines of these topics. */
 const REPEATED_TOPICS: ReadonlySet<ProbeTopic> = new Set(['peer', 'election', 'zab', 'storage']);
 
+/** Shorter than the longest interval between votes, which is a minute. */
+const UNKNOWN_LEADER_PERIOD_MS = 30_000;
+/** Votes for further unknown servers in one period are not logged. */
+const MAX_UNKNOWN_LEADER_COUNT = 10;
+
 /** Where log lines go, and the clock that limits repeated ones. */
 export interface LogOutput {
   readonly clock: Pick<Clock, 'now' | 'after'>;
@@ -77,6 +82,8 @@ export class LogProbe implements Probe {
   readonly #notReached = new Map<Sid, string>();
   /** Each server's last vote. Votes are resent until the election ends. */
   readonly #votes = new Map<Sid, string>();
+  /** When a vote for each unknown server was last logged. */
+  readonly #unknownLeadersMs = new Map<Sid, number>();
   /** The versions of the reconfigurations in the last logged membership. */
   #reconfigurations = '';
   /** Whether the server is giving up its role. A leader then closes its learners' connections itself. */
@@ -149,11 +156,24 @@ export class LogProbe implements Probe {
     }
     if (event.topic !== 'election') return false;
     if (event.type === 'roundStarted') this.#votes.clear();
+    if (event.type === 'ignored' && event.unknownLeader !== undefined)
+      return this.#hasWarnedOf(event.unknownLeader);
     if (event.type === 'notReached') return isUnchanged(this.#notReached, event.peer, event.reason);
     if (event.type !== 'notificationSent' && event.type !== 'notificationReceived') return false;
     const { state, round, vote } = event;
     const voter = event.type === 'notificationSent' ? this.#sid : event.peer;
     return isUnchanged(this.#votes, voter, `${state} ${round} ${vote.leader} ${vote.zxid}`);
+  }
+
+  /** The warning is repeated, so that a rotated log still says why the server stays out. */
+  #hasWarnedOf(unknownLeader: Sid): boolean {
+    const nowMs = this.#output.clock.now();
+    for (const [sid, atMs] of this.#unknownLeadersMs)
+      if (nowMs - atMs >= UNKNOWN_LEADER_PERIOD_MS) this.#unknownLeadersMs.delete(sid);
+    if (this.#unknownLeadersMs.has(unknownLeader)) return true;
+    if (this.#unknownLeadersMs.size >= MAX_UNKNOWN_LEADER_COUNT) return true;
+    this.#unknownLeadersMs.set(unknownLeader, nowMs);
+    return false;
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Detects election connections that open and then close without a vote, as those to a misdirected proxy do. No dial
- * fails in that case, so nothing else in the log would explain why there is no leader.
+ * Detects election connections that open and then close without a vote, as they do if the peer refuses this server or
+ * a proxy is misdirected. No dial fails in that case, so nothing else in this log would show why there is no leader.
  */
 
 import type { Clock } from '../core/ports/clock.ts';
@@ -54,6 +54,6 @@ export class SilentPeers {
     streak.count++;
     if (streak.count < MIN_CLOSE_COUNT || nowMs < streak.nextWarningMs) return null;
     streak.nextWarningMs = nowMs + WARNING_PERIOD_MS;
-    return `Election connections to server ${peer} at ${address} keep closing without a vote (${streak.count} in a row); a proxy may be accepting them with no server behind it`;
+    return `Election connections to server ${peer} at ${address} keep closing without a vote (${streak.count} in a row); its log may say why it refuses them, as with other TLS or SASL settings or swapped ports, or a proxy may be accepting them with no server behind it`;
   }
 }

@@ -191,7 +191,9 @@ export class FastLeaderElection implements LeaderElection, MessageReceiver {
     assert(state.kind === 'looking' || state.kind === 'finalizing', 'no election is running');
     const { election } = state;
     const ignored = this.#tally.ignoreReason(notification);
-    if (ignored !== null) this.#messenger.ignored(from, ignored);
+    if (ignored !== null) {
+      this.#messenger.ignored(from, ignored, this.#tally.unknownLeader(notification));
+    }
     if (state.kind === 'finalizing') {
       state.timer.cancel();
       if (ignored !== null || !this.#tally.beatsProposal(notification)) {

@@ -121,10 +121,11 @@ export class Messenger {
   }
 
   /** Reports to the probe why a notification was ignored. */
-  ignored(from: Sid, reason: string): void {
+  ignored(from: Sid, reason: string, unknownLeader?: Sid): void {
     this.reportReceipt();
     if (!this.#probe.watches('election')) return;
-    this.#probe.emit({ topic: 'election', type: 'ignored', from, reason });
+    const candidate = unknownLeader === undefined ? {} : { unknownLeader };
+    this.#probe.emit({ topic: 'election', type: 'ignored', from, reason, ...candidate });
   }
 
   #emit(

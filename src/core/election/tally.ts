@@ -83,6 +83,11 @@ export class Tally {
     this.#recvset.clear();
   }
 
+  /** The candidate of this notification, if it is not one of this server's voters. */
+  unknownLeader({ leader }: Notification): Sid | undefined {
+    return leader === NO_PROPOSAL.id || this.#electorate.isVoter(leader) ? undefined : leader;
+  }
+
   /** Returns the reason to ignore a notification, or null if it should be processed. */
   ignoreReason(notification: Notification): string | null {
     const { leader, state, zxid, electionEpoch } = notification;

@@ -257,7 +257,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     if (this.#server === null && this.#factory.answerFourLetterWord(this, length)) return false;
     const server = this.#server ?? this.#factory.server;
     if (server === null) {
-      this.close('not_serving');
+      this.close('not_serving', this.#factory.whyNotServing);
       return false;
     }
     if (length < 0 || length > server.options.juteMaxBufferBytes) {
@@ -283,7 +283,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
       }
       const server = this.#factory.server;
       if (server === null) {
-        this.close('not_serving');
+        this.close('not_serving', this.#factory.whyNotServing);
         return;
       }
       this.#server = server;

@@ -64,6 +64,8 @@ export class ServerCnxnFactory {
   #secureListener: Listener | null = null;
   #state: ListenState = 'initial';
   #server: ZooKeeperServer | null = null;
+  /** For the log: why a server that is part of a quorum refuses clients. The next `setServer` clears it. */
+  whyNotServing: string | null = null;
 
   constructor(world: World, options: ServerCnxnFactoryOptions) {
     this.world = world;
@@ -140,6 +142,7 @@ export class ServerCnxnFactory {
 
   /** Sets the current server, or null for none, and closes all existing connections. */
   setServer(server: ZooKeeperServer | null): void {
+    this.whyNotServing = null;
     if (this.#server === server) return;
     this.#server = server;
     this.#closeAll();

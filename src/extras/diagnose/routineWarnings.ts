@@ -3,8 +3,8 @@
  * Pure.
  */
 
-/** Matches the exceptions thrown when either end closes a socket. */
-const CLOSED = String.raw`[^]{0,400}(?:Connection reset|Broken pipe|Socket closed|ClosedChannelException|CancelledKeyException|forcibly closed)`;
+/** Matches the exceptions thrown when either end closes a socket, with or without TLS. */
+const CLOSED = String.raw`[^]{0,400}(?:Connection reset|Broken pipe|Socket closed|Connection or (?:in|out)bound has (?:been )?closed|ClosedChannelException|CancelledKeyException|forcibly closed)`;
 
 const ROUTINE: readonly RegExp[] = [
   // Logged at every start with some common configurations.
@@ -31,6 +31,7 @@ const ROUTINE: readonly RegExp[] = [
   /^Refused \d+ more connections for similar reasons$/,
   // Tabkeeper's notes on what went as planned.
   /^Purged the old history in .*, because it is seven days old$/,
+  /^A client tried the leader, which has leaderServes=no/,
   /^Joined as an observer because the room has all its voters/,
   /^All faults of server \d+ are over/,
   // The AdminServer's Jetty, which is optional. Debian's package lacks a part of it.
@@ -57,6 +58,9 @@ const ROUTINE: readonly RegExp[] = [
   new RegExp(
     `^(?:Exception when using channel|Failed to send last message|Exception while shutting down acceptor|Exception while sending packets in LearnerHandler|Unexpected exception at LearnerHandler|Closing connection to leader, exception during packet send)${CLOSED}`,
   ),
+
+  // This follows a failed SASL handshake, which has an entry of its own.
+  /^Exception handling connection, addr: \S+, closing server connection$/,
 
   // Clients that disconnect without closing their session, and old clients.
   new RegExp(`^(?:Close of session|Exception causing close of session|Exception caught)${CLOSED}`),

@@ -76,6 +76,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     (peer, state, round, leader, epoch, zxid) =>
       `Notification: my state:LOOKING; n.sid:${peer}, n.state:${state}, n.leader:${leader}, n.round:${hex(round)}, n.peerEpoch:${hex(epoch)}, n.zxid:${zxid}`,
   ],
+  [
+    /^Ignoring the vote of server (\d+) for server (-?\d+), which is not a voter /,
+    (peer, leader) => `Ignoring notification for non-cluster member sid ${leader} from sid ${peer}`,
+  ],
   [/^Still no leader; asking again in (\d+) ms$/, (waitMs) => `Notification time out: ${waitMs}`],
   [
     /^(?:Cannot reach server \d+ at \S+|Refused \S+ at the \w+ port|Lost (?:the leader, )?server -?\d+(?:: server \d+ did not answer in \d+ \w+)?): (SASL authentication failed: .*)/,
@@ -191,6 +195,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
   [
     /^Refused a client at \S+: this server is (?:read-only|not serving)/,
     () => 'Close of session 0x0: ZooKeeperServer not running',
+  ],
+  [
+    /^Refused a client at \S+: this server is the leader, and leaderServes=no/,
+    () => 'A client tried the leader, which has leaderServes=no',
   ],
   [
     /^Refused a client at \S+: it did not ask for a session/,

@@ -62,6 +62,7 @@ const EVENTS: readonly ProbeEvent[] = [
     ),
   ),
   { topic: 'election', type: 'notReached', peer: TWO, address: 'zk2:3888', reason: 'no route' },
+  { topic: 'election', type: 'ignored', from: TWO, reason: '', unknownLeader: sid(4) },
   { topic: 'zab', type: 'learnerDropped', learner: TWO, reason: 'it closed the connection' },
   {
     topic: 'zab',
@@ -320,7 +321,7 @@ test('the lists above cover every place that logs a warning or an error', () => 
   });
   expect(counts.sort()).toMatchInlineSnapshot(`
     [
-      "cli/logMessages.ts 17",
+      "cli/logMessages.ts 18",
       "cli/monitoring/adminServer.ts 1",
       "cli/monitoring/httpListener.ts 2",
       "cli/repeatedLines.ts 1",

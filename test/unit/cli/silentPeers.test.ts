@@ -44,3 +44,9 @@ test('a vote from the peer starts the count again', () => {
 test('connections that this server closes do not count', () => {
   expect(dialling().closes(10, 'us')).toEqual([]);
 });
+
+test('the warning does not blame only a proxy', () => {
+  expect(dialling().closes(5)).toEqual([
+    expect.stringMatching(/its log .*TLS.*SASL.*ports.*proxy/),
+  ]);
+});

@@ -209,7 +209,7 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
   }
 
   #beginBroadcast(epoch: Epoch, supporters: readonly Sid[]): void {
-    const { config } = this.#peer;
+    const { config, cnxnFactory } = this.#peer;
     this.#phase = { kind: 'broadcast', sinceMs: this.clock.now() };
     this.#zk.startup();
     this.#peer.updateElectionVote(epoch);
@@ -223,6 +223,8 @@ export class Leader implements Role, LearnerMaster, BroadcastTarget {
     }
     if (!this.#completeReconfig()) return;
     if (config.leaderServes) this.#peer.serve(this.#zk);
+    else if (cnxnFactory !== null)
+      cnxnFactory.whyNotServing = 'this server is the leader, and leaderServes=no';
     this.#scheduleTick(false);
   }
 

@@ -11,6 +11,7 @@ import {
   FINALIZE_WAIT_MS,
   type ElectionConfig,
 } from '../../../../src/core/election/fastLeaderElection.ts';
+import { NO_PROPOSAL } from '../../../../src/core/election/vote.ts';
 import type { ElectionEvent } from '../../../../src/core/ports/probe.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
@@ -305,6 +306,13 @@ describe('a vote', () => {
     fixture.receive(3, { leader: sid(9), zxid: zxid(99n) });
     expect(fixture.ignored()).toEqual(['it votes for server 9, which is not a voter']);
     expect(fixture.channel.take()).toEqual([]);
+  });
+
+  it('for a non-voter names that server, unlike a vote for nobody', () => {
+    fixture.receive(3, { leader: sid(9) });
+    fixture.receive(3, { leader: NO_PROPOSAL.id });
+    const ignored = fixture.events.filter((event) => event.type === 'ignored');
+    expect(ignored.map(({ unknownLeader }) => unknownLeader)).toEqual([9n, undefined]);
   });
 
   it('with an out-of-range round is ignored', () => {
