@@ -13,8 +13,6 @@ const BINDING =
   /exiting abnormally|^Exception while listening|^Couldn't bind to|^learners cannot connect|^clients cannot connect at/;
 const PORT_IN_USE = /Address already in use|EADDRINUSE/;
 const DIALING = /^Cannot open (?:secure )?channel to/;
-const REPLICATING =
-  /^Exception when (?:following|observing)|^Unexpected exception (?:in LearnerHandler|causing shutdown)/;
 const REBUILD =
   'If the other servers have a quorum, stop this one, move its version-2 directories aside (keep myid) and start it: it copies the data from the leader. Otherwise back up every data directory before you change anything.';
 
@@ -317,6 +315,7 @@ const TABLE = {
   peerRefused: {
     kind: 'unreachablePeer',
     certainty: 'likely',
+    basis: 'guess',
     patterns: [DIALING, /Connection refused|ECONNREFUSED/],
     title: '{servers} could not reach {peers}: connection refused.',
     cause:
@@ -327,6 +326,7 @@ const TABLE = {
   peerSilent: {
     kind: 'unreachablePeer',
     certainty: 'likely',
+    basis: 'guess',
     patterns: [
       DIALING,
       /timed out|No route to host|unreachable|Host is down|ETIMEDOUT|E(?:HOST|NET)UNREACH/i,
@@ -339,17 +339,19 @@ const TABLE = {
   peerCloses: {
     kind: 'noQuorum',
     certainty: 'likely',
+    basis: 'guess',
     patterns: [/^Election connections to server \d+ at \S+ keep closing without a vote/],
     tolerated: 'rarely',
     title: '{servers} found no leader: the election connections kept closing.',
     cause:
-      'Something accepts each connection and then closes it. Typically it is a proxy, a service mesh or a published container port with no server behind it.',
+      'Something accepts each connection and then closes it. It may be the peer, because of other TLS or SASL settings or swapped ports, or a proxy, a service mesh or a published container port with no server behind it.',
     remedy:
-      'Connect the servers directly. Behind a sidecar proxy, set quorumListenOnAllIPs=true or exclude the quorum and election ports.',
+      'Read the peers’ logs. If they show no refusal, connect the servers directly. Behind a sidecar proxy, set quorumListenOnAllIPs=true or exclude the quorum and election ports.',
   },
   noCallback: {
     kind: 'noQuorum',
     certainty: 'likely',
+    basis: 'guess',
     title: '{servers} found no leader: servers with higher ids never connected back.',
     cause:
       'Election connections run from the higher id to the lower. The peers were reachable, but did not connect in the other direction.',
@@ -359,6 +361,7 @@ const TABLE = {
   endlessElection: {
     kind: 'noQuorum',
     certainty: 'likely',
+    basis: 'guess',
     title: '{servers} were a majority, but their election never ended.',
     cause:
       'Their votes did not reach each other. Typically a firewall or proxy has silently dropped the election connections, which are idle while there is a leader.',
@@ -368,56 +371,37 @@ const TABLE = {
   noQuorum: {
     kind: 'noQuorum',
     certainty: 'possible',
+    basis: 'guess',
     title: '{servers} served no clients for lack of a quorum.',
     cause: 'A server refuses clients until it belongs to a majority with a leader.',
     remedy:
       'Check that more than half of the servers run, have the same server.N lines and can reach each other.',
   },
-  foreignElectionTraffic: {
-    kind: 'wrongProtocol',
-    certainty: 'likely',
-    patterns: [
-      /Got unrecognized protocol version|Unreasonable buffer length|Badly formed address|Invalid server id: -6553[56]/,
-    ],
-    title: '{servers} received an unreadable handshake on the election port.',
-    cause:
-      'It came from a scanner or health check, or from a peer with another ZooKeeper version or sslQuorum setting.',
-    remedy:
-      'Allow only ensemble members on that port. Compare the servers’ versions, sslQuorum and multiAddress.enabled.',
-  },
-  refusedPeer: {
+  // A server that stops cuts its handshakes off. Up to 1.11.0, so did a Tabkeeper server whose peer had dialled first.
+  cutHandshake: {
     kind: 'wrongProtocol',
     certainty: 'possible',
-    patterns: [/^Refused .{1,300} at the \w+ port: /],
-    isFallback: true,
-    title: '{servers} refused a connection on the election or quorum port.',
-    cause:
-      'It came from a scanner or health check, or from a server with other members, credentials or TLS settings.',
-    remedy: 'The line has the address and the reason. Allow only ensemble members on these ports.',
-  },
-  quorumAuthentication: {
-    kind: 'failedAuthentication',
-    certainty: 'certain',
+    basis: 'guess',
     patterns: [
-      /failed to authenticate quorum learner|Authentication failed against server|Failed to authenticate using SASL|Learner not trying to authenticate/,
+      /^Refused \S+ at the \w+ port: the TLS handshake failed: (?:it closed the connection|(?:read|write) E(?:CONNRESET|PIPE))|^(?:Failed to authenticate using SASL|Exception reading or writing challenge)\s+\S+(?:SocketException: (?:Connection reset|Broken pipe)|EOFException)/,
     ],
-    isRefusal: true,
-    title: '{servers} reported failed SASL authentication on a quorum or election port.',
-    cause: 'The two ends have different credentials, or only one requires authentication.',
-    remedy:
-      'Compare the quorum.auth.* settings and the QuorumServer and QuorumLearner JAAS sections on all servers.',
+    tolerated: 'whileJoining',
+    title: '{servers} lost connections on the election or quorum port during the handshake.',
+    cause:
+      'The other end was a scanner or health check, or a peer that stopped or does not trust this server’s certificate.',
+    remedy: 'Read the other servers’ logs at that time.',
   },
+  ...REFUSALS,
 
   // Synchronizing with the leader.
-  ...REFUSALS,
   leaderUnreachable: {
     kind: 'unreachablePeer',
     certainty: 'likely',
+    basis: 'guess',
     patterns: [
       /Failed connect to |^Unexpected exception, (?:retries|connectToLeader|initLimit) exceeded|exceeded on retries/,
     ],
     tolerated: 'ifRecovered',
-    isGuess: true,
     title: '{servers} could not connect to the elected leader.',
     cause: 'The election port works, but the quorum port is blocked or the leader did not open it.',
     remedy: 'Open the first port of the server.N lines (usually 2888), and read the leader’s log.',
@@ -425,9 +409,9 @@ const TABLE = {
   followersAbsent: {
     kind: 'failedSync',
     certainty: 'likely',
+    basis: 'guess',
     // No data is transferred before the epoch is agreed, so a longer timeout would only prolong the outage.
     patterns: [/Timeout while waiting for epoch/],
-    isGuess: true,
     title: '{servers} won the election, but too few followers connected and accepted its epoch.',
     cause:
       'The followers could not reach the quorum port, or gave up. A TCP proxy causes that if it accepts a connection before the leader listens, and then closes it.',
@@ -437,10 +421,10 @@ const TABLE = {
   followersLate: {
     kind: 'failedSync',
     certainty: 'likely',
+    basis: 'guess',
     patterns: [
       /Timeout while waiting for NEWLEADER|Perhaps the initTicks need|Waiting for a quorum of followers/,
     ],
-    isGuess: true,
     title: '{servers} won the election, but too few followers synchronized within initLimit.',
     cause: 'The followers could not reach the quorum port, or needed too long to load the data.',
     remedy: 'Check the quorum port (usually 2888). With large snapshots, raise initLimit.',
@@ -448,6 +432,7 @@ const TABLE = {
   endlessSync: {
     kind: 'failedSync',
     certainty: 'likely',
+    basis: 'guess',
     title: '{servers} kept fetching a snapshot from the leader without finishing.',
     cause: 'Transferring and saving the snapshot takes longer than initLimit allows.',
     remedy: 'Raise initLimit on every server, and delete znodes that are no longer needed.',
@@ -474,15 +459,6 @@ const TABLE = {
       'The follower has seen a later epoch. The other servers lost their data or were restored from a backup, or its data comes from another ensemble.',
     remedy:
       'Back up every data directory first: this follower may hold the only copy of recent writes. Decide which data is right, and rebuild the other servers from it.',
-  },
-  oversizedPacket: {
-    kind: 'largeNode',
-    certainty: 'likely',
-    patterns: [REPLICATING, /Unreasonable length/],
-    title: '{servers} rejected a packet on the quorum port as larger than jute.maxbuffer.',
-    cause:
-      'The servers have different limits, or one transaction is huge, such as closing a session with very many ephemeral znodes. A port scanner causes the same error.',
-    remedy: 'Set the same -Djute.maxbuffer on every server, above the length in the error.',
   },
   zxidRollover: {
     kind: 'zxidRollover',
@@ -713,6 +689,9 @@ const TABLE = {
 export type FailureId = keyof typeof TABLE;
 export const FAILURES: Readonly<Record<FailureId, KnownFailure>> = TABLE;
 const FAILURE_IDS = Object.keys(TABLE) as readonly FailureId[];
+
+/** Whether the row is about one server refusing another. */
+export const isRefusalRow = (id: FailureId): boolean => Object.hasOwn(REFUSALS, id);
 
 /**
  * Returns the matching row's id, or null. `text` is a message followed by the exceptions of its

@@ -145,6 +145,7 @@ export interface UnexplainedLines {
 export interface Cause {
   readonly kind: CauseKind;
   readonly certainty: Certainty;
+  readonly basis: Basis;
   /** A one-sentence summary, such as “The disk of server 2 was slow.” */
   readonly title: string;
   /** How it led to the symptoms, in a few sentences. */
@@ -158,14 +159,15 @@ export interface Cause {
   readonly evidence: readonly Clue[];
   /** The ensemble has repaired it by itself, so it comes after all other causes. */
   readonly isRecovered?: true;
-  /** One server has refused another, and its log says why. */
-  readonly isRefusal?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];
 }
 
 /** `certain`: the alternatives are ruled out. `likely`: it fits best. `possible`: it fits, but so do others. */
 export type Certainty = 'certain' | 'likely' | 'possible';
+
+/** `loggedReason`: the files state it, or prove it. `guess`: it is inferred from symptoms, such as a silence or a timeout. */
+export type Basis = 'loggedReason' | 'guess';
 
 export type CauseKind =
   | 'slowDisk'

@@ -115,13 +115,20 @@ export class IncidentHost implements IncidentAnalyzer {
     );
     const finding = findCauses(merged);
     const initial = merged.members?.initial;
+    const doubts = new Map(
+      [...found.doubtful].map(([file, original]) => [
+        file,
+        `${this.#parts[file]?.path} may be a copy of ${original}, or the log of a second standalone server that started in the same second.`,
+      ]),
+    );
     const logsByFile = new Map(logs.map((log) => [log.file, log]));
     const supportOwners = new Map(supportFiles.map(({ file, owner }) => [file, owner]));
     return Promise.resolve({
       files: this.#parts.map((part, file) => {
         const log = logsByFile.get(file);
         const owner = log === undefined ? (supportOwners.get(file) ?? NO_OWNER) : owners.ofLog(log);
-        return fileOf(part, { ...owner, isRepeated: found.repeated.has(file) }, log, corrections);
+        const copy = { isRepeated: found.repeated.has(file), doubt: doubts.get(file) ?? null };
+        return fileOf(part, { ...owner, ...copy }, log, corrections);
       }),
       servers,
       voterCount: initial?.voterCount ?? voterCount,
@@ -131,7 +138,7 @@ export class IncidentHost implements IncidentAnalyzer {
       finding:
         lanes.length === 0
           ? withClientHint(finding, this.#parts)
-          : withoutFalseAllClear(finding, this.#parts),
+          : withoutFalseAllClear(finding, this.#parts, [...doubts.values()]),
     });
   }
 
@@ -155,10 +162,19 @@ function withClientHint(finding: Finding, parts: readonly FilePart[]): Finding {
 
 /**
  * Downgrades `nothingWrong` to `cannotTell` if a file was partly unreadable or mixes several
- * servers' lines, since either can hide a failure.
+ * servers' lines, or if a copy may be another server's log. Each can hide a failure.
  */
-function withoutFalseAllClear(finding: Finding, parts: readonly FilePart[]): Finding {
+function withoutFalseAllClear(
+  finding: Finding,
+  parts: readonly FilePart[],
+  [doubt]: readonly string[],
+): Finding {
   if (finding.outcome !== 'nothingWrong') return finding;
+  if (doubt !== undefined) {
+    const summary = `These lines show no trouble, but ${doubt} Two such servers would not share their data.`;
+    const advice = 'If one file is a copy, leave it out. Log the times with milliseconds.';
+    return { ...finding, outcome: 'cannotTell', summary, collect: [...finding.collect, advice] };
+  }
   for (const { path, read, source } of parts) {
     const problem = read.problem ?? mixedProblem(source);
     if (problem === null) continue;
@@ -217,11 +233,13 @@ function dateProblem(source: LogSource | null): string | null {
 
 interface FoundOwner extends Owner {
   readonly isRepeated: boolean;
+  /** Set if the file may not be the copy that it was taken for. */
+  readonly doubt: string | null;
 }
 
 function fileOf(
   { path, read, source, isClient = false }: FilePart,
-  { server, reason, isRepeated }: FoundOwner,
+  { server, reason, isRepeated, doubt }: FoundOwner,
   log: LogPart | undefined,
   { zoneMinutes }: Corrections,
 ): IncidentFile {
@@ -235,9 +253,11 @@ function fileOf(
     server,
     serverReason: isClient ? 'only the logs of servers are analysed' : reason,
     assumedZoneMinutes: source === null || source.isZoned ? null : zoneMinutes,
-    problem: isRepeated
-      ? 'It has the same lines as another file.'
-      : (problem ?? mixedProblem(source) ?? dateProblem(source)),
+    problem:
+      doubt ??
+      (isRepeated
+        ? 'It has the same lines as another file.'
+        : (problem ?? mixedProblem(source) ?? dateProblem(source))),
   };
 }
 

@@ -1,6 +1,6 @@
 /** A row of the failure table in `failures.ts`. */
 
-import type { CauseKind, Certainty } from './incident.ts';
+import type { Basis, CauseKind, Certainty } from './incident.ts';
 
 export interface KnownFailure {
   readonly kind: CauseKind;
@@ -22,12 +22,11 @@ export interface KnownFailure {
    * When to ignore the failure on a server that served clients: if it occurs only `once`, if it
    * lasts only `briefly`, or (`ifRecovered`) if it is brief and the log shows a recovery. With
    * `rarely`, it is ignored if it occurs only a few times, and there is no outage or only a short one.
+   * With `whileJoining`, it is ignored if some server votes or joins its leader at about that time.
    */
-  readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely';
+  readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely' | 'whileJoining';
   /** Dropped if the server logs a more specific failure at the same time. */
   readonly isFallback?: true;
-  /** One server has refused another, and the message says why. */
-  readonly isRefusal?: true;
-  /** The message shows only that a learner and its leader did not meet. A refusal at that time is a better explanation. */
-  readonly isGuess?: true;
+  /** Default: `loggedReason`. A `guess` shows only that two servers did not meet, so a refusal is a better explanation. */
+  readonly basis?: Basis;
 }

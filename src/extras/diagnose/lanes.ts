@@ -8,6 +8,7 @@ import { SpanIndex } from './causes/timeSearch.ts';
 import type { LogFact } from './factStore.ts';
 import type { LargeIds } from './largeIds.ts';
 import type { LogEvent } from './logEvent.ts';
+import { contradict, hasOnlyFailedStarts, mayBeTwins } from './logIdentity.ts';
 import type { LogSource, Silence } from './logReader.ts';
 
 /** One server's entries in one file, with the file's index in `Incident.files`. */
@@ -46,6 +47,8 @@ export interface ServerLanes {
   readonly lanes: readonly ServerLane[];
   /** Maps the index of each duplicate file to the index of the original. */
   readonly repeated: ReadonlyMap<number, number>;
+  /** Maps the index of each file that was taken for a copy, but may be another server's log, to the original's path. */
+  readonly doubtful: ReadonlyMap<number, string>;
 }
 
 /** Maximum overlap between two logs of the same server. Rotated logs may share a few lines. */
@@ -84,12 +87,21 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
   const outputs = new Map(
     [...named, ...copies].map(([part, log]) => [part, copies.get(log) ?? log]),
   );
+  const failed = findFailedStarts(
+    parts.filter((each) => !outputs.has(each)),
+    myids,
+    new Set(outputs.values()),
+  );
   const groups = groupBy(
-    parts.filter((each) => !outputs.has(each)).sort(byTime),
+    parts.filter((each) => !outputs.has(each) && !failed.has(each)).sort(byTime),
     (part) => myids.get(part) ?? stemOf(part),
   ).map((own) => ({ myid: myids.get(own[0]) ?? null, lanes: splitByServer(own, repeated) }));
+  const doubtful = findDoubtful(parts, copies, repeated);
   addOutputs(
-    outputs,
+    new Map([
+      ...outputs,
+      ...[...failed].map(([part, log]) => [withOnlyWarnings(part), log] as const),
+    ]),
     groups.flatMap((group) => group.lanes),
     repeated,
   );
@@ -103,8 +115,65 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
       laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1, largeIds),
     );
   });
-  return { lanes: lanes.sort((one, other) => one.server - other.server), repeated };
+  return { lanes: lanes.sort((one, other) => one.server - other.server), repeated, doubtful };
 }
+
+/** `repeated` must not yet have the console outputs that go by their names. */
+function findDoubtful(
+  parts: readonly LogPart[],
+  copies: ReadonlyMap<LogPart, LogPart>,
+  repeated: ReadonlyMap<number, number>,
+): ReadonlyMap<number, string> {
+  const byFile = new Map(parts.map((part) => [part.file, part]));
+  return new Map(
+    parts.flatMap((part) => {
+      const original = copies.get(part) ?? byFile.get(repeated.get(part.file) ?? NaN);
+      if (original === undefined || stemOf(part) === stemOf(original)) return [];
+      return !isOutputBeside(part, original) && mayBeTwins(part.source.facts, original.source.facts)
+        ? [[part.file, original.path] as const]
+        : [];
+    }),
+  );
+}
+
+/**
+ * Maps the files of a log without an id that has only failed starts to the one other log in its folder. Kafka's script
+ * overwrites `zookeeper.out` at each start, so an earlier attempt is only in a rotated `server.log`.
+ */
+function findFailedStarts(
+  parts: readonly LogPart[],
+  myids: ReadonlyMap<LogPart, number | null>,
+  originals: ReadonlySet<LogPart>,
+): ReadonlyMap<LogPart, LogPart> {
+  const folders = groupBy(
+    groupBy(parts, stemOf),
+    ([first]) => `${folderOf(first)} ${first.source.from}`,
+  );
+  return new Map(
+    folders.flatMap((logs) => {
+      const failed = logs.filter(
+        (files) =>
+          myids.get(files[0]) === null &&
+          !files.some((part) => originals.has(part)) &&
+          hasOnlyFailedStarts(files.flatMap(({ source }) => source.facts)),
+      );
+      const [log, other] = logs.filter((files) => !failed.includes(files));
+      if (log === undefined || other !== undefined) return [];
+      return failed.flat().map((part) => [part, log[0]] as const);
+    }),
+  );
+}
+
+/** The attempt may have failed because the server was running, so its start and its exit are not that server's. */
+const withOnlyWarnings = (part: LogPart): LogPart => ({
+  ...part,
+  source: {
+    ...part.source,
+    facts: part.source.facts.filter(
+      ({ warning, event }) => warning !== null && event.type !== 'stopped',
+    ),
+  },
+});
 
 /** `parts` have one id and are sorted by time. Duplicates go to `repeated`. */
 function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>): LogPart[][] {
@@ -223,8 +292,6 @@ function findCopies(
     files,
     hasId: myids.get(files[0]) !== null,
     isStandalone: files.some((part) => !Number.isNaN(standaloneStartMs(part))),
-    isOutput: stemOf(files[0]).includes('.out '),
-    folder: files[0].path.replace(/[^/]*$/, ''),
   }));
   const copies = new Map<LogPart, LogPart>();
   if (logs.length === 1 || logs.every(({ hasId }) => hasId)) return copies;
@@ -234,10 +301,11 @@ function findCopies(
     const sharesLines = (part: LogPart): LogPart | undefined =>
       [...new Set(part.source.facts.flatMap((fact) => byMark.get(markOf(fact)) ?? []))]
         .slice(0, MAX_NEIGHBOUR_COUNT)
-        .find(({ part: other, log: { isStandalone, isOutput, folder } }) => {
-          const isBeside = isOutput !== log.isOutput && folder === log.folder;
-          return (isStandalone || log.isStandalone || isBeside) && isDuplicate(part, other);
-        })?.part;
+        .find(
+          ({ part: other, log: { isStandalone } }) =>
+            (isStandalone || log.isStandalone || isOutputBeside(part, other)) &&
+            isDuplicate(part, other),
+        )?.part;
     const [original] = log.hasId ? [] : log.files.flatMap((part) => sharesLines(part) ?? []);
     for (const part of log.files) {
       const own = { part, log };
@@ -283,6 +351,13 @@ function addOutputs(
 const stemOf = ({ path, source }: LogPart): string =>
   `${path.toLowerCase().replaceAll(ROTATION, '')} ${source.from}`;
 
+const folderOf = ({ path }: LogPart): string => path.replace(/[^/]*$/, '');
+
+/** Whether one is console output, and the other a log in its folder. */
+const isOutputBeside = (one: LogPart, other: LogPart): boolean =>
+  stemOf(one).includes('.out ') !== stemOf(other).includes('.out ') &&
+  folderOf(one) === folderOf(other);
+
 const byTime = (one: LogPart, other: LogPart): number =>
   one.source.firstMs - other.source.firstMs || one.file - other.file;
 
@@ -319,7 +394,9 @@ function isDuplicate(one: LogPart, other: LogPart): boolean {
     .filter(({ timeMs }) => timeMs >= other.source.firstMs && timeMs <= other.source.lastMs)
     .slice(0, COMPARED_COUNT);
   const sameCount = compared.filter((fact) => known.has(markOf(fact))).length;
-  return sameCount > SAME_FRACTION * compared.length;
+  return (
+    sameCount > SAME_FRACTION * compared.length && !contradict(one.source.facts, other.source.facts)
+  );
 }
 
 const markOf = ({ timeMs, event }: LogFact): string =>

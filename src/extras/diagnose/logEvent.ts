@@ -38,6 +38,7 @@ type StartEvent =
   | { readonly type: 'started'; readonly isStandalone?: true; readonly logsShutdown?: true }
   | { readonly type: 'version'; readonly version: string }
   | { readonly type: 'host'; readonly host: string }
+  | { readonly type: 'clientPortBound'; readonly address: string }
   /** The server bound its election address. */
   | { readonly type: 'listening'; readonly address: string }
   | { readonly type: 'setting'; readonly name: Setting; readonly value: number }

@@ -56,6 +56,12 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
       read: ({ host = '' }) => ({ type: 'host', host }),
     },
   ],
+  binding: [
+    {
+      text: /^binding to port (?<address>\S+)/,
+      read: ({ address = '' }) => ({ type: 'clientPortBound', address }),
+    },
+  ],
   [ANY_NUMBER]: [{ text: /my election bind port: (?<address>\S+)/, read: readListening }],
   // Up to 3.4.
   My: [{ text: /^My election bind port: (?<address>\S+)/, read: readListening }],

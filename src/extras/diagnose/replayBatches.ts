@@ -227,6 +227,7 @@ class ServerReplay {
       case 'version':
       case 'host':
       case 'listening':
+      case 'clientPortBound':
       case 'newLeader':
       case 'loaded':
       case 'logCreated':

@@ -75,6 +75,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     '`tabkeeper explore` on buggy and correct programs for kazoo, Curator and node-zookeeper-client',
   ],
   ['growing.test.ts', 'a standalone server that grows into an ensemble, with ids above 255'],
+  ['healthyRestarts.test.ts', 'what `diagnose` makes of rolling restarts with TLS and with SASL'],
   [
     'hostile/hostile.test.ts',
     'malformed input on all three ports, which must not affect other connections',

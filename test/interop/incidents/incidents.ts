@@ -55,15 +55,42 @@ const observed = (act: Incident['play'], options: StagingOptions = {}): Incident
   },
 });
 
-async function restartInTurn(staging: Staging): Promise<void> {
-  for (const number of [4, 1, 2, 3]) {
+async function restartInTurn(staging: Staging, numbers = [4, 1, 2, 3]): Promise<void> {
+  for (const number of numbers) {
     await staging.note(`server ${number} is restarted`, () => staging.machine(number).stop());
     await staging.wait(2);
     staging.machine(number).start();
-    await staging.serving(1, 2, 3, 4);
+    await staging.serving(...numbers);
     await staging.wait(3);
   }
 }
+
+/** A misconfigured server starts once the others serve. The logs end when its outage has become a long one. */
+const latecomer = (number: number, options: StagingOptions): Incident => ({
+  ...options,
+  async play(staging) {
+    const others = staging.machines.map(({ sid }) => sid).filter((sid) => sid !== number);
+    for (const other of others) staging.machine(other).start();
+    await staging.serving(...others);
+    await staging.note(`server ${number} is started`, () => staging.machine(number).start());
+    await staging.up(number);
+    await staging.wait(40);
+  },
+});
+
+/** Depending on the product and its version, server 3 stays out at once, or only when it has to lead. */
+const mixedReconfig: Incident = {
+  staticAt: 3,
+  async play(staging) {
+    await staging.start(1, 2);
+    await staging.note('server 3 is started', () => staging.machine(3).start());
+    await staging.up(3);
+    await staging.wait(5);
+    if ((await staging.machine(3).mode()) !== null)
+      await staging.note('server 2, the leader, is stopped', () => staging.machine(2).stop());
+    await staging.wait(35);
+  },
+};
 
 /** Each is staged with both products, as `apache-killed-leader` and `tabkeeper-killed-leader`. */
 const BRIEF_INCIDENTS: Readonly<Record<string, Incident>> = {
@@ -75,6 +102,11 @@ const BRIEF_INCIDENTS: Readonly<Record<string, Incident>> = {
   'frozen-follower': signalled('SIGSTOP', 1),
   'wrong-address': { misplaced: [1, 2, 3], play: startTogether },
   'wrong-password': { wrongPasswordAt: 1, play: startTogether },
+  'untrusted-certificate': latecomer(3, { tls: { untrustedAt: 3 } }),
+  'forgotten-tls': latecomer(3, { tls: { forgottenAt: 3 } }),
+  'swapped-ports': latecomer(3, { swappedPortsAt: 3 }),
+  'outdated-members': latecomer(1, { outdatedAt: 1 }),
+  'mixed-reconfig': mixedReconfig,
   shutdown: signalled('SIGTERM', 1, 2, 3),
   idle: observed((staging) => staging.serving(1, 2, 3, 4)),
   reconfiguration: observed(
@@ -104,6 +136,19 @@ const incidents: Readonly<Record<string, Incident>> = {
       ]),
     ),
   ),
+  'apache-3.8.0-mixed-reconfig': { ...mixedReconfig, version: '3.8.0' },
+  // The unit tests keep a recording of this with Tabkeeper 1.11.0, which cut off its own handshakes.
+  'mixed-rolling-restart-with-tls': {
+    tls: {},
+    kind: 'tabkeeper',
+    apacheAt: 3,
+    version: '3.9.6',
+    async play(staging) {
+      await staging.start(2, 3, 1);
+      await staging.wait(5);
+      await restartInTurn(staging, [1, 2, 3]);
+    },
+  },
   'healthy-3.8.0-with-jetty': { version: '3.8.0', jetty: 'with', play: serveBriefly },
   'healthy-3.8.0-without-jetty': { version: '3.8.0', jetty: 'without', play: serveBriefly },
   'healthy-3.9.6-with-jetty': { version: '3.9.6', jetty: 'with', play: serveBriefly },

@@ -9,9 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { issue } from '../../unit/platform/node/tls/certificates.ts';
 import type { ApacheVersion } from '../frame/apache.ts';
 import { until } from '../frame/patience.ts';
 import { type PortBlock, reservePorts } from '../frame/ports.ts';
+import { writeQuorumStores } from '../frame/quorumStores.ts';
 import { HOST, type Kind, ServerProcess } from '../frame/serverProcess.ts';
 import { Link } from './link.ts';
 import { Application, type ApplicationOptions } from './workload.ts';
@@ -50,12 +52,22 @@ export interface StagingOptions {
   readonly misplaced?: readonly number[];
   /** Servers authenticate to each other, and this one has another password. */
   readonly wrongPasswordAt?: number;
+  /** Servers use TLS with each other, but one may have an untrusted certificate or lack `sslQuorum`. */
+  readonly tls?: { readonly untrustedAt?: number; readonly forgottenAt?: number };
   /** Adds server 4, an observer. */
   readonly hasObserver?: boolean;
+  /** Adds server 4, a voter, to every member list but this server's. */
+  readonly outdatedAt?: number;
+  /** This server has the quorum and election ports of its peers in the wrong order. */
+  readonly swappedPortsAt?: number;
   /** Lets any client reconfigure the ensemble. */
   readonly isReconfigurable?: boolean;
+  /** This server lacks the `reconfigEnabled` that the others have, and the client addresses in its member list. */
+  readonly staticAt?: number;
   /** Default: `apache`. */
   readonly kind?: Kind;
+  /** This server is Apache's, whatever the `kind`. */
+  readonly apacheAt?: number;
   /** Default: 3.8.0. */
   readonly version?: ApacheVersion;
   /** Enables the AdminServer, with or without the libraries that it needs. */
@@ -88,28 +100,36 @@ export class Staging {
     thirdIs = 3,
     misplaced = [],
     wrongPasswordAt,
+    tls,
     hasObserver = false,
-    isReconfigurable = false,
+    outdatedAt,
+    swappedPortsAt,
+    staticAt,
+    isReconfigurable = staticAt !== undefined,
     kind = 'apache',
+    apacheAt,
     version = '3.8.0',
     jetty,
   }: StagingOptions): Promise<Staging> {
     const block = await reservePorts();
     const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-incident-'));
     const library = buildFaultyDisk(folder);
-    const places = Array.from({ length: VOTER_COUNT + Number(hasObserver) }, (_, i) =>
-      placeAt(block.ports, i),
-    );
+    const length = VOTER_COUNT + Number(hasObserver || outdatedAt !== undefined);
+    const places = Array.from({ length }, (_, i) => placeAt(block.ports, i));
+    const authority = issue('Staging CA', { isCa: true });
     const detours = cuttable === undefined ? null : await Detours.open(places, cuttable);
     const machines = places.map((own, i) => {
       const sid = i === 2 ? thirdIs : i + 1;
-      const servers = places.map((place, k) => {
+      const listed = sid === outdatedAt ? places.slice(0, VOTER_COUNT) : places;
+      const servers = listed.map((place, k) => {
         // A machine with a wrong number listens on its own address all the same.
         const seen = k + 1 === sid ? own : (detours?.seen(i + 1, k + 1) ?? place);
         const host = k + 1 === sid && misplaced.includes(sid) ? OWN_HOST : HOST;
-        const role = k < VOTER_COUNT ? '' : ':observer';
-        const clients = isReconfigurable ? `;${HOST}:${place.clientPort}` : '';
-        return `server.${k + 1}=${host}:${seen.quorumPort}:${seen.electionPort}${role}${clients}`;
+        const role = k < VOTER_COUNT || !hasObserver ? '' : ':observer';
+        const clients = isReconfigurable && sid !== staticAt ? `;${HOST}:${place.clientPort}` : '';
+        const ports = [seen.quorumPort, seen.electionPort];
+        if (sid === swappedPortsAt && k + 1 !== sid) ports.reverse();
+        return `server.${k + 1}=${host}:${ports.join(':')}${role}${clients}`;
       });
       const machineFolder = join(folder, `server.${i + 1}`);
       mkdirSync(machineFolder);
@@ -126,7 +146,10 @@ export class Staging {
             `clientPort=${own.clientPort}`,
             `clientPortAddress=${HOST}`,
             ...servers,
-            ...(isReconfigurable ? ['reconfigEnabled=true', 'skipACL=yes'] : []),
+            ...(isReconfigurable ? [`reconfigEnabled=${sid !== staticAt}`, 'skipACL=yes'] : []),
+            ...(tls === undefined || sid === tls.forgottenAt
+              ? []
+              : writeQuorumStores(machineFolder, authority, sid !== tls.untrustedAt)),
             ...(hasSasl ? QUORUM_SASL : []),
           ],
           jvmFlags: hasSasl ? writeJaas(machineFolder, password) : [],
@@ -135,7 +158,7 @@ export class Staging {
           lacksJetty: jetty === 'without',
           logPattern: LOG_PATTERN,
         },
-        kind,
+        sid === apacheAt ? 'apache' : kind,
       );
     });
     return new Staging(machines, folder, block, detours?.links ?? []);

@@ -22,6 +22,7 @@ export function diagnoseLargeRequests(log: MergedLog): readonly Cause[] {
     {
       kind: 'largeNode',
       certainty: sizeBytes < MAX_UNAMBIGUOUS_BYTES ? 'certain' : 'likely',
+      basis: 'loggedReason',
       title: `A client${from} sent a request that is too large: ${(sizeBytes / MEGABYTE).toFixed(1)} MB.`,
       text: 'A request may be about 1 MB (jute.maxbuffer). The server closes the connection, and the client may retry on the next server. Besides a large znode, it can be a large multi or a reconnect with very many watches.',
       remedy:
@@ -53,6 +54,7 @@ export function diagnoseConnectionLimits(log: MergedLog): readonly Cause[] {
     {
       kind: 'tooManyConnections',
       certainty: 'certain',
+      basis: 'loggedReason',
       title:
         most === undefined
           ? 'A server had too many connections.'
@@ -102,6 +104,7 @@ export function diagnoseExpiredSessions(
       kind: 'expiredSession',
       // The client's own server may have failed, which only that server's log can rule out.
       certainty: log.lanes.length >= log.voterCountAt(log.endMs) ? 'certain' : 'likely',
+      basis: 'loggedReason',
       title: `${who} expired.`,
       text:
         back.length > 0

@@ -81,6 +81,7 @@ function slowDisk(
   return {
     kind: 'slowDisk',
     certainty: isSevere && ranMeanwhile ? 'certain' : 'likely',
+    basis: 'loggedReason',
     title: `The disk of ${formatLaneNames([lane])} was slow.`,
     text:
       late.length > 0
@@ -143,6 +144,7 @@ export function diagnoseFullDisks(log: MergedLog): readonly Cause[] {
       kind: 'fullDisk',
       // A volume may be mounted read-only by mistake.
       certainty: isFull ? 'certain' : 'likely',
+      basis: 'loggedReason',
       title: `The disk of ${formatLaneNames([lane])} ${isFull ? 'was full' : 'failed'}.`,
       text: 'A server that cannot write to its disk cannot acknowledge transactions, so it leaves the quorum or exits.',
       remedy: isFull
@@ -175,6 +177,7 @@ function unwritableLog(lane: ServerLane, log: MergedLog): Cause | null {
     return {
       kind: 'fullDisk',
       certainty: 'likely',
+      basis: 'guess',
       title: `The disk of ${formatLaneNames([lane])} was probably full.`,
       text: `It logged nothing for ${formatClueSeconds(silence.toMs - silence.fromMs)}, while the others heard from it. That usually means a full disk, which often holds the transaction log too.`,
       remedy: FULL_DISK_REMEDY,

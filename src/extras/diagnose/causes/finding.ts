@@ -3,12 +3,14 @@
 import { majorityOf } from '../../../events/membership.ts';
 import { counted } from '../../../events/text/sentence.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
+import type { ServerLane } from '../lanes.ts';
 import {
   diagnoseExpiredSessions,
   diagnoseLargeRequests,
   diagnoseConnectionLimits,
 } from './clients.ts';
 import { diagnoseFullDisks, diagnoseSlowDisks } from './disks.ts';
+import { type Diagnosis, isRefusal, weighGuesses } from './guesses.ts';
 import { diagnoseKnownFailures } from './knownFailures.ts';
 import { diagnoseLostData } from './lostData.ts';
 import { describeRemovals, diagnoseLostWrites, listRemovals } from './lostWrites.ts';
@@ -24,7 +26,11 @@ import {
   isStartUp,
 } from './outages.ts';
 import { diagnoseLockConflicts } from './owners.ts';
-import { diagnoseMissingQuorums, diagnoseUnreachablePeers } from './quorum.ts';
+import {
+  diagnoseConfigurationLoops,
+  diagnoseMissingQuorums,
+  diagnoseUnreachablePeers,
+} from './quorum.ts';
 import { diagnoseOverlappingRestarts, diagnoseRestartLoops } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
 import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
@@ -105,7 +111,7 @@ export function findCauses(log: MergedLog): Finding {
       end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
   );
   const availability = { served, outages };
-  const found = [
+  const found: Diagnosis[] = [
     ...diagnoseFullDisks(log),
     ...diagnoseDuplicateIds(log),
     ...diagnosePeerTimeouts(log),
@@ -113,6 +119,7 @@ export function findCauses(log: MergedLog): Finding {
     ...diagnoseOverlappingRestarts(log, outages),
     ...diagnoseKnownFailures(log, availability),
     ...diagnoseMemberLists(log),
+    ...diagnoseConfigurationLoops(log, outages),
     ...diagnoseSplitEnsemble(log, availability),
     ...diagnoseLargeRequests(log),
     ...diagnoseConnectionLimits(log),
@@ -127,10 +134,10 @@ export function findCauses(log: MergedLog): Finding {
   const maintenance = new Maintenance(log, outages, found);
   found.push(...diagnoseUnreachablePeers(log, outages, maintenance, ofServers()));
   // A refused login explains a server without a leader, but not one that has stopped.
-  const withRefusals = (): Cause[] =>
-    found.filter((cause) => SERVER_KINDS.includes(cause.kind) || isFirmRefusal(cause));
-  found.push(...diagnoseMissingQuorums(log, outages, withRefusals()));
-  const signs = findUnexplained(log, maintenance, withRefusals());
+  const explainsOutage = (cause: Diagnosis): boolean =>
+    SERVER_KINDS.includes(cause.kind) || (isRefusal(cause) && cause.certainty !== 'possible');
+  found.push(...diagnoseMissingQuorums(log, outages, found.filter(explainsOutage)));
+  const signs = findUnexplained(log, maintenance, found.filter(explainsOutage));
   const unclear = signs
     .filter(({ event }) => event.type !== 'unrecognized')
     .map(({ atMs }) => ({ span: { fromMs: atMs, toMs: atMs } }));
@@ -143,9 +150,7 @@ export function findCauses(log: MergedLog): Finding {
     ...diagnoseExpiredSessions(log, [...ofServers(), ...unclear]),
   );
 
-  const causes = [...addStatusEvidence(found, log)]
-    .sort(byCertaintyAndEffect(log, availability))
-    .map((cause) => ({ ...cause, servers: [...cause.servers].sort((a, b) => a - b) }));
+  const causes = rank(addStatusEvidence(found, log), log, availability);
   const unexplained = groupWarnings(signs);
   const collect = adviceFor(causes, log);
   const [first] = causes;
@@ -175,8 +180,13 @@ export function findCauses(log: MergedLog): Finding {
       };
 }
 
-const isFirmRefusal = ({ isRefusal, certainty }: Cause): boolean =>
-  isRefusal === true && certainty !== 'possible';
+const rank = (found: readonly Diagnosis[], log: MergedLog, availability: Availability): Cause[] =>
+  weighGuesses(found, log, availability.outages)
+    .sort(byCertaintyAndEffect(log, availability))
+    .map(({ peerEntries: _, isOutweighed: __, ...cause }) => ({
+      ...cause,
+      servers: [...cause.servers].sort((a, b) => a - b),
+    }));
 
 /** Whether so many voters are down or without a leader at the end that the others cannot be a quorum. */
 function isNobodyServing(
@@ -195,6 +205,10 @@ function isNobodyServing(
   const voters = down.filter(({ myid }) => !log.lacksVote(myid, log.endMs));
   const voterCount = log.voterCountAt(log.endMs);
   const isStandalone = log.of('started').at(-1)?.event.isStandalone === true;
+  // A standalone server needs no quorum.
+  const runsAlone = (lane: ServerLane): boolean =>
+    !down.includes(lane) && log.of('started', lane).at(-1)?.event.isStandalone === true;
+  if (log.startedLanes.some(runsAlone)) return false;
   // One member's log may not even show that there are others.
   if (voterCount === 1 && !isStandalone) return false;
   const isSplit = causes.some(({ kind }) => kind === 'splitEnsemble' || kind === 'doubledId');
@@ -283,19 +297,21 @@ function adviceFor(causes: readonly Cause[], log: MergedLog): readonly string[] 
 function byCertaintyAndEffect(
   log: MergedLog,
   { outages }: Availability,
-): (one: Cause, other: Cause) => number {
+): (one: Diagnosis, other: Diagnosis) => number {
   const downtime = new SpanIndex(
     outages.filter((each) => !isStartUp(each) || each.end !== 'serving' || isLongOutage(each)),
   );
-  const isMinor = ({ kind, certainty, span, isRefusal }: Cause): boolean => {
+  const isMinor = (cause: Diagnosis): boolean => {
+    const { kind, certainty, span } = cause;
     const hasDowntime = downtime.overlaps(span.fromMs, span.toMs + log.syncLimitMs);
     if (SURVIVABLE_KINDS.includes(kind)) return certainty !== 'certain' && !hasDowntime;
-    if (isRefusal === true) return !hasDowntime;
+    if (isRefusal(cause)) return !hasDowntime;
     return CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
   };
   return (one, other) =>
     Number(one.isRecovered === true) - Number(other.isRecovered === true) ||
     Number(one.certainty === 'possible') - Number(other.certainty === 'possible') ||
+    Number(one.isOutweighed === true) - Number(other.isOutweighed === true) ||
     Number(isMinor(one)) - Number(isMinor(other)) ||
     CERTAINTIES.indexOf(one.certainty) - CERTAINTIES.indexOf(other.certainty) ||
     ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind) ||

@@ -1,7 +1,7 @@
 /** Turns the entries that match a row of the failure table into causes. Pure. */
 
-import { type FailureId, FAILURES } from '../failures.ts';
-import type { Cause, CauseKind } from '../incident.ts';
+import { type FailureId, FAILURES, isRefusalRow } from '../failures.ts';
+import { STOPPING_KINDS } from '../logIdentity.ts';
 import {
   capitalized,
   createGeneralClue,
@@ -10,6 +10,7 @@ import {
   formatMyids,
 } from './clues.ts';
 import { splitIntoBursts, groupBy, sampleEvenly, computeTimeSpan } from './grouping.ts';
+import type { Diagnosis } from './guesses.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import { type Availability, isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { firstBetween, SpanIndex } from './timeSearch.ts';
@@ -21,16 +22,14 @@ const BRIEF_MS = 30_000;
 const BURST_GAP_MS = 60_000;
 /** Tabkeeper logs a repeated line only this often in a minute. */
 const FREQUENT_COUNT = 5;
-/** A refusal explains a timeout up to this much later. It covers `initLimit`, and the minute in which lines are suppressed. */
-export const REFUSAL_EFFECT_MS = 90_000;
+/** A server that starts connects to its peers, votes and joins its leader within this time. */
+const JOINING_MS = 10_000;
 const QUICK_SNAPSHOT_MS = 1_000;
-/** Failures that do harm by keeping a server from serving. */
-const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
 
 export function diagnoseKnownFailures(
   log: MergedLog,
   availability: Availability,
-): readonly Cause[] {
+): readonly Diagnosis[] {
   const all = log.of('failure').filter((each) => !isSkippedQuickSnapshot(each, log));
   const specific = new Map(
     log.lanes.map((lane) => [
@@ -53,23 +52,12 @@ export function diagnoseKnownFailures(
       new SpanIndex(own),
     ]),
   );
-  const refusals = reported.filter(({ event }) => {
-    const { isRefusal, certainty } = FAILURES[event.id];
-    return isRefusal === true && certainty !== 'possible';
-  });
-  const findRefusal = ({ atMs }: Occurrence): Occurrence | undefined =>
-    firstBetween(refusals, atMs - REFUSAL_EFFECT_MS, atMs + SAME_FAILURE_MS);
   // Each server has its own reason for not starting.
   return groupBy(reported, ({ event, lane }) =>
     FAILURES[event.id].kind === 'failedStart' ? `${event.id} ${lane.server}` : event.id,
   ).map((group) => {
     const { id, reason } = (group.at(-1) ?? group[0]).event;
     const cause = causeFromTable(id, group, log, reason);
-    const refusal = FAILURES[id].isGuess === true ? findRefusal(group[0]) : undefined;
-    if (refusal !== undefined && group.every((each) => findRefusal(each) !== undefined)) {
-      const text = 'One server refused another at that time, which explains this too.';
-      return { ...cause, certainty: 'possible', against: [createLineClue(text, refusal)] };
-    }
     if (
       !STOPPING_KINDS.includes(cause.kind) ||
       !group.every((each) => hadNoEffect(each, log, outages.get(each.lane)))
@@ -120,6 +108,13 @@ function withoutTolerated(
   const { tolerated } = FAILURES[event.id];
   if (tolerated === undefined || !served.has(lane)) return own;
   if (tolerated === 'once') return own.length === 1 ? [] : own;
+  if (tolerated === 'whileJoining') {
+    const votes = log.of('vote').filter((each) => Number(each.event.peer) !== each.lane.myid);
+    const signs: readonly (readonly Occurrence[])[] = [votes, log.of('learnerCame')];
+    return own.filter(({ atMs }) =>
+      signs.every((all) => firstBetween(all, atMs - JOINING_MS, atMs + JOINING_MS) === undefined),
+    );
+  }
   const ownOutages = new SpanIndex(outages.filter((each) => each.lane === lane));
   return splitIntoBursts(own, BURST_GAP_MS).flatMap((burst) => {
     const { fromMs, toMs } = computeTimeSpan(burst);
@@ -142,8 +137,8 @@ export function causeFromTable(
   entries: readonly Occurrence[],
   log: MergedLog,
   reason = '',
-): Cause {
-  const { kind, certainty, title, cause, remedy, isRefusal } = FAILURES[id];
+): Diagnosis {
+  const { kind, certainty, basis = 'loggedReason', title, cause, remedy } = FAILURES[id];
   const lanes = [...new Set(entries.map(({ lane }) => lane))];
   const values: Readonly<Record<string, string>> = {
     servers: formatLaneNames(lanes),
@@ -156,6 +151,7 @@ export function causeFromTable(
   return {
     kind,
     certainty,
+    basis,
     title: capitalized(title.replace(/\{(\w+)\}/g, (_, name: string) => values[name] ?? '')),
     text: cause,
     remedy,
@@ -165,7 +161,7 @@ export function causeFromTable(
       createLineClue(`${each.lane.name}: ${describe(each)}`, each),
     ),
     against: [],
-    ...(isRefusal && { isRefusal }),
+    ...((basis === 'guess' || isRefusalRow(id)) && { peerEntries: entries }),
   };
 }
 

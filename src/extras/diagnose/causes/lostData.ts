@@ -129,6 +129,7 @@ function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
   const cause: Cause = {
     kind: 'lostData',
     certainty: isProven ? 'certain' : otherwise,
+    basis: isProven ? 'loggedReason' : 'guess',
     title: isEmpty
       ? `${names} lost all stored data and started empty.`
       : `${names} started with older data than before.`,

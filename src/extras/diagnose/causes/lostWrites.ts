@@ -357,6 +357,7 @@ function causeOf(losses: readonly Loss[]): Cause {
   return {
     kind: 'lostData',
     certainty: losses.some(({ committed }) => committed.wasServed) ? 'certain' : 'likely',
+    basis: 'loggedReason',
     ...words,
     servers: lanes.map(({ server }) => server),
     span: computeTimeSpan(losses),

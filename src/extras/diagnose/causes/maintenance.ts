@@ -16,7 +16,7 @@ import { isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
 
 /** A server that is absent for longer is considered down rather than restarting. */
-const MAX_RESTART_MS = 10 * 60_000;
+export const MAX_RESTART_MS = 10 * 60_000;
 /** Time for connections to settle after a server starts. They are replaced a few times at first. */
 const SETTLE_MS = 20_000;
 /** When an ensemble is shut down, all its servers stop within this time. */

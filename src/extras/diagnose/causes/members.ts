@@ -13,7 +13,7 @@ const SAME_LINES = 'Give every server the same server.N lines, and restart them 
 
 export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
   const byMyid = new Map<number, Occurrence[]>();
-  for (const lane of log.lanes) {
+  for (const lane of log.startedLanes) {
     const [first] = log.entriesOf(lane);
     if (lane.myid === null || first === undefined) continue;
     // A standalone server does not use its id.
@@ -28,6 +28,7 @@ export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
     kind: 'doubledId',
     // Logs from two different ensembles would also have duplicate ids.
     certainty: met.length > 0 || shareASession(firsts, log) ? 'certain' : 'likely',
+    basis: 'loggedReason',
     title: `Two servers have the id ${log.formatMyid(myid)}.`,
     text: 'The other servers cannot tell these two apart, so they keep replacing the connection to one with the connection to the other.',
     remedy: UNIQUE_IDS,
@@ -47,6 +48,7 @@ export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
     {
       kind: 'doubledId',
       certainty: 'likely',
+      basis: 'loggedReason',
       title: `Another server has the same id as ${formatLaneNames([first.lane])}.`,
       text: 'It received a connection from a server with its own id. It may also have connected to itself, if another server.N line has its address.',
       remedy: UNIQUE_IDS,
@@ -93,7 +95,7 @@ function findJoiners(log: MergedLog): ReadonlySet<bigint> {
 }
 
 export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
-  // A server that joins or has been removed is expected to be unknown to the others.
+  // A server that joins, or has been removed or demoted, is expected to be unknown to the others.
   const memberships =
     log.members === null
       ? []
@@ -104,7 +106,7 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
     .filter(({ event }) => !joiners.has(event.peer))
     .filter(
       ({ event, atMs }) =>
-        !log.isOutsider(Number(event.peer), atMs) ||
+        !log.lacksVote(Number(event.peer), atMs) ||
         !memberships.some((each) => each.isVoter(event.peer)),
     );
   const differences = compareMemberLines(log);
@@ -129,6 +131,7 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
     {
       kind: 'wrongMembers',
       certainty: isConfirmed ? 'certain' : 'likely',
+      basis: 'loggedReason',
       title: DIFFERENT_LISTS,
       text: 'A server heard from an id that is not in its configuration. A server of another ensemble or a port scanner has the same effect.',
       remedy: SAME_LINES,
@@ -158,6 +161,7 @@ const differingFiles = (evidence: Cause['evidence'], log: MergedLog): Cause => (
   kind: 'wrongMembers',
   // A file may have been edited since, or be an unused copy.
   certainty: 'likely',
+  basis: 'loggedReason',
   title: DIFFERENT_LISTS,
   text: 'Their configuration files disagree, so they connect to the wrong peers or count different majorities.',
   remedy: SAME_LINES,

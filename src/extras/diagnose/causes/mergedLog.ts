@@ -6,6 +6,7 @@ import type { LargeIds } from '../largeIds.ts';
 import type { EndedSession } from '../endedSessions.ts';
 import type { OwnedSupportFile } from '../supportFiles.ts';
 import type { LogEvent, LogEventType } from '../logEvent.ts';
+import { hasOnlyFailedStarts } from '../logIdentity.ts';
 import { groupBy } from './grouping.ts';
 import { type MemberHistory, membershipAt, readMemberHistory } from './memberHistory.ts';
 import { between, firstBetween, findLastAtOrBefore } from './timeSearch.ts';
@@ -41,6 +42,8 @@ const LEADER_ONLY_EVENTS: ReadonlySet<LogEventType> = new Set([
 
 export class MergedLog {
   readonly lanes: readonly ServerLane[];
+  /** The lanes without those whose every start failed. */
+  readonly startedLanes: readonly ServerLane[];
   readonly supportFiles: readonly OwnedSupportFile[];
   /** The ended sessions found in the transaction logs; empty if there are no such logs. */
   readonly ended: readonly EndedSession[];
@@ -85,6 +88,7 @@ export class MergedLog {
   ) {
     const offsetOf = ({ server }: ServerLane): number => clocks.get(server)?.offsetMs ?? 0;
     this.lanes = lanes;
+    this.startedLanes = lanes.filter(({ facts }) => !hasOnlyFailedStarts(facts));
     this.supportFiles = supportFiles;
     this.ended = ended;
     this.#largeIds = largeIds;

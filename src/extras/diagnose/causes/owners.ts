@@ -38,6 +38,7 @@ function lockConflict(
   return {
     kind: 'twoOwners',
     certainty: isSamePath ? 'certain' : 'likely',
+    basis: 'loggedReason',
     title: `The lock ${lock} had two owners for ${formatClueSeconds(back.atMs - successorMs)}.`,
     text: isSamePath
       ? 'The first owner’s session expired, and the next client took the lock before the first heard of that. Unless it stopped when it lost its connection, both worked at once.'

@@ -198,6 +198,7 @@ function pauseCause(group: readonly Verdict[], log: MergedLog): Cause | null {
   return {
     kind: 'pause',
     certainty: isProven ? 'certain' : 'likely',
+    basis: isProven ? 'loggedReason' : 'guess',
     title: `${lane.name} was paused for ${formatClueSeconds(toMs - fromMs)}.`,
     text: `The other servers timed out and continued without it. It noticed only when it resumed, and then handled all overdue work at once. ${LOOKS_ALIKE}`,
     remedy: PAUSE_REMEDY,
@@ -240,6 +241,7 @@ function ownPauses(log: MergedLog, known: readonly Cause[]): readonly Cause[] {
       {
         kind: 'pause',
         certainty: 'likely',
+        basis: 'guess',
         title: `${lane.name} was paused for up to ${formatClueSeconds(toMs - fromMs)}.`,
         text: `Its log is silent for that time, and then it handles all overdue work at once. ${LOOKS_ALIKE}`,
         remedy: PAUSE_REMEDY,
@@ -361,6 +363,7 @@ function cutCause(group: readonly Verdict[], log: MergedLog): Cause {
   return {
     kind: 'cutLink',
     certainty: mayBePause ? 'possible' : isProven ? 'certain' : 'likely',
+    basis: isProven && !mayBePause ? 'loggedReason' : 'guess',
     title: `The network between ${names.join(' and ')} was cut${isOneWay ? ', perhaps in one direction only' : ''}.`,
     text: 'Both ends lost the connection at the same time. A server that was paused would have noticed later.',
     remedy: NETWORK_REMEDY,
@@ -399,6 +402,7 @@ function unknownCauses(group: readonly Verdict[], log: MergedLog): readonly Caus
   const occurrences = group.map(({ timeout }) => timeout.occurrence);
   const shared = {
     certainty: 'possible',
+    basis: 'guess',
     servers: [...new Set([log.laneOf(about), by])].flatMap((lane) => lane?.server ?? []),
     span: computeTimeSpan(occurrences),
     evidence: sampleEvenly(occurrences).map((each) =>
@@ -465,6 +469,7 @@ function reportedPauses(
       {
         kind: 'pause',
         certainty: 'certain',
+        basis: 'loggedReason',
         title:
           memory.length > 0
             ? `${lane.name} ran out of memory.`

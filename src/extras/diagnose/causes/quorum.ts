@@ -8,6 +8,7 @@ import { causeFromTable } from './knownFailures.ts';
 import type { Maintenance } from './maintenance.ts';
 import { createGeneralClue, formatClueSeconds } from './clues.ts';
 import { groupBy } from './grouping.ts';
+import type { Diagnosis } from './guesses.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
 import { isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
@@ -18,6 +19,8 @@ import { between, SpanIndex } from './timeSearch.ts';
  * election.
  */
 const MIN_REPEAT_COUNT = 3;
+/** A server restarts its election once for each reconfiguration that it has missed, and seldom misses this many. */
+const MIN_LOOP_COUNT = 10;
 /** Servers wait up to a minute between votes, so an outage can outlast its cause by more than that. */
 const RECOVERY_MS = 90_000;
 /** Servers that have both been looking for a leader for this long have dialled each other several times. */
@@ -37,7 +40,7 @@ export function diagnoseUnreachablePeers(
   outages: readonly Outage[],
   maintenance: Maintenance,
   known: readonly Cause[],
-): readonly Cause[] {
+): readonly Diagnosis[] {
   const aftermaths = new Map(
     [null, ...log.lanes].map((peer) => {
       const ofPeer = known.filter(
@@ -96,12 +99,24 @@ function ranTogether(dial: Occurrence, log: MergedLog): boolean {
   return Math.min(log.endOf(peer), log.endOf(dial.lane)) - Math.max(dial.atMs, upMs) >= REDIAL_MS;
 }
 
+/** ZooKeeper 3.8 restarts its election for a later configuration even if it cannot adopt it. */
+export function diagnoseConfigurationLoops(
+  log: MergedLog,
+  outages: readonly Outage[],
+): readonly Diagnosis[] {
+  const restarts = outages
+    .map(({ entries }) => entries.filter(({ event }) => event.type === 'reconfigRestart'))
+    .flatMap((own) => (own.length >= MIN_LOOP_COUNT ? own : []))
+    .sort((one, other) => one.atMs - other.atMs);
+  return restarts.length === 0 ? [] : [causeFromTable('configurationLoop', restarts, log)];
+}
+
 /** Reports outages that none of the `known` failures explains. */
 export function diagnoseMissingQuorums(
   log: MergedLog,
   outages: readonly Outage[],
   known: readonly Cause[],
-): readonly Cause[] {
+): readonly Diagnosis[] {
   const explained = new SpanIndex(known.map(({ span }) => span));
   // A stopped server does not explain why a majority of the others elects nobody.
   const explainedDespiteMajority = new SpanIndex(

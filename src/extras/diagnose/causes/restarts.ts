@@ -1,6 +1,6 @@
 /** Diagnoses overlapping restarts and restart loops. Pure. */
 
-import { FAILURES } from '../failures.ts';
+import { isRefusalRow } from '../failures.ts';
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import type { ServerLane } from '../lanes.ts';
@@ -13,7 +13,7 @@ import {
 } from './clues.ts';
 import { groupBy, sampleEvenly, computeTimeSpan, splitIntoBursts } from './grouping.ts';
 import { type Occurrence, type MergedLog, isTimeout, listSilencesByEnd } from './mergedLog.ts';
-import { REFUSAL_EFFECT_MS } from './knownFailures.ts';
+import { REFUSAL_EFFECT_MS } from './guesses.ts';
 import { findLastShutdown } from './maintenance.ts';
 import type { Outage } from './outages.ts';
 import { indexEffectPeriods } from './unexplained.ts';
@@ -107,6 +107,7 @@ function causeOf(
   return {
     kind: 'overlappingRestarts',
     certainty: isBack && causedOutage && together.every(hasKnownStop) ? 'certain' : 'likely',
+    basis: together.every(hasKnownStop) ? 'loggedReason' : 'guess',
     title: `${names} were ${isBack ? 'restarted' : 'gone'} at the same time.`,
     text: `For ${formatClueSeconds(toMs - fromMs)}, too few servers ran to form a quorum, so no client could write. ${
       together.every(({ shutDown }) => shutDown !== null)
@@ -150,7 +151,7 @@ function withoutRefused(
   leader: ServerLane,
   log: MergedLog,
 ): readonly Occurrence[] {
-  const refusals = log.of('failure', leader).filter(({ event }) => FAILURES[event.id].isRefusal);
+  const refusals = log.of('failure', leader).filter(({ event }) => isRefusalRow(event.id));
   return failures.filter(({ event, lane, atMs }) => {
     if (event.type !== 'leaderLost') return true;
     const refusal = firstBetween(refusals, atMs - REFUSAL_EFFECT_MS, atMs + NOTICE_MARGIN_MS);
@@ -219,6 +220,7 @@ export function diagnoseRestartLoops(log: MergedLog, known: readonly Cause[]): r
         return {
           kind: 'restartLoop',
           certainty: 'likely',
+          basis: 'loggedReason',
           title: `${lane.name} started ${burst.length} times in ${formatClueSeconds(span.toMs - span.fromMs)}.`,
           text: 'Its log gives no reason, so it was probably stopped from outside: by a failing liveness probe, a supervisor or the kernel’s OOM killer.',
           remedy:

@@ -23,7 +23,7 @@ function diagnoseStandalone(log: MergedLog, { served }: Availability): readonly 
     const { event, lane, atMs } = start;
     if (event.isStandalone !== true || !served.has(lane)) return [];
     const toMs = endOfRun(start, log);
-    const hasNeighbour = log.lanes.some(
+    const hasNeighbour = log.startedLanes.some(
       (other) =>
         other !== lane &&
         (log.entriesOf(other)[0]?.atMs ?? Infinity) <= toMs &&
@@ -46,6 +46,7 @@ function diagnoseStandalone(log: MergedLog, { served }: Availability): readonly 
     {
       kind: 'splitEnsemble',
       certainty: runs.some(({ dial }) => dial !== undefined) ? 'certain' : 'likely',
+      basis: 'loggedReason',
       title: capitalized(
         `${formatLaneNames(lanes)} ran standalone instead of joining an ensemble.`,
       ),
@@ -84,6 +85,7 @@ function diagnoseSeparateQuorums(log: MergedLog): readonly Cause[] {
       certainty: pairs.some((pair) => pair.every(({ isProven }) => isProven))
         ? 'certain'
         : 'likely',
+      basis: 'loggedReason',
       title: capitalized(`${formatLaneNames(lanes)} led separate ensembles.`),
       text: `Each kept a quorum of its own for longer than syncLimit, so their server.N lines differ. ${EFFECT}`,
       remedy: REMEDY,

@@ -6,6 +6,7 @@ import type { Cause, CauseKind, Clue, Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { StatusLine, StatusFile } from '../supportFiles.ts';
 import { formatClueSeconds } from './clues.ts';
+import type { Diagnosis } from './guesses.ts';
 import type { MergedLog } from './mergedLog.ts';
 
 /** A healthy server has fewer outstanding requests. */
@@ -29,7 +30,10 @@ interface Status {
   readonly parsed: StatusFile;
 }
 
-export function addStatusEvidence(causes: readonly Cause[], log: MergedLog): readonly Cause[] {
+export function addStatusEvidence(
+  causes: readonly Diagnosis[],
+  log: MergedLog,
+): readonly Diagnosis[] {
   const statuses = statusesIn(log);
   const better = causes.map((cause) => withClues(cause, statuses));
   const has = (...kinds: readonly CauseKind[]): boolean =>
@@ -137,6 +141,7 @@ function nearConnectionLimit(status: Status, span: Span): readonly Cause[] {
       {
         ...shared,
         certainty: 'likely',
+        basis: 'loggedReason',
         title: `There are hardly any file descriptors left for ${nameOf(status)}.`,
         text: 'Each connection takes one, and so does each file. Without one, a server accepts no clients and cannot write.',
         remedy: FAILURES.outOfFiles.remedy,
@@ -149,6 +154,7 @@ function nearConnectionLimit(status: Status, span: Span): readonly Cause[] {
     {
       ...shared,
       certainty: 'possible',
+      basis: 'guess',
       title: `${most[0]} has ${most[1].value} connections open to ${nameOf(status)}.`,
       text: `Unless maxClientCnxns says otherwise, a server refuses more than ${DEFAULT_CONNECTION_LIMIT} from one address.`,
       remedy: 'Reuse one client per process, or raise maxClientCnxns.',
@@ -164,6 +170,7 @@ function overloaded(status: Status, span: Span): readonly Cause[] {
     {
       kind: 'slowDisk',
       certainty: 'possible',
+      basis: 'guess',
       title: `${outstanding.value} requests waited at ${nameOf(status)}.`,
       text: 'It could not keep up with its clients. The usual reasons are a slow disk and too many writes.',
       remedy: 'Check disk latency with iostat -x, and find the busiest clients with cons.',

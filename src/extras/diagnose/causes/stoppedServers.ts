@@ -4,13 +4,15 @@
  */
 
 import { majorityOf } from '../../../events/membership.ts';
+import { isRefusalRow } from '../failures.ts';
 import type { Cause, CauseKind } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import { capitalized, createGeneralClue, createLineClue, formatMyids } from './clues.ts';
 import { computeTimeSpan, groupBy } from './grouping.ts';
+import { REFUSAL_EFFECT_MS } from './guesses.ts';
 import { findLastShutdown, isShutDown, type Maintenance, SHUTDOWN_MS } from './maintenance.ts';
 import { isTimeout, type MergedLog, type Occurrence } from './mergedLog.ts';
-import { between } from './timeSearch.ts';
+import { between, findLastAtOrBefore } from './timeSearch.ts';
 import { indexEffectPeriods } from './unexplained.ts';
 
 interface LostServer {
@@ -94,11 +96,26 @@ function mayStillRun({ lane, noticed }: LostServer, log: MergedLog): boolean {
   // A shutdown closes the connections before its last line.
   if (findLastShutdown(lane, log) !== null) return log.endOf(lane) > noticed.atMs + log.syncLimitMs;
   if (log.endOf(lane) > noticed.atMs + MARGIN_MS) return true;
+  if (wasRefused(noticed, lane, log)) return true;
   // A running server notices the same loss.
   return between(log.entriesOf(lane), noticed.atMs - MARGIN_MS, Infinity).some(
     (each) =>
       (noticed.lane.myid !== null && findLostPeer(each, log) === noticed.lane.myid) ||
       (each.atMs >= noticed.atMs && (each.event.type === 'started' || each.event.type === 'state')),
+  );
+}
+
+/** Whether `lane` has probably closed this election connection itself, before sending any vote. */
+function wasRefused(loss: Occurrence, lane: ServerLane, log: MergedLog): boolean {
+  const { event, atMs } = loss;
+  if (event.type !== 'linkBroken') return false;
+  const sinceMs = findLastAtOrBefore(log.of('electionStarted', loss.lane), atMs)?.atMs;
+  if (sinceMs === undefined) return false;
+  const votes = between(log.of('vote', loss.lane), sinceMs, atMs);
+  const failures = between(log.of('failure', lane), atMs - REFUSAL_EFFECT_MS, atMs + MARGIN_MS);
+  return (
+    votes.every((vote) => vote.event.peer !== event.peer) &&
+    failures.some((failure) => isRefusalRow(failure.event.id))
   );
 }
 
@@ -144,6 +161,7 @@ function causeOf(server: LostServer, mayBeShutdown: boolean, log: MergedLog): Ca
   return {
     kind: 'stoppedServer',
     certainty: against.length === 0 ? 'likely' : 'possible',
+    basis: lane !== null && findLastShutdown(lane, log) !== null ? 'loggedReason' : 'guess',
     title: capitalized(
       lane === null
         ? `${name} was lost and did not come back.`

@@ -1,9 +1,10 @@
 /** Every row of the failure table is found in a log excerpt. The messages follow the wording of ZooKeeper's source. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { type FailureId, FAILURES } from '../../../../src/extras/diagnose/failures.ts';
+import type { CauseKind } from '../../../../src/extras/diagnose/incident.ts';
 import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
-import { file, read, START } from './serverLogs.ts';
+import { file, read, START, vote } from './serverLogs.ts';
 
 const error = (text: string): string => `03:12:00.000 ERROR ${text}`;
 const warn = (text: string): string => `03:12:00.000 WARN ${text}`;
@@ -36,6 +37,15 @@ const handler = (exception: string): string =>
 const looking = (line: string): readonly string[] => [
   '03:12:00.000 INFO LOOKING',
   ...[3, 4, 5, 6, 7].map((minute) => `03:1${minute}:00.000 ${line}`),
+];
+
+const CUT_HANDSHAKES = [
+  error('Failed to authenticate using SASL | java.net.SocketException: Connection reset'),
+  error('Failed to authenticate using SASL | java.io.EOFException: null'),
+  warn('Exception reading or writing challenge | java.io.EOFException: null'),
+  warn(
+    'Refused 10.0.0.2 at the election port: the TLS handshake failed: it closed the connection; it may not trust our certificate',
+  ),
 ];
 
 /** One log, or one line, for each wording. */
@@ -234,9 +244,6 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     warn(
       'Exception caught | io.netty.handler.codec.DecoderException: javax.net.ssl.SSLHandshakeException: Received fatal alert: bad_certificate',
     ),
-    warn(
-      'Cannot open secure channel to 2 at election address zk2:3888 | javax.net.ssl.SSLHandshakeException: PKIX path validation failed',
-    ),
   ],
   tlsUnfinished: [error('Unsuccessful handshake with session 0x0')],
   clientAuthentication: [
@@ -266,6 +273,33 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     warn(
       'allowSaslFailedClients keeps a client at 10.0.0.9 whose SASL authentication failed: fips-mode=true forbids DIGEST-MD5',
     ),
+  ],
+  peerCertificate: [
+    warn(
+      'Cannot open secure channel to 2 at election address zk2:3888 | javax.net.ssl.SSLHandshakeException: PKIX path validation failed',
+    ),
+    dialing('the TLS handshake failed: its certificate has expired'),
+    warn(
+      'Refused 10.0.0.2 at the quorum port: the TLS handshake failed: host name verification failed',
+    ),
+  ],
+  peerHandshake: [
+    warn('Exception reading or writing challenge | java.net.SocketException: Socket is closed'),
+  ],
+  peerPlaintext: [
+    warn(
+      'Exception reading or writing challenge | java.io.IOException: Blocked insecure connection attempt',
+    ),
+    warn(
+      'Refused 10.0.0.2 at the election port: the TLS handshake failed: it sent plaintext to a TLS port',
+    ),
+  ],
+  cutHandshake: CUT_HANDSHAKES,
+  configurationLoop: [
+    [
+      '03:12:00.000 INFO LOOKING',
+      ...Array<string>(10).fill('03:12:00.000 INFO restarting leader election'),
+    ],
   ],
   refusedPeer: [warn('Refused 10.0.0.9 at the quorum port: malformed packet')],
   skippedSnapshot: [warn('Skipping snapshot.5: it ends within the tree')],
@@ -364,4 +398,71 @@ test('one refusal by a leader that goes on serving is no cause', async () => {
   const later = '03:14:00.000 INFO Committing global session 0x100000000000002';
   const { finding } = await read([...one, later], [...two, later], [...three, refused, later]);
   expect(finding.outcome).toBe('nothingWrong');
+});
+
+test.each(CUT_HANDSHAKES)('%s is harmless only while a server joins', async (line) => {
+  const [one = [], two = [], three = []] = START;
+  const closing = error(
+    'Exception handling connection, addr: /10.0.0.1:4001, closing server connection',
+  );
+  const outcomeWith = async (...lines: readonly string[]) =>
+    (await read(one, two, [...three, line, closing, ...lines])).finding.outcome;
+  expect(await outcomeWith(vote('03:12:00.100', 1, 1))).toBe('nothingWrong');
+  expect(await outcomeWith(vote('03:12:00.100', 3, 3))).toBe('cannotTell');
+  expect(await outcomeWith(vote('03:13:00.000', 1, 1))).toBe('cannotTell');
+});
+
+describe('a guess beside a logged reason', () => {
+  const KEEP_CLOSING =
+    'WARN Election connections to server 1 at zk1:3888 keep closing without a vote (8 in a row); a proxy may be accepting them with no server behind it';
+  const REFUSED = error('Failed to authenticate using SASL | javax.security.sasl.SaslException');
+  const [one = [], two = [], three = []] = START;
+  const certaintyOf = async (kind: CauseKind, ...logs: readonly (readonly string[])[]) =>
+    (await read(...logs)).finding.causes.find((cause) => cause.kind === kind)?.certainty;
+
+  test('is only possible for the whole outage of the server that was refused', async () => {
+    const outsider = ['03:11:50.000 INFO LOOKING', `03:30:00.000 ${KEEP_CLOSING}`];
+    expect(await certaintyOf('noQuorum', one, two, outsider)).toBe('likely');
+    expect(await certaintyOf('noQuorum', [...one, REFUSED], two, outsider)).toBe('possible');
+  });
+
+  test('stays likely if the reason is about clients', async () => {
+    const outsider = ['03:11:50.000 INFO LOOKING', `03:12:00.000 ${KEEP_CLOSING}`];
+    const client = warn('Exception caught | javax.net.ssl.SSLHandshakeException: bad_certificate');
+    expect(await certaintyOf('noQuorum', [...one, client], two, outsider)).toBe('likely');
+  });
+
+  test('stays likely if the reason is about other servers', async () => {
+    const outsider = ['03:11:50.000 INFO LOOKING', '03:12:10.000 INFO LOOKING'];
+    const logs = [
+      [...one, REFUSED, dialing('java.net.NoRouteToHostException: No route to host')],
+      two,
+    ];
+    expect(await certaintyOf('unreachablePeer', ...logs, [...three, ...outsider])).toBe('likely');
+  });
+
+  test('is only possible if it dates from before the refused server started', async () => {
+    const early = dialing('java.net.ConnectException: Connection refused').replace(
+      '03:12',
+      '03:05',
+    );
+    const late = ['03:11:50.000 INFO Starting quorum peer, myid=2', '03:12:30.000 INFO LOOKING'];
+    expect(await certaintyOf('unreachablePeer', [...one, early, REFUSED], late, three)).toBe(
+      'possible',
+    );
+  });
+});
+
+test('a few restarts of an election are no loop', async () => {
+  const restarts = Array<string>(3).fill('03:12:00.000 INFO restarting leader election');
+  const { finding } = await read(['03:12:00.000 INFO LOOKING', ...restarts]);
+  expect(finding.causes).toEqual([]);
+});
+
+test('a TLS socket that is closed while the leader sends is as routine as a plain one', async () => {
+  const [one = [], two = [], three = []] = START;
+  const closed = error(
+    'Exception while sending packets in LearnerHandler | java.net.SocketException: Connection or outbound has been closed',
+  );
+  expect((await read(one, two, [...three, closed])).finding.outcome).toBe('nothingWrong');
 });

@@ -2,7 +2,7 @@
 
 import { gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { gunzip, GzipError } from '../../../../src/inspect/gunzip.ts';
 import type { IncidentInputFile, Incident } from '../../../../src/extras/diagnose/incident.ts';
 import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
@@ -314,4 +314,102 @@ test('members without ids stay apart, although they log a session at the same ti
     file('zk2.log', kafkaSession(4)),
   );
   expect(servers).toHaveLength(2);
+});
+
+describe('standalone servers whose logs have the same times in whole seconds', () => {
+  const homebrew = ({ host = 'mac', port = 2181, session = '' } = {}): string =>
+    [
+      'ZooKeeperServerMain [INFO] Starting server',
+      `ZooKeeperServer [INFO] Server environment:zookeeper.version=3.9.6`,
+      `ZooKeeperServer [INFO] Server environment:host.name=${host}`,
+      'ZooKeeperServer [INFO] tickTime set to 2000 ms',
+      `NIOServerCnxnFactory [INFO] binding to port 0.0.0.0/0.0.0.0:${port}`,
+      'ZKDatabase [INFO] Snapshot loaded in 9 ms, highest zxid is 0x0, digest is 1371985504',
+      'FileTxnSnapLog [INFO] Snapshotting: 0x0 to /data/version-2/snapshot.0',
+      'ContainerManager [INFO] Using checkIntervalMs=60000 maxPerMinute=10000',
+      ...(session === '' ? [] : [`ZooKeeperServer [INFO] Committing global session ${session}`]),
+    ]
+      .map((line) => `2026-12-22 03:00:00 ${line}\n`)
+      .join('');
+  const findingOf = async (one: string, other: string, otherPath = 'b/zookeeper.log') =>
+    (await read(file('a/zookeeper.log', one), file(otherPath, other))).finding;
+
+  describe.each([
+    ['without an id', ''],
+    ['with the same id', '2026-12-22 03:00:00 PrepRequestProcessor [INFO] started, myid=0\n'],
+  ])('%s', (_, id) => {
+    test.each([{ port: 2182 }, { host: 'other' }, { session: '0x2' }])(
+      'are two if they differ in %o',
+      async (difference) => {
+        const one = homebrew({ session: '0x1' });
+        const { causes } = await findingOf(
+          one + id,
+          homebrew({ session: '0x1', ...difference }) + id,
+        );
+        expect(causes.map(({ kind }) => kind)).toEqual(['splitEnsemble']);
+      },
+    );
+
+    test('may be two if nothing tells them apart', async () => {
+      expect(await findingOf(homebrew() + id, homebrew() + id)).toMatchObject({
+        outcome: 'cannotTell',
+        causes: [],
+        summary: expect.stringMatching(
+          /b.zookeeper.log may be a copy of a.zookeeper.log, or .* second/,
+        ),
+      });
+    });
+
+    test('are one if they share a session', async () => {
+      const log = homebrew({ session: '0x1' }) + id;
+      expect((await findingOf(log, log)).outcome).toBe('nothingWrong');
+    });
+  });
+
+  test('are one if one is the console output beside the other', async () => {
+    expect((await findingOf(homebrew(), homebrew(), 'a/console.out')).outcome).toBe('nothingWrong');
+  });
+});
+
+describe('a log that has only failed starts', () => {
+  const failedStart = (time: string): string =>
+    kafkaLine(`${time},100`, 'Starting server') +
+    kafkaLine(`${time},200`, 'Unexpected exception, exiting abnormally').replace('INFO', 'ERROR') +
+    'java.net.BindException: Address already in use\n' +
+    kafkaLine(`${time},300`, 'Exiting JVM with code 1').replace('INFO', 'ERROR');
+
+  describe.each(['02:59:50', '03:00:30'])('at %s', (time) => {
+    test('belongs to the server whose log is in its folder', async () => {
+      const { servers, finding } = await read(
+        file('logs/server.log.2026-12-22-02', failedStart(time)),
+        file('logs/zookeeper.out', STANDALONE),
+      );
+      expect(servers).toHaveLength(1);
+      expect(finding.causes.map(({ kind }) => kind)).toEqual(['failedStart']);
+      expect(finding.summary).not.toContain('no server serving');
+    });
+
+    test('in another folder splits no ensemble', async () => {
+      const { finding } = await read(
+        file('a/zk.log', failedStart(time)),
+        file('b/zk.log', STANDALONE),
+      );
+      expect(finding.causes.map(({ kind }) => kind)).toEqual(['failedStart']);
+      expect(finding.summary).not.toContain('no server serving');
+    });
+  });
+
+  test('is not that of a server that served and then lost its directory', async () => {
+    const lost = [
+      '00.000Z INFO tabkeeper: Starting a standalone server',
+      '00.100Z INFO ZooKeeperServer: Serving clients',
+      '30.000Z ERROR tabkeeper: Lost the lock on /data: it was deleted.',
+    ].map((line) => `2026-12-22T03:00:${line}\n`);
+    const { servers, finding } = await read(
+      file('a.log', lost.join('')),
+      file('b.log', STANDALONE),
+    );
+    expect(servers).toHaveLength(2);
+    expect(finding.causes.map(({ kind }) => kind)).toContain('splitEnsemble');
+  });
 });

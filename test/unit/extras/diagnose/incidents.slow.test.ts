@@ -71,6 +71,37 @@ describe.each(['apache', 'tabkeeper'])('idle %s servers whose logs end soon afte
   });
 });
 
+test.each([
+  ...['apache', 'tabkeeper'].flatMap((product) => [
+    [`${product}-untrusted-certificate`, ['failedTls']] as const,
+    [`${product}-forgotten-tls`, ['failedTls']] as const,
+    [`${product}-outdated-members`, ['wrongMembers']] as const,
+    [`${product}-mixed-reconfig`, ['wrongMembers', 'stoppedServer']] as const,
+  ]),
+  ['apache-3.8.0-mixed-reconfig', ['wrongMembers']] as const,
+])('%s is found, and no guess beside it is likely', async (recording, kinds) => {
+  const { causes } = (await incidentOf(recording)).finding;
+  const firm = causes.filter(({ certainty }) => certainty !== 'possible');
+  expect([...new Set(firm.map(({ kind }) => kind))]).toEqual(kinds);
+  expect(causes[0]?.basis).toBe('loggedReason');
+});
+
+test.each(['apache', 'tabkeeper'])(
+  'swapped ports at %s are named, and no proxy is likely',
+  async (product) => {
+    const { causes } = (await incidentOf(`${product}-swapped-ports`)).finding;
+    const refusal = causes.find(({ basis }) => basis === 'loggedReason');
+    expect(refusal?.text).toContain('swapped ports');
+    const wrong = causes.filter(({ kind }) => kind === 'noQuorum' || kind === 'stoppedServer');
+    expect(wrong.filter(({ certainty }) => certainty !== 'possible')).toEqual([]);
+  },
+);
+
+test('the handshakes that Tabkeeper 1.11.0 cut off in a rolling restart are no trouble', async () => {
+  const { finding } = await incidentOf('mixed-1.11.0-rolling-restart-with-tls');
+  expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [], unexplained: [] });
+});
+
 test('a shutdown of all Tabkeeper servers has no cause', async () => {
   const { finding } = await incidentOf('tabkeeper-shutdown');
   expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [] });

@@ -1,6 +1,7 @@
 /** What simulated servers log when they refuse or never hear each other, and what `diagnose` makes of it. */
 
 import { describe, expect, test } from 'vitest';
+import { sid } from '../../../../../src/core/wire/ids.ts';
 import { SUPER_USER } from '../../../../../src/platform/sim/members.ts';
 import { reconfig, voterLines } from '../../../platform/sim/traps/reconfigScene.ts';
 import { LoggedEnsemble } from './loggedEnsemble.ts';
@@ -152,4 +153,41 @@ describe('election connections that close without a vote', () => {
     expect(linesWith(ensemble, WARNING)).not.toEqual([]);
     expect((await ensemble.finding()).outcome).toBe('nothingWrong');
   });
+});
+
+test('a leader with leaderServes=no says why it refuses a client, and that is no trouble', async () => {
+  const ensemble = new LoggedEnsemble();
+  for (const server of ensemble.sids) ensemble.configure(server, { leaderServes: false });
+  const refuse = async (): Promise<void> => {
+    await expect(ensemble.connect(3)).rejects.toThrow();
+    await ensemble.simulation.sleep(60_000);
+  };
+  ensemble.startAll();
+  await ensemble.simulation.sleep(10_000);
+  await refuse();
+  expect(linesWith(ensemble, 'Refused a client')).toEqual([
+    expect.stringContaining('this server is the leader, and leaderServes=no'),
+  ]);
+  expect((await ensemble.finding()).outcome).toBe('nothingWrong');
+
+  for (const server of [1, 2]) ensemble.crash(server);
+  await ensemble.simulation.sleep(20_000);
+  await refuse();
+  expect(linesWith(ensemble, 'Refused a client').at(-1)).toContain('is not part of a quorum');
+});
+
+test('a server whose member list lacks the leader keeps saying so, without flooding its log', async () => {
+  const ensemble = new LoggedEnsemble(4);
+  ensemble.configure(1, { quorumVerifier: new LoggedEnsemble(3).configOf(sid(1)).quorumVerifier });
+  ensemble.start(2, 3, 4);
+  await ensemble.untilServing();
+  ensemble.start(1);
+  await ensemble.simulation.sleep(300_000);
+  const warnings = linesWith(ensemble, 'WARN [myid:1]');
+  expect(warnings[0]).toMatch(
+    /Ignoring the vote of server \d for server 4, which is not a voter in this server's configuration/,
+  );
+  expect(warnings.length).toBeLessThan(15);
+  for (const servers of [[1], [1, 2, 3, 4]])
+    expect((await ensemble.finding(servers)).causes).toMatchObject([{ kind: 'wrongMembers' }]);
 });

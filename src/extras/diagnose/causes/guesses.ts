@@ -1,0 +1,111 @@
+/**
+ * Weighs guesses against logged reasons. If a log says why two servers do not get together, a guess about the same two,
+ * such as a proxy or a blocked port, is only `possible`. Pure.
+ */
+
+import type { Cause, Span } from '../incident.ts';
+import type { ServerLane } from '../lanes.ts';
+import { createLineClue } from './clues.ts';
+import { groupBy } from './grouping.ts';
+import { MAX_RESTART_MS } from './maintenance.ts';
+import type { MergedLog, Occurrence } from './mergedLog.ts';
+import { isStartUp, type Outage } from './outages.ts';
+import { firstBetween, SpanIndex } from './timeSearch.ts';
+
+/** A cause with what is needed to rank it. */
+export interface Diagnosis extends Cause {
+  /** Set if it is about connections between servers: the entries that it rests on, in order of time. */
+  readonly peerEntries?: readonly Occurrence[];
+  /** It is a guess, and a logged reason explains the same entries. */
+  readonly isOutweighed?: true;
+}
+
+/** A refusal explains a timeout up to this much later. It covers `initLimit`, and the minute in which lines are suppressed. */
+export const REFUSAL_EFFECT_MS = 90_000;
+/** The two ends of a connection log its failure this close together. */
+const SAME_FAILURE_MS = 5_000;
+
+/** Whether a log says why one server refused another. */
+export const isRefusal = ({ basis, peerEntries }: Diagnosis): boolean =>
+  basis === 'loggedReason' && peerEntries !== undefined;
+
+export function weighGuesses(
+  found: readonly Diagnosis[],
+  log: MergedLog,
+  outages: readonly Outage[],
+): Diagnosis[] {
+  const entries = found.filter(isRefusal).flatMap(({ peerEntries = [] }) => peerEntries);
+  const refusals = new Refusals(entries, log, outages);
+  return found.map((cause) => {
+    if (cause.basis !== 'guess') return cause;
+    const reasons = (cause.peerEntries ?? []).map((each) => refusals.findExplaining(each));
+    const [reason] = reasons;
+    if (reason === undefined || reasons.includes(undefined)) return cause;
+    const text = 'One of these servers refused the other, which explains this too.';
+    const against = [...cause.against, createLineClue(text, reason)];
+    return { ...cause, certainty: 'possible', against, isOutweighed: true };
+  });
+}
+
+class Refusals {
+  readonly #log: MergedLog;
+  readonly #outages: ReadonlyMap<ServerLane, SpanIndex<Outage>>;
+  /** By `keyOf` a server that took part, with the other one and without it. In order of time. */
+  readonly #byParties = new Map<string, Occurrence[]>();
+
+  constructor(entries: readonly Occurrence[], log: MergedLog, outages: readonly Outage[]) {
+    this.#log = log;
+    this.#outages = new Map(
+      groupBy(outages, ({ lane }) => lane).map((own) => [own[0].lane, new SpanIndex(own)]),
+    );
+    for (const each of entries.toSorted((one, other) => one.atMs - other.atMs)) {
+      const own = each.lane.server;
+      const keys = this.#listRefused(each).flatMap((other) => [
+        keyOf(own, other),
+        keyOf(other, own),
+        keyOf(other, null),
+      ]);
+      for (const key of [keyOf(own, null), ...keys]) {
+        const known = this.#byParties.get(key);
+        if (known === undefined) this.#byParties.set(key, [each]);
+        else known.push(each);
+      }
+    }
+  }
+
+  /** A refusal between the server of this entry and its peer, or any peer if the entry names none. */
+  findExplaining(entry: Occurrence): Occurrence | undefined {
+    const peer = this.#log.peerOf(entry);
+    const { fromMs, toMs } = this.#findPeriod(entry, peer);
+    return firstBetween(this.#byParties.get(keyOf(entry.lane.server, peer)) ?? [], fromMs, toMs);
+  }
+
+  /** Most refusals name only an address. The refused server is then among those that were running without a leader. */
+  #listRefused(refusal: Occurrence): readonly number[] {
+    const { lane, atMs } = refusal;
+    const named = this.#log.peerOf(refusal) ?? this.#log.learnerOf(refusal);
+    if (named !== null) return [named];
+    return [...this.#outages].flatMap(([other, outages]) =>
+      other !== lane && outages.overlaps(atMs - SAME_FAILURE_MS, atMs + SAME_FAILURE_MS)
+        ? other.server
+        : [],
+    );
+  }
+
+  /** A refusal accounts for the whole outage. A peer that had not started yet can only be refused once it has. */
+  #findPeriod({ lane, atMs }: Occurrence, peer: number | null): Span {
+    const own = this.#outages.get(lane)?.find(atMs);
+    const peerLane = peer === null ? null : this.#log.laneOf(peer);
+    const next =
+      peerLane === null
+        ? undefined
+        : this.#outages.get(peerLane)?.find(atMs, atMs + MAX_RESTART_MS);
+    const startUp = next !== undefined && isStartUp(next) ? next : undefined;
+    return {
+      fromMs: Math.min(atMs - REFUSAL_EFFECT_MS, own?.fromMs ?? atMs),
+      toMs: Math.max(atMs + SAME_FAILURE_MS, own?.toMs ?? atMs, startUp?.toMs ?? atMs),
+    };
+  }
+}
+
+const keyOf = (server: number, peer: number | null): string => `${server} ${peer}`;
