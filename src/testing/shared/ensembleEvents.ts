@@ -96,6 +96,7 @@ const NUMBER_FIELDS: Readonly<Record<NumberField<ServerEvent>, true>> = {
   sid: true,
   supporters: true,
   synced: true,
+  unknownLeader: true,
   voter: true,
   voters: true,
 };
