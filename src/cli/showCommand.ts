@@ -30,6 +30,7 @@ export async function runShow(
   const link = `http://${LOOPBACK_ADDRESS}:${server.port}/inspect#show=${address}`;
   console.log(`Open this link:\n\n  ${link}\n`);
   console.log('Press Ctrl+C to stop.');
-  if (mayOpenBrowser) openBrowserIfInteractive(link);
+  // Windows' opener is reported to drop a fragment. The room server redirects `%23` to `#`.
+  if (mayOpenBrowser) openBrowserIfInteractive(link.replace('#', '%23'));
   return server;
 }

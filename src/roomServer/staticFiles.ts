@@ -219,7 +219,9 @@ function decodeLink(url: string): string | null {
   const plain = fragment.includes('=')
     ? fragment
     : fragment.replaceAll(/%3D/gi, '=').replaceAll('%26', '&');
-  return `./${page}#${plain}`;
+  // The target is relative, since a proxy may serve the app in a folder. To the browser, each slash after `%23` opens one more.
+  const depth = fragment.replace(/\?.*/, '').split('/').length - 1;
+  return `./${'../'.repeat(depth)}${page}#${plain}`;
 }
 
 /** Pages are requested without their extension, as on static hosts: `/inspect` is `inspect.html`. */

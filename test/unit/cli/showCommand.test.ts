@@ -4,8 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { openBrowserIfInteractive } from '../../../src/cli/desktop.ts';
 import { runShow } from '../../../src/cli/showCommand.ts';
 import { freePorts } from '../../../src/testing/localPorts.ts';
+
+vi.mock('../../../src/cli/desktop.ts');
 
 let folder: string;
 beforeEach(async () => {
@@ -29,6 +32,20 @@ test('show prints a link that opens the file in the inspector, on the given port
   await server.close();
   expect(link.port).toBe(String(port));
   expect(texts).toEqual(['the inspector', 'a film']);
+});
+
+test('the link for the browser leads to the printed one, even if its opener drops a fragment', async () => {
+  const file = join(folder, 'my run #1.txt');
+  await writeFile(file, 'a run');
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  const server = await runShow({ file, port: 0, mayOpenBrowser: true }, folder);
+  const printed = /http:\S+/.exec(log.mock.calls.flat().join('\n'))?.[0];
+  log.mockRestore();
+
+  const opened = vi.mocked(openBrowserIfInteractive).mock.lastCall?.[0].replace(/#.*/, '') ?? '';
+  const { headers } = await fetch(opened, { redirect: 'manual' });
+  await server.close();
+  expect(new URL(headers.get('location') ?? '', opened).href).toBe(printed);
 });
 
 test('show names a missing file', async () => {

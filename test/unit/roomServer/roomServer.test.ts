@@ -100,7 +100,8 @@ describe('the files of the app', () => {
     ['/lab.html%23lesson=leader-crashes', './lab.html#lesson=leader-crashes'],
     ['/lab.html%23challenge%3Dsplit', './lab.html#challenge=split'],
     ['/learn%23lesson%3Dpartition%26step%3D2', './learn#lesson=partition&step=2'],
-    ['/inspect%23show=shown/x', './inspect#show=shown/x'],
+    ['/inspect%23show=shown/x', './../inspect#show=shown/x'],
+    ['/lab%23run=a?b/c', './lab#run=a?b/c'],
   ])('redirect %s to the real link', async (path, location) => {
     const { port } = await start();
     expect(await get(port, path)).toMatchObject({ status: 302, headers: { location } });
