@@ -14,7 +14,11 @@
 
   const { title, text, testid, onclose, children }: Props = $props();
 
-  const copying = $derived(copyText(text));
+  let copying = $derived(copyText(text));
+  /** Safari refuses if the text was not ready during the click. The button then stays, and so keeps the focus. */
+  let hasButton = $state(false);
+
+  $effect(() => void copying.catch(() => (hasButton = true)));
 </script>
 
 <Dialog {title} {onclose}>
@@ -28,8 +32,15 @@
     data-testid={testid}
     onfocus={({ currentTarget }) => currentTarget.select()}
   ></textarea>
-  <p role="status">
-    {#await copying then}Copied to the clipboard.{:catch}Select the text and copy it.{/await}
-  </p>
+  <div class="row">
+    <p class="grow" role="status">
+      {#await copying then}
+        Copied to the clipboard.
+      {:catch}
+        Press Copy, or select the text and copy it.
+      {/await}
+    </p>
+    {#if hasButton}<button onclick={() => (copying = copyText(text))}>Copy</button>{/if}
+  </div>
   {@render children?.()}
 </Dialog>

@@ -2,7 +2,12 @@
 
 /** Call it in response to a click. Rejects if the browser refuses. */
 export async function copyText(text: string): Promise<void> {
-  if ('clipboard' in navigator) return navigator.clipboard.writeText(text);
+  if (!('clipboard' in navigator)) return copyWithCommand(text);
+  // Chromium refuses this in another origin's frame, where it still allows the command.
+  return navigator.clipboard.writeText(text).catch(() => copyWithCommand(text));
+}
+
+function copyWithCommand(text: string): void {
   const supplyText = (event: ClipboardEvent): void => {
     event.clipboardData?.setData('text/plain', text);
     event.preventDefault();
