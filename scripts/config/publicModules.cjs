@@ -259,6 +259,7 @@ const PUBLIC_MODULES = {
     'automation',
     'automationContract',
     'connectivityCheck',
+    'detectDevice',
     'joinRoom',
     'openClient',
     'openRoomClient',

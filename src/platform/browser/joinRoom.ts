@@ -7,7 +7,7 @@ import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
 import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
-import { detectDevice } from './detectDevice.ts';
+import { detectOwnDevice } from './detectDevice.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
 import { whenNetworkChanges, whenPageIsShown } from './net/networkChanges.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
@@ -123,7 +123,7 @@ async function openMember(
     clock,
     random,
     memory,
-    device: detectDevice(navigator, screen),
+    device: detectOwnDevice(),
     ...createRoomTransports(serverUrl, relayName, link.key, clock, random),
     locks: {
       areReal: hasLocks(),

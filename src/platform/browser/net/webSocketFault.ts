@@ -1,5 +1,5 @@
 /**
- * Notices when this page's WebSockets fail in a way that points to the browser. Some iOS 26 phones open none to a LAN address,
+ * Notices when this page's WebSockets fail in a way that may point to the browser. Some iOS 26 phones open none to a LAN address,
  * and with iCloud Private Relay a second one to the same site can stay in the connecting state for ever.
  */
 

@@ -396,7 +396,9 @@
     font-size: var(--text-sm);
   }
 
+  /* It may reach into the empty edge of the menu's button, since text is a little wider on some systems. */
   .as-tile .long {
+    margin-right: -0.4375rem;
     font-size: 0.625rem;
     letter-spacing: -0.03em;
   }

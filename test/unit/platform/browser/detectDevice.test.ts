@@ -19,3 +19,17 @@ test.each([
   const userAgent = `Mozilla/5.0 ${agent}`;
   expect(detectDevice({ userAgent, maxTouchPoints }, { width: 1_400, height })).toBe(device);
 });
+
+test.each([
+  ['Android', 5, true],
+  ['Linux', 10, false],
+  ['Linux', 0, true],
+])(
+  'a Linux user agent is %s with %i touch points, if a coarse main pointer is %s',
+  (device, maxTouchPoints, isCoarse) => {
+    const userAgent = 'Mozilla/5.0 (X11; Linux x86_64) Chrome/145.0.0.0 Safari/537.36';
+    expect(
+      detectDevice({ userAgent, maxTouchPoints }, { width: 1_280, height: 800 }, isCoarse),
+    ).toBe(device);
+  },
+);
