@@ -355,3 +355,18 @@ test.each([true, false])(
       );
   },
 );
+
+test.each([
+  [false, /a new tab starts without a vote/],
+  [true, /A new tab of this browser returns to its closed voter’s seat/],
+])(
+  'the link with full control knows whether a voter of this browser is closed: %s',
+  async (hasClosedSeat, text) => {
+    invite(`${LAN}/${ROOM}&control=${SECRET}`, {
+      role: 'control',
+      areSeatsTaken: true,
+      hasClosedSeat,
+    });
+    await expect.element(roles).toHaveAccessibleDescription(text);
+  },
+);

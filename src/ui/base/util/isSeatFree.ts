@@ -13,3 +13,7 @@ export const isSeatFree = ({
 /** Whether a new browser would join as an observer. A closed voter keeps its seat. */
 export const areSeatsTaken = (members: readonly Pick<Member, 'kind' | 'disk'>[]): boolean =>
   !members.some(({ kind, disk }) => kind === 'participant' && disk === 'none');
+
+/** Whether a new tab of this browser would return to a voter's seat. */
+export const hasClosedSeat = (members: readonly Member[]): boolean =>
+  members.some((member) => isSeatFree(member) && member.disk === 'here');
