@@ -5,6 +5,7 @@
 
 import { expect, test } from 'vitest';
 import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../src/room/transport/relayConnection.ts';
+import { listCauses } from '../../src/ui/base/util/blockedWebSocket.ts';
 import RoomServerNotice from '../../src/ui/pages/room/RoomServerNotice.svelte';
 import { show } from './harness/shown.svelte.ts';
 
@@ -64,4 +65,9 @@ test('a guest on the host’s network is told about sharing, not about proxies',
   const text = showNotice('192.168.1.20', '192.168.1.20:8080');
   expect(text).toContain('This tab cannot reach the host');
   expect(text).not.toContain('proxy');
+});
+
+test('a page without a WebSocket says that a tunnel gets a new link, and names the host before a filter', () => {
+  expect(listCauses('a-b.trycloudflare.com', false)).toMatch(/host.*new link.*proxy or filter/);
+  expect(listCauses('rooms.example', false)).not.toMatch(/link|Private Relay/);
 });

@@ -66,6 +66,8 @@ export interface Circumstances {
   readonly wasShared?: boolean;
   /** This device has only just woken, and its connections are still coming back. */
   readonly isWaking?: boolean;
+  /** A second WebSocket does not open, so this tab can have no relayed link. */
+  readonly hasOneWebSocket?: boolean;
 }
 
 interface Shortage {

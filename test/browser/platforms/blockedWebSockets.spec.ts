@@ -12,8 +12,9 @@ import { PHONE, saveScreenshot } from '../harness/screens.ts';
 import { test as base, expect } from '../harness/servers.ts';
 
 const LAN_NAME = 'speaker.local';
-const ADVICE =
-  /page has loaded, but its WebSocket does not open.*another browser.*Private Relay.*internet link/;
+const ADVICE = /cannot reach the host.*stopped sharing.*proxy or filter.*internet link/;
+const IPHONE = 'Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) Mobile/15E148';
+const ANDROID = 'Mozilla/5.0 (Linux; Android 10; K) Chrome/140.0.0.0 Mobile';
 
 const test = base.extend<{ lanUrl: string }>({
   launchOptions: [
@@ -53,7 +54,7 @@ function allowOneWebSocket(): void {
 
 const connectionOf = (phone: Page) => phone.getByRole('region', { name: 'Connection' });
 
-test('a guest whose WebSocket does not open is not told to check the network', async ({
+test('a guest whose WebSocket does not open is told the possible causes, the host first', async ({
   browser,
   context,
   lanUrl,
@@ -62,11 +63,12 @@ test('a guest whose WebSocket does not open is not told to check the network', a
   const host = await openTab(context, `${lanUrl}#new`);
   await seated(host);
   const url = host.url();
-  const guests = await browser.newContext({ viewport: PHONE });
+  const guests = await browser.newContext({ viewport: PHONE, userAgent: IPHONE });
   await guests.addInitScript(refuseWebSockets);
 
   const phone = await openTab(guests, invitationUrl(url, toAudienceLink));
   await expect(connectionOf(phone)).toContainText(ADVICE);
+  await expect(connectionOf(phone)).toContainText(/internet link.*Private Relay/);
   await saveScreenshot(phone, 'no-websocket-audience');
 
   const watcher = await openTab(guests, invitationUrl(url, toObserverLink));
@@ -75,15 +77,19 @@ test('a guest whose WebSocket does not open is not told to check the network', a
   await saveScreenshot(watcher, 'no-websocket-waiting');
 });
 
-test('neither is a guest who has been in the room before', async ({ browser, context, lanUrl }) => {
+test('so is a guest who has been in the room before, without Private Relay on Android', async ({
+  browser,
+  context,
+  lanUrl,
+}) => {
   const { url } = await openRoom(context, lanUrl, 1);
-  const guests = await browser.newContext({ viewport: PHONE });
+  const guests = await browser.newContext({ viewport: PHONE, userAgent: ANDROID });
   const guest = await openTab(guests, invitationUrl(url, toObserverLink));
   await ready(guest);
   await guests.addInitScript(refuseWebSockets);
   await guest.reload();
   await expect(guest.getByTestId('missing-servers')).toContainText(ADVICE);
-  await expect(guest.getByTestId('missing-servers')).not.toContainText('your network');
+  await expect(guest.getByTestId('missing-servers')).not.toContainText('Private Relay');
 });
 
 test('a guest whose second WebSocket hangs learns why, and can join the audience', async ({
@@ -92,10 +98,11 @@ test('a guest whose second WebSocket hangs learns why, and can join the audience
   appUrl,
 }) => {
   const { url } = await openRoom(context, appUrl, 1);
-  const guests = await browser.newContext({ viewport: PHONE });
+  const guests = await browser.newContext({ viewport: PHONE, userAgent: IPHONE });
   await guests.addInitScript(allowOneWebSocket);
   const guest = await openTab(guests, invitationUrl(url, toObserverLink));
   await expect(guest.getByTestId('one-websocket')).toContainText('Private Relay');
+  await expect(guest.getByTestId('standing')).toContainText('It needs a second WebSocket');
   await saveScreenshot(guest, 'one-websocket');
   await guest.getByRole('link', { name: 'Join the audience' }).click();
   await expect(guest.getByTestId('audience-state')).toHaveText('Connected to server 1');

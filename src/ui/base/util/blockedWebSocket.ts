@@ -1,35 +1,40 @@
-/** What a guest is told if the browser's WebSockets are at fault, and not the host or the network. Both functions are reactive. */
+/** What a guest is told if its WebSockets do not open. A page cannot see why, so the causes are guesses, the likeliest first. */
 
 import { createSubscriber } from 'svelte/reactivity';
-import {
-  pageWebSockets,
-  type WebSocketFault,
-} from '../../../platform/browser/net/webSocketFault.ts';
+import { detectOwnDevice } from '../../../platform/browser/detectDevice.ts';
+import { pageWebSockets } from '../../../platform/browser/net/webSocketFault.ts';
 import { NO_ANSWER_REASON, UNREACHABLE_REASON } from '../../../room/transport/relayConnection.ts';
 import { isLocalHost, isLoopback, isQuickTunnelHost } from './localNetwork.ts';
 
 const subscribe = createSubscriber((update) => pageWebSockets.onChange(update));
 
-function readFault(): WebSocketFault | null {
-  subscribe();
-  return pageWebSockets.fault;
+/** Only Apple's devices have iCloud Private Relay. */
+export function mayUsePrivateRelay(): boolean {
+  const device = detectOwnDevice();
+  return device === 'iPhone' || device === 'iPad' || device === 'Mac';
 }
 
-export const isSecondWebSocketHanging = (): boolean => readFault()?.kind === 'secondHangs';
-
 /**
- * Null unless the room server has delivered this page, which proves that it can be reached, and yet no WebSocket to it has opened.
- * `problem` is the clause that says why the room server cannot be used.
+ * Null unless this page is the room server's, and no WebSocket to it has opened. The page may have come from the cache,
+ * so it does not prove that the room server runs. `problem` is the clause that says why that cannot be used. Reactive.
  */
 export function describeBlockedWebSocket(problem: string | null): string | null {
-  const fault = readFault();
+  subscribe();
+  const { fault } = pageWebSockets;
   const { host, hostname } = location;
   if (problem !== NO_ANSWER_REASON && problem !== UNREACHABLE_REASON) return null;
   if (fault?.kind !== 'noneOpened' || fault.host !== host || isLoopback(hostname)) return null;
-  const advice =
-    'This page has loaded, but its WebSocket does not open. Try another browser, or switch off iCloud Private Relay.';
-  if (isLocalHost(hostname)) return `${advice} Or ask the host for an internet link.`;
-  return isQuickTunnelHost(hostname)
-    ? advice
-    : `${advice} A proxy in between must allow WebSockets.`;
+  return listCauses(hostname, mayUsePrivateRelay());
+}
+
+export function listCauses(hostname: string, hasPrivateRelay: boolean): string {
+  const sentences = [
+    'This page cannot reach the host, and keeps trying. They may have stopped sharing.',
+    isQuickTunnelHost(hostname) && 'If they share the room again, you need their new link.',
+    isLocalHost(hostname)
+      ? 'Otherwise a proxy or filter may block WebSockets, so check your Wi-Fi or ask for an internet link.'
+      : 'Otherwise a proxy or filter may block WebSockets, so try another network.',
+    hasPrivateRelay && 'You can also switch off iCloud Private Relay, or try another browser.',
+  ];
+  return sentences.filter(Boolean).join(' ');
 }

@@ -1,13 +1,17 @@
-<!-- Shown while this tab's server needs the relay, but the browser opens no second WebSocket. -->
+<!-- Shown while this tab's server needs the relay, but a second WebSocket does not open. -->
 <script lang="ts">
   import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
   import Notice from '../../base/design/Notice.svelte';
+  import { mayUsePrivateRelay } from '../../base/util/blockedWebSocket.ts';
 </script>
 
 <Notice isOpen data-testid="one-websocket">
-  <strong>This browser does not open a second WebSocket,</strong>
-  which a server needs on this network. Try another browser, or switch off iCloud Private Relay. The
-  audience page needs only one.
+  <strong>A second WebSocket does not open,</strong>
+  and a server needs one on this network.
+  {mayUsePrivateRelay()
+    ? 'Switch off iCloud Private Relay, or try another browser or network.'
+    : 'Try another browser or network.'}
+  The audience page needs only one.
   {#snippet actions()}
     <a
       class="button small primary"

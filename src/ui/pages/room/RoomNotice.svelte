@@ -3,7 +3,6 @@
   import { onMount } from 'svelte';
   import { watchWebRtcRefusal } from '../../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../../base/design/Notice.svelte';
-  import { isSecondWebSocketHanging } from '../../base/util/blockedWebSocket.ts';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
   import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
   import { lacksLeaderWithoutFault, watchLateTimers } from './lateTimers.ts';
@@ -77,7 +76,7 @@
       {/if}
     {/snippet}
   </Notice>
-{:else if needsRelay && isSecondWebSocketHanging()}
+{:else if needsRelay && room.snapshot.room.circumstances.hasOneWebSocket === true}
   <OneWebSocketNotice />
 {:else if room.frames.failure !== null}
   <Notice tone="danger" ondismiss={() => (room.frames.failure = null)} data-testid="frame-failed">

@@ -24,6 +24,7 @@ type Status = Pick<RoomFacts['status'], 'sid' | 'epoch' | 'servers' | 'readOnly'
 interface Viewer {
   readonly mayControl: boolean;
   readonly isOneWindow: boolean;
+  readonly hasOneWebSocket: boolean;
 }
 
 const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven'];
@@ -34,8 +35,8 @@ export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
   const { room, situation, servers } = snapshot;
   if (!room?.advice) return null;
   const { advice: health, status, circumstances } = room;
-  const { mayControl = true, isOneWindow = false } = circumstances;
-  const described = describeProblem(health, status, { mayControl, isOneWindow });
+  const { mayControl = true, isOneWindow = false, hasOneWebSocket = false } = circumstances;
+  const described = describeProblem(health, status, { mayControl, isOneWindow, hasOneWebSocket });
   if (described === null) return null;
   // The missing servers are probably back in a moment, and a new room would leave them behind.
   const isTooEarly = circumstances.isWaking === true && described.trouble?.action === 'continue';
@@ -96,7 +97,7 @@ function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): He
       if (health.isObstructed === true) return describeObstruction(viewer.mayControl);
       return health.isSplit === true
         ? describeSplit(status, viewer.mayControl)
-        : describeWait(health);
+        : describeWait(health, viewer);
     case 'lostQuorum':
       return describeMissingQuorum(health, status, viewer);
     case 'lostData':
@@ -148,9 +149,15 @@ function describeStoppedServer(
     : { ...stop, detail, trouble: describeStop(health) };
 }
 
-function describeWait({ waitsFor }: Health<'electing'>): HealthMessage | null {
+function describeWait({ waitsFor }: Health<'electing'>, viewer: Viewer): HealthMessage | null {
   if (waitsFor === undefined) return null;
   const servers = serverList(waitsFor.sids);
+  if (waitsFor.kind === 'link' && viewer.hasOneWebSocket) {
+    return {
+      title: `This tab cannot connect to ${servers}.`,
+      detail: 'It needs a second WebSocket, which does not open.',
+    };
+  }
   return {
     title: {
       grant: `Waiting for ${servers} to let this server in.`,

@@ -215,3 +215,15 @@ it.each([0, 1])(
     expect(`${message?.detail} ${message?.why}`).not.toMatch(/open|tab/i);
   },
 );
+
+it('the headline blames a second WebSocket that does not open, and not the other server', () => {
+  const link = { state: 'connecting', via: null } as const;
+  const members = [{ isSelf: true }, { disk: 'elsewhere', link }, gone] as const;
+  const read = (hasOneWebSocket: boolean) => {
+    const circumstances = { hasOneWebSocket };
+    const previous = roomOf(members, { circumstances });
+    return describeAdvice(roomOf(members, { circumstances, previous, nowMs: 10_000 }))?.detail;
+  };
+  expect(read(true)).toContain('second WebSocket');
+  expect(read(false)).toContain('must be awake');
+});
