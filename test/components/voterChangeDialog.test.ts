@@ -6,7 +6,7 @@ import { mount, unmount } from 'svelte';
 import VoterChangeDialog from '../../src/ui/pages/room/VoterChangeDialog.svelte';
 import { drawn } from './harness/shown.svelte.ts';
 
-const outlook = (voters: number[]) => ({ voters, quorumSize: 3, spareCount: 1 });
+const outlook = (voters: number[]) => ({ voters, quorumSize: 3, missing: [3], spareCount: 1 });
 
 async function startChange() {
   let finish = (_: string | null): void => {};
@@ -23,6 +23,7 @@ async function startChange() {
       room: room as never,
       command: { verb: 'promote', members: [4] },
       onswitch: () => {},
+      focusFallback: null,
       onclose,
     },
   });
@@ -50,4 +51,10 @@ test('a success after it was closed closes no other dialog', async () => {
   finish(null);
   await drawn();
   expect([onclose.mock.calls.length, room.voterChangeProblem]).toEqual([1, null]);
+});
+
+test('it names the voter that its table counts as missing', async () => {
+  await startChange();
+  await expect.element(page.getByTestId('voter-change-missing')).toHaveTextContent('server 3');
+  await userEvent.keyboard('{Escape}');
 });

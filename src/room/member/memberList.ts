@@ -10,6 +10,7 @@ import type { RosterEntry as RosterMember } from '../membership/seats/roster.ts'
 import { findNextVoters } from '../membership/seats/rosterView.ts';
 import { readLogEnd, readStatus } from '../membership/signalling/serverReport.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
+import { findLeaderContacts } from '../session/leaderContacts.ts';
 import type { RoomSession } from '../session/roomSession.ts';
 import type { RoomRight } from '../membership/invites/roomLink.ts';
 import type { VoterDevices } from './voterDevices.ts';
@@ -40,6 +41,7 @@ export class MemberList {
     const { voters, view } = this.#session.roster;
     const next = findNextVoters(view);
     const overdue = this.#session.links.listOverdue();
+    const contacts = findLeaderContacts(this.#session);
     const observers = [...new Set([...here.keys(), this.#sid, ...(next ?? [])])].filter(
       (sid) => !voters.has(sid),
     );
@@ -47,7 +49,7 @@ export class MemberList {
     return sids.map((sid) => ({
       ...(sid === this.#sid
         ? this.#self(own)
-        : this.#other(sid, here.get(sid) ?? null, overdue.includes(sid))),
+        : this.#other(sid, here.get(sid) ?? null, overdue.includes(sid), contacts.get(sid))),
       isNextVoter: next?.includes(sid),
     }));
   }
@@ -129,7 +131,12 @@ export class MemberList {
     };
   }
 
-  #other(sid: number, member: RosterMember | null, isOverdue: boolean): Member {
+  #other(
+    sid: number,
+    member: RosterMember | null,
+    isOverdue: boolean,
+    withLeader?: Member['withLeader'],
+  ): Member {
     const report = member?.state.report ?? null;
     const {
       outline,
@@ -148,7 +155,9 @@ export class MemberList {
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk,
       ...(device && { device }),
-      presence: this.#presence(sid, member),
+      presence:
+        member === null && withLeader !== undefined ? 'cutOff' : this.#presence(sid, member),
+      ...(withLeader && { withLeader }),
       ...readStatus(report && { ...report, sessions }),
       ...(isOverdue && { isOverdue: true }),
       ...(logEnd && { logEnd: readLogEnd(logEnd) }),

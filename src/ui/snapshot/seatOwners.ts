@@ -8,8 +8,10 @@ export interface OwnedSeat extends Pick<Member, 'device'> {
   readonly isVoter: boolean;
   /** A `guest` is any other browser or process. An unused seat is `nobody`'s. */
   readonly owner: 'thisBrowser' | 'guest' | 'nobody';
-  /** Its tab has closed or does not answer. A server that a fault has halted in an open tab is present. */
+  /** Its tab has closed or does not answer. A server that the leader hears, or that a fault has halted in an open tab, is present. */
   readonly isAbsent: boolean;
+  /** By its own report, or by the leader's if this tab does not hear it. */
+  readonly isServing: boolean;
   /** An observer that is in sync, and whose link may vote. */
   readonly isPromotable: boolean;
   readonly isSelf: boolean;
@@ -20,7 +22,7 @@ export function listOwnedSeats(
   servers: readonly SnapshotServer[],
 ): readonly OwnedSeat[] {
   return members.map((member) => {
-    const { kind, serving, mayVote, isWatcher, isSelf, presence, device } = member;
+    const { kind, serving, mayVote, isWatcher, isSelf, presence, device, withLeader } = member;
     const sid = Number(member.sid);
     const { condition } = servers.find((server) => server.sid === sid) ?? {};
     const hasLeft = presence === 'absent' || presence === 'closed' || presence === 'crashed';
@@ -30,7 +32,10 @@ export function listOwnedSeats(
       isVoter: kind === 'participant',
       owner,
       device: owner === 'guest' ? device : undefined,
-      isAbsent: condition === 'unreachable' || (hasLeft && condition !== 'unknown'),
+      isAbsent:
+        withLeader === undefined &&
+        (condition === 'unreachable' || (hasLeft && condition !== 'unknown')),
+      isServing: serving || withLeader === 'following',
       isPromotable: kind === 'observer' && serving && mayVote !== false && isWatcher !== true,
       isSelf,
     };
@@ -49,6 +54,12 @@ function findOwner(member: Member): OwnedSeat['owner'] {
 /** The voters that this browser cannot bring back. */
 export const listAbsentGuests = (seats: readonly OwnedSeat[]): readonly OwnedSeat[] =>
   seats.filter(({ isVoter, owner, isAbsent }) => isVoter && owner === 'guest' && isAbsent);
+
+/** Whether this tab has met a leader, but has yet to get its first keep-alive, which says whom it hears. */
+export const awaitsLeadersLinks = (members: readonly Member[]): boolean =>
+  members.some(
+    ({ state, link, links }) => state === 'LEADING' && link !== null && links === undefined,
+  );
 
 /** An audience's pages have no seat, and count as their server's clients. */
 export const hasGuests = ({

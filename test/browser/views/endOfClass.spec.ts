@@ -28,6 +28,17 @@ async function look(page: Page, step: string): Promise<void> {
   }
 }
 
+const listCutTags = (page: Page) =>
+  page.getByTestId('server-tag').evaluateAll((tags) =>
+    tags.flatMap((each) => {
+      // `scrollWidth` is rounded, and a fraction of a pixel is enough for an ellipsis.
+      const text = document.createRange();
+      text.selectNodeContents(each);
+      const isCut = text.getBoundingClientRect().width > each.getBoundingClientRect().width + 0.01;
+      return isCut ? each.textContent : [];
+    }),
+  );
+
 async function askToPromote(page: Page, sid: number): Promise<void> {
   await card(page, sid).getByTestId('server-menu').click();
   await page.getByTestId('voters-promote').click();
@@ -75,6 +86,10 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   await look(host, '3-warning');
   await host.keyboard.press('Escape');
   await look(host, '4-five-voters');
+  for (const screen of ['phone', 'laptop'] as const) {
+    await useScreen(host, screen);
+    await expect.poll(() => listCutTags(host), { message: screen }).toEqual([]);
+  }
 
   for (const tab of [...guests, ...pages]) await closeTab(tab);
   const first = await openTab(context, url);
@@ -85,13 +100,17 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   await first.bringToFront();
   await expect(tag(first, 4)).toHaveText('iPhone');
   await expect(card(first, 5)).toContainText('Reserved');
+  await expect(first.getByTestId('room-warning')).toContainText('One more failure would stop');
+  await expect.poll(() => listCutTags(first)).toEqual([]);
   await look(first, '5-next-day');
   await checkMoment(first, { name: 'class', voterCount: 5 });
 
-  await card(first, 4).getByRole('button', { name: 'Remove…' }).click();
+  await card(first, 4).getByRole('button', { name: 'Remove…' }).press('Enter');
   await expect(advice(first)).toContainText('Server 5 is absent too. Remove it next');
   await look(first, '6-remove');
   await confirm(first, [1, 2, 3, 5]);
+  await expect(card(first, 4)).toHaveCount(0);
+  await expect(first.getByTestId('stage')).toBeFocused();
 
   const spare = await openTab(context, url);
   await showViews(spare);
@@ -114,5 +133,6 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   await expect(advice(first)).toContainText('survives 1 failure instead of 0');
   await confirm(first, [1, 2, 3]);
   expect(await read(first, '/lesson')).toBe('kept');
+  await expect(first.getByTestId('room-warning')).toHaveCount(0);
   await look(first, '9-three-voters');
 });

@@ -234,6 +234,7 @@ for (const viewport of [
     await host.getByTestId('slow-motion').click();
     await write(third, '/a-write-with-a-long-name-that-the-closed-server-misses', '');
     await expect(host.getByTestId('logs')).toContainText('missing');
+    await expect(host.getByTestId('room-warning')).toBeInViewport();
     await check('missed');
 
     await closeTab(third);

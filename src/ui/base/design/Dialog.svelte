@@ -14,6 +14,8 @@
     isWide?: boolean;
     /** Keeps its top in place when its height changes, so that no control moves under the pointer. */
     growsDown?: boolean;
+    /** Called when it closes. Unless this returns an element, the focus goes back to where it was. */
+    findNextFocus?: () => HTMLElement | null;
     testid?: string;
     children: Snippet;
     /** Buttons, which stay in view while the content scrolls. */
@@ -26,10 +28,18 @@
     isSticky = false,
     isWide = false,
     growsDown = false,
+    findNextFocus,
     testid,
     children,
     footer,
   }: Props = $props();
+
+  function onCloseAutoFocus(event: Event): void {
+    const next = findNextFocus?.() ?? null;
+    if (next === null) return;
+    event.preventDefault();
+    next.focus({ preventScroll: true });
+  }
 </script>
 
 <Dialog.Root bind:open={() => true, onclose}>
@@ -37,7 +47,7 @@
     <Dialog.Overlay>
       {#snippet child({ props })}<div {...props} class="overlay"></div>{/snippet}
     </Dialog.Overlay>
-    <Dialog.Content interactOutsideBehavior={isSticky ? 'ignore' : 'close'}>
+    <Dialog.Content interactOutsideBehavior={isSticky ? 'ignore' : 'close'} {onCloseAutoFocus}>
       {#snippet child({ props })}
         <div {...props} class={['dialog', { isWide, growsDown }]} data-testid={testid}>
           <Dialog.Title level={2} class="title">{title}</Dialog.Title>

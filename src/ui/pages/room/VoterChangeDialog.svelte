@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import type { MembershipCommand } from '../../../core/ports/command.ts';
+  import { serverList } from '../../../events/text/sentence.ts';
   import { FaultError } from '../../../faults/fault.ts';
   import { formatMembershipCommand } from '../../../faults/membershipCommand.ts';
   import type { VoterChangePreview } from '../../../room/membership/seats/voterChange.ts';
@@ -16,10 +17,12 @@
     command: MembershipCommand;
     /** The user has chosen the change that the advice offers. */
     onswitch: (command: MembershipCommand) => void;
+    /** Gets the focus after a change that may take away the control that opened this dialog. */
+    focusFallback: HTMLElement | null;
     onclose: () => void;
   }
 
-  const { room, command, onswitch, onclose }: Props = $props();
+  const { room, command, onswitch, focusFallback, onclose }: Props = $props();
 
   /** What the user confirmed. It stays in view while the room changes. */
   let confirmed: {
@@ -28,6 +31,7 @@
   } | null = $state.raw(null);
   let refusal: string | null = $state(null);
   let isClosed = false;
+  let isRemovalUnderWay = false;
 
   const { title, effect } = $derived(describeCommand(command));
   /** Null if the command no longer applies, because somebody else has changed the voters. */
@@ -61,18 +65,22 @@
   async function confirm(): Promise<void> {
     confirmed = { preview, advice };
     refusal = null;
+    isRemovalUnderWay = command.verb === 'remove' || command.verb === 'replace';
     room.voterChangeProblem = null;
     const result = await room.server.roomControl.fault(formatMembershipCommand(command));
     // `onclose` would close whichever change the user has opened since.
     if (isClosed) room.voterChangeProblem ??= result;
     else if (result === null) onclose();
-    else [refusal, confirmed] = [result, null];
+    else [refusal, confirmed, isRemovalUnderWay] = [result, null, false];
   }
+
+  /** The voter's card or its button disappears, either just before this dialog closes or just after. */
+  const findNextFocus = (): HTMLElement | null => (isRemovalUnderWay ? focusFallback : null);
 
   onDestroy(() => (isClosed = true));
 </script>
 
-<Dialog {title} {onclose} isSticky={confirmed !== null} testid="voter-change">
+<Dialog {title} {onclose} {findNextFocus} isSticky={confirmed !== null} testid="voter-change">
   <p>{effect}</p>
   {#if preview !== null}
     {const outlooks = $derived([preview.before, preview.after])}
@@ -103,6 +111,11 @@
         </tr>
       </tbody>
     </table>
+    {#if preview.before.missing.length > 0}
+      <p class="muted small" data-testid="voter-change-missing">
+        These numbers count {serverList(preview.before.missing)} as missing.
+      </p>
+    {/if}
   {/if}
   {#if obstacle !== null || refusal !== null}
     <Notice tone="danger" data-testid="voter-change-refused">{obstacle ?? refusal}</Notice>

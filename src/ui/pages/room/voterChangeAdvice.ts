@@ -5,6 +5,7 @@ import { majorityOf } from '../../../events/membership.ts';
 import { counted, serverList } from '../../../events/text/sentence.ts';
 import type { VoterChangePreview } from '../../../room/membership/seats/voterChange.ts';
 import { listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
+import { findSuccessor } from './voterChanges.ts';
 
 export interface VoterChangeAdvice {
   readonly text: string;
@@ -22,12 +23,15 @@ type Adviser = (
 /** Returns the first that applies, or null if there is nothing to say. */
 export const adviseVoterChange: Adviser = (preview, seats) => {
   const risk = describeRisk(preview);
-  return (
-    warnOfLostMajority(preview, seats) ??
-    recommendReplacement(preview, seats) ??
-    explainRemoval(preview, seats) ??
-    (risk === null ? null : { text: risk })
-  );
+  const warning = warnOfLostMajority(preview, seats);
+  const replacement = recommendReplacement(preview, seats);
+  if (warning === null)
+    return replacement ?? explainRemoval(preview, seats) ?? (risk === null ? null : { text: risk });
+  // Either replacement keeps the number of voters, and takes none from this browser.
+  const wayOut = replacement ?? recommendOwnSuccessor(preview, seats);
+  return wayOut === null
+    ? warning
+    : { ...warning, ...wayOut, text: `${warning.text} ${wayOut.text}` };
 };
 
 const warnOfLostMajority: Adviser = ({ before, after }, seats) => {
@@ -59,6 +63,19 @@ const recommendReplacement: Adviser = ({ before, after }, seats) => {
   };
 };
 
+const recommendOwnSuccessor: Adviser = ({ before, after }, seats) => {
+  const removed = before.voters.find((sid) => !after.voters.includes(sid));
+  const successor = findSuccessor(seats);
+  if (removed === undefined || successor === undefined) return null;
+  return {
+    text: `To avoid that, give the vote to this browser’s server ${successor.sid}.`,
+    alternative: {
+      label: `Replace with server ${successor.sid}…`,
+      command: { verb: 'replace', members: [removed, successor.sid] },
+    },
+  };
+};
+
 const explainRemoval: Adviser = ({ before, after }, seats) => {
   const removed = seats.find(
     ({ sid }) => before.voters.includes(sid) && !after.voters.includes(sid),
@@ -70,6 +87,8 @@ const explainRemoval: Adviser = ({ before, after }, seats) => {
       text: `Server ${removed.sid} is absent. After this change, the room survives ${spare} instead of ${before.spareCount}.`,
     };
   }
+  // This browser could open its own server or an unused seat instead, so the change has a cost.
+  if (removed.owner !== 'guest') return null;
   const count = after.voters.length;
   const next = listAbsentGuests(seats).find(({ sid }) => after.voters.includes(sid));
   if (next !== undefined) {
@@ -77,8 +96,13 @@ const explainRemoval: Adviser = ({ before, after }, seats) => {
       text: `Server ${next.sid} is absent too. Remove it next, and the quorum shrinks to ${majorityOf(count - 1)} of ${count - 1}.`,
     };
   }
+  // The page offers to add a server only while no voter has to be opened or started.
+  const step =
+    after.missing.length === 0
+      ? 'Add a server next, and make it a voter.'
+      : `Get ${serverList(after.missing)} running next.`;
   return {
-    text: `This alone gains nothing, because ${count} voters need the same quorum as ${count + 1}. Add a server next, and make it a voter.`,
+    text: `This alone gains nothing, because ${count} voters need the same quorum as ${count + 1}. ${step}`,
   };
 };
 

@@ -2,7 +2,7 @@
 
 import type { MembershipCommand } from '../../../core/ports/command.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
+import { awaitsLeadersLinks, listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
 
 /** Takes back the vote of a guest who has left. */
 export interface Reclaim {
@@ -13,7 +13,7 @@ export interface Reclaim {
 }
 
 /** One of this browser's observers, preferably this tab. */
-function findSuccessor(seats: readonly OwnedSeat[]): OwnedSeat | undefined {
+export function findSuccessor(seats: readonly OwnedSeat[]): OwnedSeat | undefined {
   const own = seats.filter(({ owner, isPromotable }) => owner === 'thisBrowser' && isPromotable);
   return own.find(({ isSelf }) => isSelf) ?? own[0];
 }
@@ -25,6 +25,7 @@ export function listReclaims({
   unreachedLeader,
 }: RoomSnapshot): readonly Reclaim[] {
   if (room.circumstances.mayControl !== true || !hasQuorum || unreachedLeader !== null) return [];
+  if (awaitsLeadersLinks(room.members)) return [];
   const successor = findSuccessor(room.seats);
   return listAbsentGuests(room.seats).map(({ sid }) =>
     successor === undefined
@@ -42,7 +43,8 @@ export function listVoterChanges(
   if (member === undefined) return [];
   if (member.kind === 'observer') return [{ verb: 'promote', members: [sid] }];
   if (seats.filter(({ isVoter }) => isVoter).length === 1) return [];
-  if (member.presence === 'here') return [{ verb: 'demote', members: [sid] }];
+  if (member.presence === 'here' || member.withLeader !== undefined)
+    return [{ verb: 'demote', members: [sid] }];
   const remove = { verb: 'remove', members: [sid] } as const;
   const successor = findSuccessor(seats) ?? seats.find(({ isPromotable }) => isPromotable);
   return successor === undefined

@@ -32,6 +32,8 @@
     tagOf?: ((server: ServerView) => string | null) | undefined;
     /** Buttons below the diagram. */
     actions?: Snippet | undefined;
+    /** A short sentence about the present, beside those buttons. */
+    warning?: string | null;
   }
 
   const {
@@ -44,6 +46,7 @@
     menuItemsOf,
     tagOf,
     actions,
+    warning = null,
   }: Props = $props();
 
   let control = $state.raw<ControlAdmin | null>(null);
@@ -92,7 +95,7 @@
 
 <ClusterView
   {cluster}
-  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf, inside }}
+  {...isLive && { faults, controls, clients, seatActionOf, menuItemsOf, tagOf, inside, warning }}
 >
   {#snippet footer()}
     {@render actions?.()}

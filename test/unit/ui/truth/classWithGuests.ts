@@ -24,15 +24,16 @@ function readVoters(room: WatchedRoom) {
   return { all, guests, hasHostMajority: 2 * guests.length < all.length };
 }
 
-/** Opens the dialog, takes the change that it offers instead, and cancels at a warning. */
+/** Opens the dialog, takes the change that it offers instead, and cancels at a warning that offers none. */
 async function follow(room: WatchedRoom, command: MembershipCommand): Promise<void> {
   const page = room.page(HOST);
   const preview = page.tab.seated.control.preview(command);
   const advice = adviseVoterChange(preview, page.read().snapshot.room.seats);
   const line = formatMembershipCommand(command);
   room.steps.push(`before ${line}, the page says "${preview.obstacle?.text ?? advice?.text}"`);
-  if (preview.obstacle !== null || advice?.isWarning === true) return;
+  if (preview.obstacle !== null) return;
   if (advice?.alternative !== undefined) return follow(room, advice.alternative.command);
+  if (advice?.isWarning === true) return;
   expect(await room.fault(HOST, line), room.steps.join(', ')).toBeNull();
   await room.room.run(3_000);
 }

@@ -39,7 +39,14 @@ function readTruth(room: WatchedRoom, holds: ReadonlySet<string>, unheard: reado
       const peer = run?.peer ?? null;
       return [
         tab.seated.sid,
-        { tab, isFrozen, isOn: tab.seated.run.running, peer, status: peer?.status() },
+        {
+          tab,
+          isFrozen,
+          isAsleep: isFrozen || !tab.clock.running,
+          isOn: tab.seated.run.running,
+          peer,
+          status: peer?.status(),
+        },
       ];
     }),
   );
@@ -154,7 +161,10 @@ function* findStaleFacts({ snapshot, caption, cards }: Screen, recent: readonly 
       const hasMovedOn = [...servers.values()].some(
         ({ status }) => (status?.epoch ?? 0n) > (epoch ?? Infinity),
       );
-      if (condition === 'unknown' && isLastKnown && hasMovedOn) return true;
+      // A server that serves in a later epoch has told every tab so.
+      const isLeftBehind =
+        real?.status?.serving !== true || real.isAsleep || real.status.epoch === epoch;
+      if (condition === 'unknown' && isLastKnown && hasMovedOn && isLeftBehind) return true;
       if (condition === 'running')
         return isLastKnown
           ? awake.includes(sid)

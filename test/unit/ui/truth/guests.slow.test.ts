@@ -2,7 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { describeTolerance } from '../../../../src/ui/pages/room/toleranceText.ts';
+import { listReclaims, listVoterChanges } from '../../../../src/ui/pages/room/voterChanges.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
+import type { Screen } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
 /** Server 2 leads. */
@@ -84,6 +87,81 @@ test('a frozen tab does not draw a sleeping follower as following the next leade
   await order(room, 'stop 3', 'start 3');
   const { cards } = room.page(1).read();
   expect([room.leader?.sid, cards[3]?.role, cards[5]?.role]).toEqual([5, null, null]);
+});
+
+test('the checker does not excuse Unknown for a server that serves in the current epoch', async () => {
+  const room = await openRoom(3);
+  await order(room, 'stop 2', 'start 2');
+  const page = room.page(1);
+  const { snapshot, ...rest } = page.read();
+  const servers = snapshot.servers.map((server) =>
+    server.sid === 2 ? { ...server, condition: 'unknown', isLastKnown: true, epoch: 1n } : server,
+  );
+  const forged = { ...rest, snapshot: { ...snapshot, servers } } as Screen;
+  for (const listener of page.listeners) listener(forged);
+  await room.room.run(1_000);
+  expect([...room.frames.untruths.keys()]).toEqual([
+    expect.stringContaining('server 2 is not unknown'),
+  ]);
+});
+
+test('a new tab takes a guest that only the leader hears for present, until the leader loses it too', async () => {
+  const room = await openRoom(3, [3]);
+  room.frameMs = 0;
+  room.room.network.setConnection(room.room.browsers[1] as SimBrowser, 'noSignalling');
+  await room.room.run(2_000);
+  const claims = new Set<unknown>();
+  const onscreen = ({ snapshot }: Screen) => {
+    for (const { label } of listReclaims(snapshot)) claims.add(label);
+    claims.add(describeTolerance(snapshot));
+  };
+  const page = await room.open(4, { onscreen });
+  page.listeners.add(onscreen);
+  await room.settle();
+  expect(claims).toEqual(new Set([null]));
+  const { snapshot, cards } = page.screen;
+  expect(cards[2]?.line).toBe('but the leader hears it');
+  expect(listVoterChanges(3, snapshot)).toEqual([{ verb: 'demote', members: [3] }]);
+  expect(page.tab.seated.control.preview({ verb: 'demote', members: [1] })).toMatchObject({
+    before: { missing: [], spareCount: 1 },
+    obstacle: null,
+  });
+
+  room.close(3);
+  await room.settle();
+  expect(listReclaims(page.screen.snapshot).map(({ sid }) => sid)).toEqual([3]);
+  expect(describeTolerance(page.screen.snapshot)).toContain('One more failure');
+});
+
+test('a voter that only the leader hears is present, but tolerates no failure unless it follows', async () => {
+  const room = await openRoom(3, [3]);
+  await order(room, 'stop 3');
+  room.room.network.setConnection(room.room.browsers[1] as SimBrowser, 'noSignalling');
+  const page = await room.open(4);
+  await room.settle();
+  expect(listReclaims(page.read().snapshot)).toEqual([]);
+  const { before } = page.tab.seated.control.preview({ verb: 'promote', members: [4] });
+  expect(before.missing).toEqual([3]);
+});
+
+test('a room says that it is at its limit when the dialog counts no tolerated failure, in tabs that hear the leader', async () => {
+  const room = await openRoom(5, [4, 5], 5);
+  const read = (sid: number) => describeTolerance(room.page(sid).read().snapshot);
+  const countSpare = () =>
+    room.page(1).tab.seated.control.preview({ verb: 'demote', members: [1] }).before.spareCount;
+  room.close(5);
+  await room.settle();
+  expect([countSpare(), read(1)]).toEqual([1, null]);
+  await order(room, 'freeze 2');
+  const text = 'One more failure would stop this room.';
+  expect([countSpare(), ...[1, 2, 3, 4].map(read)]).toEqual([0, text, null, text, text]);
+  room.close(4);
+  await room.settle();
+  expect([countSpare(), read(1), read(3)]).toEqual([
+    expect.toSatisfy((count) => count < 0),
+    null,
+    null,
+  ]);
 });
 
 const listReturns = (room: WatchedRoom, sid: number) =>
