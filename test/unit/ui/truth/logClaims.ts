@@ -18,7 +18,7 @@ import type { WatchedRoom } from './watchedRoom.ts';
 /** After the session id and the cxid. */
 const ZXID_OFFSET = 12;
 
-function* readZxids(disk: SimDisk) {
+export function* readZxids(disk: SimDisk) {
   for (const [name, bytes] of disk.durableFiles()) {
     const [, kind, hex] = /^(snapshot|log)\.([\da-f]+)$/.exec(name) ?? [];
     if (kind === 'snapshot') yield BigInt(`0x${hex}`);

@@ -6,6 +6,7 @@ import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
 import { METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { teachClass } from './classWithGuests.ts';
+import { checkFateClaims, watchFates } from './fateClaims.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkLogClaims } from './logClaims.ts';
@@ -202,12 +203,20 @@ export async function checkRandomUser(seed: number): Promise<void> {
   const random = new SimRandom(seed, 'user');
   const voterCount = countVoters(seed);
   const room = new WatchedRoom(seed, voterCount);
+  const untrueFates = new Set<string>();
+  room.onPage = (page) => watchFates(room, page, untrueFates);
   Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: random.pick([0, 0, 120]) });
   room.setGuestSkew(pickGuestSkew(seed));
   const tabCount = voterCount + random.pick([0, 0, 1, 2]);
   for (let sid = 1; sid <= tabCount; sid++)
     await room.open(sid, { isGuest: sid > 1 && random.chance(0.3) });
-  const check = () => checkScreens(room);
+  const check = async () => {
+    await checkScreens(room);
+    const settled = [...room.pages.keys()].flatMap((sid) =>
+      [...checkFateClaims(room, sid)].map((untruth) => `tab ${sid}: ${untruth}`),
+    );
+    expect([...untrueFates, ...settled], room.steps.join(', ')).toEqual([]);
+  };
   await room.settle();
   await room.write(1, 'first');
   expect(await room.room.until(() => room.writes.length === 1, 3_000)).toBe(true);
