@@ -96,11 +96,7 @@ export async function findUntruths({
       // The demo's writes never stop, and soon push this one out of view.
       if (hasDemo || frozen.has(viewer)) continue;
       check(!/behind|ACKs/.test(card), card);
-      check(
-        row?.cells.some((cell) => /create \/hello \((committed|from a snapshot)/.test(cell)) ===
-          true,
-        row,
-      );
+      check(row?.cells.some((cell) => /create \/hello \(committed\)/.test(cell)) === true, row);
     }
   }
   return found;

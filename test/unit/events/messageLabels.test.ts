@@ -9,6 +9,7 @@ import {
   formatMessageLabel,
 } from '../../../src/events/text/messageLabels.ts';
 import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { playRun } from './labRun.ts';
 import { wholeStory } from './simulatedStory.ts';
 
 const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
@@ -35,4 +36,24 @@ it('every message of elections, syncs and writes has an explanation that names i
   for (const row of messages) {
     expect(explainMessage(row)).toMatch(new RegExp(`^Servers? ${row.from} (?!.*unknown type)`));
   }
+});
+
+it('the messages of a refused write name its error, and a forced expiry claims no silence', () => {
+  const run = playRun(['@400 client Alice 1', '@500 create Alice /x/y 0', '@600 expire Alice'], {
+    untilMs: 1_000,
+  });
+  const texts = run.rows.flatMap((row) =>
+    row.type === 'message'
+      ? [formatMessageLabel(row, run.labels), explainMessage(row, run.labels)]
+      : (describeMarkRow(row.record, run.labels)?.text ?? []),
+  );
+  expect(texts).toEqual(
+    expect.arrayContaining([
+      'PROPOSAL NoNode 0x100000002',
+      'Server 3 asks server 1 to log only an error as 0x100000002, because “create /x/y” was refused with NoNode.',
+      'COMMIT NoNode 0x100000002',
+      expect.stringMatching(/^Server 3 expired session .* on request\.$/),
+    ]),
+  );
+  expect(texts.join()).not.toContain('without a heartbeat');
 });

@@ -11,6 +11,8 @@ import { InspectedTree } from '../../../../src/inspect/data/inspectedTree.ts';
 import { Inspection } from '../../../../src/inspect/data/inspection.ts';
 import { type TreeHistoryView, TreeHistory } from '../../../../src/inspect/data/treeHistory.ts';
 import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '../../../../src/core/wire/dataRecords.ts';
+import type { TxnLogEntry } from '../../../../src/core/wire/txns.ts';
+import { txnSentence } from '../../../../src/inspect/data/txnSentence.ts';
 import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
 import { sessionId, type Zxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
@@ -255,6 +257,21 @@ describe('the description of a transaction', () => {
 
   test('says that a rejected write changed nothing', () => {
     expect(said({ type: OpCode.error, err: ErrorCode.NoNode })).toContain('refused with NoNode');
+  });
+
+  test('blames no ACL for NoAuth, which a watch-only link gets too', () => {
+    expect(said({ type: OpCode.error, err: ErrorCode.NoAuth })).not.toContain('access control');
+  });
+
+  test('names the voters of a new configuration', () => {
+    const lines = [
+      'server.1=a:1:2:participant',
+      'server.2=b:1:2:observer;2181',
+      'server.3=c:1:2:participant',
+    ];
+    const data = new TextEncoder().encode(lines.join('\n'));
+    const entry = { header: { clientId: 0n }, txn: { type: OpCode.reconfig, data } };
+    expect(txnSentence(entry as TxnLogEntry, [])).toContain('with servers 1 and 3 voting.');
   });
 
   test('says that a multi did everything or nothing', () => {

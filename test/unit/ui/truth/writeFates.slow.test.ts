@@ -147,7 +147,7 @@ const FATES: [string, (stage: Stage) => Promise<unknown>, Said][] = [
   [
     'lost, but still on a disk',
     ({ writeAlone }) => writeAlone('2 | 1 3', 15_000),
-    loss('but the creation of /ghost is lost.', 'lost', 'lost'),
+    loss('It lacks the creation of /ghost, so that write is lost.', 'lost', 'lost'),
   ],
   [
     'rolled back',

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { askFourLetterWord } from '../../../../../src/client/fourLetterWord.ts';
 import { Op, ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
+import { sessionId } from '../../../../../src/core/wire/ids.ts';
 import { ErrorCode, KeeperError } from '../../../../../src/core/wire/errorCodes.ts';
 import { SimEnsemble } from '../../../../../src/platform/sim/ensemble.ts';
 import type { Reconfigure } from '../../../../../src/ui/panels/console/command.ts';
@@ -382,3 +383,23 @@ it.each([
     expect(output.includes('may or may not have happened')).toBe(isWrite);
   },
 );
+
+it('after its session has expired, says how to get a new one', async () => {
+  const { run, said, ensemble, simulation } = await consoleOf();
+  await run('create -e /mine');
+  const owner = (await run('stat /mine')).join().match(/ephemeralOwner = (\w+)/)?.[1] ?? '';
+  said.length = 0;
+  ensemble.expireSession(sessionId(BigInt(owner)));
+  await simulation.sleep(5_000);
+  expect(said).toEqual(
+    ['Disconnected', 'Expired'].map(
+      (state) => `~ WatchedEvent state:${state} type:None path:null zxid: -1`,
+    ),
+  );
+  expect(await run('ls /')).toEqual([
+    'Not connected',
+    expect.stringMatching(/^\? .* expired\. Type connect/),
+  ]);
+  await run('connect');
+  expect(await run('ls /')).toContain('[zookeeper]');
+});

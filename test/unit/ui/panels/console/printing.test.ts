@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { dateText } from '../../../../../src/ui/panels/console/printing.ts';
+import { ErrorCode, KeeperError } from '../../../../../src/core/wire/errorCodes.ts';
+import { InvitePermissionError } from '../../../../../src/platform/browser/openClient.ts';
+import { dateText, explainError } from '../../../../../src/ui/panels/console/printing.ts';
 
 const WINTER = Date.UTC(2026, 0, 5, 12, 30);
 const SUMMER = Date.UTC(2026, 6, 5, 12, 30);
@@ -13,4 +15,14 @@ it.each([
   ['Asia/Tokyo', 'Mon Jan 05 21:30:00 JST 2026', 'Sun Jul 05 21:30:00 JST 2026'],
 ])('dates in %s are the same as in Java', (zone, winter, summer) => {
   expect([dateText(WINTER, zone), dateText(SUMMER, zone)]).toEqual([winter, summer]);
+});
+
+it.each([
+  [new KeeperError(ErrorCode.NoNode, '/x/y'), 'create', /^Its parent, \/x, does not exist/],
+  [new KeeperError(ErrorCode.NoNode, '/x/y'), 'set', /^null$/],
+  [new InvitePermissionError('/a'), 'set', /watch-only link forbids writes/],
+  [new InvitePermissionError('/a'), 'delete', /link does not let it delete/],
+  [new KeeperError(ErrorCode.NoAuth, '/a'), 'set', /^null$/],
+])('explains %s after %s', (error, command, text) => {
+  expect(String(explainError(error, command))).toMatch(text);
 });

@@ -60,3 +60,7 @@ it('does not take the unknown start of a log for a difference', () => {
   ];
   expect(find(rows, [202], 203)).toEqual([]);
 });
+
+it('finds none beside a write that tells the same rows apart, whichever of them has it', () => {
+  expect(find([row(true, 103, 206), row(true, 103, 206), row(false, 104)], [104])).toEqual([]);
+});

@@ -9,7 +9,13 @@ import { Seats } from '../../../../../src/ui/pages/room/seats.ts';
 import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
 import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
 import { holdEarlyWrites } from '../../../../../src/ui/views/logs/holdEarlyWrites.ts';
-import { chooseRows, findRowCell, holdCommits } from '../../../../../src/ui/views/logs/logRows.ts';
+import {
+  chooseRows,
+  findRowCell,
+  holdCommits,
+  listLogs,
+} from '../../../../../src/ui/views/logs/logRows.ts';
+import { chooseShownRows } from '../../../../../src/ui/views/logs/shownRows.ts';
 import { snapshotOf } from '../../snapshot/snapshotOf.ts';
 
 const nth = (counter: number) => makeZxid(epoch(1), BigInt(counter));
@@ -162,4 +168,15 @@ describe('a follower’s card', () => {
     const faults = [{ server: 3, kind: 'partition', from: 2 }] as const;
     expect(lineOf(snapshotOf(report(9, 9, 4), { faults }))).toBe('epoch 1 · 5 behind');
   });
+});
+
+it('fills the leader’s cell no later than a follower’s', () => {
+  const members = report(5, 5, 5).map((member, index) =>
+    index === 0 ? { ...member, zxid: nth(4) } : member,
+  );
+  const rows = chooseShownRows(snapshotOf(members));
+  const states = rows.map(
+    (row) => findRowCell(row, { kind: 'txn', zxid: nth(5) }, listLogs(rows))?.state,
+  );
+  expect(states).toEqual(['committed', 'committed', 'committed']);
 });

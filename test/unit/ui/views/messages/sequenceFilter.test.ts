@@ -8,6 +8,7 @@ import { Membership } from '../../../../../src/events/membership.ts';
 import { MESSAGE_KINDS } from '../../../../../src/events/timeline/messages.ts';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import {
+  chooseLanes,
   filterRows,
   type SequenceFilter,
 } from '../../../../../src/ui/views/messages/sequenceFilter.ts';
@@ -18,7 +19,7 @@ import { writeMultiRequest } from '../../../../../src/core/wire/multiRecords.ts'
 import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
 import { PacketType } from '../../../../../src/core/wire/quorumPackets.ts';
 import { encodeSubTxn, encodeTxn, type Txn } from '../../../../../src/core/wire/txns.ts';
-import { playRun } from '../../../events/labRun.ts';
+import { momentAt, playRun } from '../../../events/labRun.ts';
 
 const SESSION = sessionId(0x100000abcn);
 const zxidOf = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
@@ -254,3 +255,32 @@ test.each([
     );
   },
 );
+
+test.each([
+  ['', 0],
+  ['ephemeral', 1],
+])('the expiry of a session with a znode of mode “%s” has %i rows', (mode, count) => {
+  const lines = ['@400 client Alice 1', `@500 create Alice /a 0 ${mode}`, '@600 leave Alice'];
+  const timeline = playRun(
+    lines.map((line) => line.trim()),
+    { untilMs: 9_000 },
+  );
+  const countExpiries = (quietSessions: boolean) =>
+    filterRows(timeline, {
+      kinds: new Set(),
+      marks: true,
+      details: false,
+      quietSessions,
+      sids: new Set([1, 2, 3]),
+      session: '',
+      query: '',
+    }).filter((row) => row.type === 'mark' && row.record.event.type === 'expired').length;
+  expect([countExpiries(false), countExpiries(true)]).toEqual([count, 1]);
+});
+
+test('a removed server has a lane only while it is in a row, and a voter always', () => {
+  const timeline = playRun(['@400 crash 1 2'], { untilMs: 1_000 });
+  const snapshot = { ...momentAt(timeline, 1_000), membership: new Membership([2, 3]) };
+  expect(chooseLanes([1, 2, 3], timeline.rows, snapshot)).toEqual([1, 2, 3]);
+  expect(chooseLanes([1, 2, 3], [], snapshot)).toEqual([2, 3]);
+});

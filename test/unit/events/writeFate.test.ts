@@ -1,0 +1,109 @@
+/** The fate of a write at each moment of a lab run, which has no reports. Server 3 is the first leader. */
+
+import { expect, it } from 'vitest';
+import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
+import { epoch, makeZxid, sessionId, sid } from '../../../src/core/wire/ids.ts';
+import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
+import { isPageRefusal, isPollPath } from '../../../src/events/txns/pageWrites.ts';
+import { TxnLogs } from '../../../src/events/txns/txnLogs.ts';
+import { findFate } from '../../../src/events/txns/writeFate.ts';
+import { formatFate } from '../../../src/events/txns/writeText.ts';
+import * as poll from '../../../src/room/audience/question.ts';
+import * as demo from '../../../src/room/demo/layout.ts';
+import { recordRun } from './labRun.ts';
+
+const WRITE = makeZxid(epoch(1), 2n);
+const ALONE = [
+  '@400 client Alice 3',
+  '@600 partition 3 | 1 2',
+  '@610 create Alice /a 0',
+  '@700 crash 3',
+  '@710 leave Alice',
+  '@720 heal',
+];
+
+/** Each change of the fate, with the event that caused it. */
+function listFates(records: readonly ProbeRecord[]): readonly string[] {
+  const logs = new TxnLogs();
+  const changes: string[] = [];
+  let last = 'no commit known';
+  for (const record of records) {
+    logs.read(record);
+    const fate = formatFate(findFate(WRITE, null, logs.evidence), null);
+    if (fate !== last) changes.push(`${record.event.type}: ${fate}`);
+    last = fate;
+  }
+  return changes;
+}
+
+it('is lost once an epoch is established without it, and rolled back once a disk has dropped it', () => {
+  const records = recordRun([...ALONE, '@3000 start 3'], { untilMs: 4_000 });
+  expect(listFates(records)).toEqual(['established: lost', 'truncated: lost and rolled back']);
+});
+
+it('is lost for a page that has only the events of the server that dropped it', () => {
+  const records = recordRun([...ALONE, '@3000 start 3'], { untilMs: 4_000 });
+  expect(listFates(records.filter((record) => record.sid === sid(3)))).toEqual([
+    'upToDate: lost and rolled back',
+  ]);
+});
+
+it('stays open if a leader without it fails before a quorum has its log', () => {
+  const records = recordRun(ALONE, { untilMs: 4_000 });
+  const end = records.findLastIndex(({ event }) => event.type === 'established');
+  expect(records.slice(0, end).at(-1)?.timeMs).toBeGreaterThan(720);
+  expect(listFates(records.slice(0, end))).toEqual([]);
+});
+
+const WIPED = [
+  '@400 client Alice 3',
+  '@500 create Alice /a 0',
+  '@600 leave Alice',
+  '@700 crash 1 2 3',
+  '@800 wipe 1 2',
+  '@900 start 1 2',
+];
+
+it('does not pass its commit on to another write that gets the same zxid', () => {
+  expect(listFates(recordRun(WIPED, { untilMs: 4_000 }))).toEqual([
+    'committed: committed',
+    'established: no commit known',
+  ]);
+});
+
+it('knows the paths of the polls and the demo, and no others', () => {
+  const isHidden = (path: string) =>
+    isPageRefusal({ action: 'create', path, value: null, session: null, isFailed: true });
+  const { LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP } = demo;
+  const ofPolls = [
+    poll.AUDIENCE_PATH,
+    poll.QUESTION_PATH,
+    poll.COUNTER_PATH,
+    poll.answersPath({ id: 'a' }),
+  ];
+  const ofDemo = [LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP].map(
+    (path) => demo.DEMO_PATH + path,
+  );
+  expect(ofPolls.filter(isPollPath)).toEqual(ofPolls);
+  expect([...ofPolls, ...ofDemo].filter((path) => !isHidden(path))).toEqual([]);
+  expect(['/demo', '/demo/locker', '/hallway', '/hall/mine'].filter(isHidden)).toEqual([]);
+});
+
+it('makes news of a deletion by a leader whose role only its seat has', () => {
+  const picture = new EnsemblePicture(1);
+  const read = (event: ProbeRecord['event']) =>
+    picture.read({ sid: sid(2), timeMs: 0, wallTimeMs: 0, sequence: 1, event });
+  const seat = {
+    kind: 'participant',
+    disk: 'elsewhere',
+    presence: 'here',
+    state: 'LEADING',
+    serving: true,
+    zxid: WRITE,
+    loggedZxid: WRITE,
+    epoch: epoch(1),
+  } as const;
+  read({ topic: 'room', type: 'seat', peer: sid(2), seat });
+  read({ topic: 'session', type: 'closed', sessionId: sessionId(1n), ephemerals: ['/e'] });
+  expect(picture.news).toMatchObject({ kind: 'sessionEnd', path: '/e' });
+});
