@@ -41,7 +41,7 @@ export function drawLogs({ snapshot }: Screen, widthRem = 48, pinned: readonly Z
   return { cells, zxids };
 }
 
-/** Returns a function that gives the texts about one of these writes, in each view but the headline. */
+/** Returns a function that gives the texts about one of these writes, in the logs, Events and Messages. */
 export function readViews(room: WatchedRoom, viewer: number, pinned: readonly Zxid[]) {
   const { screen, timeline } = room.page(viewer);
   const { cells, zxids } = drawLogs(screen, 1_000, pinned);
@@ -50,7 +50,6 @@ export function readViews(room: WatchedRoom, viewer: number, pinned: readonly Zx
     const own = cells.flatMap((row) => row[zxids.indexOf(zxid)] ?? []);
     const isOwn = ({ messages }: (typeof rows)[number]['lines'][number]) =>
       messages !== undefined && 'zxids' in messages && messages.zxids.join() === `${zxid}`;
-    const replay = buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity });
     return {
       cells: [...new Set(own.map(({ text, isFailed }) => (isFailed ? `× ${text}` : text)))],
       tooltips: [...new Set(own.map(({ title }) => title.replace(/^0x\w+: /, '')))],
@@ -66,10 +65,13 @@ export function readViews(room: WatchedRoom, viewer: number, pinned: readonly Zx
           ? (describeMarkRow(row.record, timeline.labels)?.text ?? [])
           : [],
       ),
-      summary: replay.summary,
-      steps: replay.steps.map(({ title }) => title),
     };
   };
+}
+
+export function readReplay({ timeline }: SimPage, zxid: Zxid) {
+  const { summary, steps } = buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity });
+  return { summary, steps: steps.map(({ title }) => title) };
 }
 
 const CLAIMS = {
@@ -122,6 +124,9 @@ function* checkHeadline(room: WatchedRoom, { headline }: Screen) {
   }
 }
 
+/** A replay is slow to build, so it is checked again only if the other views have changed. */
+const replayed = new WeakMap<SimPage, Set<string>>();
+
 export function* checkFateClaims(room: WatchedRoom, viewer: number) {
   const writes = listWrites(room);
   const read = readViews(
@@ -129,9 +134,18 @@ export function* checkFateClaims(room: WatchedRoom, viewer: number) {
     viewer,
     writes.map(({ zxid }) => zxid),
   );
-  yield* checkHeadline(room, room.page(viewer).screen);
-  for (const write of writes)
-    for (const text of Object.values(read(write.zxid)).flat()) yield* checkText(room, write, text);
+  const page = room.page(viewer);
+  const seen = replayed.get(page) ?? new Set();
+  replayed.set(page, seen);
+  yield* checkHeadline(room, page.screen);
+  for (const write of writes) {
+    const views = read(write.zxid);
+    const key = [write.zxid, ...new Set(views.tooltips.map((text) => text.split(')')[0]))].join();
+    const replay = seen.has(key) ? {} : readReplay(page, write.zxid);
+    seen.add(key);
+    for (const text of Object.values({ ...views, ...replay }).flat())
+      yield* checkText(room, write, text);
+  }
 }
 
 /** Drawing all views is too slow for every screen. So this checks the headline, and the fates that the others would word. */

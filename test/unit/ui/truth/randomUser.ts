@@ -14,7 +14,7 @@ import { checkRowClaims, readRowTexts } from './rowClaims.ts';
 import { recordAlarms } from './stories.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
-const SEED_COUNT = sampleSize(4, 80);
+const SEED_COUNT = sampleSize(4, 100);
 /**
  * 14: a report comes before its leader's older events. 30: signalling overtakes a keep-alive to a frozen tab. 8: five voters.
  * 30122075: a server lost power before the viewer joined. 30122090 and 30122093: two observers lose their leader.

@@ -7,7 +7,7 @@ import { KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { sessionIdToString } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { TxnLabels } from '../../../../src/events/txns/txnLabels.ts';
-import { checkFateClaims, drawLogs, readViews } from './fateClaims.ts';
+import { checkFateClaims, drawLogs, readReplay, readViews } from './fateClaims.ts';
 import { readRowTexts } from './rowClaims.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -245,7 +245,7 @@ function findLastWrite({ history }: WatchedRoom) {
 function expectViews(room: WatchedRoom, viewer: number, said: Said): void {
   const zxid = findLastWrite(room);
   const screen = room.page(viewer).read();
-  const views = readViews(room, viewer, [])(zxid);
+  const views = { ...readViews(room, viewer, [])(zxid), ...readReplay(room.page(viewer), zxid) };
   const having = (text: string | undefined) =>
     text === undefined ? [] : expect.arrayContaining([expect.stringContaining(text)]);
   expect(views).toEqual({
