@@ -9,6 +9,7 @@ import { newRoomLink } from '../room/membership/invites/control.ts';
 import {
   formatRoomLink,
   formatRoomQuery,
+  hasReadOnlyQuery,
   type LinkFlaw,
   parseRoomLink,
   type RoomLink,
@@ -51,8 +52,11 @@ export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonl
   return [];
 }
 
-/** Generates the link of a new room. */
-export function newRoom(servers: VoterCount, readOnlyMode = false): RoomLink {
+/** Generates the link of a new room. Unless a form has chosen its mode, the page's address does. */
+export function newRoom(
+  servers: VoterCount,
+  readOnlyMode = hasReadOnlyQuery(location.href),
+): RoomLink {
   return { ...markStartOnce(newRoomLink(servers, new CryptoRandom())), readOnlyMode };
 }
 

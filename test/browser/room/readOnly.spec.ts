@@ -51,3 +51,9 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await expect(page.getByTestId('create')).toBeEnabled();
   await expect(page.getByTestId('read-only')).toBeHidden();
 });
+
+test('a new room keeps the read-only option of its address', async ({ page, appUrl }) => {
+  await page.goto(new URL('?readonlymode#new', appUrl).href);
+  await expect(page).toHaveURL(/\?readonlymode#room=/);
+  await expect.poll(() => page.evaluate(() => globalThis.tabkeeper?.status().readOnly)).toBe(true);
+});

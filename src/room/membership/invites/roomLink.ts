@@ -24,7 +24,7 @@ const ROOM_ID_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
  */
 const GUARDED_ROOM_PATTERN = /^-[A-Za-z0-9_-]{22}$/;
 
-const READ_ONLY_QUERY = /^[^#]*[?&]readonlymode\b/;
+export const hasReadOnlyQuery = (url: string): boolean => /^[^#]*[?&]readonlymode\b/.test(url);
 
 export interface RoomLink {
   readonly room: string;
@@ -87,7 +87,7 @@ export function parseRoomLink(text: string): ParsedLink {
   if (link === null || flaws.length > 0) return { kind: 'bad', flaws };
   return {
     kind: 'room',
-    link: READ_ONLY_QUERY.test(text) ? { ...link, readOnlyMode: true } : link,
+    link: hasReadOnlyQuery(text) ? { ...link, readOnlyMode: true } : link,
   };
 }
 
