@@ -108,10 +108,7 @@ function toFaultyServer(member: SeatedMember): FaultyServer {
     start: () => run.start(),
     stop: () => run.stop(),
     crash: () => member.crash(),
-    restart: () => {
-      member.crash();
-      run.start();
-    },
+    restart: () => member.restart(),
     wipe: () => wipeIfSafe(member),
     setCondition: (condition) => member.setCondition(condition),
     break: (other) => server.fault({ type: 'break', server: other }),
