@@ -4,7 +4,7 @@
  */
 
 import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
-import type { Sid } from '../../core/wire/ids.ts';
+import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { isRoomFault, readProcessCommand } from '../state/recordedFaults.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 
@@ -38,6 +38,10 @@ function listEndedServers(event: ProbeEvent): readonly number[] {
   return command && ['stop', 'crash', 'wipe'].includes(command.verb) ? command.servers : [];
 }
 
+/** Whether a tab can hear of it after its effects. A room's fault of a process is reported by its server, once it is done. */
+export const mayBeLate = (event: ProbeEvent): boolean =>
+  isDeparture(event) || listEndedServers(event).length > 0;
+
 /** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
 export class FailedAttempts {
   readonly records = new WeakSet<ProbeRecord>();
@@ -62,7 +66,15 @@ const isReport = ({ record: { event } }: Entry): boolean =>
 const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
   event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
 
-/** Sets the `clockMs` of each departure to just before the first break that followed the server's last event. */
+/** Moves the last of `faults` in front of a break. Each lists all active faults, so those before it must stay before it. */
+function backdateFaults(faults: readonly Entry[], breakMs: number): void {
+  const late = faults.filter(({ clockMs }) => clockMs >= breakMs);
+  if ((late.at(-1)?.clockMs ?? breakMs) - breakMs > MAX_NEWS_DELAY_MS) return;
+  for (const [index, fault] of late.entries())
+    fault.clockMs = breakMs - (late.length - index) * MIN_EVENT_GAP_MS;
+}
+
+/** Sets the `clockMs` of each departure, and of each fault that ends a process, to just before the first break that followed the server's last event. */
 export function backdateDepartures(
   entries: readonly Entry[],
   clockMsOf: (record: ProbeRecord) => number,
@@ -73,9 +85,18 @@ export function backdateDepartures(
   const confirmed = new Set<Sid>();
   /** A fault or their own failure has broken these servers' connections, so the later closing of their tabs has not. */
   const ended = new Set<number>();
+  /** A fault of a process leaves the tab's peer links up, so it has not caused the breaks of these servers. */
+  const unlinked = new Set<Sid>();
+  const faults: Entry[] = [];
   for (const entry of entries.toSorted(byTime)) {
     const { sid, event } = entry.record;
-    for (const server of listEndedServers(event)) ended.add(server);
+    if (isRoomFault(event)) faults.push(entry);
+    for (const server of listEndedServers(event)) {
+      const first = breaks.get(sidOf(server));
+      if (first !== undefined && !ended.has(server) && !unlinked.has(sidOf(server)))
+        backdateFaults(faults, first.atMs);
+      ended.add(server);
+    }
     if (event.type === 'stopped' && event.cause !== 'told') ended.add(Number(sid));
     if (event.type === 'loaded') ended.delete(Number(sid));
     if (event.type === 'presence' && ended.has(Number(event.peer))) continue;
@@ -88,7 +109,8 @@ export function backdateDepartures(
         breaks.delete(peer);
     }
     const lost = failedAttempts.records.has(entry.record) ? undefined : findLostPeer(event);
-    if (lost !== undefined && event.type === 'link') confirmed.add(lost);
+    if (lost !== undefined && event.type === 'link')
+      for (const set of [confirmed, unlinked]) set.add(lost);
     if (lost !== undefined && !breaks.has(lost)) {
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
     }

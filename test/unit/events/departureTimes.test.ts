@@ -1,4 +1,4 @@
-/** A departure is backdated only to a break that it can have caused. */
+/** A departure or a crash is backdated only to a break that it can have caused. */
 
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
@@ -9,15 +9,21 @@ import { Timeline } from '../../../src/events/timeline/timeline.ts';
 const link = (state: string) => ({ type: 'link', state, via: null, reason: '' });
 const presence = (state: string, tab: string) => ({ type: 'presence', state, tab });
 
-function dateDepartures(events: Record<number, object>) {
+function buildTimeline(events: Record<number, object>) {
   const timeline = new Timeline({ self: 1, membership: Membership.ofCount(3) });
   const records = Object.entries(events).map(([time, fields], at) => {
     const event = { topic: 'room', peer: sid(2), ...fields };
     return { sid: sid(1), timeMs: Number(time), wallTimeMs: Number(time), sequence: at + 1, event };
   });
   timeline.add({ sid: sid(1), records: records as ProbeRecord[], missedCount: 0 });
-  return timeline.entries
-    .filter(({ record: { event } }) => event.type === 'presence' && event.state === 'closed')
+  return timeline;
+}
+
+function dateDepartures(events: Record<number, object>) {
+  return buildTimeline(events)
+    .entries.filter(
+      ({ record: { event } }) => event.type === 'presence' && event.state === 'closed',
+    )
     .map(({ atMs }) => Math.round(atMs));
 }
 
@@ -39,4 +45,33 @@ test('a reopened tab that closes at once is not dated with its predecessor', () 
       3_000: presence('closed', 'b'),
     }),
   ).toEqual([1_000, 3_000]);
+});
+
+const broken = { topic: 'connection', type: 'closed', port: 'quorum', by: 'them', reason: '' };
+const crash = (server: number) => ({
+  type: 'deed',
+  command: `crash ${server}`,
+  parsed: { verb: 'crash', servers: [server] },
+  faults: [],
+  by: 1,
+});
+
+const listCommandsAndBreaks = (events: Record<number, object>) =>
+  buildTimeline(events).entries.flatMap(({ record: { event } }) =>
+    event.type === 'deed' ? event.command : event.type === 'closed' ? 'break' : [],
+  );
+
+test('a crash that is reported late comes before the connection that it broke, and faults keep their order', () => {
+  expect(listCommandsAndBreaks({ 1_000: broken, 1_005: crash(3), 1_010: crash(2) })).toEqual([
+    'crash 3',
+    'crash 2',
+    'break',
+  ]);
+});
+
+test.each([
+  ['the loss of its peer link', { 999: link('down'), 1_000: broken, 1_500: crash(2) }],
+  ['something seconds earlier', { 1_000: broken, 5_000: crash(2) }],
+])('a crash stays after a break that %s has caused', (_cause, events) => {
+  expect(listCommandsAndBreaks(events)).toEqual(['break', 'crash 2']);
 });
