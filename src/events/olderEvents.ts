@@ -1,4 +1,4 @@
-/** Films and tabs of 1.0.0 and earlier give some causes only in words. The texts here are theirs, and never change. Pure. */
+/** Films and tabs of 1.0.0 and earlier give some causes only in words, and those up to 1.11.0 a placeholder for a file. The texts here are theirs, and never change. Pure. */
 
 import type { ProbeEvent } from '../core/ports/probe.ts';
 
@@ -11,6 +11,6 @@ export function withCauseCode(event: ProbeEvent): ProbeEvent {
   } else if (event.type === 'syncChosen') {
     if (event.reason.includes('never committed')) return { cause: 'uncommitted', ...event };
     if (/up to date|transaction is in /.test(event.reason)) return { cause: 'prefix', ...event };
-  }
+  } else if (event.type === 'failed' && event.file === 'any') return { ...event, file: '' };
   return event;
 }

@@ -185,7 +185,7 @@ function assessRoom(status: TabServerStatus, room: Room, circumstances: Circumst
 
 const fillsDisk = (fault: ActiveFault): boolean => fault.kind === 'disk' && fault.state === 'full';
 
-const hasFullDisk = ({ faults }: Room, sid: Sid): boolean =>
+export const hasFullDisk = ({ faults }: Pick<Room, 'faults'>, sid: Sid | number): boolean =>
   faults.some((fault) => fillsDisk(fault) && fault.server === Number(sid));
 
 /** Tries the remedies from the least drastic: one server's fault, a new tab, Heal, and last another room. */
