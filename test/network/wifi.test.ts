@@ -53,7 +53,7 @@ test.for([{ hasSecondInterface: false }, { hasSecondInterface: true }])(
       for (const page of room.pages) {
         await expect
           .poll(() => page.getByTestId('why-now').textContent(), { timeout: PATIENCE_MS })
-          .toMatch(/is the leader.*probably because this computer’s network changed/s);
+          .toMatch(/is the (new )?leader.*probably because this computer’s network changed/s);
         expect(await page.evaluate(() => navigator.onLine)).toBe(hasSecondInterface);
       }
       await room.startWriting();

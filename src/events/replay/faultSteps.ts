@@ -1,13 +1,14 @@
 /** The steps that lead up to an election: faults, and servers that give up their roles. Pure. */
 
 import type { StateCause } from '../../core/ports/probe.ts';
-import type { Entry } from '../timeline/causalOrder.ts';
-import { idList } from '../text/sentence.ts';
+import type { EnsemblePicture } from '../state/ensemblePicture.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from '../timeline/causalOrder.ts';
+import { idList, serverListTitle } from '../text/sentence.ts';
 import { MIN_WAIT_MS } from './causes.ts';
 import type { Outage } from './outages.ts';
-import type { Absence, ReplayStep, StepText } from './replay.ts';
+import type { Absence, Evidence, ReplayStep, StepText } from './replay.ts';
 import { type Excerpt, type KeyEvent, select, sidOf, type StepContext } from './stepBuilder.ts';
-import { durationText, NOTES, plural } from './stepText.ts';
+import { durationText, note, NOTES, plural } from './stepText.ts';
 
 const TITLES = {
   closed: ['{Servers} closes', '{Servers} close'],
@@ -22,7 +23,11 @@ const TITLES = {
 const closesConnections = (absence: Absence | null): boolean =>
   absence === 'closed' || absence === 'crashed' || absence === 'stopped';
 
-export function findFaultKeys({ entries, outages, sids }: Excerpt): readonly KeyEvent[] {
+const pictureBefore = ({ timeline }: Excerpt, { atMs }: Entry): EnsemblePicture =>
+  timeline.pictureAt(atMs - MIN_EVENT_GAP_MS);
+
+export function findFaultKeys(excerpt: Excerpt): readonly KeyEvent[] {
+  const { entries, outages, sids } = excerpt;
   return entries.flatMap((entry): KeyEvent | [] => {
     const outage = outages.get(entry);
     if (outage !== undefined && sids.includes(outage.sid)) {
@@ -35,18 +40,19 @@ export function findFaultKeys({ entries, outages, sids }: Excerpt): readonly Key
         sid: outage.sid,
         variant,
         describe: (step) => ({
-          ...describeOutage(outage, sids, step),
+          ...describeOutage(outage, sids, step, pictureBefore(excerpt, entry)),
           ...(isDisk && { title: `Server ${outage.sid} stops after a disk error` }),
         }),
       };
     }
-    const text = describeNetwork(entry);
+    const text = describeNetwork(entry, sids);
     if (text === null) return [];
+    const earlier = entry === entries[0] ? describeEarlierCuts(excerpt, entry) : null;
     return {
       entry,
       kind: 'fault',
       variant: String(entry.atMs),
-      describe: () => ({ ...text, sids: [] }),
+      describe: () => ({ ...text, evidence: earlier ?? text.evidence, sids: [] }),
     };
   });
 }
@@ -55,6 +61,7 @@ function describeOutage(
   { absence }: Outage,
   all: readonly number[],
   { sids, server }: StepContext,
+  before: EnsemblePicture,
 ): StepText {
   const [one, many] = TITLES[absence ?? 'resumed'];
   const title = plural(sids, one, many);
@@ -71,6 +78,10 @@ function describeOutage(
     (sid) => leads(sid) && (sids.includes(sid) || server(sid).absence === null),
   );
   const wasLeader = sids.length === 1 && leaders.join() === sids.join();
+  if (wasLeader && sids.every((sid) => before.isOnlyElected(sid))) {
+    const detail = 'It had won the election, but had not begun to serve.';
+    return { title, detail, sids, evidence: NOTES.majority };
+  }
   if (!closesConnections(absence)) {
     const detail = wasLeader
       ? 'It was the leader, and to its followers it only seems slow.'
@@ -87,21 +98,48 @@ function describeOutage(
     : { title, detail: 'The size of a majority stays the same.', sids, evidence: NOTES.majority };
 }
 
-function describeNetwork({ record: { event } }: Entry): Omit<StepText, 'sids'> | null {
+/** A replay opens with the last of the cuts that together cost a quorum. */
+function describeEarlierCuts(excerpt: Excerpt, opening: Entry): Evidence | null {
+  const [{ sids }, picture] = [excerpt, pictureBefore(excerpt, opening)];
+  const cuts = sids.flatMap((from) =>
+    sids.flatMap((to) => {
+      if (picture.cable(from, to) !== 'held') return [];
+      if (picture.cable(to, from) !== 'held') return `${from}→${to}`;
+      return from < to ? `${from}–${to}` : [];
+    }),
+  );
+  return cuts.length === 0 ? null : note('Links that were cut already', cuts.join(', '));
+}
+
+/** Servers that no group lists form one more side. */
+function describeSides(groups: readonly (readonly number[])[], sids: readonly number[]): string {
+  const rest = sids.filter((sid) => !groups.flat().includes(sid));
+  const sides = [...groups, rest].filter((side) => side.length > 0);
+  if (sides.length > 2) {
+    return sides.every((side) => side.length === 1)
+      ? `${serverListTitle(sides.flat())} are all cut off from each other.`
+      : `Its sides are cut off from each other: ${sides.map((side) => side.join(', ')).join(' | ')}.`;
+  }
+  const [smallest = []] = groups.toSorted((one, other) => one.length - other.length);
+  return plural(
+    smallest,
+    '{Servers} is cut off from the others.',
+    '{Servers} are cut off from the others.',
+  );
+}
+
+function describeNetwork(
+  { record: { event } }: Entry,
+  sids: readonly number[],
+): Omit<StepText, 'sids'> | null {
   const command = event.type === 'deed' ? event.parsed : undefined;
   switch (command?.verb) {
-    case 'partition': {
-      const [smallest = []] = command.groups.toSorted((one, other) => one.length - other.length);
+    case 'partition':
       return {
         title: 'The network splits',
-        detail: plural(
-          smallest,
-          '{Servers} is cut off from the others.',
-          '{Servers} are cut off from the others.',
-        ),
+        detail: describeSides(command.groups, sids),
         evidence: NOTES.silence,
       };
-    }
     case 'hold':
       return {
         title: command.way.both

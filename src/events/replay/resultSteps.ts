@@ -2,7 +2,8 @@
 
 import type { Entry } from '../timeline/causalOrder.ts';
 import { formatTally } from '../membership.ts';
-import type { StepText } from './replay.ts';
+import { type Election, listBetterLatecomers } from '../text/candidates.ts';
+import type { Evidence, StepText } from './replay.ts';
 import {
   type EntryOf,
   type Excerpt,
@@ -11,7 +12,7 @@ import {
   sidOf,
   type StepContext,
 } from './stepBuilder.ts';
-import { note, NOTES } from './stepText.ts';
+import { note, NOTES, plural } from './stepText.ts';
 import { describeFound, describeWinner } from './stepWords.ts';
 
 /** Timers may fire this much early by the clock that stamps the events. */
@@ -31,16 +32,36 @@ function findSupport({ entries }: Excerpt, decision: EntryOf<'state'>): readonly
     .reverse();
 }
 
-export function findWinKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
+/** `election` is the one that led to an epoch. */
+export function findWinKeys(
+  excerpt: Excerpt,
+  own: readonly Entry[],
+  election: Election | undefined,
+): readonly KeyEvent[] {
   return select(own, 'state')
     .filter(({ record }) => record.event.state === 'LEADING')
     .map((entry) => ({
       entry,
       kind: 'won',
       variant: String(entry.atMs),
-      describe: (step) => describeWin(excerpt, entry, step),
+      describe(step) {
+        const text = describeWin(excerpt, entry, step);
+        const isFinal = election?.reasons.some(({ record }) => record === entry.record) === true;
+        const better = isFinal ? listBetterLatecomers(election) : [];
+        return better.length === 0 ? text : { ...text, evidence: explainLatecomers(better) };
+      },
     }));
 }
+
+const explainLatecomers = (sids: readonly number[]): Evidence =>
+  note(
+    'Why the best candidate does not win',
+    plural(
+      sids,
+      '{Servers} would be a better candidate, but comes too late. A leader that a majority has chosen is not replaced.',
+      '{Servers} would be better candidates, but come too late. A leader that a majority has chosen is not replaced.',
+    ),
+  );
 
 function describeWin(excerpt: Excerpt, decision: EntryOf<'state'>, step: StepContext): StepText {
   const { entries, membership } = excerpt;

@@ -3,12 +3,13 @@
  * checkpointed with the picture, so no number of later events makes a page forget it. Pure.
  */
 
+import type { ProbeEvent, StateCause } from '../../core/ports/probe.ts';
 import type { Epoch, Zxid } from '../../core/wire/ids.ts';
 import type { Membership } from '../membership.ts';
-import { concludeElection, leaderIn } from '../text/candidates.ts';
+import { concludeElection, leaderIn, withLatecomer } from '../text/candidates.ts';
 import type { Explanation } from '../text/reasons.ts';
 import { NO_RECONFIG, type ReconfigFacts, reconfigFactsAfter } from './reconfigFacts.ts';
-import { cutsLink } from './recordedFaults.ts';
+import { startsSeparation } from './recordedFaults.ts';
 import {
   findFactChanges,
   methodOf,
@@ -24,6 +25,12 @@ const MAX_LISTED_COUNT = 64;
 const append = <Item>(items: readonly Item[], item: Item): readonly Item[] =>
   [...items, item].slice(-MAX_LISTED_COUNT);
 
+/** Observers come and go without any fault. */
+function isReaction(event: ProbeEvent, sid: number, membership: Membership): boolean {
+  if (event.type === 'learnerDropped') return membership.isVoter(event.learner);
+  return event.type === 'state' && (membership.isVoter(sid) || event.cause.kind === 'leaderLost');
+}
+
 export class EnsembleFacts {
   // Each value is replaced when it changes, so that copies can share it.
   servers: ReadonlyMap<number, ServerFacts> = new Map();
@@ -33,13 +40,17 @@ export class EnsembleFacts {
   winningZxids: readonly Zxid[] = [];
   /** The SNAPs of learners whose last zxid lay within the leader's cached log. */
   forcedSnaps: readonly SyncChosen[] = [];
-  /** The voters' synchronizations since the last command, or since a voter last started. */
+  /** The voters' synchronizations since the last command, election or start of a voter. */
   recentSyncs: readonly SyncChosen[] = [];
   reconfig: ReconfigFacts = NO_RECONFIG;
   /** The last server that is known to have led. */
   lastLeader: number | null = null;
   /** Whether a session has expired in the latest epoch. */
   hasExpiry = false;
+  /** The position in the event stream of a room's last fault that cut a link or halted a server. 0 if there is none. */
+  faultIndex = 0;
+  /** The same for the last time that a server lost its leader, or a voter changed its state or was dropped by its leader. */
+  reactionIndex = 0;
   /** The number of events read, without details. */
   eventCount = 0;
 
@@ -61,7 +72,10 @@ export class EnsembleFacts {
     this.lastLeader = leaderIn(why) ?? this.lastLeader;
 
     const hasStarted = event.type === 'state' && event.cause.kind === 'started';
-    if (event.type === 'deed' || (hasStarted && membership.isVoter(sid))) this.recentSyncs = [];
+    const hasNewLeader = event.type === 'state' && event.state === 'LEADING';
+    if (event.type === 'deed' || hasNewLeader || (hasStarted && membership.isVoter(sid)))
+      this.recentSyncs = [];
+    if (isReaction(event, sid, membership)) this.reactionIndex = this.eventCount;
     if (event.type === 'upToDate') this.#change(sid, { isWiped: false });
     if (event.type === 'deed' && event.parsed?.verb === 'wipe')
       for (const server of event.parsed.servers) this.#change(server, { isWiped: true });
@@ -71,13 +85,15 @@ export class EnsembleFacts {
       this.#change(sid, { election });
       if (election.decidedBy === 'zxid')
         this.winningZxids = append(this.winningZxids, election.winner.zxid);
-    } else if (event.type === 'established') {
+    } else if (event.type === 'state') this.#readLearnerState(sid, event.cause, membership);
+    else if (event.type === 'established') {
       for (const supporter of event.supporters) this.#change(Number(supporter), { supported: sid });
       this.epochs = append(this.epochs, { epoch: event.epoch, leader: sid });
       this.hasExpiry = false;
     } else if (event.type === 'syncChosen') this.#readSync(sid, event, membership);
     else if (event.type === 'expired') this.hasExpiry = true;
-    else if (event.type === 'deed' && event.by !== undefined && event.faults?.some(cutsLink)) {
+    else if (startsSeparation(event)) {
+      this.faultIndex = this.eventCount;
       for (const each of this.servers.keys()) this.#change(each, { catchUp: null });
     }
   }
@@ -85,6 +101,20 @@ export class EnsembleFacts {
   /** For a return that only signalling has shown. A frozen tab gets no peer link to that server, and so no event. */
   noteReturn(sid: number): void {
     if (this.of(sid).departure !== null) this.#change(sid, { hasReturned: true });
+  }
+
+  #readLearnerState(sid: number, cause: StateCause, membership: Membership): void {
+    if (!('vote' in cause)) {
+      for (const [leader, { catchUp }] of this.servers)
+        if (Number(catchUp?.learner) === sid) this.#change(leader, { catchUp: null });
+      return;
+    }
+    const leader = Number(cause.vote.leader);
+    const { election, roleIndex } = this.of(leader);
+    const { candidacy, startIndex } = this.of(sid);
+    if (election === null || candidacy === null || !membership.isVoter(sid)) return;
+    const decision = { roleIndex: this.eventCount, hasStartedSince: startIndex > roleIndex };
+    this.#change(leader, { election: withLatecomer(election, candidacy.own, decision) });
   }
 
   #readSync(leader: number, sync: SyncChosen, membership: Membership): void {

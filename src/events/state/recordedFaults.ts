@@ -36,11 +36,19 @@ export function findHalt(active: readonly ActiveFault[], server: number): Halt |
   return state === 'running' ? null : state;
 }
 
-type Cut = Extract<ActiveFault, { readonly from: number }>;
+export type Cut = Extract<ActiveFault, { readonly from: number }>;
 
 /** Whether the fault holds all messages from one server to another. */
 export const cutsLink = (fault: ActiveFault): fault is Cut =>
   fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity);
+
+/** Whether it is a room's fault that cuts a link or halts a server. */
+export function startsSeparation(event: ProbeEvent): boolean {
+  if (event.type !== 'deed' || event.by === undefined || event.parsed === undefined) return false;
+  const { verb } = event.parsed;
+  if ('servers' in event.parsed) return verb !== 'start' && verb !== 'thaw';
+  return verb === 'partition' || verb === 'hold';
+}
 
 export interface FaultSpan {
   readonly fromMs: number;

@@ -44,7 +44,7 @@ export interface ServerFacts extends Progress {
   readonly election: Election | null;
   /** How its leader synchronizes it. Null until the leader has chosen. */
   readonly sync: SyncChosen | null;
-  /** The last synchronization of a voter that joined this leader after its election, unless a link was cut since. */
+  /** The last synchronization of a voter that joined this leader after its election, unless it is outdated by a later fault or search. */
   readonly catchUp: SyncChosen | null;
   /** The last command that was applied to its process. */
   readonly command: PresenceVerb | null;
@@ -58,7 +58,8 @@ export interface ServerFacts extends Progress {
   readonly hasReturned: boolean;
   /** The event that best explains its current state. */
   readonly reason: Explanation | null;
-  /** The positions in the event stream at which it last took a role, and last established an epoch. 0 if it never has. */
+  /** The positions in the event stream at which it last started, took a role, and established an epoch. 0 if it never has. */
+  readonly startIndex: number;
   readonly roleIndex: number;
   readonly establishedIndex: number;
 }
@@ -87,6 +88,7 @@ export const NO_FACTS: ServerFacts = {
   command: null,
   isWiped: false,
   hasReturned: false,
+  startIndex: 0,
   roleIndex: 0,
   establishedIndex: 0,
 };
@@ -111,6 +113,7 @@ export function findFactChanges(
         ...NEW_STATE,
         ...(state === 'LOOKING' ? { ...NO_PROGRESS, candidacy: null } : { roleIndex: index }),
         ...('vote' in cause && { vote: cause.vote }),
+        ...(cause.kind === 'started' && { startIndex: index }),
         state,
         cause,
         leader: findLeader(cause, facts.leader),

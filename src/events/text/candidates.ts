@@ -1,6 +1,7 @@
 /** Compares the candidates of an election as FastLeaderElection does: by epoch, then last zxid, then id. Pure. */
 
 import type { StateCause, VoteView } from '../../core/ports/probe.ts';
+import type { Epoch } from '../../core/wire/ids.ts';
 import type { Explanation } from './reasons.ts';
 
 export type VoteField = 'peerEpoch' | 'zxid' | 'leader';
@@ -15,11 +16,23 @@ export interface Comparison {
   readonly decidedBy: VoteField | null;
 }
 
+/** A voter that has decided for the winner, but had not voted for it when it won. */
+export interface Latecomer {
+  readonly sid: number;
+  /** The position of that decision in the event stream. */
+  readonly roleIndex: number;
+  /** Its process started after the winner's decision. */
+  readonly hasStartedSince: boolean;
+  /** Its vote for itself would have beaten the winner's. */
+  readonly wasBetter: boolean;
+}
+
 export interface Election extends Comparison {
-  /** The servers that voted for the winner, including the winner. */
+  /** The servers that took part: those that had voted for the winner when it won, including the winner. */
   readonly voters: readonly number[];
+  readonly latecomers: readonly Latecomer[];
   /** The epoch that the winner has established. Null until then. */
-  readonly epoch: bigint | null;
+  readonly epoch: Epoch | null;
   /** The leader before this election, if it is known. */
   readonly previousLeader: number | null;
   /** The events that decided it, in chronological order. */
@@ -87,11 +100,33 @@ export function concludeElection(
   return {
     ...comparison,
     voters,
+    latecomers: [],
     epoch: null,
     previousLeader,
     reasons: [concession ?? [], won].flat(),
   };
 }
+
+/** Adds a voter that has decided for the winner after the winner itself. `own` is the vote with which it began to look. */
+export function withLatecomer(
+  election: Election,
+  own: VoteView,
+  decision: Pick<Latecomer, 'roleIndex' | 'hasStartedSince'>,
+): Election {
+  const { voters, latecomers, winner, epoch } = election;
+  const sid = Number(own.leader);
+  // A server that has been in the winner's epoch only returns.
+  const isKnown =
+    voters.includes(sid) ||
+    latecomers.some((each) => each.sid === sid) ||
+    own.peerEpoch >= (epoch ?? Infinity);
+  if (isKnown) return election;
+  const wasBetter = bestFirst(own, winner) < 0;
+  return { ...election, latecomers: [...latecomers, { ...decision, sid, wasBetter }] };
+}
+
+export const listBetterLatecomers = (election: Election | null): readonly number[] =>
+  election?.latecomers.flatMap(({ sid, wasBetter }) => (wasBetter ? sid : [])) ?? [];
 
 /** Why the winner beat the runner-up, or null if there was none. */
 export function victoryText(

@@ -5,6 +5,7 @@ import type { PresenceVerb, RoomEvent } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import { withClientName } from './clientNames.ts';
 import {
+  clockOffsetText,
   makeSentence,
   type Sentence,
   serverList,
@@ -102,11 +103,11 @@ function commandText(who: string, command: EnsembleCommand): Wording | null {
     case 'clock':
       return command.jumpMs < 0
         ? withDetail(
-            `${who} set the clock of server ${command.server} back by ${-command.jumpMs} ms`,
+            `${who} set the clock of server ${command.server} back by ${clockOffsetText(command.jumpMs)}`,
             'Timeouts do not use that clock.',
           )
         : withDetail(
-            `${who} set the clock of server ${command.server} ahead by ${command.jumpMs} ms`,
+            `${who} set the clock of server ${command.server} ahead by ${clockOffsetText(command.jumpMs)}`,
             'Timeouts do not use that clock.',
           );
     case 'hold':

@@ -79,6 +79,22 @@ export const serverListTitle = (sids: readonly (number | Sid)[]): string =>
 export const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
+/** Leaves out the sentences that do not apply. */
+export const joinSentences = (...sentences: readonly (string | null | undefined)[]): string =>
+  sentences.filter(Boolean).join(' ');
+
+const OFFSET_UNITS = [
+  ['hour', 3_600_000],
+  ['minute', 60_000],
+] as const;
+
+/** How far a clock is off, without rounding: `1 hour`, `90 minutes`, `5000 ms`. */
+export function clockOffsetText(offsetMs: number): string {
+  const sizeMs = Math.abs(offsetMs);
+  const unit = OFFSET_UNITS.find(([, unitMs]) => sizeMs > 0 && sizeMs % unitMs === 0);
+  return unit === undefined ? `${sizeMs} ms` : counted(sizeMs / unit[1], unit[0]);
+}
+
 /** Whether this is an observer's empty vote, which ZooKeeper encodes as the smallest 64-bit number. */
 export const votesForNobody = ({ leader }: VoteView): boolean => leader < 0n;
 

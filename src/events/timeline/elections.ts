@@ -7,7 +7,9 @@ import type { ActiveFault, EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { type Epoch, type Sid, sid as toSid } from '../../core/wire/ids.ts';
 import { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../slowMotion.ts';
+import { EnsembleFacts } from '../state/ensembleFacts.ts';
 import { readProcessCommand } from '../state/recordedFaults.ts';
+import type { Election } from '../text/candidates.ts';
 import type { Entry } from './causalOrder.ts';
 import { readDeparture } from './departures.ts';
 
@@ -24,7 +26,7 @@ export const startsLooking = (event: ProbeEvent): boolean =>
   (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING');
 
 /** Servers notice the same fault within this time of each other. One that has looked for longer had another reason. */
-const NOTICE_SPREAD_MS = 3_000;
+export const NOTICE_SPREAD_MS = 3_000;
 /** A tab may record a fault this long after its first effect. */
 const NEWS_DELAY_MS = 500;
 
@@ -155,6 +157,28 @@ export function findLastElection(explained: readonly Entry[]): ElectionSpan | nu
   return findElectionSpans(explained).find(({ untilMs }) => untilMs === end.atMs) ?? null;
 }
 
+/** The events that say who voted for whom, and which epoch came of it. */
+const VOTING_EVENTS: ReadonlySet<ProbeEvent['type']> = new Set([
+  'state',
+  'roundStarted',
+  'voteChanged',
+  'established',
+  'upToDate',
+] as const);
+
+/** The election that led to each epoch, as far as its winner's decision is recorded. */
+export function findElections(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> {
+  const facts = new EnsembleFacts();
+  const elections = new Map<Epoch, Election>();
+  for (const { why, record } of explained) {
+    if (why === null || !VOTING_EVENTS.has(record.event.type)) continue;
+    facts.read(why, why.membership);
+    const { election } = facts.of(facts.of(why.sid).leader ?? why.sid);
+    if (election?.epoch) elections.set(election.epoch, election);
+  }
+  return elections;
+}
+
 /** From a server's LOOKING state until it is in sync with a leader that was elected without it. */
 export interface JoinSpan {
   readonly sid: number;
@@ -190,13 +214,17 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       lost: Sid | null;
     }
   >();
-  const epochStarts = new Map<Epoch, { atMs: number; faults: readonly ActiveFault[] }>();
+  const epochStarts = new Map<
+    Epoch,
+    { atMs: number; faults: readonly ActiveFault[]; supporters: readonly Sid[] }
+  >();
+  const elections = findElections(explained);
   let faults: readonly ActiveFault[] = [];
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
     const search = searches.get(sid);
     if (event.type === 'established') {
-      epochStarts.set(event.epoch, { atMs, faults });
+      epochStarts.set(event.epoch, { atMs, faults, supporters: event.supporters });
       if (search !== undefined) search.isReturn = true;
     } else if (event.type === 'deed') faults = event.faults ?? faults;
     else if (event.type === 'state' && event.state === 'LOOKING') {
@@ -220,6 +248,11 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       // The leader was elected without such a server, however soon it was healed.
       const wasCutOff =
         start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
+      const late = elections.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
+      // Most failovers have a follower that merely learns the result last, which is no join of its own.
+      const hasMissedVote =
+        (late?.hasStartedSince === true || late?.wasBetter === true) &&
+        start?.supporters.includes(sid) === false;
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
       const isJoin =
         electedMs === undefined
@@ -227,7 +260,7 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
             : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));
-      if (isJoin || wasCutOff)
+      if (isJoin || wasCutOff || hasMissedVote)
         spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn: isReturn === true });
     }
   }

@@ -7,6 +7,7 @@ import { isCounted } from '../../events/state/ballotBox.ts';
 import { bestFirst } from '../../events/text/candidates.ts';
 import type { SyncChosen } from '../../events/state/serverFacts.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { findFormerLeader } from './handover.ts';
 import { endOf, type SnapshotServer } from './servers.ts';
 
 export const STAGES = ['vote', 'epoch', 'sync', 'serve'] as const;
@@ -30,7 +31,7 @@ export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
   // Beside an old leader's card, a step would look like a contradiction.
   if (servers.filter(({ state }) => state === 'LEADING').length > 1) return null;
   if (situation.kind === 'leading') return findLearnerStep(situation.leader, snapshot);
-  if (phase.kind !== 'electing') return null;
+  if (phase.kind !== 'electing' || findFormerLeader(snapshot) !== null) return null;
   if (situation.kind === 'electing') return findVoteStep(situation.voting);
   if (situation.kind === 'elected') return findLeaderStep(situation.leader);
   if (situation.kind !== 'leaderAway') return null;
@@ -43,15 +44,16 @@ export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
 }
 
 function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
-  // A leader that was removed names its successor, and nobody votes.
   if (voters.every(({ facts }) => facts.cause?.kind === 'reconfigured')) return null;
-  const casts = voters.flatMap((voter) => {
-    const { vote } = voter.facts;
-    return vote !== null && isCounted(vote) ? { sid: voter.sid, vote } : [];
-  });
-  // Votes arrive within milliseconds of each other, and on the way to the best candidate a server may back another.
-  const [best] = casts.map(({ vote }) => vote).sort(bestFirst);
-  const hasChanged = casts.some(({ sid, vote }) => Number(vote.leader) !== sid);
+  // This tab gets no events of such a server, and so none of its votes.
+  if (voters.some(({ isLastKnown }) => isLastKnown)) return null;
+  // A server that is in sync with a leader still has the vote of that leader's election.
+  const casts = voters.flatMap(({ sid, facts: { vote, isSynced } }) =>
+    vote !== null && isCounted(vote) && !isSynced ? { sid, vote } : [],
+  );
+  const changed = casts.filter(({ sid, vote }) => Number(vote.leader) !== sid);
+  const hasChanged = changed.length > 0;
+  const [best] = (hasChanged ? changed : casts).map(({ vote }) => vote).sort(bestFirst);
   const focus = Number(best?.leader ?? 0);
   return { kind: hasChanged ? 'changedVote' : 'ownVotes', stage: 'vote', focus, voters };
 }

@@ -214,10 +214,13 @@ describe('a leader that removes itself', () => {
     expect(linesOf(timeline)[2]).toBe('not a member');
   });
 
-  it('has one mark on the timeline, and the successor has a log without the events of single writes', async () => {
+  it('has one mark on the timeline, and the successor has a mark, and a log without the events of single writes', async () => {
     const { ensemble, records } = await handOver();
     const timeline = timelineOf(records.filter(({ event }) => event.topic !== 'txn'));
-    expect(findLandmarks(timeline.explained, 0)).toMatchObject([{ label: 'Voters change' }]);
+    expect(findLandmarks(timeline.explained, 0)).toMatchObject([
+      { label: 'Voters change' },
+      { label: 'Server 1 takes over' },
+    ]);
     const log = timeline.logsAt(Infinity).logs.get(Number(ensemble.leader()));
     expect(lastZxid(log?.runs ?? [])).toBe(timeline.membership.version);
   });

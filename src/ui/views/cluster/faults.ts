@@ -1,5 +1,6 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
+import { clockOffsetText } from '../../../events/text/sentence.ts';
 import type { ActiveFault } from '../../../faults/faultState.ts';
 import { describeFault } from '../../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
@@ -111,6 +112,12 @@ function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: Client
     if (crashed.length > 1)
       return `Servers ${LIST.format(crashed.sort((a, b) => a - b).map(String))} were crashed`;
     const { active } = fault;
+    if (active?.kind === 'clock') {
+      const offset = clockOffsetText(active.offsetMs);
+      return active.offsetMs < 0
+        ? `Server ${server} has its clock ${offset} behind`
+        : `Server ${server} has its clock ${offset} ahead`;
+    }
     if (active === undefined || !('client' in active)) return `Server ${server} ${text}`;
     const name = nameOf?.(active.client) ?? `Client ${active.client}`;
     if (active.kind === 'cutOff') return `${name} is cut off from the servers`;

@@ -45,6 +45,9 @@ export interface Caption extends HeadlineMessage {
   readonly reasons?: readonly Explanation[];
 }
 
+/** What the latest news changes in the headline of a settled room. */
+export type Outcome = Partial<Omit<Caption, 'topic'>>;
+
 export const reasonsOf = (servers: readonly SnapshotServer[]): readonly Explanation[] =>
   servers
     .flatMap(({ facts }) => facts.reason ?? [])

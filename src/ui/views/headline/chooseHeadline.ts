@@ -1,9 +1,11 @@
 /** Chooses the headline of every page from one snapshot. Pure. */
 
+import { joinSentences } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { describeAction } from './actionCaption.ts';
 import type { Caption, HeadlineMessage } from './caption.ts';
 import { describeCluster } from './describeCluster.ts';
+import { explainEmptyDisks } from './electionReasons.ts';
 import { describeOwnHalt, describeRemedy, describeTrouble } from './healthMessage.ts';
 import { describeOutcome } from './outcomeCaption.ts';
 import { describePhase, describeTransfer, describeUnknown } from './phaseCaption.ts';
@@ -21,8 +23,16 @@ export interface HeadlineOptions {
 const fromPage = (message: HeadlineMessage | null | undefined): Caption | null =>
   message ? { ...message, topic: 'page' } : null;
 
-/** The first of these that applies. */
 export function chooseHeadline(snapshot: ClusterSnapshot, options: HeadlineOptions = {}): Caption {
+  const caption = chooseCaption(snapshot, options);
+  const emptyDisks = caption.topic === 'noQuorum' ? explainEmptyDisks(snapshot) : null;
+  return emptyDisks === null
+    ? caption
+    : { ...caption, why: joinSentences(emptyDisks, caption.why) };
+}
+
+/** The first of these that applies. */
+function chooseCaption(snapshot: ClusterSnapshot, options: HeadlineOptions): Caption {
   return (
     fromPage(options.message) ??
     describeUnknown(snapshot) ??

@@ -9,7 +9,7 @@ import { endOf, sidsOf, type SnapshotServer as Voter } from '../../snapshot/serv
 import { membershipOf } from '../../snapshot/situation.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { leaderCaption } from './leaderCaption.ts';
-import { END_VERBS } from './outcomeCaption.ts';
+import { END_VERBS } from './newLeaderCaption.ts';
 import { handoverCaption, twoLeadersCaption, WHY_HANDOVER } from './reconfigCaption.ts';
 
 /** While `isPaused`, the caption also mentions steps that pass too quickly to read during playback. */
@@ -43,8 +43,7 @@ function describeSituation(snapshot: ClusterSnapshot, isPaused: boolean): Captio
       return leaderAwayCaption(situation.leader, situation.followers, voters);
     case 'electing':
       return (
-        handoverCaption(situation.voting, snapshot) ??
-        electingCaption(situation.voting, voters, snapshot, isPaused)
+        handoverCaption(snapshot) ?? electingCaption(situation.voting, voters, snapshot, isPaused)
       );
     case 'noQuorum':
       return withReadOnly(noQuorumCaption(situation.up, voters, snapshot), voters, snapshot);
@@ -96,6 +95,8 @@ const noQuorum = (title: string, detail: string): Caption => ({ topic: 'noQuorum
 
 function electedCaption(leader: Voter, snapshot: ClusterSnapshot): Caption {
   const isSuccessor = leader.facts.cause?.kind === 'reconfigured';
+  const handover = isSuccessor ? null : handoverCaption(snapshot);
+  if (handover !== null) return handover;
   const title = isSuccessor
     ? `Server ${leader.sid} took over without an election.`
     : `Server ${leader.sid} won the election.`;

@@ -1,7 +1,6 @@
 /** The headline of a cluster whose leader has a quorum. Its second sentence gives the most notable fact. Pure. */
 
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
-import { formatQuorum } from '../../../events/membership.ts';
 import { type Election, victoryText } from '../../../events/text/candidates.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { zxidText } from '../../../events/text/zxidText.ts';
@@ -11,6 +10,7 @@ import { sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts'
 import type { Leading } from '../../snapshot/situation.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { describeLostWrite } from './catchUpCaption.ts';
+import { explainElection } from './electionReasons.ts';
 import { nonMembers, pendingChange, recentChange, WHY_HANDOVER } from './reconfigCaption.ts';
 
 /** A second sentence and its explanation. */
@@ -104,22 +104,6 @@ function isUnchangedSince(
   );
 }
 
-function explainElection(
-  leader: number,
-  election: Election | null,
-  snapshot: ClusterSnapshot,
-): string {
-  // The membership may have changed since the election.
-  const won = election?.reasons.find(({ record }) => record.event.type === 'state');
-  const membership = won?.membership ?? snapshot.membership;
-  const quorum = formatQuorum(membership);
-  if (membership.allVoters.length === 1)
-    return 'A majority of one server is that server, so it elects itself.';
-  return election === null
-    ? `A leader needs the votes of ${quorum}. This page has no record of the election that server ${leader} won.`
-    : `Server ${leader} won the votes of a quorum, at least ${quorum}. Servers vote for the candidate with the newest log, so that no committed write is lost.`;
-}
-
 function followersText(followers: readonly Voter[], { membership }: ClusterSnapshot): string {
   if (membership.voterCount === 1) return 'It is the only voter, so it is a quorum by itself.';
   if (followers.length === 0) return '';
@@ -190,7 +174,7 @@ function joiners(situation: Leading, { scene, disabledRule }: ClusterSnapshot): 
   };
 }
 
-function absentees(
+export function absentees(
   { missing }: Leading,
   { membership, disabledRule }: ClusterSnapshot,
 ): Remark | null {

@@ -4,11 +4,12 @@ import { sizeText } from '../../../core/base/sizeText.ts';
 import { compareCandidates } from '../../../events/text/candidates.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { findFormerLeader } from '../../snapshot/handover.ts';
 import { endOf } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';
 import { explainVoting, explainWinning } from './describeCluster.ts';
 import { WHY_JOINING } from './leaderCaption.ts';
-import { NETWORK_CHANGE } from './outcomeCaption.ts';
+import { NETWORK_CHANGE } from './newLeaderCaption.ts';
 
 /** A smaller transfer is over before anybody could read about it. */
 const MIN_TRANSFER_BYTES = 64 * 1024;
@@ -111,10 +112,10 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
   }
 }
 
-/** Null while the servers wait for a timeout, which the description of the cluster explains. */
+/** Null during a hand-over, and while the servers wait for a timeout, which the description of the cluster explains. */
 function describeElection(snapshot: ClusterSnapshot): Caption | null {
   const { situation, servers } = snapshot;
-  if (situation.kind === 'isolated') return null;
+  if (situation.kind === 'isolated' || findFormerLeader(snapshot) !== null) return null;
   if (situation.kind === 'leaderAway') {
     const { leader } = situation;
     if (leader.condition !== 'down' || endOf(leader) === 'poweredOff') return null;

@@ -7,6 +7,7 @@ import type { Explanation } from '../../../events/text/reasons.ts';
 import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
 import { compareMembers } from '../../../events/txns/reconfigs.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
+import { findFormerLeader } from '../../snapshot/handover.ts';
 import type { SnapshotServer as Voter } from '../../snapshot/servers.ts';
 
 /** A second sentence for the leader's headline. */
@@ -124,18 +125,13 @@ export function twoLeadersCaption(leader: Voter, snapshot: ClusterSnapshot): Cap
   };
 }
 
-/** The moment after a leader has lost its vote, and before its successor leads. Null at any other moment. */
-export function handoverCaption(
-  voting: readonly Voter[],
-  snapshot: ClusterSnapshot,
-): Caption | null {
-  const { membership } = snapshot;
-  if (membership.version === 0n || voting.some(({ state }) => state === 'LOOKING')) return null;
-  const former = voting
-    .map(({ facts }) => facts.leader)
-    .find((sid) => sid !== null && !membership.isVoter(sid));
-  if (former === undefined || former === null) return null;
-  const title = `Server ${former} is no longer a voter.`;
+/** The moment after a leader has lost its vote, and before its successor is known to lead. Null at any other moment. */
+export function handoverCaption(snapshot: ClusterSnapshot): Caption | null {
+  const former = findFormerLeader(snapshot);
+  if (former === null) return null;
+  const title = snapshot.membership.isVoter(former)
+    ? `Server ${former} is giving up its vote.`
+    : `Server ${former} is no longer a voter.`;
   const detail = 'One of the new voters takes over as the leader.';
   return {
     title,

@@ -656,7 +656,7 @@ test('a room whose every election fails on a held link advises Heal after initLi
     ]);
     expect(findUntruths(room, viewer)).toEqual([]);
   }
-  expect(await headlineAfter(room, 'heal')).toContain('is the leader');
+  expect(await headlineAfter(room, 'heal')).toContain('is the new leader');
 });
 
 test('a wiped voter that starts without a leader has no data yet, and no epoch', async () => {

@@ -4,11 +4,16 @@ import { countLeading } from '../../../../core/base/binarySearch.ts';
 import type { ProbeEvent } from '../../../../core/ports/probe.ts';
 import { type Epoch, epochOf } from '../../../../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
+import { readDeparture } from '../../../../events/timeline/departures.ts';
 import {
+  type ElectionSpan,
+  findElections,
   findElectionSpans,
   findJoinSpans,
+  NOTICE_SPREAD_MS,
   startsLooking,
 } from '../../../../events/timeline/elections.ts';
+import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import {
   type EventGroup,
@@ -104,19 +109,52 @@ export function groupRoleEvents(
   );
   // The others have a row for their loss, or are about to follow the winner.
   const starting = looking.filter((entries) => !voting.includes(entries) && entries.some(isStart));
+  const results = findElections(notable);
+  const healsMs = notable.flatMap(({ atMs, record: { event } }) =>
+    event.type === 'deed' && ['heal', 'release'].includes(event.parsed?.verb ?? '') ? atMs : [],
+  );
   return [
     ...losses.map((entry): EventGroup => ({
       ...summarize(entry),
       ...headingOf(entry.why),
       kind: 'fault',
     })),
-    ...[...byEpoch].map(([epoch, entries]) =>
-      beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), elections)),
-    ),
+    ...[...byEpoch].map(([epoch, entries]) => {
+      const record = { spans: elections, election: results.get(epoch), healsMs };
+      return beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), record));
+    }),
     ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
-    ...starting.map((entries) => describeSearch(entries)),
-    describeSearch(inOrder(voting.flat()), unfinished),
+    ...starting.flatMap((entries) => listSearches([entries], notable)),
+    ...listSearches(voting, notable, unfinished),
   ].filter((group) => group !== null);
+}
+
+/**
+ * Dates each server's search by its own start, and not by a later round. Servers share a row if they began together,
+ * with no fault or departure in between.
+ */
+function listSearches(
+  searches: readonly (readonly Explained[])[],
+  notable: readonly Entry[],
+  span?: ElectionSpan,
+): readonly (EventGroup | null)[] {
+  const findStart = (entries: readonly Explained[]): Explained | [] =>
+    entries.findLast(isStart) ?? entries.find(({ record }) => startsLooking(record.event)) ?? [];
+  const areTogether = (earlier: Entry, later: Entry): boolean =>
+    later.atMs - earlier.atMs < NOTICE_SPREAD_MS &&
+    !notable
+      .slice(findIndexAtTime(notable, earlier.atMs), findIndexAtTime(notable, later.atMs))
+      .some(({ record: { event } }) => event.type === 'deed' || readDeparture(event) !== null);
+  const rows: [Explained, ...Explained[]][] = [];
+  for (const start of inOrder(searches.flatMap(findStart))) {
+    const row = rows.at(-1);
+    if (row !== undefined && areTogether(row[0], start)) row.push(start);
+    else rows.push([start]);
+  }
+  return rows.map((starts) => {
+    const own = searches.filter((entries) => starts.some((start) => entries.includes(start)));
+    return describeSearch(starts, inOrder(own.flat()), span);
+  });
 }
 
 /** Without the leader's events, an election is dated by a follower that has caught up, possibly after the epoch's first writes or joins. */

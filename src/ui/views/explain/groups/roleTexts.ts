@@ -3,15 +3,10 @@
 import type { StateCause } from '../../../../core/ports/probe.ts';
 import { formatQuorum } from '../../../../events/membership.ts';
 import { isSlowed, slowedSuffix } from '../../../../events/slowMotion.ts';
-import { EnsembleFacts } from '../../../../events/state/ensembleFacts.ts';
 import { methodOf, type SyncChosen } from '../../../../events/state/serverFacts.ts';
-import { leaderIn, victoryText } from '../../../../events/text/candidates.ts';
-import { counted, serverListTitle } from '../../../../events/text/sentence.ts';
-import {
-  type ElectionSpan,
-  type JoinSpan,
-  startsLooking,
-} from '../../../../events/timeline/elections.ts';
+import { type Election, leaderIn, victoryText } from '../../../../events/text/candidates.ts';
+import { counted, joinSentences, serverListTitle } from '../../../../events/text/sentence.ts';
+import type { ElectionSpan, JoinSpan } from '../../../../events/timeline/elections.ts';
 import { type EventGroup, type Explained, summarize } from './eventGroup.ts';
 
 const findLast = (entries: readonly Explained[], type: string): Explained | undefined =>
@@ -26,22 +21,24 @@ export const isStart = ({ record: { event } }: Explained): boolean =>
 const secondsText = (durationMs: number): string =>
   durationMs < 100 ? 'under 0.1 s' : `${Number((durationMs / 1_000).toFixed(1))} s`;
 
-const joinSentences = (...sentences: readonly (string | null)[]): string =>
-  sentences.filter((sentence) => sentence !== null).join(' ');
+interface ElectionRecord {
+  readonly spans: readonly ElectionSpan[];
+  readonly election: Election | undefined;
+  /** The times at which a cut link was healed. */
+  readonly healsMs: readonly number[];
+}
 
 /** `entries` led to one epoch. */
 export function describeElection(
   entries: readonly Explained[],
-  spans: readonly ElectionSpan[],
+  { spans, election, healsMs }: ElectionRecord,
 ): EventGroup | null {
   const end = findLast(entries, 'established') ?? findLast(entries, 'upToDate');
   if (end === undefined || !('epoch' in end.record.event)) return null;
   const { epoch } = end.record.event;
   const leader = Number(leaderIn(end));
   const span = spans.find(({ untilMs }) => untilMs === end.atMs);
-  const facts = new EnsembleFacts();
-  for (const { why } of entries) facts.read(why, why.membership);
-  const { election, cause } = facts.of(leader);
+  const cause = listCauses(entries.filter(({ why }) => why.sid === leader)).at(-1);
   const group = {
     ...summarize(end, entries),
     kind: 'election',
@@ -64,10 +61,12 @@ export function describeElection(
     .filter((each) => each.kind === 'leaderLost')
     .filter((each) => each.wasJoining !== true && Number(each.leader) !== leader);
   const [loss] = losses;
-  // With fewer, the span includes the wait for another server, which is not the election's time.
-  const isFailover = losses.length >= end.why.membership.quorumSize;
+  // Otherwise the span includes the wait for another server or for the network, which is not the election's time.
+  const isFailover =
+    losses.length >= end.why.membership.quorumSize &&
+    !healsMs.some((atMs) => atMs > span.fromMs && atMs < end.atMs);
   // A voter that restores the quorum has no row of its own.
-  const started = end.why.membership.voters.filter((sid) =>
+  const started = (election?.voters ?? []).filter((sid) =>
     entries.some((entry) => entry.why.sid === sid && entry.atMs <= end.atMs && isStart(entry)),
   );
   const slowed = slowedSuffix(entries.some(({ record }) => isSlowed(record.event)));
@@ -132,15 +131,15 @@ function syncText({ sync, proposalCount }: SyncChosen, leader: number): string {
   }
 }
 
-/** Without `span`, the other servers have a leader. */
+/** The servers of `starts` began to look together. Without `span`, the other servers have a leader. */
 export function describeSearch(
+  starts: readonly Explained[],
   entries: readonly Explained[],
   span?: ElectionSpan,
 ): EventGroup | null {
-  const starts = entries.filter(({ record }) => startsLooking(record.event));
   const last = starts.at(-1);
   if (last === undefined) return null;
-  const sids = [...new Set(starts.map(({ why }) => why.sid))];
+  const sids = starts.map(({ why }) => why.sid);
   return {
     ...summarize(last, entries),
     kind: 'election',
