@@ -55,7 +55,7 @@ export class SimRoom {
   onWiped: (() => void) | null = null;
   /** Called when any server's status has changed. */
   onStatus: (() => void) | undefined;
-  /** Gets the servers' events of the topics `peer`, `zab` and `txn`, at once and without sampling. */
+  /** Gets the servers' events of the topics `peer`, `election`, `zab` and `txn`, at once and without sampling. */
   onEvent: ((tab: SimTab, event: ProbeEvent) => void) | undefined;
   readonly #acknowledged = new Set<string>();
   #startsOnce: boolean;

@@ -210,7 +210,7 @@ export class SimTab {
       probe: {
         watches: (topic) =>
           topic === 'peer' ||
-          (this.#room.onEvent !== undefined && (topic === 'zab' || topic === 'txn')),
+          (this.#room.onEvent !== undefined && ['election', 'zab', 'txn'].includes(topic)),
         emit: (event) => this.#peerEvent(event),
       },
       openDisk: async () => ({

@@ -3,7 +3,7 @@
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { isRoomFault } from '../../../../src/events/state/recordedFaults.ts';
-import { MAX_NEWS_DELAY_MS } from '../../../../src/events/timeline/departures.ts';
+import { MAX_NEWS_DELAY_MS, mayBeLate } from '../../../../src/events/timeline/departures.ts';
 import { witnessOf } from '../../../../src/events/timeline/witness.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
@@ -23,6 +23,7 @@ export function findUntruths(room: WatchedRoom, viewer: number): string[] {
     () => checkLogClaims(screen, room),
     checkConnections,
     checkEvents,
+    () => room.elections.check(viewer),
     () => checkRowClaims(room, viewer),
   ]
     .flatMap((check) => [...check(screen, room, viewer)])
@@ -157,8 +158,8 @@ function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
     // Each tab records the room's faults by its own clock.
     const recorder = isRoomFault(record.event) ? witnessOf(record, viewer) : Number(record.sid);
     const lateMs = atMs - room.skewMsOf(viewer) - (record.timeMs - room.skewMsOf(recorder));
-    // The timeline moves the news of a departure in front of its effects.
-    const isNews = record.event.type === 'presence' || record.event.type === 'seat';
+    // The timeline moves the news of a departure in front of its effects. `checkRowClaims` compares a fault with its command.
+    const isNews = ['presence', 'seat'].includes(record.event.type) || mayBeLate(record.event);
     const earlyMs = -lateMs - (isNews ? MAX_NEWS_DELAY_MS : 0);
     if (Math.max(lateMs, earlyMs) > MAX_SHIFT_MS + room.clockErrorMs) {
       const shift = `${Math.round(Math.abs(lateMs))} ms ${lateMs > 0 ? 'late' : 'early'}`;

@@ -14,7 +14,7 @@ export class RoomHistory {
     running: number[];
     voterCount: number;
   }[] = [];
-  readonly faults: { line: string; atMs: number }[] = [];
+  readonly faults: { line: string; atMs: number; isApplied: boolean }[] = [];
   readonly #events = new Map<string, object[]>();
   /** The end of the log with which each epoch's leader took office. */
   readonly #epochStarts: { epoch: bigint; zxid: bigint }[] = [];
@@ -53,8 +53,18 @@ export class RoomHistory {
     const { control } = tab.seated;
     const fault = control.fault.bind(control);
     control.fault = (line, ...rest) => {
-      this.faults.push({ line, atMs: this.#nowMs });
-      return fault(line, ...rest);
+      // A room lists the crash of each server separately.
+      const lines = line.startsWith('crash ')
+        ? line
+            .split(' ')
+            .slice(1)
+            .map((sid) => `crash ${sid}`)
+        : [line];
+      const given = lines.map((each) => ({ line: each, atMs: this.#nowMs, isApplied: false }));
+      this.faults.push(...given);
+      const answer = fault(line, ...rest);
+      void answer.then((refusal) => given.forEach((each) => (each.isApplied = refusal === null)));
+      return answer;
     };
   }
 
