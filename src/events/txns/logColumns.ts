@@ -5,6 +5,7 @@ import { findCell, type GroupKind, hasTxn, type LogColumn, rangeOf } from './log
 import {
   findPrevious,
   findRun,
+  firstOfEpoch,
   maxZxid,
   NO_ZXID,
   type Runs,
@@ -206,7 +207,11 @@ class VisibleTxns {
   #collapse(after: Zxid, before: Zxid): readonly LogColumn[] {
     const last = this.findBefore(before) ?? NO_ZXID;
     if (last <= after) return [];
-    const collapsed = { kind: 'collapsed', after, before: toZxid(last + 1n) } as const;
+    // If all its writes are of one epoch, it belongs under that epoch's bracket.
+    const epochStart = toZxid(firstOfEpoch(last) - 1n);
+    const isOfOneEpoch = after !== NO_ZXID && (this.findBefore(epochStart) ?? NO_ZXID) <= after;
+    const from = isOfOneEpoch ? maxZxid(after, epochStart) : after;
+    const collapsed = { kind: 'collapsed', after: from, before: toZxid(last + 1n) } as const;
     if (!this.has(last) || (this.findBefore(last) ?? NO_ZXID) > after) return [collapsed];
     // A single transaction is collapsed only if that saves much space.
     const single = { kind: 'txn', zxid: last } as const;

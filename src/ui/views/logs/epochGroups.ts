@@ -18,16 +18,18 @@ export interface GroupOptions {
   readonly widthOf: (column: LogColumn) => number;
   /** The least width of a bracket. */
   readonly labelWidth: number;
+  /** It has a bracket even if its writes are all collapsed. */
+  readonly currentEpoch?: bigint;
 }
 
 export function groupByEpoch(
   columns: readonly LogColumn[],
-  { widthOf, labelWidth }: GroupOptions,
+  { widthOf, labelWidth, currentEpoch }: GroupOptions,
 ): readonly EpochGroup[] {
   const shown = columns.filter(({ kind }) => kind !== 'collapsed').map(findEpoch);
   const groups: EpochGroup[] = [];
   for (const [lastIndex, column] of columns.entries()) {
-    const epoch = shown.find((each) => each === findEpoch(column)) ?? null;
+    const epoch = [...shown, currentEpoch].find((each) => each === findEpoch(column)) ?? null;
     const same = epoch !== null && groups.at(-1)?.epoch === epoch ? groups.pop() : undefined;
     const width = (same?.width ?? 0) + widthOf(column);
     groups.push({

@@ -158,9 +158,9 @@ class Layout {
   }
 
   #group(columns: readonly LogColumn[]): readonly EpochGroup[] {
-    const { hasEpochs, hasZxids } = this.#options;
+    const { hasEpochs, hasZxids, currentEpoch } = this.#options;
     const labelWidth = hasEpochs && hasZxids ? EPOCH_LABEL_REM : 0;
-    return groupByEpoch(columns, { widthOf: this.#widthOf, labelWidth });
+    return groupByEpoch(columns, { widthOf: this.#widthOf, labelWidth, currentEpoch });
   }
 
   #lacksCurrentEpoch(groups: readonly EpochGroup[]): boolean {

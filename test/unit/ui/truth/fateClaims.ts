@@ -102,7 +102,9 @@ function wasDropped(room: WatchedRoom, zxid: Zxid): boolean {
 
 function* checkText(room: WatchedRoom, { zxid, errorCode }: Proposal, text: string) {
   const outcome = room.history.outcomeOf(zxid);
-  const committed = errorCode === undefined ? 'committed' : 'refused';
+  // A tab without the label names only the transaction, which is committed even if it holds an error.
+  const isRefusal = errorCode !== undefined && !text.startsWith('transaction (');
+  const committed = isRefusal ? 'refused' : 'committed';
   const truth = { open: 'open', rolledBack: 'lost', committed }[outcome];
   const about = `"${text}", but 0x${zxid.toString(16)}`;
   for (const [fate, claim] of Object.entries(CLAIMS))
@@ -159,9 +161,7 @@ export function watchFates(room: WatchedRoom, page: SimPage, untruths: Set<strin
     const writes = listWrites(room).filter(({ zxid }) => epochOf(zxid) >= epoch - 2n);
     const texts = writes.map(({ zxid }) => {
       const label = labels.find(zxid);
-      // Without a label, a view names only the transaction, which is committed even if it is an error.
-      const fate = findFate(zxid, label, evidence);
-      return label === null && fate.kind === 'committed' ? '' : `(${formatFate(fate, label)})`;
+      return `${label === null ? 'transaction' : 'write'} (${formatFate(findFate(zxid, label, evidence), label)})`;
     });
     if (checked === (checked = [screen.headline, ...texts].join())) return;
     for (const untruth of [

@@ -26,6 +26,14 @@ it('includes a collapsed column in the bracket of its epoch, unless it covers se
   expect(read(write(1), collapsed(1, 2), write(3))).toEqual(['1 × 1', 'null × 1', '3 × 1']);
 });
 
+it('brackets the current epoch even if its writes are all collapsed', () => {
+  const options = { widthOf: () => 1, labelWidth: 0, currentEpoch: 2n };
+  expect(groupByEpoch([write(1), collapsed(2, 2)], options).map(({ epoch }) => epoch)).toEqual([
+    1n,
+    2n,
+  ]);
+});
+
 it('widens a group that is narrower than its bracket', () => {
   expect(group([write(1), collapsed(1, 2)], 8).map(({ padding }) => padding)).toEqual([2, 0]);
 });
