@@ -6,7 +6,7 @@
 
 import type { CDPSession, Page } from '@playwright/test';
 import { checkTab } from './tabOptions.ts';
-import { requireChromium } from './chromiumOnly.ts';
+import { isChromium } from './chromiumOnly.ts';
 
 interface PausedTab {
   readonly session: CDPSession;
@@ -16,13 +16,17 @@ interface PausedTab {
 
 const pausedTabs = new WeakMap<Page, PausedTab>();
 
+/** Called with true when that tab is frozen, and with false when it is thawed. */
+export const freezeListeners = new WeakMap<Page, (isFrozen: boolean) => void>();
+
 export const isFrozen = (page: Page): boolean => pausedTabs.has(page);
 
 /** Pauses the tab until {@link thaw}. Calls into the tab block until then. */
 export async function freeze(page: Page): Promise<void> {
   checkTab(page);
   if (isFrozen(page)) throw new Error('this tab is frozen already');
-  await requireChromium(page, 'freeze(tab)', 'ensemble.freeze(server)');
+  if (!(await isChromium(page)))
+    throw new Error('freeze(tab) needs Chromium. In other browsers, use ensemble.freeze(server).');
   const session = await page.context().newCDPSession(page);
   const workers: string[] = [];
   session.on('Target.attachedToTarget', ({ sessionId }) => workers.push(sessionId));
@@ -34,6 +38,7 @@ export async function freeze(page: Page): Promise<void> {
   });
   const paused = { session, workers };
   pausedTabs.set(page, paused);
+  freezeListeners.get(page)?.(true);
   await sendToAll(paused, 'Debugger.enable');
   await sendToAll(paused, 'Debugger.pause');
 }
@@ -43,6 +48,7 @@ export async function thaw(page: Page): Promise<void> {
   checkTab(page);
   const paused = pausedTabs.get(page);
   if (paused === undefined) throw new Error('this tab is not frozen');
+  freezeListeners.get(page)?.(false);
   await sendToAll(paused, 'Debugger.disable');
   await paused.session.detach();
   pausedTabs.delete(page);

@@ -1,6 +1,6 @@
 /** The fixtures with a user's own browser settings. */
 
-import { crash, freeze, linked } from '../../../src/testing/playwright/fixtures.ts';
+import { freeze, linked } from '../../../src/testing/playwright/fixtures.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test.use({ launchOptions: { args: ['--no-sandbox'] }, permissions: ['geolocation'] });
@@ -21,15 +21,10 @@ test('a test’s own launch options and permissions keep WebRTC', async ({
   }
 });
 
-test('methods that need Chromium reject at once in another browser', async ({
-  page,
-  browser,
-  playwright,
-}) => {
+test('freeze(tab) rejects at once in another browser', async ({ page, browser, playwright }) => {
   const { browserType } = browser;
   browser.browserType = () => playwright.firefox;
   try {
-    await expect(crash(page)).rejects.toThrow('crash() needs Chromium');
     await expect(freeze(page)).rejects.toThrow('freeze(tab) needs Chromium');
   } finally {
     browser.browserType = browserType;

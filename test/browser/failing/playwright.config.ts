@@ -17,6 +17,7 @@ export default defineConfig<object, TabkeeperWorkerFixtures>({
     'heldLock.ts',
     'lostQuorum.ts',
     'lostSession.ts',
+    'lostUpdate.ts',
     'ownContext.ts',
     'secret.ts',
     'sharedRoom.ts',

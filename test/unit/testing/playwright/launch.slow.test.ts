@@ -5,9 +5,11 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { firefox } from '@playwright/test';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveCommand } from '../../../../scripts/setup/programs.mjs';
-import { completeConnection } from '../../../../src/testing/playwright/launch.ts';
+import { completeConnection, completeLaunches } from '../../../../src/testing/playwright/launch.ts';
+import { ProxyBypass } from '../../../../src/testing/playwright/proxyBypass.ts';
 
 const FIXTURES = new URL('../../../../src/testing/playwright/fixtures.ts', import.meta.url);
 
@@ -79,5 +81,17 @@ test('an earlier Playwright sends the server its launch options in a header, whi
   const headers = { 'x-playwright-launch-options': '{"headless":true}' };
   expect(completeConnection({ headers }, { executablePath: '/é' })).toEqual({
     headers: { 'x-playwright-launch-options': '{"headless":true,"executablePath":"/\\u00e9"}' },
+  });
+});
+
+test('Firefox gets the preferences for WebRTC over loopback, beside the project’s own', () => {
+  const launchOptions = { firefoxUserPrefs: { own: 1, 'permissions.default.microphone': 2 } };
+  completeLaunches(firefox, launchOptions, 'moz-firefox', new ProxyBypass())();
+  expect(launchOptions).toEqual({
+    firefoxUserPrefs: {
+      own: 1,
+      'permissions.default.microphone': 2,
+      'media.peerconnection.ice.loopback': true,
+    },
   });
 });
