@@ -45,7 +45,7 @@ jobs:
           - { name: rooms-2, suites: 'rooms --shard=2/3' }
           - { name: rooms-3, suites: 'rooms --shard=3/3' }
           - { name: pages, suites: 'pages,components' }
-          - { name: package, suites: 'package,examples,released,git-install,languages' }
+          - { name: package, suites: 'package,examples,firefox,released,git-install,languages' }
           - { name: interop, suites: 'interop' }
     runs-on: ubuntu-latest
     # The suites use Debian 12's packages, create network namespaces and mount small disks.

@@ -1,5 +1,5 @@
 /**
- * `npm run suite -- git-install`: installs the package from a git repository, as `npm install git+<address>` does, and uses it. The
+ * `npm run suite -- git-install`: installs the package from a git repository, with `npm install git+<address>` and `npm ci`, and uses it. The
  * repository has these sources and no `dist`, so npm has to build the package (`postprepare`, scripts/build/buildPackage.mjs).
  * Node and the installing project are in folders with spaces in their names, as is usual on Windows.
  */
@@ -67,9 +67,15 @@ function install() {
   mkdirSync(consumer);
   writeFileSync(join(consumer, 'package.json'), '{ "name": "consumer", "version": "1.0.0" }');
   const address = `git+${pathToFileURL(repository).href}`;
-  // npm 12 installs nothing from git without `--allow-git`.
-  const options = ['--allow-git=root', '--prefer-offline', '--no-audit', '--no-fund'];
-  run('npm', ['install', address, ...options], { cwd: consumer, env });
+  // npm 12 installs nothing from git without the setting that the manual gives.
+  const manual = readFileSync(join(project, 'docs/testing-with-tabkeeper.md'), 'utf8');
+  const [, settings] = /```ini\n([^`]*)```/.exec(manual) ?? [];
+  if (settings === undefined) throw new Error('the manual has no settings for .npmrc');
+  writeFileSync(join(consumer, '.npmrc'), settings);
+  const options = ['--prefer-offline', '--no-audit', '--no-fund'];
+  // Only the second command builds the package.
+  run('npm', ['install', address, '--package-lock-only', ...options], { cwd: consumer, env });
+  run('npm', ['ci', ...options], { cwd: consumer, env });
 }
 
 function use() {

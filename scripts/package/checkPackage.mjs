@@ -5,6 +5,7 @@
  *   docs/testing-with-tabkeeper.md, and the programs and data directories of earlier releases (test/package/released)
  * - `examples`: docs/examples/playwright
  * - `released`: those releases' Playwright specs and browser data. Other arguments select files.
+ * - `firefox`: the README's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
  *
  * `--only <pattern>` selects steps by name. Later steps use the programs that the `types` step compiles.
@@ -31,7 +32,7 @@ import { checkNotices } from './packageNotices.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
 import { resolveCommand, run as runAnywhere } from '../setup/programs.mjs';
-import { preferHeadlessShell } from '../setup/systemPackages.mjs';
+import { findFirefox, preferHeadlessShell } from '../setup/systemPackages.mjs';
 
 const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
@@ -61,6 +62,8 @@ const DEFAULT_LINK = 'http://127.0.0.1:8080/';
 /** The size limit of a client entry point, which must not include the server. */
 const CLIENT_LIMIT_BYTES = 176_000;
 const CONSUMER_TOOLS = ['typescript', '@types/node', 'undici-types', '@playwright/test'];
+/** It drives a stock Firefox over WebDriver BiDi. Playwright 1.66.1 sends a command that Firefox 157 rejects. */
+const PLAYWRIGHT_FOR_FIREFOX = '@playwright/test@1.64.1';
 const project = resolve(import.meta.dirname, '../..');
 const scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'tabkeeper-package-')));
 const installed = join(scratch, 'node_modules/tabkeeper');
@@ -384,6 +387,25 @@ function playwrightExamples() {
   console.log(run(process.execPath, [playwrightCli, 'test', '--config', 'cluster-tests']).trim());
 }
 
+/** A project of its own, because it needs another Playwright than ours. */
+function inFirefox({ filename }) {
+  const cwd = join(scratch, 'firefox');
+  writeFileSync(join(cwd, 'package.json'), '{ "name": "consumer", "version": "1.0.0" }');
+  const options = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
+  run('npm', ['install', join(scratch, filename), PLAYWRIGHT_FOR_FIREFOX, ...options], { cwd });
+  const readme = readFileSync(join(project, 'README.md'), 'utf8');
+  const [, test] = /```ts\n([^`]*'tabkeeper\/playwright'[^`]*)```/.exec(readme) ?? [];
+  if (test === undefined) throw new Error('README.md has no Playwright test');
+  writeFileSync(join(cwd, 'readme.spec.ts'), test);
+  writeFileSync(join(cwd, 'restart.spec.ts'), recipe('Restart the browser'));
+  const launchOptions = { executablePath: findFirefox() };
+  const use = { browserName: 'firefox', channel: 'moz-firefox', launchOptions };
+  const config = JSON.stringify({ workers: 1, reporter: 'list', use });
+  writeFileSync(join(cwd, 'playwright.config.mjs'), `export default ${config};`);
+  const cli = join(cwd, 'node_modules/@playwright/test/cli.js');
+  console.log(run(process.execPath, [cli, 'test'], { cwd }).trim());
+}
+
 const PACKAGE_STEPS = [
   ['types', types],
   [
@@ -422,6 +444,7 @@ const SUITES = {
       (_, filters) => runSpecs('released', { filters, report: process.env.TEST_REPORT }),
     ],
   ],
+  firefox: [['the fixtures in a stock Firefox', inFirefox]],
   languages: [
     ['recipes: tests in other languages', otherLanguages],
     ['simulate() in Jest', () => simulateInJest(project, scratch)],

@@ -57,6 +57,9 @@ export function preferHeadlessShell(chromiumPath) {
   return chromiumPath === '/usr/bin/chromium' && existsSync(shell) ? shell : chromiumPath;
 }
 
+/** `FIREFOX_PATH`, or else Debian's Firefox. */
+export const findFirefox = () => process.env.FIREFOX_PATH ?? BROWSER_TESTS['firefox-esr'];
+
 /** For test/browser/api/patroni.spec.ts. */
 const PATRONI = {
   patroni: '/usr/bin/patroni',
@@ -102,6 +105,7 @@ export const REQUIREMENTS = {
   kafka: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(KAFKA_POM),
   solr: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(SOLR_POM),
   languages: () => packageProblem(LANGUAGES),
+  firefox: () => packageProblem({ 'firefox-esr': findFirefox() }),
   patroni: () => packageProblem(PATRONI),
   namespaces: () => packageProblem(NETWORKS) ?? namespaceProblem(),
 };

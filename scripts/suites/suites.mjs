@@ -138,6 +138,14 @@ const TABLE = {
     isAlone: true,
     isOneTest: true,
   },
+  firefox: {
+    purpose: 'the Playwright fixtures of the packed package, in the system’s Firefox',
+    tiers: ALL,
+    needs: 'firefox package tarball',
+    command: inPackage('firefox'),
+    isAlone: true,
+    isOneTest: true,
+  },
   rooms: {
     purpose: 'the other specs with rooms, one at a time, also in Firefox and WebKit',
     tiers: TAGGED,
