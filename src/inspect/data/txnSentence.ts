@@ -3,6 +3,7 @@
 import { sessionEndText } from '../../events/state/sessionEnd.ts';
 import { errorName } from '../../core/wire/errorCodes.ts';
 import { sidOfSession } from '../../core/wire/ids.ts';
+import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { OpCode, Xid } from '../../core/wire/opCodes.ts';
 import { findTxnError, type SubTxn, type TxnLogEntry } from '../../core/wire/txns.ts';
 import { pathText } from '../../events/text/pathText.ts';
@@ -92,7 +93,7 @@ function deletedEphemeralsText(own: readonly NodeStep[]): string {
 
 /** The transaction has only the new configuration, and not what it changes. */
 function reconfigSentence(who: string, config: Uint8Array | null): string {
-  const members = new TextDecoder().decode(config ?? undefined).matchAll(/^server\.(\d+)=(.*)$/gm);
+  const members = decodeUtf8(config ?? new Uint8Array()).matchAll(/^server\.(\d+)=(.*)$/gm);
   const voters = [...members].flatMap(([, sid, address]) =>
     address?.includes(':observer') === true ? [] : Number(sid),
   );
