@@ -53,7 +53,9 @@ export function describeCatchUp(
   sync = leader.facts.catchUp,
 ): CatchUpText | null {
   const sid = Number(sync?.learner);
-  if (sync === null || !followers.some((one) => one.sid === sid)) return null;
+  // The leader chooses the method before the learner has received or dropped anything.
+  const hasCaughtUp = followers.some((one) => one.sid === sid && (one.isSynced || one.serving));
+  if (sync === null || !hasCaughtUp) return null;
   const { lastWrite } = snapshot.picture;
   if (lastWrite !== null && epochOf(lastWrite) === leader.epoch && lastWrite > sync.leaderZxid)
     return null;
