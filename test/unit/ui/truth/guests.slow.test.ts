@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { describeTolerance } from '../../../../src/ui/pages/room/toleranceText.ts';
 import { listReclaims, listVoterChanges } from '../../../../src/ui/pages/room/voterChanges.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
@@ -121,6 +122,9 @@ test('a new tab takes a guest that only the leader hears for present, until the 
   expect(claims).toEqual(new Set([null]));
   const { snapshot, cards } = page.screen;
   expect(cards[2]?.line).toBe('but the leader hears it');
+  const view = { right: 'control', mayEdit: true, hasDemo: false, isInFrame: () => false } as const;
+  for (const step of ['succession', 'return'] as const)
+    expect(describeStep(step, { ...view, snapshot })?.title).toBe('This tab cannot reach server 3');
   expect(listVoterChanges(3, snapshot)).toEqual([{ verb: 'demote', members: [3] }]);
   expect(page.tab.seated.control.preview({ verb: 'demote', members: [1] })).toMatchObject({
     before: { missing: [], spareCount: 1 },
