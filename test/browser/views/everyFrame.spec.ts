@@ -129,3 +129,25 @@ test(
     }
   },
 );
+
+test('no frame says that a leader leads on after its power has returned', async ({
+  context,
+  appUrl,
+}) => {
+  await context.addInitScript(recordFrames);
+  const one = await openTab(context, appUrl + newLink(3));
+  const headline = one.getByTestId('why-now');
+  await openTab(context, one.url());
+  await expect(headline).toContainText('Server 2 is the leader');
+  await openTab(context, one.url());
+  await expect(headline).toContainText('Server 3 came later');
+  await one.evaluate(() => globalThis.tabkeeper?.fault('powerOff 2'));
+  await expect(headline).toContainText('Server 2 lost power');
+  await one.evaluate(() => globalThis.tabkeeper?.fault('heal'));
+  await expect(headline).toHaveAttribute('data-leader', '3');
+  const frames = await one.evaluate(
+    () => (globalThis as unknown as { recordedFrames: Frame[] }).recordedFrames,
+  );
+  const since = frames.slice(frames.findIndex((frame) => frame.headline.includes('lost power')));
+  expect(listHeadlines(since.filter(({ leader }) => leader === '2'))).toEqual([]);
+});
