@@ -59,7 +59,7 @@ function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
 }
 
 function findLeaderStep(leader: SnapshotServer): Step | null {
-  if (leader.facts.cause?.kind === 'reconfigured') return null;
+  if (leader.facts.cause?.kind === 'reconfigured' || leader.isLastKnown) return null;
   return leader.facts.syncMethods.length > 0
     ? { kind: 'synchronizing', stage: 'sync', focus: leader.sid, leader }
     : { kind: 'won', stage: 'epoch', focus: leader.sid, leader };

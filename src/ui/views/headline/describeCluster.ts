@@ -95,7 +95,9 @@ const noQuorum = (title: string, detail: string): Caption => ({ topic: 'noQuorum
 
 function electedCaption(leader: Voter, snapshot: ClusterSnapshot): Caption {
   const isSuccessor = leader.facts.cause?.kind === 'reconfigured';
-  const handover = isSuccessor ? null : handoverCaption(snapshot);
+  // Beside its predecessor's card, a successor would look like a contradiction.
+  const isAlone = snapshot.servers.every((one) => one === leader || one.state !== 'LEADING');
+  const handover = isSuccessor && isAlone ? null : handoverCaption(snapshot);
   if (handover !== null) return handover;
   const title = isSuccessor
     ? `Server ${leader.sid} took over without an election.`

@@ -67,11 +67,16 @@ export function describeNewLeader(
 
 function nameElection(
   { leader, isRestored, after }: Extract<News, { kind: 'election' }>,
-  { previousLeader }: Election,
+  election: Election,
 ): string {
   if (isRestored) return `The quorum is back, and server ${leader} is the leader.`;
   if (after?.kind === 'healed')
     return `The network is healed, and server ${leader} has won an election.`;
+  return nameWinner(election);
+}
+
+export function nameWinner({ winner, previousLeader }: Election): string {
+  const leader = Number(winner.leader);
   if (previousLeader === null) return `Server ${leader} is the leader.`;
   return previousLeader === leader
     ? `Server ${leader} is the leader again.`

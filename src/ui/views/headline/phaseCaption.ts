@@ -125,6 +125,11 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
   if (situation.kind === 'elected' && leaders.length === 1) {
     const { leader } = situation;
     if (leader.facts.cause?.kind === 'reconfigured') return null;
+    // Its report does not say whether it was elected, or named by its predecessor.
+    if (leader.isLastKnown) {
+      const title = `Server ${leader.sid} is about to lead, and is waiting for its followers.`;
+      return { topic: 'electing', leader: leader.sid, title };
+    }
     return {
       topic: 'electing',
       leader: leader.sid,

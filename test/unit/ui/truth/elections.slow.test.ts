@@ -93,6 +93,13 @@ const CASES: Record<string, Case> = {
     story: ['The votes are moving to server 2.', 'Server 3 wins: a new epoch begins.'],
     headline: /^Server 3 is the leader again\./,
   },
+  'the old leader restarts just after the election, which is still announced': {
+    async play(room) {
+      await room.order('crash 2', 100);
+      await room.order('start 2');
+    },
+    headline: 'Server 3 is the new leader. Server 2 is back, and follows it.',
+  },
   'the winner closes before it has followers': {
     isSlow: true,
     play: (room) => closeWinner(room, 2, 3),
