@@ -76,6 +76,8 @@ export class TxnLogs {
   #hasJoined = false;
   /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
   #withEvents = new Set<number>();
+  /** When each server's own event last said that it had stopped serving, by its clock. */
+  #stoppedMs = new Map<number, number>();
   /** Whose view the last seat was. See `Origin`. */
   #witness: number | undefined;
 
@@ -106,6 +108,7 @@ export class TxnLogs {
     copy.#fates = this.#fates.copy();
     copy.#hasJoined = this.#hasJoined;
     copy.#withEvents = new Set(this.#withEvents);
+    copy.#stoppedMs = new Map(this.#stoppedMs);
     copy.#witness = this.#witness;
     return copy;
   }
@@ -155,6 +158,7 @@ export class TxnLogs {
         return set(serve(this.#extend(log, event.zxid, timeMs), event.zxid));
       case 'serving':
         this.#withEvents.add(server);
+        if (!event.serving) this.#stoppedMs.set(server, timeMs);
         // A standalone server has no election, and everything on its disk counts as committed.
         if (!event.serving) return set(stop(commit(log, event.zxid ?? NO_ZXID)));
         return log.isServing ? undefined : set(serve(log, lastZxid(log.runs)));
@@ -276,6 +280,9 @@ export class TxnLogs {
     // A server reports zxid 0 while it loads its disk.
     if (loggedZxid === null || (seat.isLoading === true && loggedZxid === NO_ZXID)) return;
     if (known !== undefined && !serving && presence === 'here') return;
+    // Nor may it restore a role that has ended, since what a serving server applies counts as committed.
+    const stoppedMs = this.#stoppedMs.get(server) ?? -Infinity;
+    if (serving && (seat.roleChangedMs ?? Infinity) < stoppedMs) return;
     if (known !== undefined && findRun(known.removed, loggedZxid) !== undefined) return;
     this.#setReported(server, this.#extend(known ?? UNKNOWN_LOG, loggedZxid, timeMs), seat);
   }

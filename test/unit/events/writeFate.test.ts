@@ -107,3 +107,42 @@ it('makes news of a deletion by a leader whose role only its seat has', () => {
   read({ topic: 'session', type: 'closed', sessionId: sessionId(1n), ephemerals: ['/e'] });
   expect(picture.news).toMatchObject({ kind: 'sessionEnd', path: '/e' });
 });
+
+it('stays open if a late report says that its leader still serves', () => {
+  const last = makeZxid(epoch(1), 1n);
+  const outline = { ranges: [], recentTxns: [], connections: [], connectionsAtMs: 0 };
+  const seat = {
+    kind: 'participant',
+    disk: 'here',
+    presence: 'here',
+    state: 'LEADING',
+    serving: true,
+    zxid: last,
+    loggedZxid: WRITE,
+    epoch: epoch(1),
+    roleChangedMs: 0,
+    outline,
+  } as const;
+  const events: ProbeRecord['event'][] = [
+    { topic: 'room', type: 'seat', peer: sid(3), seat },
+    { topic: 'peer', type: 'serving', serving: false, reason: '', zxid: last },
+    { topic: 'room', type: 'seat', peer: sid(3), seat },
+    // A server that gives up its role applies what it has only logged.
+    {
+      topic: 'txn',
+      type: 'applied',
+      zxid: WRITE,
+      sessionId: sessionId(1n),
+      txnType: 1,
+      path: '/a',
+    },
+  ];
+  const records = events.map((event, timeMs) => ({
+    sid: sid(3),
+    timeMs,
+    wallTimeMs: timeMs,
+    sequence: timeMs,
+    event,
+  }));
+  expect(listFates(records)).toEqual([]);
+});
