@@ -173,7 +173,6 @@ const PUBLIC_MODULES = {
     'dataFiles',
     'directoryFiles',
     'firstFormat',
-    'formatCount',
     'inspectedTree',
     'inspection',
     'logInspection',

@@ -13,15 +13,11 @@ import { logHeader, writeLogRecord } from './txnLogFormat.ts';
 /** A batch is written once it reaches this size, even without a flush. */
 const MAX_BATCH_BYTES = 1024 * 1024;
 
-interface OpenLog {
-  readonly name: string;
-  sizeBytes: number;
-}
-
 export class TxnLogWriter {
   readonly #disk: Disk;
   readonly #failed: (error: DiskError) => void;
-  #file: OpenLog | null = null;
+  /** The name of the current file. */
+  #file: string | null = null;
   /** Records for {@link #file} that have not been passed to the disk yet. */
   readonly #batch = new JuteWriter();
   /** Whether anything was appended since the last flush was requested. */
@@ -33,18 +29,12 @@ export class TxnLogWriter {
     this.#failed = failed;
   }
 
-  /** Size of the current file; 0 before the first append. */
-  get sizeBytes(): number {
-    return this.#file === null ? 0 : this.#file.sizeBytes;
-  }
-
   /** Writes the payload unchanged; returns the number of bytes added to the log. */
   append(payload: Uint8Array, zxid: Zxid): number {
     const file = this.#file ?? this.#startFile(zxid);
     const before = this.#batch.length;
     writeLogRecord(this.#batch, payload);
     const sizeBytes = this.#batch.length - before;
-    file.sizeBytes += sizeBytes;
     this.#unflushed = true;
     if (this.#batch.length >= MAX_BATCH_BYTES) this.#writeBatch(file);
     return sizeBytes;
@@ -61,24 +51,24 @@ export class TxnLogWriter {
     this.#file = null;
   }
 
-  #writeBatch(file: OpenLog): void {
+  #writeBatch(file: string): void {
     if (this.#batch.length === 0) return;
-    this.#disk.append(file.name, this.#batch.take());
+    this.#disk.append(file, this.#batch.take());
   }
 
   /**
    * Starts a new file, after flushing the previous one. Otherwise a crash could keep the new file
    * but lose the end of the old one, leaving a gap.
    */
-  #startFile(zxid: Zxid): OpenLog {
+  #startFile(zxid: Zxid): string {
     if (this.#unflushed) {
       this.#disk.flush((result) => {
         if (!result.ok) this.#failed(result.error);
       });
     }
     const header = logHeader();
-    const file = { name: logName(zxid), sizeBytes: header.length };
-    this.#disk.append(file.name, header);
+    const file = logName(zxid);
+    this.#disk.append(file, header);
     this.#file = file;
     return file;
   }

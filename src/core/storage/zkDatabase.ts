@@ -305,11 +305,6 @@ export class ZKDatabase {
     this.#keepRoom();
   }
 
-  /** Size of the current log file. */
-  get logSizeBytes(): number {
-    return this.#writer.sizeBytes;
-  }
-
   /**
    * Applies a committed transaction to the tree and the sessions. Throws `JuteError` for a multi
    * with a malformed sub-transaction.

@@ -1,6 +1,7 @@
 /** The text of a summary, and of a failure as a test runner shows it. Pure. */
 
-import { formatCounted, formatNumber } from './formatValue.ts';
+import { formatCount } from '../../core/base/formatCount.ts';
+import { formatNumber } from './formatValue.ts';
 import type { Failure, SourceLine, Summary } from './results.ts';
 
 const SHOWN_OUTPUT_COUNT = 5;
@@ -14,9 +15,9 @@ export function formatSummary(
   if (isReplay) return 'No failure in 1 run: the replayed schedule.';
   const { tried, total } = singleFaults;
   const faultCount = Object.values(faults).reduce((sum, count) => sum + count, 0);
-  const head = `No failure in ${formatCounted(runs, 'run')}`;
+  const head = `No failure in ${formatCount(runs, 'run')}`;
   if (faultCount === 0) return `${head}. No fault was injected.`;
-  return `${head}: 1 without faults, ${formatNumber(tried)} of the ${formatNumber(total)} possible single faults, and ${formatCounted(runs - 1 - tried, 'random schedule')}.`;
+  return `${head}: 1 without faults, ${formatNumber(tried)} of the ${formatNumber(total)} possible single faults, and ${formatCount(runs - 1 - tried, 'random schedule')}.`;
 }
 
 /** `formatSource` shortens a file's name for display. */
@@ -37,7 +38,7 @@ export function formatFailure(
     message,
     length === 0
       ? `Found in run ${formatNumber(run)}, without any fault.`
-      : `Found in run ${formatNumber(run)}, with ${formatCounted(length, 'fault')}.`,
+      : `Found in run ${formatNumber(run)}, with ${formatCount(length, 'fault')}.`,
     ...(schedule.reverseChildren === true ? ['It depends on the order of a list of znodes.'] : []),
     '',
     ...steps,

@@ -18,10 +18,6 @@ export const formatData = (data: Uint8Array | null): string =>
 /** `1,000` */
 export const formatNumber = (count: number): string => count.toLocaleString('en-US');
 
-/** `1 run`, `1,000 runs` */
-export const formatCounted = (count: number, noun: string): string =>
-  `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
-
 /** `Alice, Bob and Carol`, or `Alice, Bob, Carol, Dave and 6 more`. */
 export function formatNames(names: readonly string[]): string {
   if (names.length <= MAX_NAME_COUNT) return CONJUNCTION.format(names);

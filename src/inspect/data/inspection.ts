@@ -6,7 +6,7 @@
 import { countWithoutRoot } from '../../core/tree/paths.ts';
 import { zxidFromString, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { opName } from '../../core/wire/opCodes.ts';
-import { formatCount } from './formatCount.ts';
+import { formatCount } from '../../core/base/formatCount.ts';
 import type { FileSet, LoadedFile } from './dataFiles.ts';
 import { checkDigests } from './digestCheck.ts';
 import { LEGACY_FORMAT_MESSAGE } from './firstFormat.ts';

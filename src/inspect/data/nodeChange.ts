@@ -3,7 +3,7 @@
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { pathText } from '../../events/text/pathText.ts';
 import { aclText } from './aclText.ts';
-import { formatCount } from './formatCount.ts';
+import { formatCount } from '../../core/base/formatCount.ts';
 import { nodeKind, type NodeState } from './nodeReport.ts';
 import { isSameData } from './nodeVersions.ts';
 

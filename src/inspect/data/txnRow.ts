@@ -5,7 +5,7 @@ import { sessionIdToString, zxidToString } from '../../core/wire/ids.ts';
 import { JuteError } from '../../core/wire/jute.ts';
 import { OpCode, opName } from '../../core/wire/opCodes.ts';
 import { decodeTxn, type Txn, type TxnLogEntry, txnPaths } from '../../core/wire/txns.ts';
-import { formatCount } from './formatCount.ts';
+import { formatCount } from '../../core/base/formatCount.ts';
 import type { TxnLocation } from './txnIndex.ts';
 
 export interface TxnRow {

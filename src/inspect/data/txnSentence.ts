@@ -9,7 +9,7 @@ import { findTxnError, type SubTxn, type TxnLogEntry } from '../../core/wire/txn
 import { pathText } from '../../events/text/pathText.ts';
 import { serverList } from '../../events/text/sentence.ts';
 import { unlessTruncated } from '../../events/txns/requestFacts.ts';
-import { formatCount } from './formatCount.ts';
+import { formatCount } from '../../core/base/formatCount.ts';
 import { changeKind, changeText } from './nodeChange.ts';
 import type { NodeState } from './nodeReport.ts';
 

@@ -32,12 +32,15 @@ export function virtualTimeText(timeMs: number): string {
 }
 
 /** `350 ms ago`, `18 s ago`, `3 min ago` */
-export function agoText(agoMs: number): string {
-  if (agoMs < 1_000) return `${Math.max(1, Math.round(agoMs))} ms ago`;
-  const seconds = Math.round(agoMs / 1_000);
-  if (seconds < 120) return `${seconds} s ago`;
+export const agoText = (agoMs: number): string => `${roughDurationText(agoMs)} ago`;
+
+/** In whole units: `40 ms`, `90 s`, `5 min`, `3 h`. */
+export function roughDurationText(durationMs: number): string {
+  if (durationMs < 1_000) return `${Math.max(1, Math.round(durationMs))} ms`;
+  const seconds = Math.round(durationMs / 1_000);
+  if (seconds < 120) return `${seconds} s`;
   const minutes = Math.round(seconds / 60);
-  return minutes < 120 ? `${minutes} min ago` : `${Math.round(minutes / 60)} h ago`;
+  return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }
 
 /** How long a step of a replay stays on screen, so that its text can be read. */

@@ -3,7 +3,7 @@
   import Crosshair from '@lucide/svelte/icons/crosshair';
   import type { Remote } from 'comlink';
   import { pathText } from '../../../events/text/pathText.ts';
-  import { formatCount } from '../../../inspect/data/formatCount.ts';
+  import { formatCount } from '../../../core/base/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';

@@ -1,7 +1,7 @@
 <!-- A znode at two zxids: a line diff of its data, and its versions and ACL side by side. -->
 <script lang="ts">
   import { pathText } from '../../../events/text/pathText.ts';
-  import { formatCount } from '../../../inspect/data/formatCount.ts';
+  import { formatCount } from '../../../core/base/formatCount.ts';
   import type { NodeReport } from '../../../inspect/data/nodeReport.ts';
   import type { ZnodeDiff } from '../../../inspect/data/treeHistory.ts';
   import { sizeText } from '../../base/util/sizeText.ts';

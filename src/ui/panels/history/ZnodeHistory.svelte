@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Remote } from 'comlink';
   import { pathText } from '../../../events/text/pathText.ts';
-  import { formatCount } from '../../../inspect/data/formatCount.ts';
+  import { formatCount } from '../../../core/base/formatCount.ts';
   import type { NodeHistory } from '../../../inspect/data/nodeHistory.ts';
   import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';
   import { dateAndTime } from '../../base/util/timeText.ts';

@@ -1,6 +1,6 @@
 /** Text for the history views, and the parsing of zxids that users type. Pure. */
 
-import { formatCount } from '../../../inspect/data/formatCount.ts';
+import { formatCount } from '../../../core/base/formatCount.ts';
 import type { ChangeKind } from '../../../inspect/data/nodeChange.ts';
 import type { HistoryReport } from '../../../inspect/data/treeHistory.ts';
 

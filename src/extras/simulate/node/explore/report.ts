@@ -1,6 +1,7 @@
 /** The result of a search, as `--json` prints it, and its text. Pure. */
 
-import { formatCounted, formatNumber } from '../../formatValue.ts';
+import { formatCount } from '../../../../core/base/formatCount.ts';
+import { formatNumber } from '../../formatValue.ts';
 import { filmCommand } from '../../../../platform/node/filmCommand.ts';
 import type { RunResult } from './run.ts';
 import type { ExploreFaultKind } from './targets.ts';
@@ -84,15 +85,15 @@ export function formatFailure(failure: Failure): string {
 export function formatSummary({ outcome, runs, faults, failures }: Report): string {
   const { possible, injected, missed, byKind, kindsOff } = faults;
   const found =
-    failures.length === 0 ? 'No failure' : formatCounted(failures.length, 'distinct failure');
+    failures.length === 0 ? 'No failure' : formatCount(failures.length, 'distinct failure');
   const kinds = Object.entries(byKind).map(([kind, count]) => `${formatNumber(count)} ${kind}`);
   const lines = [
     ...failures.flatMap(groupLines),
-    `${found} in ${formatCounted(runs, 'run')}. Injected ${formatNumber(injected)} of ${formatCounted(possible, 'possible fault')}${injected === 0 ? '' : `: ${kinds.join(', ')}`}.`,
+    `${found} in ${formatCount(runs, 'run')}. Injected ${formatNumber(injected)} of ${formatCount(possible, 'possible fault')}${injected === 0 ? '' : `: ${kinds.join(', ')}`}.`,
   ];
   if (missed > 0)
     lines.push(
-      `Missed ${formatCounted(missed, 'fault')}, because the command's requests vary from run to run.`,
+      `Missed ${formatCount(missed, 'fault')}, because the command's requests vary from run to run.`,
     );
   if (outcome === 'interrupted') lines.push('The search was interrupted.');
   else if (injected + missed < possible) lines.push(`To try them all, add --runs ${possible + 1}`);
@@ -105,7 +106,7 @@ export function formatSummary({ outcome, runs, faults, failures }: Report): stri
 function groupLines({ run, sameFailure }: Failure): string[] {
   if (sameFailure.length === 0) return [];
   return [
-    `${formatCounted(sameFailure.length, 'other fault')} caused the same failure as run ${run}:`,
+    `${formatCount(sameFailure.length, 'other fault')} caused the same failure as run ${run}:`,
     ...sameFailure.slice(0, SHOWN_REPLAY_COUNT).map((replay) => `  --replay "${replay}"`),
     ...(sameFailure.length > SHOWN_REPLAY_COUNT ? ['  (--json lists them all)'] : []),
     '',

@@ -1,9 +1,10 @@
 /** Says which znode each session of a hung run waits for, and who owns it. */
 
+import { formatCount } from '../../../../core/base/formatCount.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import type { ZooKeeper } from '../../../../platform/node/client.ts';
 import { actorName, labelOf } from '../../callText.ts';
-import { formatCounted, formatNames } from '../../formatValue.ts';
+import { formatNames } from '../../formatValue.ts';
 import type { Ensemble } from '../../../../testing/ensemble.ts';
 import type { RunLog, Session } from './runLog.ts';
 import type { Watch } from './watches.ts';
@@ -29,9 +30,7 @@ export async function describeWaits(log: RunLog, ensemble: Ensemble): Promise<st
     sessions.slice(0, MAX_SESSION_COUNT).map((session) => describer.describe(session)),
   );
   const omitted = sessions.length - texts.length;
-  return omitted === 0
-    ? texts
-    : [...texts, `Not shown: ${formatCounted(omitted, 'more session')}.`];
+  return omitted === 0 ? texts : [...texts, `Not shown: ${formatCount(omitted, 'more session')}.`];
 }
 
 const watchesOf = ({ watches }: Session): readonly Watch[] =>

@@ -3,7 +3,7 @@
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Check from '@lucide/svelte/icons/check';
   import X from '@lucide/svelte/icons/x';
-  import { formatCount } from '../../../../inspect/data/formatCount.ts';
+  import { formatCount } from '../../../../core/base/formatCount.ts';
   import { EXERCISES } from '../../exercises/exercises.ts';
   import Popover from '../../../../ui/base/design/Popover.svelte';
   import { exerciseFragment } from '../../../../ui/base/util/codeLinks.ts';

@@ -1,5 +1,6 @@
 <!-- Opens a recent run, a run file, or a run pasted as text. -->
 <script lang="ts">
+  import { formatCount } from '../../../../../core/base/formatCount.ts';
   import { untrack } from 'svelte';
   import type { SharedRun } from '../../../sharedRun.ts';
   import { errorMessage } from '../../../../../core/base/errors.ts';
@@ -42,9 +43,6 @@
     void session.restore(saved);
     onclose();
   }
-
-  const countText = (count: number, noun: string): string =>
-    `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 </script>
 
 <Dialog title="Open a run" {onclose} isSticky={pasted !== ''}>
@@ -56,8 +54,8 @@
       <button class="pick" onclick={() => restore(saved)} data-testid="recent-run">
         <span class="row">
           <span class="grow">
-            {countText(setup.participantCount + setup.observerCount, 'server')},
-            {countText(commands.length, 'command')}
+            {formatCount(setup.participantCount + setup.observerCount, 'server')},
+            {formatCount(commands.length, 'command')}
           </span>
           <span class="muted small">{dateAndTime(saved.savedAtMs)}</span>
         </span>
