@@ -2,6 +2,7 @@
 
 import { defineConfig, type Project } from '@playwright/test';
 import { chromium, headlessShell, WITHOUT_ADDRESS_BAR } from './test/chromium.ts';
+import { IS_UNATTENDED } from './test/unattended.ts';
 
 const specs = (...names: readonly string[]): string[] =>
   names.map((name) => `browser/*/${name}.spec.ts`);
@@ -32,9 +33,8 @@ const DURABILITY = /@durability/;
 const DEMANDING = /@demanding/;
 
 const args = ['--no-sandbox', WITHOUT_ADDRESS_BAR];
-/** For the two large projects. Outside CI, `--headed` must keep working. */
-const IN_SHELL =
-  process.env['CI'] === 'true' ? { launchOptions: { args, ...headlessShell() } } : {};
+/** For the two large projects. */
+const IN_SHELL = IS_UNATTENDED ? { launchOptions: { args, ...headlessShell() } } : {};
 
 /** Playwright empties the output folder, and projects can run side by side. */
 const project = (name: string, options: Project): Project => ({
@@ -65,8 +65,8 @@ export default defineConfig({
   expect: { timeout: 45_000 },
   workers: 1,
   forbidOnly: process.env['CI'] === 'true',
-  // A test can time out on a shared CI machine. The report lists it as flaky if the retry passes.
-  retries: process.env['CI'] === 'true' ? 1 : 0,
+  // A test can time out on a busy machine. The report lists it as flaky if the retry passes.
+  retries: IS_UNATTENDED ? 1 : 0,
   reporter: [['list'], ['json', { outputFile: report }], ['html', { open: 'never' }]],
   use: {
     browserName: 'chromium',

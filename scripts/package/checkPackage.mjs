@@ -362,8 +362,8 @@ function runSpecs(testDir, { filters = [], report } = {}) {
   const config = {
     testDir,
     timeout: 90_000,
-    workers: 2,
-    fullyParallel: true,
+    // These specs check acknowledged writes, and so are never retried. A second room would compete for the cores.
+    workers: 1,
     reporter: [['list'], ...(report ? [['json', { outputFile: report }]] : [])],
     use: { launchOptions: { args: ['--no-sandbox'], executablePath } },
   };

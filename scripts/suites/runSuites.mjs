@@ -139,7 +139,10 @@ function inTier(suite, tier) {
   return {
     ...suite,
     command: [...suite.command, ...tierArgs, ...args],
-    env: isSearch ? searchEnvironment(tier) : {},
+    env: {
+      ...(isSearch && searchEnvironment(tier)),
+      ...(tier in suite.tiers && args.length === 0 && { TEST_UNATTENDED: '1' }),
+    },
     rerunName: [name, ...args.map(quote)].join(' '),
   };
 }

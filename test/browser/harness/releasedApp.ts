@@ -19,6 +19,9 @@ const KEPT = {
   '46e806b': new URL('../../package/released/46e806b/data/app.json.br', import.meta.url),
 };
 
+/** Oldest first. */
+export const KEPT_RELEASES = Object.keys(KEPT) as (keyof typeof KEPT)[];
+
 /** Runs `use` with a folder that contains the released pages. */
 export async function withReleasedApp(
   use: (folder: string) => Promise<void>,

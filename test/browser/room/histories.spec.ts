@@ -2,7 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { read, write } from '../harness/ensemble.ts';
-import { withReleasedApp } from '../harness/releasedApp.ts';
+import { KEPT_RELEASES, withReleasedApp } from '../harness/releasedApp.ts';
 import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
 import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -69,31 +69,18 @@ test(
   },
 );
 
-for (const [release, starter] of [
-  ['365a8b7', 'that release'],
-  ['365a8b7', 'this version'],
-  ['baacdfc', 'that release'],
-  ['baacdfc', 'this version'],
-  ['507b058', 'that release'],
-  ['507b058', 'this version'],
-  ['98e86ce', 'that release'],
-  ['98e86ce', 'this version'],
-  ['9eb33f8', 'that release'],
-  ['9eb33f8', 'this version'],
-  ['9c77ebf', 'that release'],
-  ['9c77ebf', 'this version'],
-  ['8be322d', 'that release'],
-  ['8be322d', 'this version'],
-  ['966fe96', 'that release'],
-  ['966fe96', 'this version'],
-  ['155b5f3', 'that release'],
-  ['155b5f3', 'this version'],
-  ['46e806b', 'that release'],
-  ['46e806b', 'this version'],
-] as const) {
+/** The releases between the oldest and the previous one are left to `npm run test:release`. */
+const BETWEEN = KEPT_RELEASES.slice(1, -1);
+const MIXED_ROOMS = KEPT_RELEASES.filter(
+  (release) => process.env['TEST_FULL'] === '1' || !BETWEEN.includes(release),
+).flatMap((release) =>
+  (['that release', 'this version'] as const).map((starter) => ({ release, starter })),
+);
+
+for (const { release, starter } of MIXED_ROOMS) {
   test(
     `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
-    DURABILITY,
+    BETWEEN.includes(release) ? { tag: [DURABILITY.tag, '@release'] } : DURABILITY,
     async ({ browser }) => {
       const server = await startRestartableServer();
       // Release 365a8b7 knows no access rights.

@@ -18,6 +18,7 @@ const FAKE_PREPARE = `
   appendFileSync('commands', JSON.stringify([suite, command]) + '\\n');
   console.log('\\x1b[32moutput\\x1b[39m of ' + suite);
   if (TEST_SEED) console.log('with a fresh seed');
+  if (process.env.TEST_UNATTENDED) console.log('with a retry');
   if (INTERRUPT === suite) for (const pid of [process.ppid, process.pid]) process.kill(pid, 'SIGINT');
   if (FAIL.split(',').includes(suite)) process.exit(1);
   if (/^(vitest|playwright) |testInClone|released/.test(command)) {
@@ -79,6 +80,13 @@ test('test:all runs nothing twice, and the weekly job runs every other suite', (
   ]);
   const outputs = ['all', 'release'].map((tier) => run('runSuites.mjs', [tier]).stdout);
   expect(outputs.map((output) => output.includes('with a fresh seed'))).toEqual([false, true]);
+});
+
+test('test:all retries as CI does, but a single spec is not retried', () => {
+  const run = createProject();
+  expect(run.npmRun('test:all').stdout).toContain('[rooms] with a retry');
+  for (const args of [['rooms', '--headed'], ['browser'], ['busy']])
+    expect(run('runSuites.mjs', args).stdout).not.toContain('with a retry');
 });
 
 test('the gate runs every check, and only parts of what test:all runs', () => {
