@@ -79,7 +79,7 @@ function describeOutage(
   );
   const wasLeader = sids.length === 1 && leaders.join() === sids.join();
   if (wasLeader && sids.every((sid) => before.isOnlyElected(sid))) {
-    const detail = 'It had won the election, but had not begun to serve.';
+    const detail = 'It was about to lead, but had not begun to serve.';
     return { title, detail, sids, evidence: NOTES.majority };
   }
   if (!closesConnections(absence)) {

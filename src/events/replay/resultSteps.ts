@@ -47,7 +47,9 @@ export function findWinKeys(
       describe(step) {
         const text = describeWin(excerpt, entry, step);
         const isFinal = election?.reasons.some(({ record }) => record === entry.record) === true;
-        const better = isFinal ? listBetterLatecomers(election) : [];
+        // With a rule switched off, another order of the candidates may apply.
+        const better =
+          isFinal && excerpt.timeline.disabledRule === null ? listBetterLatecomers(election) : [];
         return better.length === 0 ? text : { ...text, evidence: explainLatecomers(better) };
       },
     }));

@@ -45,6 +45,8 @@ export class EnsembleFacts {
   reconfig: ReconfigFacts = NO_RECONFIG;
   /** The last server that is known to have led. */
   lastLeader: number | null = null;
+  /** The position in the event stream from which that is known. */
+  leaderIndex = 0;
   /** Whether a session has expired in the latest epoch. */
   hasExpiry = false;
   /** The position in the event stream of a room's last fault that cut a link or halted a server. 0 if there is none. */
@@ -67,9 +69,12 @@ export class EnsembleFacts {
     const { sid, record } = why;
     const { event } = record;
     const subject = subjectOf(record);
+    const isFailover = this.of(sid).cause?.kind === 'leaderLost';
     this.#change(subject, findFactChanges(this.of(subject), why, ++this.eventCount));
     this.reconfig = reconfigFactsAfter(this.reconfig, why, this.eventCount);
-    this.lastLeader = leaderIn(why) ?? this.lastLeader;
+    const leader = leaderIn(why) ?? this.lastLeader;
+    if (leader !== this.lastLeader) this.leaderIndex = this.eventCount;
+    this.lastLeader = leader;
 
     const hasStarted = event.type === 'state' && event.cause.kind === 'started';
     const hasNewLeader = event.type === 'state' && event.state === 'LEADING';
@@ -81,7 +86,8 @@ export class EnsembleFacts {
       for (const server of event.parsed.servers) this.#change(server, { isWiped: true });
 
     if (event.type === 'state' && event.state === 'LEADING' && 'vote' in event.cause) {
-      const election = concludeElection(why, event.cause, this.servers, this.lastLeader);
+      const before = { previousLeader: this.lastLeader, isFailover };
+      const election = concludeElection(why, event.cause, this.servers, before);
       this.#change(sid, { election });
       if (election.decidedBy === 'zxid')
         this.winningZxids = append(this.winningZxids, election.winner.zxid);

@@ -35,6 +35,8 @@ export interface Election extends Comparison {
   readonly epoch: Epoch | null;
   /** The leader before this election, if it is known. */
   readonly previousLeader: number | null;
+  /** The winner had lost its leader, and had not merely started. */
+  readonly isFailover: boolean;
   /** The events that decided it, in chronological order. */
   readonly reasons: readonly Explanation[];
 }
@@ -87,7 +89,7 @@ export function concludeElection(
   won: Explanation,
   { vote: winner, supporters }: Extract<StateCause, { vote: VoteView }>,
   servers: ReadonlyMap<number, Candidate>,
-  previousLeader: number | null,
+  before: Pick<Election, 'previousLeader' | 'isFailover'>,
 ): Election {
   const candidacyOf = (sid: number): Candidacy | null => servers.get(sid)?.candidacy ?? null;
   const converts = [...servers.keys()].filter((sid) =>
@@ -101,8 +103,8 @@ export function concludeElection(
     ...comparison,
     voters,
     latecomers: [],
+    ...before,
     epoch: null,
-    previousLeader,
     reasons: [concession ?? [], won].flat(),
   };
 }
@@ -121,7 +123,9 @@ export function withLatecomer(
     latecomers.some((each) => each.sid === sid) ||
     own.peerEpoch >= (epoch ?? Infinity);
   if (isKnown) return election;
-  const wasBetter = bestFirst(own, winner) < 0;
+  // A leader is not late for the election that its own loss has caused.
+  const wasLost = election.isFailover && sid === election.previousLeader;
+  const wasBetter = !wasLost && bestFirst(own, winner) < 0;
   return { ...election, latecomers: [...latecomers, { ...decision, sid, wasBetter }] };
 }
 

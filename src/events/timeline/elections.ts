@@ -5,7 +5,7 @@
 
 import type { ActiveFault, EnsembleCommand } from '../../core/ports/command.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
-import { type Epoch, type Sid, sid as toSid } from '../../core/wire/ids.ts';
+import { type Epoch, epochOf, type Sid, sid as toSid, type Zxid } from '../../core/wire/ids.ts';
 import { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../slowMotion.ts';
 import { EnsembleFacts } from '../state/ensembleFacts.ts';
 import { readProcessCommand } from '../state/recordedFaults.ts';
@@ -211,6 +211,8 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       isReturn: boolean | null;
       isElector: boolean;
       isObserver?: boolean;
+      /** The last transaction that its leader had committed when it chose how to synchronize it. */
+      committed?: Zxid;
       lost: Sid | null;
     }
   >();
@@ -226,6 +228,9 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
     if (event.type === 'established') {
       epochStarts.set(event.epoch, { atMs, faults, supporters: event.supporters });
       if (search !== undefined) search.isReturn = true;
+    } else if (event.type === 'syncChosen') {
+      const own = searches.get(event.learner);
+      if (own !== undefined) own.committed = event.maxCommittedLog;
     } else if (event.type === 'deed') faults = event.faults ?? faults;
     else if (event.type === 'state' && event.state === 'LOOKING') {
       searches.set(sid, {
@@ -242,7 +247,7 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
     } else if (event.type === 'upToDate') {
       searches.delete(sid);
-      const { fromMs, isReturn, isElector, isObserver, lost } = search;
+      const { fromMs, isReturn, isElector, isObserver, lost, committed } = search;
       const start = epochStarts.get(event.epoch);
       const electedMs = start?.atMs;
       // The leader was elected without such a server, however soon it was healed.
@@ -254,9 +259,11 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
         (late?.hasStartedSince === true || late?.wasBetter === true) &&
         start?.supporters.includes(sid) === false;
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
+      // A server that starts can also decide by votes that are left over from an election long ago.
+      const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
       const isJoin =
         electedMs === undefined
-          ? !isElector
+          ? !isElector || (lost === null && hadServed)
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
             : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));

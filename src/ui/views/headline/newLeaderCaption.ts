@@ -75,9 +75,10 @@ function nameElection(
   return nameWinner(election);
 }
 
-export function nameWinner({ winner, previousLeader }: Election): string {
+export function nameWinner({ winner, previousLeader, epoch }: Election): string {
   const leader = Number(winner.leader);
-  if (previousLeader === null) return `Server ${leader} is the leader.`;
+  if (epoch === 1n) return `Server ${leader} is the leader.`;
+  if (previousLeader === null) return `Server ${leader} has won an election.`;
   return previousLeader === leader
     ? `Server ${leader} is the leader again.`
     : `Server ${leader} is the new leader.`;

@@ -14,11 +14,15 @@ import { explainLeader, WHY_JOINING } from './leaderCaption.ts';
 const WHY_UNNOTICED =
   'A server notices silence only when a timeout such as syncLimit runs out. This fault ended earlier, so the connections stayed open, and no election or catch-up was needed.';
 
-/** Whether every voter has kept its role since the last fault began. A tab that does not hear them cannot tell. */
-function wentUnnoticed({ leader, followers }: Leading, { picture }: ClusterSnapshot): boolean {
-  const { faultIndex, reactionIndex, lastLeader } = picture.facts;
+/** Whether every voter has kept its role since the last fault began. A tab that does not hear them, or has none of their earlier events, cannot tell. */
+function wentUnnoticed(
+  { leader, followers }: Leading,
+  { picture, room }: ClusterSnapshot,
+): boolean {
+  const { faultIndex, reactionIndex, lastLeader, leaderIndex } = picture.facts;
   return (
-    faultIndex > reactionIndex &&
+    faultIndex > Math.max(reactionIndex, leaderIndex) &&
+    room?.loadingUntilMs === null &&
     lastLeader === leader.sid &&
     followers.length > 0 &&
     [leader, ...followers].every(({ isLastKnown, serving }) => serving && !isLastKnown)
@@ -88,7 +92,7 @@ export function describeHeal(
   );
   return hadTimeout && wentUnnoticed(situation, snapshot)
     ? {
-        detail: healed('The cut was shorter than the timeout, so no role changed.'),
+        detail: healed('The cut from the leader was shorter than the timeout, so no role changed.'),
         why: WHY_UNNOTICED,
       }
     : {

@@ -47,7 +47,7 @@ const CASES: Record<string, Case> = {
       await room.order('heal');
     },
     headline: /server 1 has won an election\. .* rolled back the creation of \/ghost/,
-    why: /A later epoch beats a higher zxid, because server 1 had synchronized/,
+    why: /A later epoch beats a higher zxid, because server 1 had been in that epoch/,
     candidates: [1, 2],
   },
   'the logs differ only by sessions': {
@@ -58,7 +58,7 @@ const CASES: Record<string, Case> = {
       await room.order('start 3');
     },
     headline: /Its log was newer than server 3’s/,
-    why: /Here the logs differed only by sessions/,
+    why: /The logs of servers 1 and 3 differed only by sessions/,
   },
   'all are cut apart, and elect a leader after Heal': {
     async play(room) {
@@ -100,12 +100,21 @@ const CASES: Record<string, Case> = {
     },
     headline: 'Server 3 is the new leader. Server 2 is back, and follows it.',
   },
+  'a leader that returns was not late for the election that its crash caused': {
+    async play(room) {
+      await makeServer3Lead(room);
+      await room.order('crash 3', 5_000);
+      await room.order('start 3');
+    },
+    headline: 'Server 2 is the leader. Server 3 is back, and follows it.',
+    why: /^A server that finds a working leader joins it/,
+  },
   'the winner closes before it has followers': {
     isSlow: true,
     play: (room) => closeWinner(room, 2, 3),
     headline: /^No quorum/,
     events: ['Servers 1 and 3 began looking', 'Server 3 was closed'],
-    replay: ['Server 3 closes. It had won the election, but had not begun to serve.'],
+    replay: ['Server 3 closes. It was about to lead, but had not begun to serve.'],
   },
   'the winner of five closes, and another wins': {
     servers: 5,
@@ -113,7 +122,7 @@ const CASES: Record<string, Case> = {
     play: (room) => closeWinner(room, 3, 5),
     headline: /^Server 3 closed, and server 4 took over\./,
     candidates: [1, 2, 4],
-    replay: ['Server 3 closes. It was the leader', 'Server 5 closes. It had won the election'],
+    replay: ['Server 3 closes. It was the leader', 'Server 5 closes. It was about to lead'],
   },
   'a second tab closes during the vote': {
     isSlow: true,

@@ -134,8 +134,17 @@ const CASES: Record<string, Case> = {
   'a follower is cut off briefly': {
     play: healAfter(2_000, 'partition 3 | 1 2'),
     headline:
-      'Server 2 is the leader. The network is healed. The cut was shorter than the timeout, so no role changed.',
+      'Server 2 is the leader. The network is healed. The cut from the leader was shorter than the timeout, so no role changed.',
     ...UNNOTICED,
+  },
+  'a tab that has only the faults of the past does not take a cut for a short one': {
+    async play(room) {
+      await healAfter(20_000, 'partition 3 | 1 2')(room);
+      await room.room.run(3_000);
+      await room.open(4, { getsPast: false });
+      room.watch(4);
+    },
+    headline: /^Server 2 is the leader\. The network is healed\. Every voter is in sync with it\.$/,
   },
   'a long cut between two followers was not shorter than any timeout': {
     play: healAfter(20_000, 'hold 1 3'),
