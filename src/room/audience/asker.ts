@@ -33,6 +33,7 @@ export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter
 const FALLBACK_DELAY_MS = 2_000;
 const FALLBACK_STEP_MS = 250;
 const FALLBACK_STEP_COUNT = 16;
+const MAX_LEADER_COUNT = 8;
 
 export class Asker {
   /** Null until a question is asked. */
@@ -48,7 +49,8 @@ export class Asker {
   readonly #stopListening: () => void;
   #tally: AnswerTally | null = null;
   /** The latest leader known to this page. */
-  #leader = { sid: 0, epoch: 0 };
+  /** The latest leaders, oldest first. Another election can end before a question is settled. */
+  #leaders: readonly { readonly sid: number; readonly epoch: number }[] = [];
   /** How long this page leaves it to others to settle a question about that leader. */
   #delayMs = 0;
   #fallback: Timer | null = null;
@@ -128,7 +130,8 @@ export class Asker {
 
   /** Records a new leader, which may decide an open "who will lead next?" question. `ownSid` is this page's server. */
   ledBy(sid: number, epoch: number, ownSid: number): Promise<void> {
-    this.#leader = { sid, epoch };
+    if (this.#leaders.at(-1)?.epoch !== epoch)
+      this.#leaders = [...this.#leaders, { sid, epoch }].slice(-MAX_LEADER_COUNT);
     this.#delayMs =
       sid === ownSid ? 0 : FALLBACK_DELAY_MS + (ownSid % FALLBACK_STEP_COUNT) * FALLBACK_STEP_MS;
     return this.#settleLeaderQuestion();
@@ -145,8 +148,8 @@ export class Asker {
   async #settleLeaderQuestion(delayMs = this.#delayMs): Promise<void> {
     const { id = null, leaderAfter, outcome } = this.question ?? {};
     if (!leaderAfter || outcome !== null || this.#settledId === id) return;
-    const { sid, epoch } = this.#leader;
-    if (epoch <= leaderAfter.epoch) return;
+    const next = this.#leaders.find(({ epoch }) => epoch > leaderAfter.epoch);
+    if (next === undefined) return;
     if (delayMs > 0) {
       this.#fallback ??= this.#clock.after(delayMs, () => {
         this.#fallback = null;
@@ -155,7 +158,7 @@ export class Asker {
       return;
     }
     this.#settledId = id;
-    const right = leaderAfter.sids.indexOf(sid);
+    const right = leaderAfter.sids.indexOf(next.sid);
     try {
       await this.settle(right < 0 ? null : right);
     } catch (error) {

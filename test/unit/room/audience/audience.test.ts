@@ -269,6 +269,17 @@ describe('the question who will lead next', () => {
     expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 1]);
   });
 
+  it('names the next leader, even if another has followed it before a page settles it', async () => {
+    const hall = await TestHall.open();
+    const page = await hall.speaker();
+    await hall.settle(page.ask({ ...COLOURS, leaderAfter: { epoch: 1, sids: [2, 3] } }));
+    await hall.until(() => page.question !== null);
+    await hall.settle(page.ledBy(3, 2, 1));
+    await hall.settle(page.ledBy(2, 3, 1));
+    await hall.until(() => page.question?.outcome !== null);
+    expect(page.question?.outcome?.right).toBe(1);
+  });
+
   it('gets its result from the next leader, even if the tab that asked has gone', async () => {
     const hall = await TestHall.open();
     const { leader, epoch } = hall;
