@@ -21,8 +21,8 @@ function withEntry<Key, Value>(
 interface Attempt {
   /** The epoch that a quorum has accepted from it. */
   readonly epoch?: Epoch;
-  /** The end of its log before it synchronized. */
-  readonly logEnd?: Zxid;
+  /** The end of its log before it synchronized, unless it is known to have kept that log. */
+  readonly logEnd?: Zxid | undefined;
   readonly truncatedTo?: Zxid;
 }
 
@@ -83,7 +83,9 @@ export class FateTracker {
         if (epoch !== undefined && epochOf(event.leaderZxid) < epoch)
           this.#offers = withEntry(this.#offers, epoch, event.leaderZxid);
         const attempt = this.#attempts.get(event.learner);
-        return this.#setAttempt(event.learner, { ...attempt, logEnd: event.learnerZxid });
+        // A DIFF drops nothing, not even a lost write in a run with a rule switched off.
+        const logEnd = event.sync === 'DIFF' ? undefined : event.learnerZxid;
+        return this.#setAttempt(event.learner, { ...attempt, logEnd });
       }
       case 'truncated':
         return this.#setAttempt(sid, { ...this.#attempts.get(sid), truncatedTo: event.zxid });
