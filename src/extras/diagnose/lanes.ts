@@ -137,20 +137,18 @@ function findDoubtful(
 }
 
 /**
- * Maps the files of a log without an id that has only failed starts to the one other log in its folder. Kafka's script
- * overwrites `zookeeper.out` at each start, so an earlier attempt is only in a rotated `server.log`.
+ * Maps the files of a log without an id that has only failed starts to the log that their names pair them with. Kafka's
+ * script overwrites `zookeeper.out` at each start, so an earlier attempt is only in a rotated `server.log`. A shared
+ * folder is not enough: `zk2.log` beside `zk1.log` is from another server, whose myid file may be missing.
  */
 function findFailedStarts(
   parts: readonly LogPart[],
   myids: ReadonlyMap<LogPart, number | null>,
   originals: ReadonlySet<LogPart>,
 ): ReadonlyMap<LogPart, LogPart> {
-  const folders = groupBy(
-    groupBy(parts, stemOf),
-    ([first]) => `${folderOf(first)} ${first.source.from}`,
-  );
+  const pairs = groupBy(groupBy(parts, stemOf), ([first]) => pairKeyOf(first));
   return new Map(
-    folders.flatMap((logs) => {
+    pairs.flatMap((logs) => {
       const failed = logs.filter(
         (files) =>
           myids.get(files[0]) === null &&
@@ -350,6 +348,12 @@ function addOutputs(
 /** Returns a key shared by all rotated files of one log. */
 const stemOf = ({ path, source }: LogPart): string =>
   `${path.toLowerCase().replaceAll(ROTATION, '')} ${source.from}`;
+
+/** Returns a key shared by a log and its console output: `zk1.log` and `zk1.out`, or Kafka's two files. */
+const pairKeyOf = (part: LogPart): string =>
+  stemOf(part)
+    .replace(/(?<=^|\/)zookeeper\.out /, 'server.log ')
+    .replace('.out ', '.log ');
 
 const folderOf = ({ path }: LogPart): string => path.replace(/[^/]*$/, '');
 

@@ -389,6 +389,14 @@ describe('a log that has only failed starts', () => {
       expect(finding.summary).not.toContain('no server serving');
     });
 
+    test('belongs to the server whose console output has its name', async () => {
+      const { servers } = await read(
+        file('logs/zk1.log', failedStart(time)),
+        file('logs/zk1.out', STANDALONE),
+      );
+      expect(servers).toHaveLength(1);
+    });
+
     test('in another folder splits no ensemble', async () => {
       const { finding } = await read(
         file('a/zk.log', failedStart(time)),
@@ -397,6 +405,22 @@ describe('a log that has only failed starts', () => {
       expect(finding.causes.map(({ kind }) => kind)).toEqual(['failedStart']);
       expect(finding.summary).not.toContain('no server serving');
     });
+  });
+
+  test.each([
+    ['zk1.log', 'zk2.log'],
+    ['zk1.out', 'zk2.log'],
+    ['zk1.log', 'server.log.1'],
+  ])('is not that of %s if it is called %s', async (running, failed) => {
+    const noMyid =
+      kafkaLine('03:00:00,100', 'Invalid config, exiting abnormally').replace('INFO', 'ERROR') +
+      'java.lang.IllegalArgumentException: myid file is missing\n';
+    const { servers, finding } = await read(
+      file(running, serverLog(1, START[0] ?? [])),
+      file(failed, noMyid),
+    );
+    expect(servers).toHaveLength(2);
+    expect(finding.summary).toContain(`Server (${failed}) could not start`);
   });
 
   test('is not that of a server that served and then lost its directory', async () => {
