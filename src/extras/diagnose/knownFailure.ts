@@ -25,6 +25,11 @@ export interface KnownFailure {
    * With `whileJoining`, it is ignored if some server votes or joins its leader at about that time.
    */
   readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely' | 'whileJoining';
+  /**
+   * A scanner or health check causes this refusal too, or those of its messages that match. It then counts as the
+   * refusal of a peer only if it names a member or repeats.
+   */
+  readonly scannerCanCause?: true | RegExp;
   /** Dropped if the server logs a more specific failure at the same time. */
   readonly isFallback?: true;
   /** Default: `loggedReason`. A `guess` shows only that two servers did not meet, so a refusal is a better explanation. */

@@ -19,6 +19,7 @@ export const REFUSALS = {
       /^(?:Refused \S+ at the \w+ port|Cannot open (?:secure )?channel to|Failed connect to )/,
       /SSLHandshakeException: (?!Remote host)|the TLS handshake failed: (?:its certificate|host name verification|the extended key|it sent no cert|it rejected|it requires|no TLS version|no cipher)/,
     ],
+    scannerCanCause: /^Refused .*: (?:it sent no cert|no TLS version|no cipher)/,
     title: '{servers} reported failed TLS handshakes with a peer.',
     cause:
       'A certificate is missing, expired, untrusted or issued for another host name, or the two ends share no TLS version or cipher suite.',
@@ -30,6 +31,7 @@ export const REFUSALS = {
     certainty: 'likely',
     patterns: [/^Exception reading or writing challenge\s+\S+SocketException: Socket is closed/],
     tolerated: 'whileJoining',
+    scannerCanCause: true,
     title: '{servers} accepted election connections whose TLS handshake failed.',
     cause:
       'One end may not trust the other’s certificate. A scanner or health check that gives up causes the same error.',
@@ -43,6 +45,7 @@ export const REFUSALS = {
       /^(?:Refused \S+ at the \w+ port|Cannot open channel to|Exception reading or writing challenge|Unexpected exception in LearnerHandler)/,
       /it sent plaintext to a TLS port|it does not use TLS|Blocked insecure connection attempt/,
     ],
+    scannerCanCause: true,
     title: '{servers} refused a connection without TLS on the election or quorum port.',
     cause:
       'A peer lacks sslQuorum=true, unless the connection came from a scanner or health check.',
@@ -54,6 +57,7 @@ export const REFUSALS = {
     patterns: [
       /Got unrecognized protocol version|Unreasonable buffer length|Badly formed address|Invalid server id: -6553[56]/,
     ],
+    scannerCanCause: true,
     title: '{servers} received an unreadable handshake on the election port.',
     cause:
       'It came from a scanner or health check, or from a peer with another ZooKeeper version or sslQuorum setting.',
@@ -65,6 +69,7 @@ export const REFUSALS = {
     certainty: 'possible',
     patterns: [/^Refused .{1,300} at the \w+ port: /],
     isFallback: true,
+    scannerCanCause: true,
     title: '{servers} refused a connection on the election or quorum port.',
     cause:
       'It came from a scanner or health check, or from a server with other members, credentials or TLS settings, or with swapped ports in a server.N line.',
@@ -165,6 +170,7 @@ export const REFUSALS = {
     kind: 'largeNode',
     certainty: 'likely',
     patterns: [REPLICATING, /Unreasonable length/],
+    scannerCanCause: true,
     title: '{servers} rejected a packet on the quorum port as larger than jute.maxbuffer.',
     cause:
       'The servers have different limits, or one transaction is huge, such as closing a session with very many ephemeral znodes. A port scanner causes the same error, and so does a peer with swapped ports in a server.N line.',
@@ -176,6 +182,7 @@ export const REFUSALS = {
     patterns: [
       /is not (?:FOLLOWERINFO or OBSERVERINFO!|ACKEPOCH$)|^Next packet was supposed to be an ACK|^unexpected quorum packet|predates ZooKeeper 3\.4|^Unexpected exception in LearnerHandler[^]{0,100}\bit sent /m,
     ],
+    scannerCanCause: true,
     title: '{servers} received a packet on the quorum port that does not fit the protocol.',
     cause:
       'It came from a scanner or health check, or from a server with a very old version or other SASL or TLS settings.',

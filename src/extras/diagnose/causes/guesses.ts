@@ -10,6 +10,7 @@ import { groupBy } from './grouping.ts';
 import { MAX_RESTART_MS } from './maintenance.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
 import { isStartUp, type Outage } from './outages.ts';
+import { fitsScanner } from './scanners.ts';
 import { firstBetween, SpanIndex } from './timeSearch.ts';
 
 /** A cause with what is needed to rank it. */
@@ -24,6 +25,7 @@ export interface Diagnosis extends Cause {
 export const REFUSAL_EFFECT_MS = 90_000;
 /** The two ends of a connection log its failure this close together. */
 const SAME_FAILURE_MS = 5_000;
+const CLOSED_PORT = /Connection refused|ECONNREFUSED/;
 
 /** Whether a log says why one server refused another. */
 export const isRefusal = ({ basis, peerEntries }: Diagnosis): boolean =>
@@ -36,12 +38,25 @@ export function weighGuesses(
 ): Diagnosis[] {
   const entries = found.filter(isRefusal).flatMap(({ peerEntries = [] }) => peerEntries);
   const refusals = new Refusals(entries, log, outages);
+  const firmRefusals = new Refusals(
+    entries.filter((each) => !fitsScanner(each)),
+    log,
+    outages,
+  );
   return found.map((cause) => {
     if (cause.basis !== 'guess') return cause;
-    const reasons = (cause.peerEntries ?? []).map((each) => refusals.findExplaining(each));
+    const reasons = (cause.peerEntries ?? []).map((each) =>
+      // A health check repeats its line for ever, and says nothing about a connection that never opened.
+      cause.kind === 'unreachablePeer' && !refusals.isBeforePeerListened(each)
+        ? firmRefusals.findExplaining(each)
+        : refusals.findExplaining(each),
+    );
     const [reason] = reasons;
     if (reason === undefined || reasons.includes(undefined)) return cause;
-    const text = 'One of these servers refused the other, which explains this too.';
+    const text =
+      findNamedPeer(reason, log) === null
+        ? `${reason.lane.name} refused a connection at about that time. If it came from another of these servers, that explains this too.`
+        : 'One of these servers refused the other, which explains this too.';
     const against = [...cause.against, createLineClue(text, reason)];
     return { ...cause, certainty: 'possible', against, isOutweighed: true };
   });
@@ -80,10 +95,20 @@ class Refusals {
     return firstBetween(this.#byParties.get(keyOf(entry.lane.server, peer)) ?? [], fromMs, toMs);
   }
 
+  /** Whether the peer's host answered this dial, and its server was only about to start its first election. */
+  isBeforePeerListened(dial: Occurrence): boolean {
+    const { event, atMs } = dial;
+    if (event.type !== 'notReached' || !CLOSED_PORT.test(event.reason)) return false;
+    const startUp = this.#findStartUp(Number(event.peer), atMs);
+    if (startUp === undefined) return false;
+    const looking = firstBetween(this.#log.of('state', startUp.lane), startUp.fromMs);
+    return looking === undefined || atMs <= looking.atMs;
+  }
+
   /** Most refusals name only an address. The refused server is then among those that were running without a leader. */
   #listRefused(refusal: Occurrence): readonly number[] {
     const { lane, atMs } = refusal;
-    const named = this.#log.peerOf(refusal) ?? this.#log.learnerOf(refusal);
+    const named = findNamedPeer(refusal, this.#log);
     if (named !== null) return [named];
     return [...this.#outages].flatMap(([other, outages]) =>
       other !== lane && outages.overlaps(atMs - SAME_FAILURE_MS, atMs + SAME_FAILURE_MS)
@@ -95,17 +120,23 @@ class Refusals {
   /** A refusal accounts for the whole outage. A peer that had not started yet can only be refused once it has. */
   #findPeriod({ lane, atMs }: Occurrence, peer: number | null): Span {
     const own = this.#outages.get(lane)?.find(atMs);
-    const peerLane = peer === null ? null : this.#log.laneOf(peer);
-    const next =
-      peerLane === null
-        ? undefined
-        : this.#outages.get(peerLane)?.find(atMs, atMs + MAX_RESTART_MS);
-    const startUp = next !== undefined && isStartUp(next) ? next : undefined;
+    const startUp = peer === null ? undefined : this.#findStartUp(peer, atMs);
     return {
       fromMs: Math.min(atMs - REFUSAL_EFFECT_MS, own?.fromMs ?? atMs),
       toMs: Math.max(atMs + SAME_FAILURE_MS, own?.toMs ?? atMs, startUp?.toMs ?? atMs),
     };
   }
+
+  /** The start-up of this server that is under way at that time, or follows soon. */
+  #findStartUp(myid: number, atMs: number): Outage | undefined {
+    const lane = this.#log.laneOf(myid);
+    const next =
+      lane === null ? undefined : this.#outages.get(lane)?.find(atMs, atMs + MAX_RESTART_MS);
+    return next !== undefined && isStartUp(next) ? next : undefined;
+  }
 }
+
+const findNamedPeer = (refusal: Occurrence, log: MergedLog): number | null =>
+  log.peerOf(refusal) ?? log.learnerOf(refusal);
 
 const keyOf = (server: number, peer: number | null): string => `${server} ${peer}`;

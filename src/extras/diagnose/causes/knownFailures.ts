@@ -148,6 +148,7 @@ export function causeFromTable(
     ),
     reason: reason.replace(/\.$/, ''),
   };
+  const peerEntries = entries.filter((each) => !log.isStrayRefusal(each));
   return {
     kind,
     certainty,
@@ -161,7 +162,7 @@ export function causeFromTable(
       createLineClue(`${each.lane.name}: ${describe(each)}`, each),
     ),
     against: [],
-    ...((basis === 'guess' || isRefusalRow(id)) && { peerEntries: entries }),
+    ...((basis === 'guess' || isRefusalRow(id)) && peerEntries.length > 0 && { peerEntries }),
   };
 }
 

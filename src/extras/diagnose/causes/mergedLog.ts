@@ -9,6 +9,7 @@ import type { LogEvent, LogEventType } from '../logEvent.ts';
 import { hasOnlyFailedStarts } from '../logIdentity.ts';
 import { groupBy } from './grouping.ts';
 import { type MemberHistory, membershipAt, readMemberHistory } from './memberHistory.ts';
+import { findStrayRefusals } from './scanners.ts';
 import { between, firstBetween, findLastAtOrBefore } from './timeSearch.ts';
 
 /** A log entry with its server and its time on the common clock. */
@@ -77,6 +78,7 @@ export class MergedLog {
   readonly #lostLeaders = new Map<FactWithFile, number | undefined>();
   /** Each learner's id, by the name of its handler thread. */
   readonly #learners = new Map<string, number>();
+  #strayRefusals: ReadonlySet<Occurrence> | undefined;
 
   constructor(
     lanes: readonly ServerLane[],
@@ -223,6 +225,12 @@ export class MergedLog {
       );
     }
     return this.#closedLearners.get(key) ?? null;
+  }
+
+  /** Whether the entry is a refusal that may as well be that of a scanner or health check. */
+  isStrayRefusal(each: Occurrence): boolean {
+    this.#strayRefusals ??= findStrayRefusals(this);
+    return this.#strayRefusals.has(each);
   }
 
   /** Returns the learner that timed out, which is named in the leader's next line. */

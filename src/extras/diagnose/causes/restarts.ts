@@ -151,7 +151,9 @@ function withoutRefused(
   leader: ServerLane,
   log: MergedLog,
 ): readonly Occurrence[] {
-  const refusals = log.of('failure', leader).filter(({ event }) => isRefusalRow(event.id));
+  const refusals = log
+    .of('failure', leader)
+    .filter((each) => isRefusalRow(each.event.id) && !log.isStrayRefusal(each));
   return failures.filter(({ event, lane, atMs }) => {
     if (event.type !== 'leaderLost') return true;
     const refusal = firstBetween(refusals, atMs - REFUSAL_EFFECT_MS, atMs + NOTICE_MARGIN_MS);

@@ -115,7 +115,7 @@ function wasRefused(loss: Occurrence, lane: ServerLane, log: MergedLog): boolean
   const failures = between(log.of('failure', lane), atMs - REFUSAL_EFFECT_MS, atMs + MARGIN_MS);
   return (
     votes.every((vote) => vote.event.peer !== event.peer) &&
-    failures.some((failure) => isRefusalRow(failure.event.id))
+    failures.some((failure) => isRefusalRow(failure.event.id) && !log.isStrayRefusal(failure))
   );
 }
 
