@@ -30,6 +30,8 @@ export interface KnownFailure {
    * refusal of a peer only if it names a member or repeats.
    */
   readonly scannerCanCause?: true | RegExp;
+  /** The message does not name the cause, so it is only `possible` unless it repeats or some server has an outage then. */
+  readonly needsCorroboration?: true;
   /** Dropped if the server logs a more specific failure at the same time. */
   readonly isFallback?: true;
   /** Default: `loggedReason`. A `guess` shows only that two servers did not meet, so a refusal is a better explanation. */

@@ -32,6 +32,7 @@ export const REFUSALS = {
     patterns: [/^Exception reading or writing challenge\s+\S+SocketException: Socket is closed/],
     tolerated: 'whileJoining',
     scannerCanCause: true,
+    needsCorroboration: true,
     title: '{servers} accepted election connections whose TLS handshake failed.',
     cause:
       'One end may not trust the other’s certificate. A scanner or health check that gives up causes the same error.',

@@ -13,6 +13,7 @@ import { splitIntoBursts, groupBy, sampleEvenly, computeTimeSpan } from './group
 import type { Diagnosis } from './guesses.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import { type Availability, isLongOutage, isStartUp, type Outage } from './outages.ts';
+import { findUnrepeated } from './scanners.ts';
 import { firstBetween, SpanIndex } from './timeSearch.ts';
 
 /** Entries this close together report the same failure. */
@@ -52,12 +53,19 @@ export function diagnoseKnownFailures(
       new SpanIndex(own),
     ]),
   );
+  const downtime = new SpanIndex(availability.outages);
   // Each server has its own reason for not starting.
   return groupBy(reported, ({ event, lane }) =>
     FAILURES[event.id].kind === 'failedStart' ? `${event.id} ${lane.server}` : event.id,
   ).map((group) => {
     const { id, reason } = (group.at(-1) ?? group[0]).event;
     const cause = causeFromTable(id, group, log, reason);
+    if (FAILURES[id].needsCorroboration === true && isIsolated(group, downtime)) {
+      const against = [
+        createGeneralClue('It did not repeat, and no server had an outage at that time.'),
+      ];
+      return { ...cause, certainty: 'possible', against };
+    }
     if (
       !STOPPING_KINDS.includes(cause.kind) ||
       !group.every((each) => hadNoEffect(each, log, outages.get(each.lane)))
@@ -69,6 +77,11 @@ export function diagnoseKnownFailures(
     return { ...cause, certainty: 'possible', against };
   });
 }
+
+/** Whether none of the entries repeats or falls into an outage. A refused peer's outage is in another server's log. */
+const isIsolated = (entries: readonly Occurrence[], downtime: SpanIndex): boolean =>
+  findUnrepeated(entries).length === entries.length &&
+  !entries.some(({ atMs }) => downtime.overlaps(atMs - SAME_FAILURE_MS, atMs + SAME_FAILURE_MS));
 
 /** With a low `snapCount`, the next snapshot is due before even a fast disk has written the last. */
 function isSkippedQuickSnapshot(

@@ -284,7 +284,10 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     ),
   ],
   peerHandshake: [
-    warn('Exception reading or writing challenge | java.net.SocketException: Socket is closed'),
+    ['03:12:00.000', '03:12:10.000'].map(
+      (time) =>
+        `${time} WARN Exception reading or writing challenge | java.net.SocketException: Socket is closed`,
+    ),
   ],
   peerPlaintext: [
     warn(

@@ -99,3 +99,26 @@ describe.each([
     expect(finding.causes[0]).toMatchObject({ kind: 'unreachablePeer', against: [] });
   });
 });
+
+describe('a socket that is closed during the election handshake', () => {
+  const findingWith = async (lines: readonly string[], three = serving(THREE)) =>
+    (await read(serving(ONE, lines), serving(TWO), three)).finding;
+
+  test('is only possibly a TLS failure in healthy logs', async () => {
+    expect(await findingWith(at(CLOSED, '13:30'))).toMatchObject({
+      outcome: 'cannotTell',
+      causes: [{ kind: 'failedTls', certainty: 'possible' }],
+    });
+  });
+
+  test('is likely one if it repeats', async () => {
+    expect((await findingWith(at(CLOSED, '13:30', '13:40'))).causes).toMatchObject([
+      { kind: 'failedTls', certainty: 'likely' },
+    ]);
+  });
+
+  test('is likely one while another server has no leader', async () => {
+    const { causes } = await findingWith(at(CLOSED, '05:00'), looking(3));
+    expect(causes.find(({ kind }) => kind === 'failedTls')?.certainty).toBe('likely');
+  });
+});
