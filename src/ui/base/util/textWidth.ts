@@ -8,6 +8,12 @@ const WIDTHS: readonly (readonly [RegExp, number])[] = [
   [/[A-Z]/, 0.7],
   [/[0-9]/, 0.63],
 ];
+/** Beyond ASCII. Chinese, Japanese and Korean characters are square, and those of some Indic scripts are as wide. */
+const SCRIPT_WIDTHS: readonly (readonly [RegExp, number])[] = [
+  [/\p{Emoji_Presentation}/u, 1.35],
+  [/[\p{Script=Cyrillic}\p{Script=Greek}]/u, 0.72],
+  [/[\u3000-\u30ff\uff00-\uff60]|(?!\p{Script=Latin})\p{L}/u, 1.05],
+];
 const DEFAULT_WIDTH = 0.61;
 const BOLD_FACTOR = 1.12;
 
@@ -17,7 +23,9 @@ const ASCII_WIDTHS = Array.from(
 );
 
 const widthOf = (character: string): number =>
-  ASCII_WIDTHS[character.charCodeAt(0)] ?? DEFAULT_WIDTH;
+  ASCII_WIDTHS[character.charCodeAt(0)] ??
+  SCRIPT_WIDTHS.find(([of]) => of.test(character))?.[1] ??
+  DEFAULT_WIDTH;
 
 export function textWidth(text: string, size: number, bold = false): number {
   let width = 0;
