@@ -196,9 +196,9 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
   }
 
   #startRole(outcome: RoleChoice, cause: StateCause): void {
-    const reason =
+    const result =
       outcome.state === 'LEADING' ? 'it has become the leader' : 'it has found a leader';
-    this.#readOnlyMode.stop(reason);
+    this.#readOnlyMode.stop(result);
     this.#vote = outcome.vote;
     const role = this.#newRole(outcome);
     this.#lifecycle = { kind: 'inRole', role, state: outcome.state };

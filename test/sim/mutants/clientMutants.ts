@@ -12,7 +12,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a server stays read-only after the election',
     file: 'core/quorum/quorumPeer.ts',
-    from: 'this.#readOnlyMode.stop(reason);',
+    from: 'this.#readOnlyMode.stop(result);',
     to: '',
   },
   {
