@@ -56,6 +56,7 @@ const LATER_RELEASES = [
   '46e806b',
 ];
 const RECIPES = 'docs/testing-with-tabkeeper.md';
+const API_PAGES = ['docs/api.md', 'docs/all-events.md', 'docs/formats.md'];
 const IN_NODE = 'An ensemble in Node';
 /** The room server's address in the recipes. */
 const DEFAULT_LINK = 'http://127.0.0.1:8080/';
@@ -410,7 +411,11 @@ const PACKAGE_STEPS = [
   ['types', types],
   [
     'documented types are exported',
-    () => checkDocumentedTypes(installed, join(project, 'docs/api.md')),
+    () =>
+      checkDocumentedTypes(
+        installed,
+        API_PAGES.map((page) => join(project, page)),
+      ),
   ],
   ['the exports are exactly the typed ones', () => checkExactExports(installed)],
   ['third-party notices', () => checkNotices(installed, project)],

@@ -1,4 +1,4 @@
-/** Part of the package test: the installed package exports every type that docs/api.md names, and no untyped value. */
+/** Part of the package test: the installed package exports every type that the API pages name, and no untyped value. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,7 +19,7 @@ const isType = (statement) =>
   ts.isTypeAliasDeclaration(statement) ||
   ts.isClassDeclaration(statement);
 
-export function checkDocumentedTypes(installed, apiPage) {
+export function checkDocumentedTypes(installed, apiPages) {
   const entries = entryFiles(installed);
   const program = ts.createProgram(entries, {
     module: ts.ModuleKind.NodeNext,
@@ -36,7 +36,9 @@ export function checkDocumentedTypes(installed, apiPage) {
     .filter(({ fileName }) => fileName.includes('/tabkeeper/dist/'))
     .flatMap(({ statements }) => statements.filter(isType))
     .map(({ name }) => name.text);
-  const code = readFileSync(apiPage, 'utf8').match(/```[\s\S]*?```|`[^`]*`/g);
+  const code = apiPages.flatMap((page) =>
+    readFileSync(page, 'utf8').match(/```[\s\S]*?```|`[^`]*`/g),
+  );
   const words = new Set(
     code
       .join('\n')
@@ -44,7 +46,7 @@ export function checkDocumentedTypes(installed, apiPage) {
       .match(/\w+/g),
   );
   const documented = [...new Set(declared)].filter((name) => words.has(name));
-  if (documented.length === 0) throw new Error(`found no type names in ${apiPage}`);
+  if (documented.length === 0) throw new Error(`found no type names in ${apiPages.join(', ')}`);
   const missing = documented.filter((name) => !exported.includes(name));
   if (missing.length > 0) throw new Error(`documented but not exported: ${missing.join(', ')}`);
 }

@@ -1,6 +1,6 @@
 import type { Plugin } from 'vite';
 
-/** Gives the static site its `tabkeeper.json`, in which its host may name a room server (docs/sharing.md). */
+/** Gives the static site its `tabkeeper.json`, in which its host may name a room server (docs/hosting.md). */
 export const siteSettings: Plugin = {
   name: 'site-settings',
   generateBundle() {

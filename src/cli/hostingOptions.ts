@@ -89,7 +89,7 @@ const LIMITS: Readonly<Record<LimitFlag, Limit>> = {
   'max-relayed-bytes-per-second': streamLimit('bytesPerSecond'),
 };
 
-export const HOSTING_USAGE = `Options for rooms on the internet (see docs/sharing.md):
+export const HOSTING_USAGE = `Options for rooms on the internet (see docs/hosting.md):
   --tunnel          run your cloudflared, so that anybody with its address
                     reaches this server through Cloudflare
   --public-url <url>

@@ -1,4 +1,4 @@
-/** nginx in front of two room servers, with the configuration from docs/sharing.md, on this machine's loopback. */
+/** nginx in front of two room servers, with the configuration from docs/hosting.md, on this machine's loopback. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -52,7 +52,7 @@ afterEach(async () => {
 
 /** Starts nginx with the documented files, substituting this test's ports and certificate. */
 async function startNginx(port: number): Promise<ChildProcess> {
-  const blocks = readFileSync('docs/sharing.md', 'utf8').matchAll(/```nginx\n([^]*?)```/g);
+  const blocks = readFileSync('docs/hosting.md', 'utf8').matchAll(/```nginx\n([^]*?)```/g);
   const [server = '', upstream = '', limits = 'events {}'] = Array.from(blocks, ([, text]) => text);
   // The changes that the page describes for two room servers, and for a path prefix.
   const documented =

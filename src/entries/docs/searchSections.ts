@@ -32,8 +32,13 @@ const PAGE_BOOSTS: ReadonlyMap<string, number> = new Map([
   ['guide', TEACHING_BOOST],
   ['concepts', CONCEPTS_BOOST],
   ['api', LISTING_BOOST],
+  // In a question, "host" usually means a machine, yet it matches this page's title and so all its sections.
+  ['hosting', LISTING_BOOST],
+  ['all-events', LISTING_BOOST],
+  ['formats', LISTING_BOOST],
   ['fidelity', COMPATIBILITY_BOOST],
   ['upgrading', COMPATIBILITY_BOOST],
+  ['upgrading-from-0-1', COMPATIBILITY_BOOST],
   ['changelog', COMPATIBILITY_BOOST],
 ]);
 

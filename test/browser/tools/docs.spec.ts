@@ -86,3 +86,12 @@ test('the sections for operators and contributors are folded until they or their
   await page.goto(`${appUrl}docs#docs/server`);
   await expect(link('tls')).toBeVisible();
 });
+
+test('a link of an earlier release opens its section on the page that now has it', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}docs#docs/sharing#without-a-server`);
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Hosting');
+  await expect(page.getByRole('heading', { name: 'Without a server' })).toBeInViewport();
+});

@@ -58,7 +58,7 @@ export async function startRoomServer(
 export const urlOf = (host: Host): string => `http://${host.address}:${PORT}/`;
 
 /**
- * Starts a TURN server configured as in docs/sharing.md, with this secret. Its
+ * Starts a TURN server configured as in docs/hosting.md, with this secret. Its
  * configuration file goes into `folder`.
  */
 export async function startTurnServer(
@@ -67,7 +67,7 @@ export async function startTurnServer(
   folder: string,
 ): Promise<HostProcess> {
   const [, documented = ''] =
-    /```ini\n([^]*?)```/.exec(readFileSync('docs/sharing.md', 'utf8')) ?? [];
+    /```ini\n([^]*?)```/.exec(readFileSync('docs/hosting.md', 'utf8')) ?? [];
   const file = join(folder, 'turnserver.conf');
   writeFileSync(
     file,

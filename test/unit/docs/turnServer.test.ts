@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { expect, test } from 'vitest';
 
-const [, config = ''] = /```ini\n([^]*?)```/.exec(readFileSync('docs/sharing.md', 'utf8')) ?? [];
+const [, config = ''] = /```ini\n([^]*?)```/.exec(readFileSync('docs/hosting.md', 'utf8')) ?? [];
 const deniedRanges = Array.from(
   config.matchAll(/^denied-peer-ip=([^-\n]+)(?:-(.+))?$/gm),
   ([, first = '', last = first]) => ({ first: toBytes(first), last: toBytes(last) }),

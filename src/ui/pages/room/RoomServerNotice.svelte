@@ -49,7 +49,7 @@
     </strong>
     {#if url === null}
       {getSettingsProblem() ?? 'This site has no room server.'}
-      <a href={docsUrl('sharing#without-a-server')} target="_blank">Host your own</a>
+      <a href={docsUrl('hosting#without-a-server')} target="_blank">Host your own</a>
     {:else}
       Others need the room server at <code translate="no">{url}</code>, but {problem}. This tab
       keeps trying.

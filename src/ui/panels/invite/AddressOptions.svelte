@@ -64,7 +64,7 @@
       />
     </label>
     <p class="muted">
-      Run a <a href={docsUrl('sharing#from-anywhere')} target="_blank">tunnel or proxy</a> to
+      Run a <a href={docsUrl('hosting#from-anywhere')} target="_blank">tunnel or proxy</a> to
       <span translate="no">{location.host.replace('localhost', '127.0.0.1')}</span>, and enter its
       address.
     </p>

@@ -49,7 +49,7 @@
         {status.isolation === 'wsl'
           ? 'Phones cannot reach this address inside WSL. Turn on mirrored networking, or use a public address.'
           : 'Phones may not reach this address inside a container. Publish the port, and use the host’s address as the public address.'}
-        <a href={docsUrl('sharing#containers-wsl-and-ssh')} target="_blank">How?</a>
+        <a href={docsUrl('hosting#containers-wsl-and-ssh')} target="_blank">How?</a>
       </p>
     {/if}
     <details class="muted">

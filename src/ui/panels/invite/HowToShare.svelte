@@ -10,7 +10,7 @@
     To invite others, run <code translate="no">npm start -- --host</code> and open the network
     address that it prints. Through Docker, a dev container or SSH, start the room server with
     <code translate="no">--public-url</code> and
-    <a href={docsUrl('sharing#containers-wsl-and-ssh')} target="_blank">
+    <a href={docsUrl('hosting#containers-wsl-and-ssh')} target="_blank">
       an address that guests can reach
     </a>.
   </p>

@@ -141,10 +141,22 @@ it.each([
   ['ensemble in node', /#an-ensemble-in-node/],
   ['How do I start an ensemble in node?', /#an-ensemble-in-node/],
   ['How do I share a room with people on a call?', /#docs\/sharing/],
+  ['hosting', /#docs\/hosting/],
+  ['How do I host a room server behind nginx?', /#docs\/hosting/],
   ['How do I restore a server from a backup?', /#backup-and-restore/],
   ['How can I require a password from clients?', /#docs\/authentication/],
 ])('does not bury the answer to "%s" under Concepts', (question, answer) => {
   expect(findTopThree(question)).toMatch(answer);
+});
+
+it.each([
+  ['console says Not connected', /#docs\/troubleshooting#the-console-says-not-connected/],
+  ['how many phones can join', /#docs\/sharing#how-many-phones-can-join/],
+  ['what is the relay', /#docs\/hosting#the-relay/],
+  ['disk full', /#docs\/troubleshooting#the-disk-is-full/],
+  ['add a server to a running cluster', /#docs\/reconfiguration#add-a-server/],
+])('answers a user’s search for "%s" in the top three', (query, answer) => {
+  expect(findTopThree(query)).toMatch(answer);
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /**
- * docs/api.md lists every export of the package, every option, and everything in `window.tabkeeper` and its page. It
- * lists nothing that does not exist.
+ * docs/api.md, with its appendices on events and formats, lists every export of the package, every option, and
+ * everything in `window.tabkeeper` and its page. It lists nothing that does not exist.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -20,7 +20,9 @@ import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const page = readFileSync(join(root, 'docs/api.md'), 'utf8');
+const page = ['api', 'all-events', 'formats']
+  .map((name) => readFileSync(join(root, `docs/${name}.md`), 'utf8'))
+  .join('\n');
 
 /** From a heading to the next of its kind. */
 function section(heading: string): string {
