@@ -207,7 +207,9 @@ function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
     majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  if (suffice(...members.filter(isVoting))) return { kind: 'electing', isSplit: true };
+  // Without a cut, only a voter's report is outdated.
+  if (suffice(...members.filter(isVoting)))
+    return { kind: 'electing', ...(faults.some(cutsLink) && { isSplit: true }) };
 
   const shortage = {
     upCount: voters.filter(isVoting).length,

@@ -42,6 +42,11 @@ const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070, 832850301
  * 332156717: a promotion needs a voter that is cut off. 332156748: a frozen tab loses the guests one by one.
  */
 const SCREEN_SEEDS = [332156712, 332156713, 332156717, 332156748];
+/**
+ * 18: a tab without the past announces an election. 19: it decides by left-over votes. 27: a Heal is heard after its election.
+ * 29: a loading past looks like a short fault. 44: a tab without power has an outdated report. 85: the old leader is lost after the election.
+ */
+const NEWS_SEEDS = [18, 19, 27, 29, 44, 85];
 const STEP_COUNT = 8;
 const GUEST_SKEWS_MS = [0, 40, -3_000, 300_000, -3_600_000];
 
@@ -184,6 +189,7 @@ export const listSeeds = (voterCount: 3 | 5): number[] =>
       ...PRESENTER_SEEDS,
       ...ROW_SEEDS,
       ...SCREEN_SEEDS,
+      ...NEWS_SEEDS,
       ...Array.from({ length: SEED_COUNT }, (_, index) => TEST_SEED + index),
     ]),
   ].filter((seed) => countVoters(seed) === voterCount);
