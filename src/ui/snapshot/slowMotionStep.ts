@@ -47,9 +47,11 @@ function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
   if (voters.every(({ facts }) => facts.cause?.kind === 'reconfigured')) return null;
   // This tab gets no events of such a server, and so none of its votes.
   if (voters.some(({ isLastKnown }) => isLastKnown)) return null;
-  // A vote from before the server's current epoch is of an earlier election.
-  const casts = voters.flatMap(({ sid, epoch, facts: { vote } }) =>
-    vote !== null && isCounted(vote) && vote.peerEpoch >= (epoch ?? 0n) ? { sid, vote } : [],
+  // The vote of a server that is in sync, or from before its current epoch, is of an earlier election.
+  const casts = voters.flatMap(({ sid, epoch, facts: { vote, isSynced } }) =>
+    vote !== null && isCounted(vote) && !isSynced && vote.peerEpoch >= (epoch ?? 0n)
+      ? { sid, vote }
+      : [],
   );
   const changed = casts.filter(({ sid, vote }) => Number(vote.leader) !== sid);
   const hasChanged = changed.length > 0;

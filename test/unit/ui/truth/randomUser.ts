@@ -44,9 +44,10 @@ const ROW_SEEDS = [4, 6, 37, 74, 78, 79, 81, 98, 409195033, 409195070, 832850301
 const SCREEN_SEEDS = [332156712, 332156713, 332156717, 332156748];
 /**
  * 18: a tab without the past announces an election. 19: it decides by left-over votes. 27: a Heal is heard after its election.
- * 29: a loading past looks like a short fault. 44: a tab without power has an outdated report. 85: the old leader is lost after the election.
+ * 29: a loading past looks like a short fault. 42: a follower still has the vote with which it joined.
+ * 44: a tab without power has an outdated report. 85: the old leader is lost after the election.
  */
-const NEWS_SEEDS = [18, 19, 27, 29, 44, 85];
+const NEWS_SEEDS = [18, 19, 27, 29, 42, 44, 85];
 const STEP_COUNT = 8;
 const GUEST_SKEWS_MS = [0, 40, -3_000, 300_000, -3_600_000];
 
