@@ -67,7 +67,7 @@ export class TxnKinds {
     const compared = rows.flatMap((row) =>
       row.log === null ? [] : { log: row.log, isInSync: isFollowing(row) },
     );
-    // No report is awaited while time stands still.
+    // While playback is paused, no further report will arrive.
     const due = isPaused
       ? compared.map(({ log }) => log.hasUpTo).reduce(maxZxid, NO_ZXID)
       : (snapshot.room?.commits.due ?? NO_ZXID);
