@@ -4,31 +4,40 @@
  */
 
 import type { TxnEvent } from '../../core/ports/probe.ts';
+import { errorName } from '../../core/wire/errorCodes.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 import type { TxnLabel } from './txnLabels.ts';
 
-// Only the page's own znodes, because a user may also try `/demo/x`.
 const POLL_PATH = /^\/hall($|\/(question|counter)$|\/answers-)/;
-const DEMO_PATH = /^\/demo\/(lock|microphone|workers|colour|jobs|problem|step)($|\/)/;
+const POLL_ERRORS: readonly string[] = ['NodeExists', 'BadVersion', 'NoNode'];
+/** The demo starts, does its jobs and ends with multis on these. */
+const DEMO_PATH = /^\/demo($|\/(lock|microphone|workers|colour|jobs|problem|step)($|\/))/;
+/** The znodes of its workers and phones, such as `/demo/workers/Otter-2`. */
+const DEMO_ENTRY = /^\/demo\/((lock|microphone)\/_c_|workers\/[A-Z][a-z]+(-\d+)?$)/;
 
 export const isPollPath = (path: string): boolean => POLL_PATH.test(path);
 
-/** The demo creates its root in a multi. */
-const isPagePath = (path: string | null, isInMulti: boolean): boolean =>
-  path !== null && (isPollPath(path) || DEMO_PATH.test(path) || (isInMulti && path === '/demo'));
+/** A folder's name is not enough, because a user may also try `create /demo/lock/x`, or to overwrite a poll. */
+function isExpected(path: string | null, error: string | undefined, isInMulti: boolean): boolean {
+  if (path === null) return false;
+  if (isPollPath(path)) return POLL_ERRORS.includes(error ?? '');
+  if (isInMulti) return DEMO_PATH.test(path);
+  return DEMO_ENTRY.test(path) || (path === '/demo/step' && error === 'BadVersion');
+}
 
 /** The demo and the polls retry writes that may have succeeded, and expect the error. */
 export const isPageRefusal = (label: TxnLabel | null): boolean =>
-  label?.isFailed === true && isPagePath(label.path, label.isInMulti === true);
+  label?.isFailed === true && isExpected(label.path, label.error, label.isInMulti === true);
 
 /** Whether the headline may report this proposal. A poll settles itself after an election, which must stay the news. */
 export function isNewsworthy({
   txnType,
   paths,
+  errorCode,
   refused,
 }: Extract<TxnEvent, { type: 'proposed' }>): boolean {
   if (txnType === OpCode.createSession || txnType === OpCode.closeSession) return false;
-  return refused === undefined
+  return refused === undefined || errorCode === undefined
     ? !isPollPath(paths?.[0] ?? '')
-    : !isPagePath(refused.path, txnType === OpCode.multi);
+    : !isExpected(refused.path, errorName(errorCode), txnType === OpCode.multi);
 }

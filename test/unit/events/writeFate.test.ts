@@ -1,6 +1,6 @@
 /** The fate of a write at each moment of a lab run, which has no reports. Server 3 is the first leader. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../../src/core/wire/ids.ts';
 import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
@@ -71,22 +71,51 @@ it('does not pass its commit on to another write that gets the same zxid', () =>
   ]);
 });
 
-it('knows the paths of the polls and the demo, and no others', () => {
-  const isHidden = (path: string) =>
-    isPageRefusal({ action: 'create', path, value: null, session: null, isFailed: true });
-  const { LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP } = demo;
-  const ofPolls = [
-    poll.AUDIENCE_PATH,
-    poll.QUESTION_PATH,
-    poll.COUNTER_PATH,
-    poll.answersPath({ id: 'a' }),
-  ];
-  const ofDemo = [LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP].map(
-    (path) => demo.DEMO_PATH + path,
-  );
-  expect(ofPolls.filter(isPollPath)).toEqual(ofPolls);
-  expect([...ofPolls, ...ofDemo].filter((path) => !isHidden(path))).toEqual([]);
-  expect(['/demo', '/demo/locker', '/hallway', '/hall/mine'].filter(isHidden)).toEqual([]);
+it('knows the paths of the polls, and no others', () => {
+  const { AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH } = poll;
+  const ofPolls = [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH, poll.answersPath({ id: 'a' })];
+  expect([...ofPolls, '/hallway', '/hall/mine'].filter(isPollPath)).toEqual(ofPolls);
+});
+
+describe('a refused write', () => {
+  const inDemo = (path: string) => demo.DEMO_PATH + path;
+  const isHidden = (path: string, error: string, isInMulti = false) =>
+    isPageRefusal({
+      ...{ action: 'create', path, value: null, session: null, isFailed: true, error },
+      ...(isInMulti && { isInMulti }),
+    });
+
+  it.each([
+    [demo.DEMO_PATH, 'NodeExists', true],
+    [inDemo(demo.JOBS), 'BadVersion', true],
+    [inDemo(demo.COLOUR), 'NoNode', true],
+    [inDemo(demo.STEP), 'BadVersion', false],
+    [inDemo(`${demo.LOCK}/_c_0f-lock-0000000001`), 'NoNode', false],
+    [inDemo(`${demo.MICROPHONE}/_c_0f-lock-`), 'NoAuth', false],
+    [inDemo(`${demo.WORKERS}/Alice`), 'NodeExists', false],
+    [inDemo(`${demo.WORKERS}/Otter-2`), 'NodeExists', false],
+    [poll.AUDIENCE_PATH, 'NodeExists', false],
+    [poll.QUESTION_PATH, 'BadVersion', false],
+    [`${poll.answersPath({ id: 'a' })}/b`, 'NoNode', false],
+  ])('is hidden if the page expects it: %s, %s', (path, error, isInMulti) => {
+    expect(isHidden(path, error, isInMulti)).toBe(true);
+  });
+
+  it.each([
+    ['/demo', 'NodeExists'],
+    ['/demo/lock', 'NoNode'],
+    ['/demo/lock', 'NodeExists'],
+    ['/demo/lock/x', 'NoNode'],
+    ['/demo/workers/w1', 'NoNode'],
+    ['/demo/workers', 'NotEmpty'],
+    ['/demo/jobs', 'BadVersion'],
+    ['/demo/step', 'NoNode'],
+    ['/hall', 'NotEmpty'],
+    ['/hall/question', 'NoAuth'],
+    ['/hall/mine', 'NodeExists'],
+  ])('shows if only a user makes it: %s, %s', (path, error) => {
+    expect(isHidden(path, error)).toBe(false);
+  });
 });
 
 it('makes news of a deletion by a leader whose role only its seat has', () => {
