@@ -6,13 +6,13 @@
   import ErrorText from '../../../base/design/ErrorText.svelte';
   import FileButton from '../../../base/design/FileButton.svelte';
   import WorkBar from '../../../base/scheduling/WorkBar.svelte';
+  import { loadForAction } from '../../../base/util/loadPart.ts';
   import { applyImport } from '../importing/applyImport.ts';
   import { DryRun } from './dryRun.svelte.ts';
   import ErrorList from './ErrorList.svelte';
-  import { readDestination } from '../importing/importDestination.ts';
-  import { type ImportMode, type ImportPlan, planImport } from '../importing/importPlan.ts';
+  import type { ImportMode, ImportPlan } from '../importing/importPlan.ts';
+  import type * as importPreview from '../importing/importPreview.ts';
   import type { ImportStep } from '../subtree/importSteps.ts';
-  import { readSubtreeFile } from '../importing/readSubtreeFile.ts';
   import type { Subtree } from '../subtree/subtreeFile.ts';
   import type { TreeState } from '../state/treeState.svelte.ts';
 
@@ -52,12 +52,15 @@
 
   dryRun.dependOn(() => [target, mode]);
 
+  const loadPreview = (): Promise<typeof importPreview> =>
+    loadForAction('the import tools', () => import('../importing/importPreview.ts'));
+
   async function choose([chosen]: readonly File[]): Promise<void> {
     if (chosen === undefined) return;
     file = null;
     await dryRun.prepare(async () => {
-      const subtree = await dryRun.work.run('Reading the file', null, (work) =>
-        readSubtreeFile(chosen, work),
+      const subtree = await dryRun.work.run('Reading the file', null, async (work) =>
+        (await loadPreview()).readSubtreeFile(chosen, work),
       );
       file = { name: chosen.name, subtree };
     });
@@ -68,6 +71,7 @@
     // The user can edit the form while this runs.
     const input = { subtree: file.subtree, target, mode };
     await dryRun.preview('Comparing', async (work) => {
+      const { readDestination, planImport } = await loadPreview();
       const found = await readDestination(
         tree.client,
         input.subtree,
