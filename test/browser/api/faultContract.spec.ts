@@ -15,10 +15,13 @@ import {
 } from '../../unit/faults/contract/runScript.ts';
 import { scriptsFor } from '../../unit/faults/contract/scripts.ts';
 import { test } from '../harness/servers.ts';
+import { shareEnsemble } from '../harness/sharedRoom.ts';
+
+const ensemble = shareEnsemble({ ui: false });
 
 for (const script of scriptsFor('room').filter(({ inTabs }) => inTabs === true)) {
-  test(script.title, async ({ openEnsemble }) => {
-    await runScript(script, await platformOf(await openEnsemble({ ui: false })));
+  test(script.title, async () => {
+    await runScript(script, await platformOf(ensemble()));
   });
 }
 
