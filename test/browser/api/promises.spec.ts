@@ -16,31 +16,65 @@ import {
 } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { canMount, fillStorage } from '../harness/profile.ts';
+import { shareEnsemble } from '../harness/sharedRoom.ts';
 
-test('tabs read what another tab writes', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [first, ...rest] = pages;
-  expect(await write(first as Page, '/greeting', 'hello')).toBe('/greeting');
-  for (const page of rest) expect(await read(page, '/greeting')).toBe('hello');
-});
+test.describe('in a room of three', () => {
+  const shared = shareEnsemble({ ui: false });
 
-test('a watch set in one tab fires when another tab writes', async ({ context, appUrl }) => {
-  const { pages } = await openRoom(context, appUrl);
-  const [watcher, writer] = pages as [Page, Page, Page];
-  await write(writer, '/watched', 'before');
-  const fired = watcher.evaluate(async () => {
-    const client = globalThis.tabkeeper?.client;
-    if (client === undefined) throw new Error('not joined');
-    await client.sync('/');
-    return new Promise<{ type: number; path: string }>((resolve, reject) => {
-      client
-        .exists('/watched', ({ type, path }) => resolve({ type, path }))
-        .then(() => document.body.setAttribute('data-armed', ''), reject);
-    });
+  test('tabs read what another tab writes', async () => {
+    const pages = shared().tabs;
+    const [first, ...rest] = pages;
+    expect(await write(first as Page, '/greeting', 'hello')).toBe('/greeting');
+    for (const page of rest) expect(await read(page, '/greeting')).toBe('hello');
   });
-  await watcher.waitForSelector('body[data-armed]');
-  await writer.evaluate(() => globalThis.tabkeeper?.client.setData('/watched', 'after'));
-  expect(await fired).toEqual({ type: 3, path: '/watched' });
+
+  test('a watch set in one tab fires when another tab writes', async () => {
+    const pages = shared().tabs;
+    const [watcher, writer] = pages as [Page, Page, Page];
+    await write(writer, '/watched', 'before');
+    const fired = watcher.evaluate(async () => {
+      const client = globalThis.tabkeeper?.client;
+      if (client === undefined) throw new Error('not joined');
+      await client.sync('/');
+      return new Promise<{ type: number; path: string }>((resolve, reject) => {
+        client
+          .exists('/watched', ({ type, path }) => resolve({ type, path }))
+          .then(() => document.body.setAttribute('data-armed', ''), reject);
+      });
+    });
+    await watcher.waitForSelector('body[data-armed]');
+    await writer.evaluate(() => globalThis.tabkeeper?.client.setData('/watched', 'after'));
+    expect(await fired).toEqual({ type: 3, path: '/watched' });
+  });
+
+  test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async () => {
+    const ensemble = shared();
+    const [paused] = (await ensemble.followers()) as [Page];
+    await ensemble.showViews(paused);
+    await paused.evaluate(async () => {
+      const room = globalThis.tabkeeper;
+      await room?.client.create('/mine', 'x', { mode: 1 });
+      room?.stop();
+    });
+    await expect(ensemble).not.toHaveZnode('/mine', { timeout: 60_000 });
+    await paused.evaluate(() => globalThis.tabkeeper?.start());
+    await serving(paused);
+    await expect
+      .poll(() => paused.evaluate(() => globalThis.tabkeeper?.client.state), {
+        timeout: PATIENCE_MS,
+      })
+      .toBe('connected');
+    expect(await write(paused, '/again', 'y')).toBe('/again');
+    await expect(paused.getByRole('treeitem', { name: 'again' })).toBeVisible();
+  });
+
+  test('the other two tabs keep serving when the leader’s renderer crashes', async () => {
+    const ensemble = shared();
+    await write(await ensemble.leader(), '/kept', 'yes');
+    const former = await ensemble.crash();
+    await expect(ensemble).toHaveZnode('/kept', 'yes');
+    await sees(await ensemble.leader(), former, 'crashed');
+  });
 });
 
 test(
@@ -62,16 +96,6 @@ test(
     }
   },
 );
-
-test('the other two tabs keep serving when the leader’s renderer crashes', async ({
-  openEnsemble,
-}) => {
-  const ensemble = await openEnsemble({ ui: false });
-  await write(await ensemble.leader(), '/kept', 'yes');
-  const former = await ensemble.crash();
-  await expect(ensemble).toHaveZnode('/kept', 'yes');
-  await sees(await ensemble.leader(), former, 'crashed');
-});
 
 test('a fourth tab observes: it reads, writes through the leader, and has no vote', async ({
   context,
@@ -105,29 +129,6 @@ test('the last remaining voter stops serving, and its page says what it is waiti
   await serving(await openTab(context, url));
   await serving(kept);
   await expect(kept.getByTestId('standing')).not.toContainText('No quorum');
-});
-
-test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async ({
-  openEnsemble,
-}) => {
-  const ensemble = await openEnsemble({ ui: false });
-  const [paused] = (await ensemble.followers()) as [Page];
-  await ensemble.showViews(paused);
-  await paused.evaluate(async () => {
-    const room = globalThis.tabkeeper;
-    await room?.client.create('/mine', 'x', { mode: 1 });
-    room?.stop();
-  });
-  await expect(ensemble).not.toHaveZnode('/mine', { timeout: 60_000 });
-  await paused.evaluate(() => globalThis.tabkeeper?.start());
-  await serving(paused);
-  await expect
-    .poll(() => paused.evaluate(() => globalThis.tabkeeper?.client.state), {
-      timeout: PATIENCE_MS,
-    })
-    .toBe('connected');
-  expect(await write(paused, '/again', 'y')).toBe('/again');
-  await expect(paused.getByRole('treeitem', { name: 'again' })).toBeVisible();
 });
 
 test('a second browser joins through the room server', async ({ browser, appUrl }) => {
