@@ -4,6 +4,7 @@ import { expect, test } from '../harness/servers.ts';
 import type { Page } from '@playwright/test';
 import { write } from '../../../src/testing/playwright/tabs.ts';
 import { openTab, seated, sees, status } from '../harness/room.ts';
+import { shareEnsemble } from '../harness/sharedRoom.ts';
 
 test('a server starts again straight after a crash', async ({ openEnsemble }) => {
   const tab = (await openEnsemble({ servers: 1, ui: false })).tab(1);
@@ -56,89 +57,87 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   await expect(watcher.getByTestId('faults')).toHaveCount(0);
 });
 
-test('a powered-off server is silent, and a server with a wiped disk gets all data back', async ({
-  openEnsemble,
-}) => {
-  const room = await openEnsemble({ ui: false });
-  const leader = await room.leader();
-  const [victim] = await room.followers();
-  if (victim === undefined) throw new Error('no tab is a follower');
-  const { sid } = await status(victim);
-  for (const tab of [leader, victim]) await room.showViews(tab);
-  await write(leader, '/before', 'kept');
+test.describe('in a room of three', () => {
+  const ensemble = shareEnsemble({ ui: false });
 
-  await room.powerOff(sid);
-  await expect(leader.getByTestId('faults')).toContainText(
-    new RegExp(`Server ${sid} has no power\\s+by (you|the user at server)`),
-  );
-  await sees(leader, sid, 'silent');
-  await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
-    'No power',
-  );
-  await victim.getByTestId('start').click();
-  await expect(victim).toHaveZnode('/before', 'kept');
+  test('a powered-off server is silent, and a server with a wiped disk gets all data back', async () => {
+    const room = ensemble();
+    const leader = await room.leader();
+    const [victim] = await room.followers();
+    if (victim === undefined) throw new Error('no tab is a follower');
+    const { sid } = await status(victim);
+    for (const tab of [leader, victim]) await room.showViews(tab);
+    await write(leader, '/before', 'kept');
 
-  await room.wipe(sid);
-  await expect(leader.getByTestId('faults')).toContainText('its disk is empty');
-  await expect(room.wipe(leader)).rejects.toThrow('must keep their data');
-  expect((await status(victim)).stopped).not.toBeNull();
-  await room.fault(`start ${sid}`);
-  await expect(victim).toHaveZnode('/before', 'kept');
-});
+    await room.powerOff(sid);
+    await expect(leader.getByTestId('faults')).toContainText(
+      new RegExp(`Server ${sid} has no power\\s+by (you|the user at server)`),
+    );
+    await sees(leader, sid, 'silent');
+    await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
+      'No power',
+    );
+    await victim.getByTestId('start').click();
+    await expect(victim).toHaveZnode('/before', 'kept');
 
-test('a server’s clock can jump, and broken connections are re-established', async ({
-  openEnsemble,
-}) => {
-  const room = await openEnsemble({ ui: false });
-  const leader = await room.leader();
-  const [follower] = await room.followers();
-  if (follower === undefined) throw new Error('no tab is a follower');
-  const [first, second] = [room.id(leader), room.id(follower)];
-  await room.showViews(follower);
-
-  await room.clock(first, 3_600_000);
-  await write(leader, '/later', '');
-  const aheadMs = await leader.evaluate(async () => {
-    const { stat } = (await globalThis.tabkeeper?.client.getData('/later')) ?? {};
-    return Number(stat?.ctime) - Date.now();
+    await room.wipe(sid);
+    await expect(leader.getByTestId('faults')).toContainText('its disk is empty');
+    await expect(room.wipe(leader)).rejects.toThrow('must keep their data');
+    expect((await status(victim)).stopped).not.toBeNull();
+    await room.fault(`start ${sid}`);
+    await expect(victim).toHaveZnode('/before', 'kept');
   });
-  expect(aheadMs).toBeGreaterThan(3_000_000);
-  await room.heal();
 
-  await room.break(first, second);
-  await expect(follower.getByTestId('faults')).toContainText(
-    `The connections between servers ${Math.min(first, second)} and ${Math.max(first, second)} were reset`,
-  );
-  await room.waitForQuorum();
-});
+  test('a server’s clock can jump, and broken connections are re-established', async () => {
+    const room = ensemble();
+    const leader = await room.leader();
+    const [follower] = await room.followers();
+    if (follower === undefined) throw new Error('no tab is a follower');
+    const [first, second] = [room.id(leader), room.id(follower)];
+    await room.showViews(follower);
 
-test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async ({
-  openEnsemble,
-}) => {
-  const room = await openEnsemble({ ui: false });
-  const leader = await room.leader();
-  const [follower] = await room.followers();
-  if (follower === undefined) throw new Error('no tab is a follower');
-  await room.showViews(leader);
-  await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
+    await room.clock(first, 3_600_000);
+    await write(leader, '/later', '');
+    const aheadMs = await leader.evaluate(async () => {
+      const { stat } = (await globalThis.tabkeeper?.client.getData('/later')) ?? {};
+      return Number(stat?.ctime) - Date.now();
+    });
+    expect(aheadMs).toBeGreaterThan(3_000_000);
+    await room.heal();
 
-  await room.expire(await ownerOf(follower, '/first'));
-  await expect(leader).not.toHaveZnode('/first');
+    await room.break(first, second);
+    await expect(follower.getByTestId('faults')).toContainText(
+      `The connections between servers ${Math.min(first, second)} and ${Math.max(first, second)} were reset`,
+    );
+    await room.waitForQuorum();
+  });
 
-  let session = '';
-  // Until it reconnects, the tab's client still holds the expired session.
-  await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
-  const { sid } = await status(follower);
-  await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
-  await leader.getByTestId('more-faults').click();
-  await leader.getByRole('menuitem', { name: 'Clients' }).click();
-  await leader
-    .getByRole('group', { name: session })
-    .getByRole('menuitem', { name: 'Cut off' })
-    .click();
-  await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
-  await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
-  expect((await status(follower)).serving).toBe(true);
+  test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async () => {
+    const room = ensemble();
+    const leader = await room.leader();
+    const [follower] = await room.followers();
+    if (follower === undefined) throw new Error('no tab is a follower');
+    await room.showViews(leader);
+    await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
+
+    await room.expire(await ownerOf(follower, '/first'));
+    await expect(leader).not.toHaveZnode('/first');
+
+    let session = '';
+    // Until it reconnects, the tab's client still holds the expired session.
+    await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
+    const { sid } = await status(follower);
+    await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
+    await leader.getByTestId('more-faults').click();
+    await leader.getByRole('menuitem', { name: 'Clients' }).click();
+    await leader
+      .getByRole('group', { name: session })
+      .getByRole('menuitem', { name: 'Cut off' })
+      .click();
+    await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
+    await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
+    expect((await status(follower)).serving).toBe(true);
+  });
 });
 
 /** Creates an ephemeral node through that tab. Returns the id of its session. */
