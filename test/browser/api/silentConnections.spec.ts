@@ -2,13 +2,12 @@
 
 import { once } from 'node:events';
 import { connect as connectSocket, type Socket } from 'node:net';
-import { expect, freeze, test, thaw } from '../../../src/testing/playwright/fixtures.ts';
+import { freeze, thaw } from '../../../src/testing/playwright/fixtures.ts';
 import { withReleasedApp } from '../harness/releasedApp.ts';
 import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
 import { newLink, openTab, serving } from '../../../src/testing/playwright/tabs.ts';
-import { built } from '../harness/built.ts';
-
-test.use({ tabkeeperApp: built('app') });
+import { expect, test } from '../harness/servers.ts';
+import { shareEnsemble } from '../harness/sharedRoom.ts';
 
 /** Asks for a new session of 40 s. Unlike a client, it has no timeout of its own. */
 function requestSession(address: string): Socket {
@@ -68,41 +67,43 @@ test('frozen servers and tabs keep old and new connections open', async ({ openE
   fresh.destroy();
 });
 
-test('sessions lists where each client is, and a held client hears of its expiry only when released @gate', async ({
-  openEnsemble,
-}) => {
-  const ensemble = await openEnsemble({ ui: false, autoHeal: false });
-  const socket = requestSession(await ensemble.connectString(2));
-  const id = (await nextReply(socket))?.subarray(12, 20) ?? Buffer.alloc(0);
-  const name = `0x${id.readBigUInt64BE().toString(16)}`;
-  expect((await ensemble.sessions()).get(name)).toBe(2);
+test.describe('in a room of three', () => {
+  const room = shareEnsemble({ ui: false, autoHeal: false });
 
-  await ensemble.holdClient(id);
-  const reply = nextReply(socket);
-  await ensemble.expire(id);
-  await ensemble.waitForEvent('session.disconnected', { sessionId: id });
-  await expect.poll(async () => (await ensemble.sessions()).has(name)).toBe(false);
-  await (await ensemble.connect({ server: 2 })).sync('/');
-  expect(socket.closed).toBe(false);
-  await ensemble.releaseClient(id);
-  expect(await reply).toBeNull();
-});
+  test('sessions lists where each client is, and a held client hears of its expiry only when released @gate', async () => {
+    const ensemble = room();
+    const socket = requestSession(await ensemble.connectString(2));
+    const id = (await nextReply(socket))?.subarray(12, 20) ?? Buffer.alloc(0);
+    const name = `0x${id.readBigUInt64BE().toString(16)}`;
+    expect((await ensemble.sessions()).get(name)).toBe(2);
 
-test('a release delivers a late write and a half-close', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ ui: false, autoHeal: false });
-  const socket = requestSession(await ensemble.connectString(2));
-  await ensemble.holdClient((await nextReply(socket))?.subarray(12, 20) ?? Buffer.alloc(0));
-  const zk = await ensemble.connect({ sessionTimeoutMs: 12_000, maxReconnectPauseMs: 0 });
-  await ensemble.holdClient(zk.sessionId);
-  const reply = nextReply(socket.end());
-  await expect(zk.create('/late')).rejects.toThrow('ConnectionLoss');
-  expect(socket.closed).toBe(false);
+    await ensemble.holdClient(id);
+    const reply = nextReply(socket);
+    await ensemble.expire(id);
+    await ensemble.waitForEvent('session.disconnected', { sessionId: id });
+    await expect.poll(async () => (await ensemble.sessions()).has(name)).toBe(false);
+    await (await ensemble.connect({ server: 2 })).sync('/');
+    expect(socket.closed).toBe(false);
+    await ensemble.releaseClient(id);
+    expect(await reply).toBeNull();
+  });
 
-  await ensemble.heal();
-  await zk.connected();
-  await zk.sync('/');
-  expect(await zk.exists('/late')).not.toBeNull();
-  expect(await reply).toBeNull();
+  test('a release delivers a late write and a half-close', async () => {
+    const ensemble = room();
+    const socket = requestSession(await ensemble.connectString(2));
+    await ensemble.holdClient((await nextReply(socket))?.subarray(12, 20) ?? Buffer.alloc(0));
+    const zk = await ensemble.connect({ sessionTimeoutMs: 12_000, maxReconnectPauseMs: 0 });
+    await ensemble.holdClient(zk.sessionId);
+    const reply = nextReply(socket.end());
+    await expect(zk.create('/late')).rejects.toThrow('ConnectionLoss');
+    expect(socket.closed).toBe(false);
+
+    await ensemble.heal();
+    await zk.connected();
+    await zk.sync('/');
+    expect(await zk.exists('/late')).not.toBeNull();
+    expect(await reply).toBeNull();
+  });
 });
 
 test('a slow client that is then held loses only the reply', async ({ openEnsemble }) => {
