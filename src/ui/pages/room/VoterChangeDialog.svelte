@@ -33,7 +33,7 @@
   let isClosed = false;
   let isRemovalUnderWay = false;
 
-  const { title, effect } = $derived(describeCommand(command));
+  const { title, effect } = $derived(describeCommand(command, room.snapshot.room.seats));
   /** Null if the command no longer applies, because somebody else has changed the voters. */
   const preview: VoterChangePreview | null = $derived.by(() => {
     if (confirmed !== null) return confirmed.preview;

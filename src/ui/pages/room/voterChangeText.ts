@@ -1,8 +1,12 @@
 /** The title of the dialog for a change of a room's voters, and what the change does. Pure. */
 
 import type { MembershipCommand } from '../../../core/ports/command.ts';
+import type { OwnedSeat } from '../../snapshot/seatOwners.ts';
 
-export function describeCommand({ verb, members: [first, second] }: MembershipCommand): {
+export function describeCommand(
+  { verb, members: [first, second] }: MembershipCommand,
+  seats: readonly Pick<OwnedSeat, 'sid' | 'isAbsent'>[],
+): {
   readonly title: string;
   readonly effect: string;
 } {
@@ -27,7 +31,9 @@ export function describeCommand({ verb, members: [first, second] }: MembershipCo
     case 'replace':
       return {
         title: `Replace server ${first} with server ${second}?`,
-        effect: `If server ${first} comes back, it will be an observer.`,
+        effect: seats.some(({ sid, isAbsent }) => sid === first && !isAbsent)
+          ? `Server ${first} will be an observer. If it is the leader, another voter takes over.`
+          : `If server ${first} comes back, it will be an observer.`,
       };
   }
 }
