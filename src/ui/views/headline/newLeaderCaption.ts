@@ -58,7 +58,10 @@ export function describeNewLeader(
     return { ...outcome, detail: NETWORK_CHANGE.detail, why };
   }
   const lost = describeLostWrite(situation, snapshot);
-  if (lost !== null) return { ...outcome, detail: joinSentences(lost.title, lost.detail) };
+  if (lost !== null) {
+    const why = joinSentences(outcome.why, lost.why);
+    return { ...outcome, detail: joinSentences(lost.title, lost.detail), why };
+  }
   const unreached = describeUnreached(situation, snapshot, isTakeover ? former : undefined);
   if (unreached === null) return outcome;
   const why = joinSentences(former && explainSmallSide(former, snapshot), outcome.why);

@@ -47,7 +47,7 @@ const CASES: Record<string, Case> = {
       await room.order('heal');
     },
     headline: /server 1 has won an election\. .* rolled back the creation of \/ghost/,
-    why: /A later epoch beats a higher zxid, because server 1 had been in that epoch/,
+    why: /A later epoch beats a higher zxid, because server 1 had been in that epoch.*never committed \(TRUNC\)/,
     candidates: [1, 2],
   },
   'the logs differ only by sessions': {
