@@ -117,8 +117,10 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
   const { situation, servers } = snapshot;
   if (situation.kind === 'isolated' || findFormerLeader(snapshot) !== null) return null;
   if (situation.kind === 'leaderAway') {
-    const { leader } = situation;
+    const { leader, followers } = situation;
     if (leader.condition !== 'down' || endOf(leader) === 'poweredOff') return null;
+    // A cut also holds back the close of a connection.
+    if (followers.some(({ sid }) => !snapshot.reaches(leader.sid, sid))) return null;
   }
   // Beside an old leader's card, a winner would look like a contradiction.
   const leaders = servers.filter(({ state }) => state === 'LEADING');

@@ -1,6 +1,6 @@
 /** What each view says about elections that are not ordinary. Every screen on the way is checked against the servers too. */
 
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { type Case, checkCase, type TroubledRoom } from './troubledRoom.ts';
 
 async function makeServer3Lead(room: TroubledRoom) {
@@ -178,6 +178,15 @@ const CASES: Record<string, Case> = {
     play: (room) => room.order('partition 2 | 1 3'),
     headline: /^Server 2 was cut off, and server 3 took over\. The data is still there\./,
     replay: ['The network splits. Server 2 is cut off from the others.'],
+  },
+  'the leader’s tab closes behind a cut, so its followers wait for their timeout': {
+    async play(room) {
+      await room.order('partition 2 | 1 3', 500);
+      room.close(2);
+      await room.room.run(3_000);
+      expect(room.read().headline).toBe('Server 2 shut down. Its followers have not noticed yet.');
+    },
+    headline: /^Server 2 closed, and server 3 took over\./,
   },
   'nobody hears the leader': {
     async play(room) {
