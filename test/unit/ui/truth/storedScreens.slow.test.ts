@@ -295,3 +295,25 @@ test('an observer keeps the leader while it has no link yet to another observer 
       ['check'],
     ],
   ));
+
+test('the successor of a hand-over has won no election, even if its report overtakes its events while a voter is cut off', () =>
+  replay(
+    {
+      seed: 871679192,
+      voterCount: 5,
+      tabCount: 6,
+      guests: [2],
+      linkDelayMs: 120,
+      skewMs: 300000,
+      isSlow: false,
+    },
+    [
+      ['startCatchUp', 4, 'TRUNC'],
+      ['finishCatchUp'],
+      ['wait', 10000],
+      ['fault', 6, 'partition 5 | 1 2 3 4 6'],
+      ['wait', 30000],
+      ['fault', 2, 'demote 4'],
+      ['write', 2, 'w4'],
+    ],
+  ));
