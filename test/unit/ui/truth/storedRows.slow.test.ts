@@ -458,3 +458,70 @@ test('a reopened tab soon asks another donor for the past if its first choice is
       ['check'],
     ],
   ));
+
+test('a frozen tab counts no voters in a departure’s row, since the one that was demoted may have closed', () =>
+  replay(
+    {
+      seed: 871679160,
+      voterCount: 5,
+      tabCount: 5,
+      guests: [],
+      linkDelayMs: 0,
+      skewMs: 0,
+      isSlow: false,
+    },
+    [
+      ['fault', 4, 'freeze 5'],
+      ['wait', 15000],
+      ['fault', 3, 'demote 2'],
+      ['write', 3, 'w0'],
+      ['close', 2],
+      ['wait', 15000],
+      ['close', 4],
+    ],
+  ));
+
+test('a leader that handed over while this tab was frozen is not called the leader when its tab closes', () =>
+  replay(
+    {
+      seed: 871679160,
+      voterCount: 5,
+      tabCount: 5,
+      guests: [],
+      linkDelayMs: 0,
+      skewMs: 0,
+      isSlow: false,
+    },
+    [
+      ['fault', 4, 'freeze 5'],
+      ['wait', 15000],
+      ['fault', 3, 'demote 3'],
+      ['wait', 15000],
+      ['close', 3],
+    ],
+  ));
+
+test('a tab that has joined a leader does not date its election by an observer that catches up later', () =>
+  replay(
+    {
+      seed: 871679184,
+      voterCount: 3,
+      tabCount: 4,
+      guests: [],
+      linkDelayMs: 0,
+      skewMs: 0,
+      isSlow: false,
+    },
+    [
+      ['fault', 1, 'crash 2'],
+      ['wait', 5000],
+      ['fault', 1, 'start 2'],
+      ['wait', 5000],
+      ['fault', 2, 'partition 4 | 1 2 3'],
+      ['wait', 15000],
+      ['close', 1],
+      ['open', 1, { getsPast: false }],
+      ['wait', 5000],
+      ['fault', 2, 'heal'],
+    ],
+  ));

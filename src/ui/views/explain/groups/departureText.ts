@@ -9,6 +9,7 @@ import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
 import type { Timeline } from '../../../../events/timeline/timeline.ts';
 import type { ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../../snapshot/reach.ts';
+import { isMute } from '../../../snapshot/roomReports.ts';
 import { isUp, sidsOf, type SnapshotServer } from '../../../snapshot/servers.ts';
 import { snapshotBefore } from './momentBefore.ts';
 
@@ -32,8 +33,15 @@ export function describeDeparture(timeline: Timeline, entry: Entry): Heading | n
   };
 }
 
+/** A tab that is frozen or has no power has no links. Signalling brings it the seats, but not the events or the voters. */
+const missesEvents = ({ servers }: ClusterSnapshot): boolean =>
+  servers.some(({ isSelf, halt }) => isSelf && isMute(halt));
+
 /** A leader can no longer commit once its followers have lost it, which may be recorded before its departure. */
-function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): boolean {
+function wasLeader(sid: number, before: ClusterSnapshot): boolean {
+  const { leader, servers, picture } = before;
+  const seat = picture.seats.get(sid);
+  if (missesEvents(before) && seat?.state !== 'LEADING') return false;
   if (leader !== null) return leader.sid === sid;
   const server = servers.find((each) => each.sid === sid);
   if (server === undefined || server.halt !== null || server.condition === 'unreachable')
@@ -42,8 +50,7 @@ function wasLeader(sid: number, { leader, servers, picture }: ClusterSnapshot): 
   // In a tab that has opened since the election, only the followers' events may name the leader.
   const isFollowed = servers.some((each) => each.serving && each.facts.leader === sid);
   const hasLed = state === null ? isFollowed : state === 'LEADING' && isSynced;
-  // A frozen tab learns only from the seat that a leader has stopped or stepped down.
-  const seat = picture.seats.get(sid);
+  // A tab that was frozen learns only from the seat that a leader has stopped or stepped down.
   if (seat?.presence === 'here' && seat.state === null && seat.logEnd !== undefined) return false;
   const role = seat?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
   const isLeading = (role ?? 'LEADING') === 'LEADING';
@@ -63,11 +70,12 @@ function describeRemaining(departed: number, before: ClusterSnapshot): string {
   const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
   const isUnknown = ({ condition }: SnapshotServer): boolean =>
     condition === 'unknown' || condition === 'unreachable';
-  // A frozen tab learns of new voters only from the seats.
+  // A tab that was frozen learns of new voters only from the seats.
   const hasMissedChange = [...picture.seats].some(
     ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),
   );
-  if (!voters.includes(departed) || hasMissedChange || others.some(isUnknown)) return '';
+  if (missesEvents(before) || hasMissedChange) return '';
+  if (!voters.includes(departed) || others.some(isUnknown)) return '';
   const running = others.filter((server) => isUp(server) && !hasLeft(server));
   const tally = formatTally(membership, sidsOf(running));
   if (!membership.isQuorum(sidsOf(running))) {

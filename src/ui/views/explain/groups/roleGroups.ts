@@ -10,6 +10,7 @@ import {
   findElections,
   findElectionSpans,
   findJoinSpans,
+  type JoinSpan,
   NOTICE_SPREAD_MS,
   startsLooking,
 } from '../../../../events/timeline/elections.ts';
@@ -121,7 +122,7 @@ export function groupRoleEvents(
     })),
     ...[...byEpoch].map(([epoch, entries]) => {
       const record = { spans: elections, election: results.get(epoch), healsMs };
-      return beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), record));
+      return beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), record), joins);
     }),
     ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
     ...starting.flatMap((entries) => listSearches([entries], notable)),
@@ -157,18 +158,23 @@ function listSearches(
   });
 }
 
-/** Without the leader's events, an election is dated by a follower that has caught up, possibly after the epoch's first writes or joins. */
+/**
+ * Without the leader's events, an election is dated by a follower that has caught up, possibly after the epoch's first writes or joins.
+ * If the first that is known of the epoch is a join, its election can be any time ago, and so gets no row.
+ */
 function beforeItsEffects(
   { commits, notable }: Timeline,
   epoch: Epoch,
   election: EventGroup | null,
+  joins: ReadonlyMap<number, JoinSpan>,
 ): EventGroup | null {
   if (election === null || election.record.event.type !== 'upToDate') return election;
   const write = commits[countLeading(commits, ({ zxid }) => epochOf(zxid) < epoch)];
-  const join = notable.find(
+  const sync = notable.find(
     ({ record: { event } }) => event.type === 'upToDate' && event.epoch === epoch,
   );
-  const firstMs = Math.min(write?.atMs ?? Infinity, join?.atMs ?? Infinity);
+  if (sync !== undefined && joins.has(sync.atMs)) return null;
+  const firstMs = Math.min(write?.atMs ?? Infinity, sync?.atMs ?? Infinity);
   const atMs = firstMs < election.atMs ? firstMs - MIN_EVENT_GAP_MS : election.atMs;
   return { ...election, atMs, sinceRecordMs: atMs - election.atMs };
 }
