@@ -1,6 +1,6 @@
 /** A room for the tables of unusual elections and faults, and what one of its tabs shows in each view. */
 
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
 import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
@@ -73,7 +73,8 @@ export class TroubledRoom extends WatchedRoom {
   async strandWrite(leader: number, fault: string): Promise<void> {
     const client = await this.connect(leader);
     await this.order(fault);
-    void expect(client.create('/ghost')).rejects.toThrow();
+    const failure = Promise.resolve(expect(client.create('/ghost')).rejects.toThrow());
+    onTestFinished(() => failure);
     await this.room.run(300);
   }
 
