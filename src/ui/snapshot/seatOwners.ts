@@ -55,10 +55,14 @@ function findOwner(member: Member): OwnedSeat['owner'] {
 export const listAbsentGuests = (seats: readonly OwnedSeat[]): readonly OwnedSeat[] =>
   seats.filter(({ isVoter, owner, isAbsent }) => isVoter && owner === 'guest' && isAbsent);
 
-/** Whether this tab has met a leader, but has yet to get its first keep-alive, which says whom it hears. */
-export const awaitsLeadersLinks = (members: readonly Member[]): boolean =>
+/** Whether the leader's keep-alive, which says whom it hears, is late or has not arrived yet. */
+export const awaitsLeadersLinks = (
+  members: readonly Member[],
+  late: ReadonlySet<number>,
+): boolean =>
   members.some(
-    ({ state, link, links }) => state === 'LEADING' && link !== null && links === undefined,
+    ({ sid, state, link, links }) =>
+      state === 'LEADING' && link !== null && (links === undefined || late.has(Number(sid))),
   );
 
 /** An audience's pages have no seat, and count as their server's clients. */

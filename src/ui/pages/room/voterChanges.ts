@@ -25,7 +25,7 @@ export function listReclaims({
   unreachedLeader,
 }: RoomSnapshot): readonly Reclaim[] {
   if (room.circumstances.mayControl !== true || !hasQuorum || unreachedLeader !== null) return [];
-  if (awaitsLeadersLinks(room.members)) return [];
+  if (awaitsLeadersLinks(room.members, room.reports.late)) return [];
   const successor = findSuccessor(room.seats);
   return listAbsentGuests(room.seats).map(({ sid }) =>
     successor === undefined

@@ -137,6 +137,23 @@ test('a new tab takes a guest that only the leader hears for present, until the 
   expect(describeTolerance(page.screen.snapshot)).toContain('One more failure');
 });
 
+test('a guest that only the leader hears is not called absent while the leader’s keep-alive is late', async () => {
+  const room = await openRoom(3, [3]);
+  room.frameMs = 0;
+  room.room.network.setConnection(room.room.browsers[1] as SimBrowser, 'noSignalling');
+  await room.room.run(2_000);
+  const page = await room.open(4);
+  await room.settle();
+  const claims = new Set<unknown>();
+  page.listeners.add(({ snapshot }) => {
+    if (!snapshot.room.reports.late.has(2)) return;
+    for (const { label } of listReclaims(snapshot)) claims.add(label);
+    claims.add(describeTolerance(snapshot));
+  });
+  await room.stall(2, 6_000);
+  expect(claims).toEqual(new Set([null]));
+});
+
 test('a voter that only the leader hears is present, but tolerates no failure unless it follows', async () => {
   const room = await openRoom(3, [3]);
   await order(room, 'stop 3');
