@@ -2,6 +2,7 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
+import { joinSentences } from '../../../events/text/sentence.ts';
 import { findPrevious, isTxnZxid } from '../../../events/txns/logRuns.ts';
 import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
 import { findFate } from '../../../events/txns/writeFate.ts';
@@ -16,6 +17,8 @@ export interface CatchUpText {
   readonly method: string;
   /** What became of the writes. Empty if only sessions were concerned. */
   readonly effect: string;
+  /** Both of these, for a headline that has other news too. A rollback is shortened to fit one line. */
+  readonly brief: string;
   /**
    * The rollback of a known write, or a catch-up that this tab has staged, matters more than who leads. A transaction whose
    * events this tab has missed is usually a session's.
@@ -36,12 +39,16 @@ export function describeLostWrite(
   situation: Leading,
   snapshot: ClusterSnapshot,
 ): Pick<Caption, 'title' | 'detail' | 'sids' | 'why'> | null {
+  const text = findLostWrite(situation, snapshot);
+  return text && { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
+}
+
+export function findLostWrite(situation: Leading, snapshot: ClusterSnapshot): CatchUpText | null {
   for (const sync of snapshot.picture.facts.recentSyncs) {
     // After the loss of a majority's disks, even a committed write can be dropped.
     if (!hadLostTxn(sync, snapshot)) continue;
     const text = describeCatchUp(situation, snapshot, sync);
-    if (text?.isMainNews === true)
-      return { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
+    if (text?.isMainNews === true) return text;
   }
   return null;
 }
@@ -82,6 +89,10 @@ export function describeCatchUp(
       ? `Server ${sid} caught up by ${method}, and not by ${wanted}.`
       : `Server ${sid} caught up by ${method}.`,
     effect: isOther && hasDiverged ? `${nameDivergence(sync, snapshot)} ${effect}` : effect,
+    brief:
+      isLost && write !== null
+        ? `Server ${sid} rolled back ${nameWrite(write)} (${method}).`
+        : joinSentences(`Server ${sid} caught up by ${method}.`, effect),
     isMainNews: wanted !== null || (hasRolledBack && namesWrite),
     why: hasDiverged
       ? `${nameDivergence(sync, snapshot)} The two logs then differed across two epochs. TRUNC cannot cross an epoch, so the leader sent a copy of its whole tree (SNAP).`

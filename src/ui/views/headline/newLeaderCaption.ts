@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import type { Outcome } from './caption.ts';
-import { describeLostWrite } from './catchUpCaption.ts';
+import { findLostWrite } from './catchUpCaption.ts';
 import { explainSmallSide } from './electionReasons.ts';
 import { absentees, describeVictory, explainLeader } from './leaderCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
@@ -57,10 +57,10 @@ export function describeNewLeader(
     const why = joinSentences(NETWORK_CHANGE.why, outcome.why);
     return { ...outcome, detail: NETWORK_CHANGE.detail, why };
   }
-  const lost = describeLostWrite(situation, snapshot);
+  const lost = findLostWrite(situation, snapshot);
   if (lost !== null) {
-    const why = joinSentences(outcome.why, lost.why);
-    return { ...outcome, detail: joinSentences(lost.title, lost.detail), why };
+    const why = joinSentences(outcome.why, lost.method, lost.effect, lost.why);
+    return { ...outcome, detail: lost.brief, why };
   }
   const unreached = describeUnreached(situation, snapshot, isTakeover ? former : undefined);
   if (unreached === null) return outcome;

@@ -75,7 +75,9 @@ function* checkScreen({ headline, caption }: Screen, room: WatchedRoom) {
   if (caption.topic !== 'news') return;
   const syncs = history.list('syncChosen').filter(({ atMs }) => atMs >= faultMs);
   const [, learner, method = ''] =
-    /Server (\d+) (?:caught up by (\w+)|is back, and follows)/.exec(headline) ?? [];
+    /Server (\d+) (?:(?:caught up by |rolled back .* \()(\w+)|is back, and follows)/.exec(
+      headline,
+    ) ?? [];
   const own = syncs.filter((sync) => Number(sync.learner) === Number(learner));
   if (learner !== undefined && !listRecent(own, nowMs).some(({ sync }) => sync.startsWith(method)))
     yield 'it has had no such catch-up since the last fault';

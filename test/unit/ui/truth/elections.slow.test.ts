@@ -46,8 +46,9 @@ const CASES: Record<string, Case> = {
       await room.room.run(500);
       await room.order('heal');
     },
-    headline: /server 1 has won an election\. .* rolled back the creation of \/ghost/,
-    why: /A later epoch beats a higher zxid, because server 1 had been in that epoch.*never committed \(TRUNC\)/,
+    headline:
+      /server 1 has won an election\. Server 2 rolled back the creation of \/ghost \(TRUNC\)\.$/,
+    why: /A later epoch beats a higher zxid, because server 1 had been in that epoch.*Server 2 caught up by TRUNC\. .*\/ghost, which was never committed.*never committed \(TRUNC\)/,
     candidates: [1, 2],
   },
   'the logs differ only by sessions': {
@@ -144,7 +145,7 @@ const CASES: Record<string, Case> = {
       await room.untilState(2, 'LEADING');
       await room.order('start 3');
     },
-    headline: /server 2 is the leader\. Server 3 caught up by TRUNC\. .*\/ghost/,
+    headline: /server 2 is the leader\. Server 3 rolled back the creation of \/ghost \(TRUNC\)/,
     why: /Server 3 would have been a better candidate in the election, but came too late/,
     candidates: [1, 2],
     events: ['Servers 1 and 2 had started, and took part.', 'Server 3 caught up by TRUNC'],
