@@ -294,6 +294,20 @@ test('a rolled-back write is named in its catch-up, and no session gets a cell b
   expect(readRow(40)?.join()).not.toMatch(/removed|snapshot/);
 });
 
+test('the replay of a lost write does not end the old leader first if it outlasted the election', async () => {
+  const { room, writeAlone } = await open();
+  await writeAlone('2 | 1 3', 1_000);
+  // Restarted followers elect at once, long before the leader's timeout.
+  for (const line of ['crash 1', 'crash 3', 'start 1', 'start 3']) await room.fault(1, line);
+  await room.room.run(3_000);
+  expect([2, 3].map((sid) => room.peer(sid)?.status().state)).toEqual(['LEADING', 'LEADING']);
+  await room.room.run(12_000);
+  const { steps } = readReplay(room.page(2), findLastWrite(room));
+  expect(steps).toContainEqual(expect.stringContaining('crash'));
+  expect(steps).not.toContain('Server 2 steps down');
+  expect(steps.at(-1)).toBe('Server 3 starts epoch 2 without the write');
+});
+
 test('a run of writes counts its refusals', async () => {
   const { room, after, client } = await open();
   for (const path of ['/a', '/a', '/x/y', '/b']) await after(client.create(path));
