@@ -50,6 +50,8 @@ export class RecoveryRun {
   /** Each server's active and next configuration. Any of them may need a majority. */
   readonly #configs = new Map<Sid, readonly QuorumVerifier[]>();
   readonly #acknowledged: string[] = [];
+  /** The client that waits for each server's reply. */
+  readonly #waiting = new Map<Sid, ScriptedClient>();
   readonly #logs = new Map<Sid, string[]>();
   readonly #logProbes = new Map<Sid, LogProbe>();
   readonly #struck: Strike[] = [];
@@ -115,6 +117,8 @@ export class RecoveryRun {
     const ensemble = this.#ensemble;
     const lines = this.#logs.get(sid) ?? [];
     this.#logs.set(sid, lines);
+    // The client has no timeout, so it would wait for ever for a server that lost power during its handshake.
+    this.#waiting.get(sid)?.disconnect();
     ensemble.start(sid);
     const clock = ensemble.machine(sid).world?.clock;
     if (clock === undefined) throw new Error(`server ${sid} did not start`);
@@ -159,16 +163,17 @@ export class RecoveryRun {
   #keepWriting(): void {
     const world = this.#ensemble.clientMachine().boot();
     const clients = new Map<Sid, ScriptedClient>();
-    const busy = new Set<Sid>();
     let writeCount = 0;
     const writeNext = (): void => {
       world.clock.after(WRITE_PAUSE_MS, writeNext);
       const leader = this.#servingLeaders().at(-1);
-      if (leader === undefined || busy.has(leader)) return;
+      if (leader === undefined || this.#waiting.has(leader)) return;
       const client = clients.get(leader) ?? this.#ensemble.clientOn(world, SESSION_TIMEOUT_MS);
       clients.set(leader, client);
-      busy.add(leader);
-      void this.#write(client, leader, `/w${writeCount++}`).then(() => busy.delete(leader));
+      this.#waiting.set(leader, client);
+      void this.#write(client, leader, `/w${writeCount++}`).then(() =>
+        this.#waiting.delete(leader),
+      );
     };
     writeNext();
   }

@@ -53,4 +53,5 @@ it.each([
   ['crossed dials keep replacing an election connection', 'room', 22],
   ['requests to dial back keep cancelling a slow dial', 'test ensemble', 80],
   ['the best candidate is on a slow link', 'test ensemble', 479],
+  ['its leader loses power while a client connects', 'tabkeeper server', 435839546980],
 ] as const)('an ensemble recovers if %s', (_, name, seed) => checkRecovery(name, 'all', seed));
