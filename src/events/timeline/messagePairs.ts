@@ -1,6 +1,6 @@
 /** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
 
-import type { ProbeRecord } from '../../core/ports/probe.ts';
+import type { ProbeEvent, ProbeRecord } from '../../core/ports/probe.ts';
 import { SUSPECT_ZXID } from '../../core/wire/ids.ts';
 import type { MessageEnd, MessageKind } from './messages.ts';
 import type { MessageRow } from './rows.ts';
@@ -26,7 +26,7 @@ const MAX_EARLY_MS = 1_000;
 const EARLY_VOTE_WEIGHT = 50;
 
 /** Only the disconnects around a tab's reopening matter. */
-const MAX_DROP_COUNT = 32;
+const MAX_DROP_COUNT = 64;
 const MAX_START_COUNT = 32;
 
 export interface PairingResult {
@@ -44,8 +44,8 @@ export class MessagePairs {
   readonly #starts = new Map<bigint, readonly ProbeRecord[]>();
   /** The first known event of each server. What it sent before that is unknown. */
   readonly #firsts = new Map<bigint, ProbeRecord>();
-  /** The latest events in which a leader has dropped a learner. */
-  #drops: readonly { readonly record: ProbeRecord; readonly learner: bigint }[] = [];
+  /** The latest events in which a leader has dropped a learner, or a learner has lost its leader. */
+  #drops: readonly { readonly record: ProbeRecord; readonly peer: bigint }[] = [];
   /** `<receiver> <sender>` of packets that seem to have arrived before their sender started. A later drop can disprove such a pair. */
   readonly #earlyPairs = new Set<string>();
 
@@ -53,16 +53,14 @@ export class MessagePairs {
 
   /** Call with every event. Returns whether the messages should be paired again. */
   note(record: ProbeRecord): boolean {
-    if (record.event.type === 'learnerDropped')
-      this.#drops = [...this.#drops, { record, learner: record.event.learner }].slice(
-        -MAX_DROP_COUNT,
-      );
     const { sid, event } = record;
+    const peer = findDroppedPeer(event);
+    if (peer !== null) this.#drops = [...this.#drops, { record, peer }].slice(-MAX_DROP_COUNT);
     if (event.type === 'seat' && event.seat?.isSlowed === true) this.#hasBeenSlowed = true;
     if (event.type === 'loaded')
       this.#starts.set(sid, [...(this.#starts.get(sid) ?? []), record].slice(-MAX_START_COUNT));
     if (event.topic !== 'room' && !this.#firsts.has(sid)) this.#firsts.set(sid, record);
-    return event.type === 'learnerDropped' && this.#earlyPairs.delete(`${sid} ${event.learner}`);
+    return peer !== null && this.#earlyPairs.delete(`${sid} ${peer}`);
   }
 
   /** Forgets all messages, so that they can be paired again. */
@@ -89,13 +87,13 @@ export class MessagePairs {
       if (!hasRunBefore && start.event.zxid !== SUSPECT_ZXID) return false;
       if (hasRunBefore && timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
       // After a quick reload or a wipe, the gap could be clock skew. But a packet cannot arrive on a connection that
-      // the leader had dropped before it was sent.
+      // its receiver had lost before it was sent.
       return (
         kind !== 'vote' &&
         this.#drops.some(
-          ({ record: drop, learner }) =>
+          ({ record: drop, peer }) =>
             drop.sid === received.sid &&
-            learner === sent.sid &&
+            peer === sent.sid &&
             received.timeMs <= drop.timeMs &&
             timeOf(drop) < timeOf(sent),
         )
@@ -157,6 +155,12 @@ export class MessagePairs {
     if (left.length === 0) this.#unpaired.delete(row.key);
     else this.#unpaired.set(row.key, left);
   }
+}
+
+/** The other end of the quorum connection that ends with this event. */
+function findDroppedPeer(event: ProbeEvent): bigint | null {
+  if (event.type === 'learnerDropped') return event.learner;
+  return event.type === 'state' && event.cause.kind === 'leaderLost' ? event.cause.leader : null;
 }
 
 /** Returns the index of the message nearest in time that still lacks this end, or -1. */

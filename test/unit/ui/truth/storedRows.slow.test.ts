@@ -525,3 +525,25 @@ test('a tab that has joined a leader does not date its election by an observer t
       ['fault', 2, 'heal'],
     ],
   ));
+
+test('a reloaded leader’s UPTODATE is not paired with a receipt from its earlier run', () =>
+  replay(
+    {
+      seed: 871679161,
+      voterCount: 3,
+      tabCount: 3,
+      guests: [],
+      linkDelayMs: 0,
+      skewMs: 0,
+      isSlow: false,
+    },
+    [
+      ['fault', 2, 'demote 2'],
+      ['wait', 10000],
+      ['fault', 2, 'demote 1'],
+      ['write', 3, 'w0'],
+      ['close', 3],
+      ['open', 3, { getsPast: true }],
+      ['write', 3, 'w1'],
+    ],
+  ));
