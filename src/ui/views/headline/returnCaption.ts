@@ -40,7 +40,8 @@ export function describeReturn(
     const detail = `The freeze of server ${sid} was shorter than the timeout, so no role changed.`;
     return follower || sid === leader.sid ? { sids: [sid], detail, why: WHY_UNNOTICED } : null;
   }
-  if (follower === undefined) return null;
+  // It has only chosen the leader so far.
+  if (follower?.isSynced !== true) return null;
   const { election, catchUp: sync } = leader.facts;
   const { cause, roleIndex } = follower.facts;
   // On a later return, that is old news.

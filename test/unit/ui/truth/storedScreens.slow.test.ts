@@ -317,3 +317,29 @@ test('the successor of a hand-over has won no election, even if its report overt
       ['write', 2, 'w4'],
     ],
   ));
+
+test('a former leader that returns during the election does not follow the winner before it has caught up', () =>
+  replay(
+    {
+      seed: 871679109,
+      voterCount: 3,
+      tabCount: 5,
+      guests: [2],
+      linkDelayMs: 120,
+      skewMs: 300000,
+      isSlow: false,
+    },
+    [
+      ['startCatchUp', 3, 'TRUNC'],
+      ['wait', 2209],
+      ['fault', 2, 'heal'],
+      ['finishCatchUp'],
+      ['wait', 10000],
+      ['fault', 1, 'hold 3 5'],
+      ['write', 3, 'w0'],
+      ['wait', 15000],
+      ['close', 3],
+      ['open', 3, { getsPast: true }],
+      ['write', 2, 'w1'],
+    ],
+  ));
