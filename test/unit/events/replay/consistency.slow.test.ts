@@ -123,7 +123,13 @@ function checkReplay(replay: Replay): void {
     .map(({ kind }) => kind)
     .filter((kind) => kind !== 'fault')
     .join(' ');
-  if (kinds.includes('serving')) expect(kinds).toMatch(/won epoch( sync)+ serving( joined)*$/);
+  // A write that its leader did not commit ends with the epoch that decided it.
+  if (kinds.includes('serving'))
+    expect(kinds).toMatch(
+      kinds.includes('propose')
+        ? /propose( ack)*( lost)? serving$/
+        : /won epoch( sync)+ serving( joined)*$/,
+    );
   if (kinds.includes('commit'))
     expect(kinds).toMatch(/propose( ack)+ commit( apply)*( reply)?( apply)*$/);
 }
@@ -160,21 +166,27 @@ function checkHeadline(moment: ClusterSnapshot): void {
     );
 }
 
-it.each(SEEDS)('fault run %i is narrated without a contradiction', (seed) => {
-  const voterCount = voterCountOf(seed);
-  const lines = [
-    '@0 client Alice 1',
-    '@0 create Alice /a 0',
-    '@0 load Alice /a 900',
-    ...randomFaults(seed, voterCount),
-  ];
-  const timeline = playRun(lines, { seed, voterCount, untilMs: 8_000 });
-  for (const replay of allReplays(timeline)) {
-    checkReplay(replay);
-    expect(replay.caveats.join(), replay.title).not.toContain('not recorded');
-  }
-  for (const atMs of eventTimes(timeline)) checkHeadline(momentAt(timeline, atMs));
-});
+/** 11: the next epoch decides a write. 105: a thawed leader proposes one after its successor has taken over and frozen. */
+const FATE_SEEDS = [11, 105];
+
+it.each([...new Set([...SEEDS, ...FATE_SEEDS])])(
+  'fault run %i is narrated without a contradiction',
+  (seed) => {
+    const voterCount = voterCountOf(seed);
+    const lines = [
+      '@0 client Alice 1',
+      '@0 create Alice /a 0',
+      '@0 load Alice /a 900',
+      ...randomFaults(seed, voterCount),
+    ];
+    const timeline = playRun(lines, { seed, voterCount, untilMs: 8_000 });
+    for (const replay of allReplays(timeline)) {
+      checkReplay(replay);
+      expect(replay.caveats.join(), replay.title).not.toContain('not recorded');
+    }
+    for (const atMs of eventTimes(timeline)) checkHeadline(momentAt(timeline, atMs));
+  },
+);
 
 it.each(SEEDS)(
   'the ballot boxes of fault run %i are the servers’ own at each quorum and timeout',
