@@ -53,7 +53,7 @@
   dryRun.dependOn(() => [target, mode]);
 
   const loadPreview = (): Promise<typeof importPreview> =>
-    loadForAction('the import tools', () => import('../importing/importPreview.ts'));
+    loadForAction('the file reader', () => import('../importing/importPreview.ts'));
 
   async function choose([chosen]: readonly File[]): Promise<void> {
     if (chosen === undefined) return;
