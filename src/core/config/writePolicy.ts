@@ -25,6 +25,8 @@ export interface WriteFacts {
   exists(path: string): boolean;
   /** Null if the znode does not exist, or if a change of its data is pending. */
   dataOf(path: string): Uint8Array | null;
+  /** 0 if the znode does not exist. */
+  childCountOf(path: string): number;
   /** The ephemeral znodes of the writer's session. */
   ownEphemerals(): ReadonlySet<string>;
 }

@@ -264,6 +264,7 @@ export class TxnPreparation {
         const [pending, applied] = [this.pendingTree.find(path), tree.getNode(path)];
         return pending !== null && pending.stat.mzxid === applied?.mzxid ? applied.data : null;
       },
+      childCountOf: (path) => this.pendingTree.find(path)?.childCount ?? 0,
       ownEphemerals: () => this.#ephemeralsOf(request),
     };
   }

@@ -5,7 +5,12 @@ import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.t
 import { remoteOf } from '../../../../src/room/transport/pipeNetwork.ts';
 
 const [PAGE, EDITOR, VIEWER] = [remoteOf(0), remoteOf(2), remoteOf(4)];
-const FACTS = { exists: () => true, dataOf: () => null, ownEphemerals: () => new Set<string>() };
+const FACTS = {
+  exists: () => true,
+  dataOf: () => null,
+  childCountOf: () => 0,
+  ownEphemerals: () => new Set<string>(),
+};
 
 it.each([
   ['the leader’s own page', null, PAGE, true],
