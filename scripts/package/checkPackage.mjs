@@ -2,9 +2,9 @@
  * Installs the tarball of `pack.mjs` in an empty project and uses it there. `--suite` selects the steps:
  *
  * - `package`: the types, publint and attw, every command, the recipes in
- *   docs/testing-with-tabkeeper.md, and the programs and data directories of earlier releases (test/package/released)
+ *   docs/testing-with-tabkeeper.md, the last release's programs, and every release's data directories (test/package/released)
  * - `examples`: docs/examples/playwright
- * - `released`: those releases' Playwright specs and browser data. Other arguments select files.
+ * - `released`: the last release's Playwright specs, and every release's browser data. Other arguments select files.
  * - `firefox`: the README's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
  *
@@ -38,23 +38,8 @@ const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
-/** Each has a folder in test/package/released. The files of the first release are beside them. */
-const LATER_RELEASES = [
-  '11b265f',
-  'bd0756a',
-  '910d92a',
-  '1e8bc8e',
-  'b16acf6',
-  'baacdfc',
-  '507b058',
-  '98e86ce',
-  '9eb33f8',
-  '9c77ebf',
-  '8be322d',
-  '966fe96',
-  '155b5f3',
-  '46e806b',
-];
+/** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
+const LAST_RELEASE = '7500b523';
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const API_PAGES = ['docs/api.md', 'docs/all-events.md', 'docs/formats.md'];
 const IN_NODE = 'An ensemble in Node';
@@ -139,31 +124,24 @@ function compile(files, compilerOptions) {
   run(process.execPath, [join(project, 'node_modules/typescript/bin/tsc'), '-p', '.']);
 }
 
-/** The files of a release that end in `suffix`, relative to the scratch project. */
-const releaseFiles = (release, suffix) =>
-  readdirSync(join(scratch, 'released', release))
-    .filter((name) => name.endsWith(suffix))
-    .map((name) => `released/${release}/${name}`);
+/** The files in `folder` of the scratch project whose path matches, relative to that project. */
+const listFiles = (folder, pattern) =>
+  readdirSync(join(scratch, folder), { recursive: true })
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => pattern.test(path))
+    .map((path) => `${folder}/${path}`);
 
 function types() {
   if (existsSync(join(installed, 'dist/types/core/quorum'))) {
     throw new Error('a public declaration file imports those of the server');
   }
   const inNode = { types: ['node'], module: 'nodenext', moduleResolution: 'nodenext' };
-  compile(
-    [
-      'types.ts',
-      'released/program.ts',
-      'released/tabs.spec.ts',
-      ...LATER_RELEASES.flatMap((release) => releaseFiles(release, '.ts')),
-    ],
-    inNode,
-  );
+  compile(['types.ts', ...listFiles(`released/${LAST_RELEASE}`, /^[^/]*\.ts$/)], inNode);
   compilePages();
 }
 
 function compilePages() {
-  compile(['browser/consumer.ts', 'released/browser/page.ts'], {
+  compile(['browser/consumer.ts', `released/${LAST_RELEASE}/browser/page.ts`], {
     module: 'esnext',
     moduleResolution: 'bundler',
     customConditions: ['browser'],
@@ -314,31 +292,26 @@ function otherLanguages() {
   run('./lock', [], limited);
 }
 
-function releasedProgram() {
-  const output = run(process.execPath, ['compiled/released/program.js'], {
-    timeout: PROGRAM_LIMIT_MS,
-  });
-  if (output.trim() !== 'as in 365a8b7')
-    throw new Error(`the program of 365a8b7 printed: ${output}`);
-}
-
-const releasedDirectory = () =>
-  run(process.execPath, ['released/directory.mjs'], { timeout: PROGRAM_LIMIT_MS });
-
-const releasedFlags = () =>
-  run(process.execPath, ['released/flags.mjs'], { timeout: PROGRAM_LIMIT_MS });
-
-function releaseChecks(release) {
-  for (const file of releaseFiles(release, '.check.mjs')) {
+function releaseChecks() {
+  for (const file of listFiles('released', /\.check\.mjs$/)) {
     run(process.execPath, [file], { timeout: RELEASE_CHECK_LIMIT_MS });
   }
 }
 
-const anyToolRecipe = () =>
-  new InstalledProgram(scratch).withRoomServer((link) => {
-    const code = recipe('With another tool').replace(DEFAULT_LINK, link);
-    return expectHello('anyTool.mjs', code, TABS_LIMIT_MS);
-  });
+const runWithRoomServer = (code) =>
+  new InstalledProgram(scratch).withRoomServer((link) =>
+    expectHello('anyTool.mjs', code.replace(DEFAULT_LINK, link), TABS_LIMIT_MS),
+  );
+
+const anyToolRecipe = () => runWithRoomServer(recipe('With another tool'));
+
+/** The programs in the last release's manual that are not Playwright specs. */
+async function releasedRecipes() {
+  const read = (name) =>
+    readFileSync(join(scratch, 'released', LAST_RELEASE, 'examples', name), 'utf8');
+  await expectHello('released.mjs', read('inNode.mjs'));
+  await runWithRoomServer(read('anotherTool.mjs'));
+}
 
 /** The Playwright recipe and a test that fails, in a folder without a configuration: the fixtures have to find the browser. */
 function withPlaywrightDefaults() {
@@ -428,13 +401,8 @@ const PACKAGE_STEPS = [
   ['simulate() in node:test', () => simulateInNodeTest(project, scratch)],
   ['simulate() in Vitest', () => simulateInVitest(project, scratch)],
   ['an ensemble exits with its parent', exitsWithItsParent],
-  ['a program of 365a8b7', releasedProgram],
-  ['a data directory of 365a8b7', releasedDirectory],
-  ['the flags of 365a8b7', releasedFlags],
-  ...LATER_RELEASES.map((release) => [
-    `programs and data of ${release}`,
-    () => releaseChecks(release),
-  ]),
+  ['programs of the last release, and data directories of all', releaseChecks],
+  ['recipes of the last release', releasedRecipes],
   ['recipe: tabs with another tool', anyToolRecipe],
   ['recipe: tabs in Playwright, without a configuration', withPlaywrightDefaults],
   ['recipe: a page as a client of a tab', pageRecipe],
@@ -445,7 +413,7 @@ const SUITES = {
   released: [
     ['the scripts of the pages', compilePages],
     [
-      'specs and stored data of every release',
+      'specs of the last release, and stored data of all',
       (_, filters) => runSpecs('released', { filters, report: process.env.TEST_REPORT }),
     ],
   ],

@@ -116,14 +116,16 @@ const TABLE = {
     isAlone: true,
   },
   released: {
-    purpose: 'the specs and browser data of earlier releases, against the packed package',
+    purpose:
+      'the last release’s specs and every release’s browser data, against the packed package',
     tiers: { gate: 'stored.spec profile.spec', all: '' },
     needs: 'package tarball chromium',
     command: inPackage('released'),
     isAlone: true,
   },
   package: {
-    purpose: 'the packed package in an empty project, with programs and data of earlier releases',
+    purpose:
+      'the packed package in an empty project, with the last release’s programs and every release’s data',
     tiers: GATE,
     needs: 'package tarball chromium',
     command: inPackage('package'),

@@ -1,6 +1,7 @@
 /**
- * Records what a release from 1.8.0 on stores: `node test/package/released/recordRelease.mjs <its built clone> <its folder here>` writes
- * `data` in that folder. It has the browser profile of a room whose third server lacks a write, a film, and the room's page.
+ * Records what a release stores: `node test/package/released/recordRelease.mjs <its built clone> <its folder here>` writes
+ * `data` in that folder. It has the browser profile of a room whose third server lacks a write, and a film.
+ * `build.json.br` has the room's page and the commands. Keep that file only for the latest release.
  * Set `CHROMIUM_PATH`, because looking for Chromium would load a second Playwright.
  */
 
@@ -10,7 +11,7 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import { ensureChromium } from '../../../scripts/setup/chromium.mjs';
-import { openBlankPage } from './11b265f/helpers.mjs';
+import { openBlankPage } from './helpers.mjs';
 import { exportProfile } from './profile.mjs';
 import { startSharedServer } from './507b058/sharedServer.mjs';
 
@@ -45,7 +46,7 @@ async function recordRoom(browser, { appUrl }) {
 async function recordFilm() {
   const ensemble = await Ensemble.start({ servers: 3, tickTimeMs: 500, filmData: true });
   try {
-    // From 1.10.0 on, a named client gives the film its second format.
+    // A named client gives the film its second format.
     const zk = await ensemble.connect({ name: 'writer' });
     await zk.create('/release', version);
     const former = await ensemble.leader();
@@ -60,8 +61,8 @@ async function recordFilm() {
   }
 }
 
-/** The text of each file that a room loads, for tests that mix this release with a later one. */
-function recordRoomPage() {
+/** The text of each file that a room or a command loads, for the tests of an upgrade from this release. */
+function recordBuild() {
   const read = (file) => readFileSync(join(release, 'dist/app', file), 'utf8');
   const index = read('index.html').replaceAll(/<link data-for="front"[^>]*>/g, '');
   const entry = /<script type="module"[^>]*(assets\/[\w.-]+)/.exec(index)[1];
@@ -77,13 +78,20 @@ function recordRoomPage() {
     const text = file === 'index.html' ? index : read(file);
     for (const name of names) if (text.includes(name)) files.add(`assets/${name}`);
   }
-  const texts = Object.fromEntries([...files].map((file) => [file, read(file)]));
-  writeFileSync(join(data, 'app.json.br'), brotliCompressSync(JSON.stringify(texts)));
+  const paths = [
+    ...[...files].map((file) => `dist/app/${file}`),
+    ...readdirSync(join(release, 'dist/node'), { recursive: true })
+      .filter((file) => file.endsWith('.js'))
+      .map((file) => `dist/node/${file}`),
+    'package.json',
+  ];
+  const texts = paths.map((path) => [path, readFileSync(join(release, path), 'utf8')]);
+  writeFileSync(join(folder, 'build.json.br'), brotliCompressSync(JSON.stringify(texts)));
 }
 
 rmSync(data, { recursive: true, force: true });
 mkdirSync(data);
-recordRoomPage();
+recordBuild();
 await recordFilm();
 const browser = await chromium.launch({ executablePath: await ensureChromium() });
 const server = await startSharedServer(program);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 
-const HELPERS = '../../package/released/11b265f/helpers.mjs';
+const HELPERS = '../../package/released/helpers.mjs';
 
 test('the checks of earlier releases never get the same free port twice', async () => {
   const { freePort } = await import(HELPERS);

@@ -1,10 +1,10 @@
-/** What release 11b265f stored or shared opens intact. `record.mjs` wrote the files in `data`. Do not adapt these tests. */
+/** What release 11b265f stored or shared opens intact. Never change its data. */
 
 import { expect, openTab, read, serving, test, write } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';
 import { restoreProfile } from '../profile.mjs';
 import { readTree } from '../readTree.mjs';
-import { openBlankPage, restorePrivateFiles } from './helpers.mjs';
+import { openBlankPage, restorePrivateFiles } from '../helpers.mjs';
 
 const bytesOf = (name) => readFileSync(new URL(`data/${name}`, import.meta.url));
 const textOf = (name) => bytesOf(name).toString().trim();

@@ -1,10 +1,10 @@
-/** What release 1e8bc8e stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release 1e8bc8e stored opens intact. Never change its data. */
 
 import { expect, openTab, read, serving, test } from 'tabkeeper/playwright';
 import { cpSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { openBlankPage, startCommand } from '../11b265f/helpers.mjs';
+import { openBlankPage, startCommand } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 import { readTree } from '../readTree.mjs';
 

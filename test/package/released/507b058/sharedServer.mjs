@@ -1,6 +1,6 @@
 /** Shared by the recorder and by the test of what it recorded. */
 
-import { freePort, startCommand } from '../11b265f/helpers.mjs';
+import { freePort, startCommand } from '../helpers.mjs';
 
 /** Starts a room server whose public address is another origin on this machine. */
 export async function startSharedServer(program) {

@@ -1,10 +1,10 @@
-/** What release 507b058 stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release 507b058 stored opens intact. Never change its data. */
 
 import { expect, openTab, read, serving, test } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { openBlankPage } from '../11b265f/helpers.mjs';
+import { openBlankPage } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 import { startSharedServer } from './sharedServer.mjs';
 

@@ -1,9 +1,9 @@
-/** What release 9eb33f8 stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release 9eb33f8 stored opens intact. Never change its data. */
 
 import { expect, openTab, read, serving, test } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { openBlankPage } from '../11b265f/helpers.mjs';
+import { openBlankPage } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 
 const data = join(import.meta.dirname, 'data');

@@ -1,4 +1,4 @@
-/** A `replaced-1` folder of release b16acf6 is never purged or overwritten, and opens intact. Do not adapt this check. */
+/** A `replaced-1` folder of release b16acf6 is never purged or overwritten, and opens intact. Never change its data. */
 
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync } from 'node:fs';

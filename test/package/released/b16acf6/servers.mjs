@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort, startCommand } from '../11b265f/helpers.mjs';
+import { freePort, startCommand } from '../helpers.mjs';
 
 /** The `server.N` lines of three servers. */
 export async function listMembers() {

@@ -1,4 +1,4 @@
-/** What release b16acf6 stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release b16acf6 stored opens intact. Never change its data. */
 
 import { expect, openTab, read, seated, serving, status, test } from 'tabkeeper/playwright';
 import { execFile } from 'node:child_process';
@@ -6,7 +6,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { openBlankPage } from '../11b265f/helpers.mjs';
+import { openBlankPage } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 
 const installed = createRequire(import.meta.url).resolve('tabkeeper/package.json');

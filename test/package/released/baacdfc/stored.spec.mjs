@@ -1,9 +1,9 @@
-/** What release baacdfc stored opens intact. `record.mjs` wrote the files in `data`. Do not adapt this test. */
+/** What release baacdfc stored opens intact. Never change its data. */
 
 import { expect, openTab, read, serving, test } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { openBlankPage } from '../11b265f/helpers.mjs';
+import { openBlankPage } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 
 test.describe.configure({ timeout: 180_000 });

@@ -1,4 +1,4 @@
-/** A recent `superseded-1` folder of release baacdfc outlasts a start, and opens intact. Do not adapt this check. */
+/** A recent `superseded-1` folder of release baacdfc outlasts a start, and opens intact. Never change its data. */
 
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

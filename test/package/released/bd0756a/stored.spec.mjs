@@ -1,10 +1,10 @@
-/** What release bd0756a stored or shared opens intact. `record.mjs` wrote the files in `data`. Do not adapt these tests. */
+/** What release bd0756a stored or shared opens intact. Never change its data. */
 
 import { expect, openTab, read, seated, serving, test, write } from 'tabkeeper/playwright';
 import { cpSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { openBlankPage, restorePrivateFiles, startCommand } from '../11b265f/helpers.mjs';
+import { openBlankPage, restorePrivateFiles, startCommand } from '../helpers.mjs';
 import { restoreProfile } from '../profile.mjs';
 import { readTree } from '../readTree.mjs';
 

@@ -68,18 +68,7 @@ export async function openBlankPage(context, appUrl) {
   return page;
 }
 
-/** Runs in a page. Reads the origin private file system; trailing zeros are implied by `size`. */
-export async function exportPrivateFiles() {
-  const files = [];
-  for await (const [name, handle] of await navigator.storage.getDirectory()) {
-    const bytes = new Uint8Array(await (await handle.getFile()).arrayBuffer());
-    const used = bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
-    files.push({ name, size: bytes.length, bytes: btoa(String.fromCharCode(...used)) });
-  }
-  return files;
-}
-
-/** Runs in a page. The inverse of {@link exportPrivateFiles}. */
+/** Runs in a page. Fills the origin private file system. Trailing zeros are implied by `size`. */
 export async function restorePrivateFiles(files) {
   const folder = await navigator.storage.getDirectory();
   for (const { name, size, bytes } of files) {

@@ -1,7 +1,4 @@
-/**
- * A program written against release bd0756a, with what `tabkeeper/client`, `tabkeeper/recipes` and `tabkeeper/testing` added
- * after 11b265f. It is compiled and run against today's package. Do not adapt it: what fails here breaks somebody's program.
- */
+/** Uses what docs/api.md names of the recipes, reconfiguration and `simulate` in 1.12.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

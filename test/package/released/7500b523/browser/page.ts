@@ -1,7 +1,4 @@
-/**
- * A page written against release 365a8b7, with what `tabkeeper/client` had in a browser there. `page.spec.ts` runs it. Do not
- * adapt it: what fails here breaks somebody's page.
- */
+/** A page that uses `tabkeeper/client`, as of 1.12.0. Change it only by the changelog's upgrade steps. */
 
 import {
   connectToTab,

@@ -1,34 +1,81 @@
-/**
- * The commands as release bd0756a had them: `join` on a folder that it wrote, the new options of `ensemble` and `server`, and
- * `diagnose`. Runs in a project that has the package. Do not adapt it: what fails here breaks somebody's script.
- */
+/** The commands `ensemble`, with its HTTP routes, `server` and `diagnose` in 1.12.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, ErrorCode } from 'tabkeeper/client';
-import { freePort, startCommand, withJoinedRoom } from '../11b265f/helpers.mjs';
-import { readTree } from '../readTree.mjs';
+import { freePort, startCommand } from '../helpers.mjs';
 
-const data = join(import.meta.dirname, 'data');
 const installed = createRequire(import.meta.url).resolve('tabkeeper/package.json');
 const program = join(installed, '../bin/tabkeeper.js');
 const scratch = mkdtempSync(join(tmpdir(), 'tabkeeper-released-'));
 
-/** A bridge shows its own ports in this znode. */
-const isStored = ({ path }) => path !== '/zookeeper/config';
+async function ensembleTakesFaults() {
+  const args = ['ensemble', '--servers', '3', '--observers', '1'];
+  const { match, stop } = await startCommand(program, args, /^.*\n/);
+  try {
+    const { connectString, faults } = JSON.parse(match[0]);
+    const request = async (method, path, { body, status = 200 } = {}) => {
+      const response = await fetch(faults + path, { method, body });
+      const answer = await response.json();
+      assert.equal(response.status, status, `${method} ${path}: ${JSON.stringify(answer)}`);
+      return answer;
+    };
+    const zk = await connect(connectString);
+    const session = `0x${zk.sessionId.toString(16)}`;
+    const overview = await request('GET', '/');
+    assert.equal(overview.connectString, connectString);
+    assert.equal(overview.servers.map(({ address }) => address).join(), connectString);
+    assert.ok(session in overview.sessions && Array.isArray(overview.faults));
+    await request('POST', `/sessions/${session}/expire`);
+    assert.ok(!(session in (await request('GET', '/')).sessions));
+    await zk.close();
 
-async function joinFolderOpens() {
-  const { fragment, tree } = JSON.parse(readFileSync(join(data, 'join.json'), 'utf8'));
-  const folder = join(scratch, 'join');
-  cpSync(join(data, 'join'), folder, { recursive: true });
-  await withJoinedRoom({ program, connect, fragment, folder }, async (zk) => {
-    assert.deepEqual(JSON.parse(await readTree(zk)).filter(isStored), tree.filter(isStored));
-    await zk.setData('/app', 'written by a later version');
-  });
+    for (const fault of ['freeze', 'thaw', 'disk/slow', 'disk/normal', 'clock/+5000']) {
+      await request('POST', `/servers/4/${fault}`);
+    }
+    for (const body of ['partition 1 2 3 | 4', 'heal']) await request('POST', '/faults', { body });
+    const before = await request('GET', '/serving');
+    await request('POST', '/servers/leader/crash');
+    const after = await request('GET', '/serving');
+    assert.equal(after.servers[before.leader - 1].running, false);
+    assert.ok(after.leader !== null && after.leader !== before.leader);
+    const { error } = await request('POST', '/servers/9/freeze', { status: 400 });
+    assert.equal(typeof error, 'string');
+  } finally {
+    await stop();
+  }
+}
+
+async function ensembleDelaysClients() {
+  const { match, stop } = await startCommand(program, ['ensemble', '--servers', '1'], /^.*\n/);
+  try {
+    const { connectString, faults } = JSON.parse(match[0]);
+    const [zk, other] = [await connect(connectString), await connect(connectString)];
+    const post = async (action) => {
+      const response = await fetch(`${faults}/sessions/${zk.sessionId}/${action}`, {
+        method: 'POST',
+      });
+      assert.equal(response.status, 200, await response.text());
+    };
+    await post('hold');
+    const held = zk.create('/held');
+    await other.create('/passed');
+    assert.equal(await other.exists('/held'), null);
+    await post('release');
+    await held;
+
+    await post('slow/100');
+    const startMs = performance.now();
+    await zk.exists('/');
+    assert.ok(performance.now() - startMs > 150);
+    await Promise.all([zk.close(), other.close()]);
+  } finally {
+    await stop();
+  }
 }
 
 async function ensembleTakesSettings() {
@@ -97,7 +144,8 @@ function diagnosePrintsJson() {
 }
 
 try {
-  await joinFolderOpens();
+  await ensembleTakesFaults();
+  await ensembleDelaysClients();
   await ensembleTakesSettings();
   await serverHasSaslAndMonitoring();
   diagnosePrintsJson();

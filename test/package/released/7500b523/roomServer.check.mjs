@@ -1,7 +1,4 @@
-/**
- * The room server's command line as release 365a8b7 had it: `--port`, `PORT`, `--host`, `--https` and `--embed`. Runs in a
- * project that has the package. Do not adapt it: what fails here breaks somebody's script.
- */
+/** The options of the room server in 1.12.0: `--port`, `PORT`, `--host`, `--https` and `--embed`. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

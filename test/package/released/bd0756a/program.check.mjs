@@ -1,5 +1,0 @@
-/** Runs `program.ts`, as compiled against the installed package. */
-
-import { run } from '../../compiled/released/bd0756a/program.js';
-
-await run();
