@@ -1,4 +1,7 @@
-/** Films and tabs of 1.0.0 and earlier give some causes only in words, and those up to 1.11.0 a placeholder for a file. The texts here are theirs, and never change. Pure. */
+/**
+ * Completes the events of stored films. Those of 1.0.0 and earlier give some causes only in words, and those up to 1.11.0
+ * a placeholder for a file. The texts here are theirs, and never change. Pure.
+ */
 
 import type { ProbeEvent } from '../core/ports/probe.ts';
 

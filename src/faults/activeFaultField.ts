@@ -18,10 +18,7 @@ const delayMs: Field<number> = {
   read: (json) => nullable(number).read(json) ?? Infinity,
 };
 
-/**
- * Version 1.4.0 and older reject a whole event that has an unknown kind. So a `clientDelay` is sent as a
- * `cutOff` with a delay, which they drop.
- */
+/** The format of films has no `clientDelay`. It stores one as a `cutOff` with a delay. */
 type SentFault =
   | Exclude<ActiveFault, { client: string }>
   | (Extract<ActiveFault, { kind: 'cutOff' }> & { readonly delayMs?: number | undefined });

@@ -25,13 +25,13 @@ const DOWN = {
 } as const;
 
 export function statusOf(servers: Servers, server: number): ServerStatus {
-  const { host, endedBecause } = servers.get(server);
+  const { host, stopReason } = servers.get(server);
   const instance = host.instance?.failpoints.isHalted === true ? null : host.instance;
   const { state, leader, epoch, zxid, serving, readOnly } = instance?.peer?.status() ?? DOWN;
   return {
     server,
     sid: server,
-    running: instance !== null && endedBecause === null,
+    running: instance !== null && stopReason === null,
     state,
     leader: leader === null ? null : Number(leader),
     epoch: Number(epoch),
@@ -39,8 +39,7 @@ export function statusOf(servers: Servers, server: number): ServerStatus {
     serving,
     readOnly: readOnly === true,
     frozen: getProcessState(servers.faults, server) === 'frozen',
-    endedBecause,
-    stopped: endedBecause,
+    stopped: stopReason,
   };
 }
 
@@ -90,9 +89,9 @@ export function reachableFrom(servers: Servers, server: number): readonly number
 /** The end of a timeout's message: why there is no quorum, if so, and the state of each server. */
 export function describeServers(servers: Servers): string {
   const states = servers.ids.map((server) => {
-    const { running, state, serving, endedBecause } = statusOf(servers, server);
+    const { running, state, serving, stopped } = statusOf(servers, server);
     const summary = running ? `${state}${serving ? ', serving' : ''}` : 'down';
-    return `${server}: ${endedBecause ?? summary}`;
+    return `${server}: ${stopped ?? summary}`;
   });
   return `${explainMissingQuorum(servers)} (${states.join('; ')})`;
 }

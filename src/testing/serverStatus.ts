@@ -24,7 +24,5 @@ export interface ServerStatus {
   /** Whether `Ensemble.freeze` has paused it. */
   readonly frozen: boolean;
   /** Why it exited by itself (port in use, disk failure), or null. */
-  readonly endedBecause: string | null;
-  /** Alias of `endedBecause`, as `tabkeeper/playwright` names it. */
   readonly stopped: string | null;
 }

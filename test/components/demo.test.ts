@@ -47,7 +47,7 @@ function showTab(demo: Partial<DemoLoader>, isServing = true): void {
 async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', cutOff?: 1 | 2) {
   const live = await liveServer();
   await createDemo(live.client());
-  const status = { home: 1, server: 1, colour: 'purple', allowsMicrophone: true };
+  const status = { home: 1, server: 1, colour: 'purple' };
   await enter(live.client(), 'Alice', 'lock', { ...status, ...alice });
   const members = [
     { sid: 1, presence: 'here', state: 'LEADING', serving: true, epoch: 1n, isSelf: true },
@@ -152,15 +152,6 @@ test('a viewer cannot skip', async () => {
   await enter(live.client(), 'Otter', 'microphone');
   await expect.element(page.getByTestId('demo-microphone')).toHaveTextContent('Otter');
   await expect.element(page.getByTestId('skip-turn')).not.toBeInTheDocument();
-});
-
-test('the host is asked to reload an older leader’s tab once phones are there', async () => {
-  const { live } = await openPanel({ allowsMicrophone: undefined });
-  await expect.element(page.getByTestId('demo')).not.toHaveTextContent('older version');
-  await enter(live.client(), 'Otter', 'microphone');
-  await expect
-    .element(page.getByTestId('demo'))
-    .toHaveTextContent('Server 1 runs an older version');
 });
 
 test('the second click of a double click does not carry out the next suggestion', async () => {

@@ -20,17 +20,12 @@ const choose = (name: string): Promise<void> => page.getByLabelText(name, { exac
 const showMoreOptions = (): Promise<void> =>
   page.getByText('More options', { exact: true }).click();
 
-function invite(
-  shareUrl: string,
-  rest: Partial<ComponentProps<typeof InviteDialog>> = {},
-  olderVoters: readonly number[] = [],
-) {
+function invite(shareUrl: string, rest: Partial<ComponentProps<typeof InviteDialog>> = {}) {
   const parsed = parseRoomLink(shareUrl);
   if (parsed.kind !== 'room') throw new Error(`${shareUrl} is not a room's link`);
   const roomControl = {
     isDoorClosed: false,
     viewersCannotEdit: false,
-    olderVoters,
     setDoor: (isOn: boolean): Promise<void> =>
       Promise.resolve(void (roomControl.isDoorClosed = isOn)),
     setViewersCannotEdit: (isOn: boolean): Promise<void> =>
@@ -153,17 +148,11 @@ test('projector mode starts with the watch-only link', async () => {
   await expect.element(field).toHaveValue(`${LAN}/${ROOM}&observer`);
 });
 
-test('the dialog says whether viewers can edit, and names a voter that cannot stop them', async () => {
-  invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, [2]);
+test('the dialog says whether viewers can edit', async () => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, {});
   await choose('Watch only');
   await expect.element(page.getByTestId('edit-warning')).toBeVisible();
   await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can change its data');
-  await expect.element(page.getByRole('alert')).not.toBeInTheDocument();
-  await page.getByRole('button', { name: 'Forbid editing' }).click();
-  await expect.element(page.getByRole('alert')).toHaveTextContent('Server 2 runs an older version');
-  await expect
-    .element(page.getByTestId('edit-warning'))
-    .toHaveTextContent(/whenever an older server leads\. They get no vote\.$/);
 });
 
 test('a viewer is told that its link can edit, but cannot forbid that', async () => {

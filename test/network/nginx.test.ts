@@ -115,8 +115,8 @@ async function roomCounts(): Promise<readonly number[]> {
 }
 
 test('rooms work behind TLS and under a subpath, with all tabs of a room routed to the same server', async () => {
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings links');
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings links');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 0');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 1');
   const counts = await roomCounts();
   expect(Math.min(...counts)).toBeGreaterThan(0);
 });
@@ -130,8 +130,8 @@ test('the rooms of a stopped server move to the other, and return after a signal
   for (const room of rooms) expect(await connect(room)).toMatch(/^welcome/);
   servers = [await start(first.port), second];
   await second.sendAway();
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 0 pings links');
-  for (const room of rooms) expect(await connect(room)).toBe('welcome 1 pings links');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 0');
+  for (const room of rooms) expect(await connect(room)).toBe('welcome 1');
   expect(await roomCounts()).toEqual(before);
 });
 
@@ -139,6 +139,6 @@ test('nginx holds more than a thousand tabs', async () => {
   const crowded = Array.from({ length: CROWD.roomCount }, (_, number) => number + 1);
   for (let tab = 0; tab < CROWD.tabsPerRoom; tab++) {
     const welcomes = await Promise.all(crowded.map(connect));
-    expect(welcomes).toEqual(crowded.map(() => `welcome ${tab} pings links`));
+    expect(welcomes).toEqual(crowded.map(() => `welcome ${tab}`));
   }
 });

@@ -8,7 +8,7 @@ export interface TxnSummary {
   readonly txnType: number;
   /** Null if the transaction has no single path, or a very long one. A multi has that of its first write. */
   readonly path: string | null;
-  /** The type of a multi's first write. Older versions do not report it. */
+  /** The type of a multi's first write. Absent in older films. */
   readonly writeType?: number | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface ServerOutline {
   readonly ranges: readonly ZxidRange[];
   /** The last zxid that it knows to be committed. Absent if it has not served since it started. */
   readonly committedZxid?: Zxid | undefined;
-  /** Up to this zxid it has a snapshot from a leader (SNAP), and no log. Up to 1.9.0, a server forgets this when it restarts. */
+  /** Up to this zxid it has a snapshot from a leader (SNAP), and no log. */
   readonly snapshotZxid?: Zxid | undefined;
   readonly recentTxns: readonly TxnSummary[];
   readonly connections: readonly OpenConnection[];

@@ -38,7 +38,6 @@ const PAGE_BOOSTS: ReadonlyMap<string, number> = new Map([
   ['formats', LISTING_BOOST],
   ['fidelity', COMPATIBILITY_BOOST],
   ['upgrading', COMPATIBILITY_BOOST],
-  ['upgrading-from-0-1', COMPATIBILITY_BOOST],
   ['changelog', COMPATIBILITY_BOOST],
 ]);
 

@@ -24,7 +24,7 @@ const NAMED_FORMAT = 2;
 export interface FilmHeader {
   /** A title for display, such as the name of the test. */
   readonly title: string;
-  /** Used by older versions, and as a fallback if no event reports the membership. */
+  /** Used if no event reports the membership. */
   readonly voterCount: number;
   /** The server whose tab recorded the film and observed the others leaving; 0 if it was recorded from outside. */
   readonly self: number;

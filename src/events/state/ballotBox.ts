@@ -52,7 +52,7 @@ export function ballotBoxAfter(box: BallotBox, { sid, event }: ProbeRecord): Bal
   return { round: isNewRound ? event.round : box.round, votes, ballots };
 }
 
-/** Text logs and older versions report no `recvset`. Their boxes show the votes that the events name. */
+/** Text logs and older films have no `recvset`. Their boxes show the votes that the events name. */
 function namedBallots(event: ElectionEvent, self: Sid, round: bigint | null): [number, number][] {
   if ('supporters' in event) return ballotsFor(event.vote, event.supporters);
   if (event.type === 'voteChanged' && event.vote.leader !== self)

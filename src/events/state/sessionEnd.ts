@@ -22,7 +22,7 @@ export class ExpiryCauses {
 
   /** Returns whether the event gave a cause. */
   read(event: ProbeEvent): boolean {
-    // Leaders up to 1.11.0 do not report that an expiry was forced, but a room records the command.
+    // Older films do not say that an expiry was forced, but a room records the command.
     if (event.type === 'deed' && event.parsed?.verb === 'expire')
       this.#set(event.parsed.client, { kind: 'forced' });
     else if (event.type !== 'expired') return false;

@@ -17,7 +17,7 @@ export interface ReportedTimeout extends Timeout {
 interface Learner {
   /** The leader, or for an observer perhaps a follower. */
   readonly master: number;
-  /** `syncLimit`. Null until the learner is up to date, and in older versions. */
+  /** `syncLimit`. Null until the learner is up to date, and in older films. */
   readonly timeoutMs: number | null;
   /** Null unless its packets are recorded. */
   readonly heard: ProbeRecord | null;

@@ -4,7 +4,7 @@
  * Per-write events may be missing, so the model relies on two properties of Zab instead of counting them: an epoch's
  * counter has no gaps, and a log with a transaction of epoch e starts with the history that e's leader had when it took
  * office. One zxid then determines the whole log. A room's servers report where each epoch started (`epochStarts.ts`). For
- * older members, films and text logs, that is inferred from the elections among the events.
+ * older films and text logs, that is inferred from the elections among the events.
  */
 
 import type { ProbeRecord, SeatView } from '../../core/ports/probe.ts';

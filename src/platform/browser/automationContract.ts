@@ -24,8 +24,6 @@ export interface AutomationStatus {
   readonly readOnly: boolean;
   /** Why the server has stopped, or null if it is running. */
   readonly stopped: string | null;
-  /** An alias of `stopped`. `tabkeeper/testing` uses this name. */
-  readonly endedBecause: string | null;
 }
 
 export interface AutomationMember {

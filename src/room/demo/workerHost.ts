@@ -67,7 +67,6 @@ export function startWorker(world: WorkerWorld): Participant {
         home,
         server: world.server(),
         colour,
-        allowsMicrophone: true,
       } satisfies WorkerStatus);
       if (status === published) return;
       published = status;

@@ -6,7 +6,6 @@ import { warnOnce } from '../../client/unknownOptions.ts';
 /** The number of parameters of each fault method that both ensembles have. */
 export const FAULT_PARAMETER_COUNTS = {
   kill: 1,
-  crash: 1,
   stop: 1,
   powerOff: 1,
   wipe: 1,

@@ -9,15 +9,7 @@ import { built } from '../harness/built.ts';
 test.use({ tabkeeperApp: built('app') });
 
 type Maybe<T> = T | Promise<T>;
-type Action =
-  | 'freeze'
-  | 'kill'
-  | 'stop'
-  | 'powerOff'
-  | 'crash'
-  | 'restart'
-  | 'promote'
-  | 'removeServer';
+type Action = 'freeze' | 'kill' | 'stop' | 'powerOff' | 'restart' | 'promote' | 'removeServer';
 
 /** What both classes have. `Server` is whatever their `leader()` returns. */
 interface Cluster<Server> extends Record<Action, (server: Server | number) => Maybe<unknown>> {
@@ -25,6 +17,7 @@ interface Cluster<Server> extends Record<Action, (server: Server | number) => Ma
   leader(): Promise<Server>;
   followers(): Promise<readonly Server[]>;
   waitForQuorum(): Promise<void>;
+  waitForServing(...args: Server[] | [...Server[], { timeout: number }]): Promise<void>;
   status(
     server: Server,
   ): Maybe<{ sid: number; state: string; serving: boolean; readOnly: boolean }>;
@@ -59,7 +52,20 @@ const replacesLeaderAfter =
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'a frozen leader is replaced': replacesLeaderAfter('freeze'),
   'a partitioned leader is replaced': replacesLeaderAfter('partition'),
-  'a crashed leader is replaced': replacesLeaderAfter('crash'),
+  'a killed leader is replaced': replacesLeaderAfter('kill'),
+
+  'waiting for named servers skips none of them': async (cluster) => {
+    const leader = await cluster.leader();
+    const [victim = leader, other = leader] = await cluster.followers();
+    await cluster.kill(victim);
+    await cluster.waitForServing(leader, other);
+    await expect(cluster.waitForServing(victim, { timeout: 200 })).rejects.toThrow(
+      /waiting for server \d to serve/,
+    );
+    await cluster.restart(victim);
+    await cluster.waitForServing(victim);
+    expect(await cluster.status(victim)).toMatchObject({ serving: true });
+  },
 
   'waiting skips a follower that is cut off or down': async (cluster) => {
     const leader = await cluster.leader();

@@ -3,9 +3,6 @@
 import { once } from 'node:events';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { freeze, thaw } from '../../../src/testing/playwright/fixtures.ts';
-import { withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
-import { newLink, openTab, serving } from '../../../src/testing/playwright/tabs.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareEnsemble } from '../harness/sharedRoom.ts';
 
@@ -124,29 +121,4 @@ test('a refused hold rejects with the reason alone', async ({ openEnsemble }) =>
     message: expect.stringMatching(/^[^:]*no session 0x7.*$/),
     stack: expect.not.stringContaining('http:'),
   });
-});
-
-test('a room with a tab of release 1.4.0 refuses to hold a client', async ({ browser }) => {
-  const server = await startRestartableServer();
-  const url = server.url + newLink(1);
-  const current = await openTab(await browser.newContext(), url);
-  await serving(current);
-  await withReleasedApp(async (released) => {
-    const reconnected = waitForReconnection(current);
-    await server.stop();
-    await server.start(released);
-    await reconnected;
-    const older = await openTab(await browser.newContext(), url);
-    await serving(older);
-    const hold = () =>
-      current.evaluate(async () => {
-        await globalThis.tabkeeper?.client.connected();
-        await globalThis.tabkeeper?.fault(`hold ${globalThis.tabkeeper.client.sessionId}`);
-      });
-    await expect(hold()).rejects.toThrow('Server 2 runs an older version of Tabkeeper');
-    await older.context().close();
-    await expect(hold).toPass();
-  }, '507b058');
-  await current.context().close();
-  await server.stop();
 });

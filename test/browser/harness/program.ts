@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { expect } from '@playwright/test';
 import { PATIENCE_MS } from '../../../src/testing/playwright/tabs.ts';
 import { built } from './built.ts';
+import type { Release } from './lastRelease.ts';
 
 /** Built before any test starts, because a build would stall the test's room server. */
 const PROGRAM = built('node', 'tabkeeper.js');
@@ -18,8 +19,13 @@ export class Program {
   readonly ended: Promise<number | null>;
   #output = '';
 
-  constructor(...args: readonly string[]) {
-    this.#child = spawn(process.execPath, [PROGRAM, ...args]);
+  /** `Release` selects that release's command in place of this build's. */
+  constructor(...args: readonly string[] | readonly [Release, ...string[]]) {
+    const words = args.map((arg) => (typeof arg === 'string' ? arg : arg.program));
+    this.#child = spawn(
+      process.execPath,
+      typeof args[0] === 'object' ? words : [PROGRAM, ...words],
+    );
     this.ended = new Promise((resolve) => this.#child.once('close', resolve));
     running.add(this.#child);
     this.#child.once('close', () => running.delete(this.#child));

@@ -2,8 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { read, write } from '../harness/ensemble.ts';
-import { KEPT_RELEASES, withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer, waitForReconnection } from '../harness/restartableServer.ts';
+import { startRestartableServer } from '../harness/restartableServer.ts';
 import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { showMoreOptions } from '../harness/invite.ts';
@@ -68,54 +67,6 @@ test(
     await expect(speaker.getByTestId('other-copy')).toHaveCount(0);
   },
 );
-
-/** The releases between the oldest and the previous one are left to `npm run test:release`. */
-const BETWEEN = KEPT_RELEASES.slice(1, -1);
-const MIXED_ROOMS = KEPT_RELEASES.filter(
-  (release) => process.env['TEST_FULL'] === '1' || !BETWEEN.includes(release),
-).flatMap((release) =>
-  (['that release', 'this version'] as const).map((starter) => ({ release, starter })),
-);
-
-for (const { release, starter } of MIXED_ROOMS) {
-  test(
-    `with release ${release}, a room that ${starter} started stays one room while its members upgrade separately`,
-    BETWEEN.includes(release) ? { tag: [DURABILITY.tag, '@release'] } : DURABILITY,
-    async ({ browser }) => {
-      const server = await startRestartableServer();
-      // Release 365a8b7 knows no access rights.
-      const url = `${server.url}#room=mixed&servers=3&key=${'A'.repeat(22)}`;
-      const deploy = async (folder?: string): Promise<void> => {
-        await server.stop();
-        await server.start(folder);
-      };
-      await withReleasedApp(async (released) => {
-        const folders = starter === 'this version' ? [undefined, released] : [released, undefined];
-        await deploy(folders[0]);
-        const first = await openTab(await browser.newContext(), url);
-        await seated(first);
-        const reconnected = waitForReconnection(first);
-        await deploy(folders[1]);
-        await reconnected;
-        const second = await openTab(await browser.newContext(), url);
-        await serving(second);
-        await write(second, '/kept', 'yes');
-        await deploy();
-        await first.reload();
-        await second.reload();
-        await expect(async () => {
-          for (const [index, tab] of [first, second].entries()) {
-            expect([(await serving(tab)).sid, await read(tab, '/kept')]).toEqual([
-              index + 1,
-              'yes',
-            ]);
-          }
-        }).toPass();
-      }, release);
-      await server.stop();
-    },
-  );
-}
 
 test(
   'a minority is told the real cause, and continues in a new room with its data',

@@ -16,7 +16,6 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await expect(page.locator('[data-testid=member][data-state=FOLLOWING]')).toHaveCount(2);
   await ready(page);
   await write(page, '/x', 'kept');
-  // Older builds reject unknown parameters in the fragment.
   expect(page.url()).toMatch(/\?readonlymode#room=[^&]+&servers=3&key=[^&]+&control=[^&]+$/);
   expect(page.frames().filter((frame) => frame.url().includes('?readonlymode'))).toHaveLength(3);
 

@@ -4,9 +4,6 @@ import type { Page } from '@playwright/test';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { closeTab, seated } from '../../../src/testing/playwright/tabs.ts';
-import { read, write } from '../harness/ensemble.ts';
-import { withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer } from '../harness/restartableServer.ts';
 import { openTab, serving, status } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -178,41 +175,6 @@ test('the console reconfigures with the control link, and not with a watch-only 
   await run(first, `${add(2)} -v 7`, 'version No is not valid');
   await run(first, add(2), 'Committed new configuration');
   await run(watcher, 'config', 'server.2=tab-2:2888:3888:participant');
-});
-
-test('release 365a8b7 blocks a reconfiguration while it is a member, and cannot open the room after one', async ({
-  context,
-}) => {
-  const server = await startRestartableServer();
-  const ensemble = await TabEnsemble.open(context, server.url, { servers: 1, ui: false });
-  const [first] = ensemble.tabs as [Page];
-  await ensemble.addServer({ observer: true });
-  await write(first, '/kept', 'yes');
-  const openReleased = async (folder: string): Promise<Page> => {
-    await server.stop();
-    await server.start(folder);
-    // That release does not know the control secret.
-    return openTab(context, `${withoutControl(ensemble.url)}&observer`);
-  };
-  await withReleasedApp(async (folder) => {
-    const member = await openReleased(folder);
-    await serving(member);
-    await expect(ensemble.promote(2)).rejects.toThrow('Server 3 runs an older version');
-    await closeTab(member);
-    await server.stop();
-    await server.start();
-    await ensemble.promote(2);
-    for (const tab of ensemble.tabs) await closeTab(tab);
-
-    const refused = await openReleased(folder);
-    await expect(refused.getByText('This browser knows the room with 0 servers')).toBeVisible();
-    await refused.close();
-  });
-  await server.stop();
-  await server.start();
-  await seated(await openTab(context, ensemble.url));
-  expect(await read(await ensemble.reopen(), '/kept')).toBe('yes');
-  await server.stop();
 });
 
 test('an observer’s link returns to a promoted seat, but `addServer` still adds a server', async ({

@@ -4,9 +4,7 @@ import type { Page } from '@playwright/test';
 import { closeTab } from '../../../src/testing/playwright/fixtures.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { openAtFollower, ready, showViews, splitByLeader } from '../harness/ensemble.ts';
-import { withReleasedApp } from '../harness/releasedApp.ts';
-import { startRestartableServer } from '../harness/restartableServer.ts';
-import { newLink, openWithoutViews, seated, serving, status } from '../harness/room.ts';
+import { status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 /** Records each text that elements with this test id have from now on. */
@@ -80,31 +78,6 @@ test('a slowed message keeps its label on a relayed link', async ({ context, app
     await ensemble.close();
   }
 });
-
-for (const older of [1, 3]) {
-  test(`a slowed election has the usual winner if server ${older} runs 1.5.0`, async ({
-    context,
-  }) => {
-    const server = await startRestartableServer();
-    const url = server.url + newLink(3);
-    const tabs: Page[] = [];
-    await withReleasedApp(async (released) => {
-      for (const sid of [1, 2, 3]) {
-        await server.stop();
-        await server.start(sid === older ? released : undefined);
-        const tab = await openWithoutViews(context, url);
-        await (sid === 1 ? seated(tab) : serving(tab));
-        tabs.push(tab);
-      }
-      const [first, leader, third] = tabs as [Page, Page, Page];
-      await third.evaluate(() => tabkeeper?.setSlowMotion(true));
-      await expect.poll(() => first.evaluate(() => tabkeeper?.slowMotion())).toBe(true);
-      await closeTab(leader);
-      await expect.poll(() => status(first)).toMatchObject({ serving: true, leader: 3, epoch: 2 });
-    }, '98e86ce');
-    await server.stop();
-  });
-}
 
 test('a test can switch slow motion on, and reset ends it but Heal does not', async ({
   context,

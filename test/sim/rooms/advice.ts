@@ -1,6 +1,6 @@
 /** A user who does exactly what one page says. The advice must be true, and lead to a serving room if one is possible. */
 
-import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
+import { LEGACY_HISTORY } from '../../../src/room/membership/seats/legacyRooms.ts';
 import { isSeated } from '../../../src/room/membership/signalling/messages.ts';
 import type { RoomHealth } from '../../../src/ui/snapshot/roomHealth.ts';
 import type { SimBrowser } from './browser.ts';

@@ -86,7 +86,7 @@ export const ROOM_MUTANTS = [
   removal(
     'if an older build may have promoted it',
     'seatReuse',
-    'older.mayHavePromotedWithoutGrant(view)',
+    'mayHavePromotedWithoutGrant(view)',
     'false',
   ),
   removal(

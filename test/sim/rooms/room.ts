@@ -6,7 +6,7 @@ import { majorityOf } from '../../../src/events/membership.ts';
 import { observerSids } from '../../../src/room/membership/seats/seats.ts';
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
-import { LEGACY_HISTORY } from '../../../src/room/membership/seats/olderVersions.ts';
+import { LEGACY_HISTORY } from '../../../src/room/membership/seats/legacyRooms.ts';
 import type { RoomLink, VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   initialMembership,

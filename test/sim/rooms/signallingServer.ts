@@ -58,7 +58,7 @@ export class SimSignallingServer {
     };
     const travel = (count: number): void => {
       if (count > 0) return toServer(() => travel(count - 1));
-      connection.send(`welcome ${this.#tabs.length} pings links`);
+      connection.send(`welcome ${this.#tabs.length}`);
       this.#connections.set(connection.id, connection);
     };
     travel(OPENING_TRIP_COUNT);

@@ -142,7 +142,7 @@ export class SimTab {
       status: seated.status(),
       members: seated.members(),
       faults: seated.control.faults,
-      slowMotion: seated.control.slowMotion,
+      isSlowMotion: seated.control.isSlowMotion,
       circumstances: {
         mayVote,
         mayControl,

@@ -10,6 +10,7 @@ import { PipeNetwork } from '../../../src/room/transport/pipeNetwork.ts';
 import { WaitingDials } from '../../../src/room/transport/waitingDials.ts';
 import { MAX_CLIENT_COUNT } from '../../../src/room/session/serverSearch.ts';
 import { scene } from './scene.ts';
+import { stateWith } from './memberStates.ts';
 
 const HEADER = { port: 'quorum', to: 1, from: 2 } as const;
 const idOf = (count: number): string => count.toString(16).padStart(32, '0');
@@ -63,7 +64,7 @@ it('a burst of events loses its oldest, and counts them', () => {
 it('a tab keeps track of 128 others at most', async () => {
   const { a, open } = scene();
   const { roster } = (await open(a)).session;
-  const state = { servers: 3, seat: { kind: 'none' }, report: null } as const;
+  const state = stateWith();
   const message = { type: 'state', state, answer: false } as const;
   repeat(130, (count) =>
     roster.received({ from: idOf(count), to: roster.tab, sequence: 1, message }, 'server'),

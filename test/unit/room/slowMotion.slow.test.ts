@@ -1,11 +1,10 @@
 /** Slow motion in simulated rooms: the same election, only slower. */
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../../src/events/slowMotion.ts';
-import { MemberReports } from '../../../src/room/control/memberReports.ts';
 import { SimRoom } from '../../sim/rooms/room.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
 
@@ -168,23 +167,9 @@ it('Heal does not end it, and a reopened tab obeys it', async () => {
   followers().at(-1)?.close();
   await room.run(1_000);
   const back = await open(sid);
-  expect(back.seated.control.slowMotion.isOn).toBe(true);
+  expect(back.seated.control.isSlowMotion).toBe(true);
   expect(await serves(4_500)).toBe(false);
   expect(await serves(3_500)).toBe(true);
-});
-
-it('has no effect while a voter of an older version is present', async () => {
-  const own = MemberReports.prototype.own;
-  const spy = vi.spyOn(MemberReports.prototype, 'own').mockImplementation(function (
-    this: MemberReports,
-    ...args
-  ) {
-    return own.apply(this, args).map((report) => ({ ...report, hasSlowMotion: false }));
-  });
-  onTestFinished(() => spy.mockRestore());
-  const { control, failOver } = await openRoom(3);
-  expect(control().slowMotion).toEqual({ isOn: true, olderVoters: [2, 3] });
-  expect(await failOver()).toBeLessThan(500);
 });
 
 const STEPS = Array.from({ length: 8 }, (_, index) => index);

@@ -304,10 +304,10 @@ describe('the signalling relay', () => {
     const three = await tab(port);
     const outsider = await tab(port, OTHER_ROOM);
     expect([one, two, three, outsider].map(({ heard }) => heard[0])).toEqual([
-      'welcome 0 pings links',
-      'welcome 1 pings links',
-      'welcome 2 pings links',
-      'welcome 0 pings links',
+      'welcome 0',
+      'welcome 1',
+      'welcome 2',
+      'welcome 0',
     ]);
     one.socket.send(addressed(EVERYBODY, 'sealed'));
     two.socket.send(addressed(EVERYBODY, 'more'));
@@ -435,8 +435,8 @@ describe('the signalling relay', () => {
     const { port } = await start({ relayLimits: { ...LIMITS, maxClientsPerRoom: 2 } });
     const server = await tab(port);
     const [one, two] = [await tab(port, `${ROOM}/client`), await tab(port, `${ROOM}/client`)];
-    expect(two.heard).toEqual(['welcome 1 pings links']);
-    expect((await tab(port)).heard).toEqual(['welcome 1 pings links']);
+    expect(two.heard).toEqual(['welcome 1']);
+    expect((await tab(port)).heard).toEqual(['welcome 1']);
     one.socket.send(addressed(EVERYBODY, 'hello'));
     two.socket.send(addressed(EVERYBODY, 'hello'));
     await expect.poll(() => server.bytes.length, WITHIN).toBe(2);
@@ -472,7 +472,7 @@ describe('the signalling relay', () => {
     expect(other.heard).toEqual([]);
     await expect.poll(() => path.closeCode, WITHIN).toBe(1006);
     const own = new Tab(port, ROOM, { Origin: `http://127.0.0.1:${port}` });
-    await expect.poll(() => own.heard[0], WITHIN).toBe('welcome 0 pings links');
+    await expect.poll(() => own.heard[0], WITHIN).toBe('welcome 0');
   });
 });
 

@@ -93,7 +93,7 @@ describe('sharing on the network', () => {
     const url = status()?.lanUrl ?? '';
     expect((await infoAt(url)).controlUrl).toBeNull();
     const guest = openTab(url);
-    expect(String((await once(guest, 'message'))[0])).toBe('welcome 1 pings links');
+    expect(String((await once(guest, 'message'))[0])).toBe('welcome 1');
     await Promise.all([run({ kind: 'stop' }), once(guest, 'close')]);
     await expect(once(openTab(url), 'open')).rejects.toThrow('ECONNREFUSED');
     expect(own.readyState).toBe(WebSocket.OPEN);

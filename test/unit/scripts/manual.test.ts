@@ -66,60 +66,9 @@ test('links to the sections of the guide in 1.4.0 still work', () => {
   expect(headings.split(' ').filter((id) => isBroken(`#docs/guide#${id}`))).toEqual([]);
 });
 
-/**
- * The Docs page links to each heading, from "On this page" or from the search. Each line of the file has a page and the ids of its headings
- * in any release, so it includes every link that a release's other pages had. Of the changelog, it has only the versions.
- */
-const RELEASED_ADDRESSES = readFileSync('test/unit/scripts/releasedAddresses.txt', 'utf8')
-  .trim()
-  .split('\n')
-  .flatMap((line) => {
-    const [page = '', ...ids] = line.split(' ');
-    return [page, ...ids.map((id) => `${page}#${id}`)];
-  });
-
-/** Sections of 0.1.0 that have no successor. Their links open the top of their page. */
-const DISSOLVED_SECTIONS = [
-  'after-an-incident#correcting-servers-and-clocks',
-  'after-an-incident#the-replay',
-  'challenges#what-students-do',
-  'internals/architecture#who-may-inject-a-fault',
-  'internals/performance#incident-analysis',
-  'internals/performance#large-trees',
-  'internals/performance#the-history-view',
-  'internals/performance#the-lab',
-  'internals/performance#the-simulator',
-  'internals/performance#thread-wake-ups',
-  'lab#read-only-mode',
-  'lessons#example',
-  'monitoring#in-the-app',
-  'simulate#time-limits',
-];
-
-test('links to the pages and headings of every release still work', () => {
-  expect(RELEASED_ADDRESSES).toContain('sharing#without-a-server');
-  expect(RELEASED_ADDRESSES.filter((path) => isBroken(`#docs/${path}`))).toEqual(
-    DISSOLVED_SECTIONS,
-  );
-});
-
-test('no heading of today is hidden by a moved address', () => {
-  const hidden = [...pages].flatMap(([page, html]) =>
-    Array.from(html.matchAll(/<h\d id="(.+?)"/g), ([, heading = '']) => ({ page, heading })).filter(
-      ({ heading }) => {
-        const target = parseDocsHash(`#docs/${page}#${heading}`);
-        return target.page !== page || target.heading !== heading;
-      },
-    ),
-  );
-  expect(hidden).toEqual([]);
-});
-
-test('the pages and sections that commands have named in their output exist', () => {
-  const printed = ['on-the-internet', 'sharing', 'hosting', 'server', 'authentication#in-tests'];
+test('the pages and sections that commands name in their output exist', () => {
+  const printed = ['sharing', 'hosting', 'server', 'authentication#in-tests'];
   expect(printed.filter((path) => isBroken(`#docs/${path}`))).toEqual([]);
-  // The help of earlier releases names this file for the options that Hosting now describes.
-  expect(pages.get('sharing')).toContain('href="#docs/hosting"');
 });
 
 test('HTML in a page is shown as text, and a link to a source file is not a link', () => {

@@ -85,7 +85,7 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
       await client.create('/before', '1');
       const killed = await ensemble.leader();
       await ensemble.kill(killed);
-      expect(ensemble.status(killed)).toMatchObject({ running: false, endedBecause: null });
+      expect(ensemble.status(killed)).toMatchObject({ running: false, stopped: null });
       expect(await ensemble.leader()).not.toBe(killed);
       await createSurely(client, '/while', '2');
       await ensemble.restart(killed);
@@ -113,7 +113,7 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
     await (await ensemble.connect()).create('/before', '1');
     const verbs = requests.split(', ') as ('restart' | 'stop' | 'kill' | 'powerOff' | 'wipe')[];
     await Promise.all(verbs.map((verb) => ensemble[verb](1)));
-    expect(ensemble.status(1)).toMatchObject({ running: runs, endedBecause: null });
+    expect(ensemble.status(1)).toMatchObject({ running: runs, stopped: null });
     if (!runs) return;
     await ensemble.waitForServing();
     const found = await (await ensemble.connect()).exists('/before');
@@ -145,7 +145,7 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
     const ensemble = await start({ dataDir: folder });
     rmSync(join(folder, 'server.1'), { recursive: true });
     await expect.poll(() => ensemble.status(1).running, { timeout: 10_000 }).toBe(false);
-    expect(ensemble.status(1).endedBecause).toContain('it was deleted');
+    expect(ensemble.status(1).stopped).toContain('it was deleted');
     await ensemble.restart(1);
     expect(await ensemble.leader()).toBe(1);
   });

@@ -198,7 +198,7 @@ describe('a failpoint', () => {
     const failpoint = await ensemble.failpoint(low, 'afterNewLeaderAck');
     await ensemble.restart(low);
     await failpoint.reached();
-    expect(ensemble.status(low)).toMatchObject({ running: false, endedBecause: null });
+    expect(ensemble.status(low)).toMatchObject({ running: false, stopped: null });
     await ensemble.restart(low);
     await ensemble.waitForServing(leader, low);
     await failpoint.reached();

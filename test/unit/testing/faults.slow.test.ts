@@ -85,8 +85,7 @@ describe('Faults of a server', { timeout: LIMIT_MS }, () => {
     const [full = 0] = followers;
     ensemble.disk(full, 'full');
     await client.create('/while', '');
-    await expect.poll(() => ensemble.status(full).endedBecause).toContain('no space is left');
-    expect(ensemble.status(full).stopped).toBe(ensemble.status(full).endedBecause);
+    await expect.poll(() => ensemble.status(full).stopped).toContain('no space is left');
     ensemble.disk(full, 'normal');
     await ensemble.restart(full);
     expect(ensemble.status(full).stopped).toBeNull();

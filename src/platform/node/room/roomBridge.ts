@@ -104,6 +104,10 @@ export class RoomBridge implements RoomServers {
     return this.#session.reachesServer;
   }
 
+  get hasOtherVersion(): boolean {
+    return this.#session.hasOtherVersion;
+  }
+
   get voters(): readonly number[] {
     return this.#session.roster.voters.sids;
   }

@@ -91,7 +91,7 @@ export function parseRoomLink(text: string): ParsedLink {
   };
 }
 
-/** The option is in the query, which older builds ignore. They would reject it in the fragment. */
+/** The link's format has this option in the query, and not in the fragment. */
 export const formatRoomQuery = ({ readOnlyMode }: RoomLink): string =>
   readOnlyMode === true ? '?readonlymode' : '';
 

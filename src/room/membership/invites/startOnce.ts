@@ -1,6 +1,6 @@
 /**
- * Marks the link of a room that only its creator may start. The mark is part of the key, so older builds accept it and
- * pass it on. It is derived from the room's name, which is as secret as the key and just as hard to guess. Pure.
+ * Marks the link of a room that only its creator may start. The mark is part of the key, so every link to the
+ * room has it. It is derived from the room's name, which is as secret as the key and just as hard to guess. Pure.
  */
 
 import { deriveSecret, utf8 } from './derive.ts';

@@ -13,7 +13,7 @@ export function markClientCounts(
   isLastKnown: (sid: number) => boolean = () => false,
 ): readonly ClientMark[] {
   return members.filter(hasClients).flatMap(({ sid, sessions, clientCount }) => {
-    // An older version reports only its links.
+    // Until its sessions have been reported, only its links are known.
     const count = sessions?.count ?? clientCount;
     if (count === 0) return [];
     return {

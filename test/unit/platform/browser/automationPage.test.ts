@@ -178,7 +178,6 @@ describe('the page on the API', () => {
     const { status, members, events } = automation();
     const numbers = [status(), members()[0], events[0]].map((one) => one?.server);
     expect(numbers).toEqual([1, 1, 1]);
-    expect(status().endedBecause).toBe(status().stopped);
   });
 
   test('names every member of a client, an ensemble and a room of tabs, and no others', () => {

@@ -36,11 +36,3 @@ it('wakes no third tab once two tabs have heard each other', async () => {
   await vi.waitFor(() => expect(a.received.toSorted()).toEqual([2, 4, 5]));
   await vi.waitFor(() => expect(third.received).toEqual([1, 2, 5]));
 });
-
-it('reaches a tab of an older build on the room’s channel', async () => {
-  const [a, older] = [openTab('older', 'a'), openOlderTab('older')];
-  older.channel.postMessage({ to: 'a', sealed: Uint8Array.of(1) });
-  await vi.waitFor(() => expect(a.received).toEqual([1]));
-  a.send(2, 'older');
-  await vi.waitFor(() => expect(older.received).toEqual([2]));
-});

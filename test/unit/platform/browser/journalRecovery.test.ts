@@ -204,25 +204,3 @@ describe('a journal that cannot be read', () => {
     },
   );
 });
-
-describe('release 365a8b7, which has no journals,', () => {
-  /** The released code, as `test/package/released/record.mjs` keeps it. */
-  const openAsReleased = async (databaseName: string): Promise<IndexedDbDisk> => {
-    const { IndexedDbDisk: Released } = (await import(
-      // @ts-expect-error: has no types
-      '../../../package/released/365a8b7/disk.js'
-    )) as { IndexedDbDisk: typeof IndexedDbDisk };
-    return Released.open(databaseName, META, 'released');
-  };
-
-  test('wrote directories that open unchanged, and opens a directory without a journal', async () => {
-    const databaseName = 'released/1';
-    const released = await openAsReleased(databaseName);
-    await append(released, 'log.1', pattern(300));
-    const disk = await IndexedDbDisk.open(databaseName, META, 'owner');
-    expect(await readAll(disk, 'log.1')).toEqual(pattern(300));
-    await append(disk, 'log.1', pattern(20, 1));
-    const again = await openAsReleased(databaseName);
-    expect(await readAll(again, 'log.1')).toEqual(concat([pattern(300), pattern(20, 1)]));
-  });
-});

@@ -50,16 +50,8 @@ it('a server that holds a client still reports its other faults', async () => {
   expect(viewer.control.isFrozen(3)).toBe(true);
 });
 
-it('a room with a server of an older version refuses to hold a client', async () => {
-  const { host, viewer, give, id } = await roomWithClient();
-  const older = host.tab.session.roster.holderOf(4) ?? expect.fail();
-  Object.assign(older.state, { canDelayClients: undefined });
-  expect((await give(`hold ${id}`)).answer).toContain('Server 4 runs an older version');
-  expect([host.control.faults, viewer.control.faults]).toEqual([[], []]);
-});
-
 it.each([Infinity, 0, 50])(
-  'a delay of %d ms is sent as a kind that older versions know',
+  'a delay of %d ms is written as a kind that the format of films has',
   (delayMs) => {
     const fault = { kind: 'clientDelay', server: 1, client: '0x7', delayMs } as const;
     const json: unknown = JSON.parse(JSON.stringify(activeFaultField.write(fault)));

@@ -2,9 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { recordFromJson, recordToJson } from '../../../../src/events/eventCodec.ts';
-import { readFault } from '../../../../src/faults/fault.ts';
-import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
-import { describeFault, readOlderLabel } from '../../../../src/room/control/faultText.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
 
 const listCommands = ({ records }: Member) =>
@@ -85,52 +82,4 @@ it('learns from another tab when an earlier fault began, whatever that tab’s c
   expect(listCommands(late)).toMatchObject([
     { command: 'hold 1 3', timeMs: expect.closeTo((host.records[0]?.timeMs ?? 0) + 2_500) },
   ]);
-});
-
-/** Makes `to` hear the report of a version 1.0.0 tab, which has only labels. */
-function reportAsOlder(from: Member, to: Member, { active }: FaultState): void {
-  const faults = active
-    .filter(({ server }) => server === from.server.sid)
-    .map((fault) => {
-      const { part, state, text } = describeFault(fault);
-      expect(readOlderLabel({ part, state, text }, fault.server)).toEqual(fault);
-      return { part, state, text, by: 2, endsAtMs: 0, leftMs: 60_000 };
-    });
-  const sender = to.tab.session.roster.members.get(from.tab.id);
-  if (sender === undefined) throw new Error('the tabs do not know each other');
-  to.control.received(sender, JSON.stringify({ kind: 'faults', faults }));
-}
-
-it.each([
-  ...LASTING,
-  ['cut 0x1', 'heal'],
-  ['freeze 2', 'crash 2', 'wipe 2', 'powerOff 3', 'stop 4'],
-])('reconstructs an older version’s commands from its reports: %s, …', async (...lines) => {
-  const { room, host, leader, third, viewer, join } = await controlledRoom();
-  const recorder = await join();
-  await room.run(1_000);
-  let state: FaultState = { servers: [1, 2, 3, 4], active: [] };
-  for (const line of lines) {
-    state = applyFault(state, readFault(line, state.servers));
-    for (const member of [host, leader, third, viewer]) {
-      reportAsOlder(member, recorder, state);
-      await room.run(100);
-    }
-    await room.run(2_000);
-  }
-  expect(listLines(recorder)).toEqual(lines);
-});
-
-it('does not record a signed command again when an older version reports it late', async () => {
-  const { room, host, third } = await controlledRoom();
-  third.tab.session.roster.sendControl = () => {};
-  let state: FaultState = { servers: [1, 2, 3, 4], active: [] };
-  for (const line of ['hold 1 3', 'heal']) {
-    void host.control.fault(line);
-    await room.run(3_000);
-    state = applyFault(state, readFault(line, state.servers));
-    reportAsOlder(third, host, state);
-    await room.run(3_000);
-  }
-  expect(listLines(host)).toEqual(['hold 1 3', 'heal']);
 });

@@ -31,15 +31,6 @@ it('a change of the voters or the settings without the control right', async () 
   expect(leader.tab.session.roster.voters.sids).toEqual([1, 2, 3]);
 });
 
-it('a change of the voters while a member runs a version that would ignore it', async () => {
-  const { host, leader, give } = await controlledRoom();
-  const { roster } = host.tab.session;
-  const seats = roster.occupiedSeats().map((seat) => ({ ...seat, canReconfigure: seat.sid !== 2 }));
-  vi.spyOn(roster, 'occupiedSeats').mockReturnValue(seats);
-  expect((await give('promote 4')).answer).toContain('Server 2 runs an older version');
-  expect(leader.tab.session.roster.voters.sids).toEqual([1, 2, 3]);
-});
-
 it('a demotion that leaves too few voters in sync, although their tabs say that they serve', async () => {
   const { room, leader, third, give } = await controlledRoom();
   const { roster } = leader.tab.session;

@@ -1,13 +1,10 @@
-/** The room's signed settings, also among members of an older version. */
+/** The room's signed settings. */
 
 import { expect, it, vi } from 'vitest';
 import { nodeClock } from '../../../../src/platform/node/nodeClock.ts';
 import { emptyRoomRecord } from '../../../../src/room/membership/seats/bindings.ts';
 import { ControlKey } from '../../../../src/room/membership/invites/control.ts';
 import type { RoomMemory } from '../../../../src/room/membership/seats/memory.ts';
-import type { Roster } from '../../../../src/room/membership/seats/roster.ts';
-import { SharedFaults } from '../../../../src/room/control/sharedFaults.ts';
-import { MemberReports } from '../../../../src/room/control/memberReports.ts';
 import { RoomSettings } from '../../../../src/room/control/roomSettings.ts';
 
 const key = new ControlKey(new Uint8Array(16));
@@ -53,22 +50,6 @@ it('a setting is in force although the disk is full, and is stored when it is he
   expect(open(memory).viewersCannotEdit).toBe(true);
 });
 
-it('a voter of an older version is named, but an observer is not', () => {
-  const members = new Map(
-    [2, 3, 4].map((sid) => [
-      `${sid}`,
-      { tab: `${sid}`, admitted: true, state: { seat: { kind: 'holding', sid } } },
-    ]),
-  );
-  const roster = { members, voters: { sids: [1, 2, 3] } } as unknown as Roster;
-  const sharedFaults = new SharedFaults('room', roster, nodeClock);
-  const world = { clock: nodeClock, sid: 1, roster, sharedFaults, ownFaults: () => [] };
-  const reports = new MemberReports(world);
-  for (const report of reports.own([], [], false)) reports.receive('2', report);
-  for (const tab of ['3', '4']) reports.receive(tab, { kind: 'faults', faults: [] });
-  expect(reports.olderVoters).toEqual([3]);
-});
-
 it('neither a replay nor another key lets viewers edit again', async () => {
   const settings = open();
   const replayed = sign({ number: 1, viewersCannotEdit: false });
@@ -84,7 +65,7 @@ it('neither a replay nor another key lets viewers edit again', async () => {
   expect(settings.viewersCannotEdit).toBe(true);
 });
 
-it('an older version that closes the room leaves viewers restricted, also after a reload and for newcomers', async () => {
+it('stored settings in which 0.1.0 closed the room leave viewers restricted, also after a reload and for newcomers', async () => {
   const memory = newMemory();
   await open(memory).receive(sign({ number: 1, viewersCannotEdit: true }));
   await open(memory).receive(sign({ number: 2, isClosed: true }));

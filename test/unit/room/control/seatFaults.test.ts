@@ -63,7 +63,7 @@ function serverWithFaults() {
     const given = { line, by: 1, durationMs, servers: [1, 2, 3] };
     return faults.carryOut(given, 'host', () => {
       const command = shared.prepare(given);
-      shared.add(command, null);
+      shared.add(command, { text: '', key: '', signature: '' });
       return command;
     });
   };

@@ -180,22 +180,6 @@ it('needs no answers for an observer, or for "Wipe and rejoin"', async () => {
   expect(await viewer.control.fault('wipe 2')).toContain(REFUSAL);
 });
 
-it('does not wait for older members, and counts their wipes', async () => {
-  const { room, leader, third, viewer, give } = await controlledRoom();
-  for (const { tab } of [leader, third]) {
-    replaceNotices(tab, undefined);
-    tab.seated.control.wipeGuard.wipeIfSafe = (wipe) => wipe();
-  }
-  void viewer.control.fault('wipe 3');
-  await room.run(2_000);
-  expect((await give('wipe 1')).answer).toContain(REFUSAL);
-  await give('heal');
-  await room.run(10_000);
-  const { answer, tookMs } = await give('wipe 1');
-  expect(answer).toBeNull();
-  expect(tookMs).toBeLessThan(1_500);
-});
-
 it('does not let a watch-only tab hide a wipe', async () => {
   const { room, third, give } = await controlledRoom();
   const watcher = room.open(room.addBrowser(), { observer: true, secret: null });

@@ -129,18 +129,6 @@ it('a phone that is reloaded too late is told that its session expired', async (
   expect(await demo.phone(saved)).toMatchObject({ name: saved?.name, outcome: 'expiredWaiting' });
 });
 
-it('under an older leader a phone is refused the microphone, and stays online', async () => {
-  const demo = await TestDemo.open();
-  await demo.start();
-  const phone = await demo.phone();
-  demo.isLeaderOld = true;
-  phone.queue();
-  await demo.until(() => phone.outcome === 'refused', 400);
-  demo.isLeaderOld = false;
-  phone.queue();
-  await demo.until(() => phone.turn === 'holding', 400);
-});
-
 it('an expiry notice outlasts a suggestion that the phone slept through, but not the next one', async () => {
   const { demo, director, at, sleep } = await openQueue(1);
   const [phone, machine] = [at(0), demo.machineOf(at(0))];

@@ -242,6 +242,7 @@ export class TestTab {
       },
       {
         linkAs: () => {},
+        otherVersions: { count: 0, isNearby: false },
         ownsDisk: async () => true,
         unseated: () => (this.isUnseated = true),
         waiting: () => {},

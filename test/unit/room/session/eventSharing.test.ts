@@ -5,6 +5,7 @@ import type { EventBatch } from '../../../../src/room/membership/admin.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { applied } from './appliedEvent.ts';
 import { createSharingParts, type SharingParts } from './sharingParts.ts';
+import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
 
 /** Pages that share their events over links. The test can fill or cut those links. */
 class Pages {
@@ -100,7 +101,7 @@ function two(): { pages: Pages; first: Page; second: Page } {
 }
 
 describe('tabs that share their events', () => {
-  it('pack events to less than half, but not for an older version', () => {
+  it('pack events to less than half', () => {
     const { first, second } = two();
     const sendTen = (): string => {
       second.lost = [];
@@ -113,8 +114,7 @@ describe('tabs that share their events', () => {
       return second.lost.join('');
     };
     const packed = sendTen();
-    first.sharing.received(second.tab, second.sid, '{"want":[],"after":10,"answer":false}');
-    const plain = sendTen();
+    const plain = unpackEvents(packed);
     expect(JSON.parse(plain).records).toHaveLength(10);
     expect(packed.length).toBeGreaterThan(0);
     expect(packed.length).toBeLessThan(plain.length / 2);
@@ -298,13 +298,6 @@ describe('tabs that share their events', () => {
     expect(second.warningsOf(first)).toEqual(['one', 'two', 'three', 'four']);
   });
 
-  it('understand an older tab, whose messages do not name the event before them', () => {
-    const { first, second } = two();
-    const record = { sid: '1', timeMs: 1, wallTimeMs: 1, sequence: 7, event: warning('old') };
-    second.sharing.received(first.tab, first.sid, JSON.stringify({ missed: 0, records: [record] }));
-    expect(second.warningsOf(first)).toEqual(['old']);
-  });
-
   it('reduce a flood by whole transactions, the same ones on every server, and count the rest', () => {
     const { first, second, pages } = two();
     const third = pages.add(3);
@@ -422,15 +415,10 @@ describe('a watch-only guest', () => {
   it.each([
     ['while it shows the other guests', ({ sharing }: Page) => sharing.showWatchers(true)],
     ['if it records a film', ({ sharing }: Page) => sharing.watchAlways(['packet'])],
-    [
-      'if it is of an older version',
-      ({ tab }: Page, voter: Page) =>
-        voter.sharing.received(tab, GUEST, '{"want":[],"after":0,"answer":false}'),
-    ],
   ])('gets everything at once %s', (_when, change) => {
     const { pages, voter } = openRoom();
     const guest = pages.add(GUEST);
-    change(guest, voter);
+    change(guest);
     voter.happens(voteTo(OTHER), dropped);
     expect(eventsOf(guest)).toEqual([voteTo(OTHER), dropped]);
   });

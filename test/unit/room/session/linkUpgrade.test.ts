@@ -7,8 +7,9 @@ import type { RosterEntry } from '../../../../src/room/membership/seats/roster.t
 import type { ChannelKind } from '../../../../src/room/membership/signalling/signalling.ts';
 import { LinkManager } from '../../../../src/room/session/linkManager.ts';
 import type { LinkKind, PeerLinkHandler } from '../../../../src/room/transport/peerLink.ts';
+import { reportWith, stateWith } from '../memberStates.ts';
 
-const SERVING: ServerReport = { state: 'FOLLOWING', serving: true, zxid: '0', epoch: '2' };
+const SERVING: ServerReport = reportWith({ epoch: '2' });
 const LOOKING: ServerReport = { ...SERVING, state: 'LOOKING', serving: false };
 
 const seatOf = (sid: number): Seat => ({ kind: 'holding', sid, diskId: `d${sid}`, generation: 1 });
@@ -20,7 +21,7 @@ const member = (
   seat = seatOf(sid),
 ): RosterEntry => ({
   tab: `tab ${sid}`,
-  state: { servers: 3, seat, report },
+  state: stateWith({ seat, report }),
   reach: new Set([via]),
   mayVote: true,
   admitted: true,
@@ -28,7 +29,6 @@ const member = (
   heardMs: 0,
   helloCount: 0,
   isForeign: false,
-  freshClaim: null,
 });
 
 describe('the links of server 3', () => {

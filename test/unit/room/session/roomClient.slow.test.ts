@@ -5,6 +5,7 @@ import { MAX_UNANSWERED_COUNT } from '../../../../src/room/session/clientLinks.t
 import { type FoundServer, pickServer } from '../../../../src/room/session/serverSearch.ts';
 import { testRandom } from '../membership/testWorld.ts';
 import { TestClient, TestHall, type TestServer } from './testHall.ts';
+import { reportWith, stateWith } from '../memberStates.ts';
 
 const CLIENT_COUNT = 200;
 
@@ -228,17 +229,12 @@ describe('a member without a seat', () => {
 });
 
 describe('the choice of a server for a new client', () => {
-  const server = (sid: number, clientCount?: number, serving = true): FoundServer => ({
+  const server = (sid: number, clientCount = 0, serving = true): FoundServer => ({
     tab: String(sid),
     sid,
     isNearby: false,
-    view: { servers: 3 },
-    report: {
-      state: 'FOLLOWING',
-      serving,
-      zxid: '0',
-      ...(clientCount === undefined ? {} : { clientCount }),
-    },
+    view: stateWith(),
+    report: reportWith({ serving, clientCount }),
   });
   const picks = (found: readonly FoundServer[], avoided: readonly string[] = []): Set<number> => {
     const random = testRandom(1);
@@ -249,15 +245,15 @@ describe('the choice of a server for a new client', () => {
     return new Set(sids.filter((sid) => sid !== undefined));
   };
 
-  it('requires a server that is running, has a free place and supports such clients', () => {
-    expect(picks([server(1), server(2, 300), server(3, 0, false)])).toEqual(new Set());
-    expect(picks([server(1), server(2, 299), server(3, 0, false)])).toEqual(new Set([2]));
+  it('requires a server that is running and has a free place', () => {
+    expect(picks([server(2, 300), server(3, 0, false)])).toEqual(new Set());
+    expect(picks([server(2, 299), server(3, 0, false)])).toEqual(new Set([2]));
   });
 
   it('falls on the leader only if no other server has room', () => {
     const leader: FoundServer = {
       ...server(1),
-      report: { state: 'LEADING', serving: true, zxid: '0', clientCount: 0 },
+      report: reportWith({ state: 'LEADING' }),
     };
     expect(picks([leader, server(2, 299)])).toEqual(new Set([2]));
     expect(picks([leader, server(2, 300)])).toEqual(new Set([1]));
@@ -266,7 +262,7 @@ describe('the choice of a server for a new client', () => {
   it('falls on an observer only if no follower has room', () => {
     const observer: FoundServer = {
       ...server(4),
-      report: { state: 'OBSERVING', serving: true, zxid: '0', clientCount: 0 },
+      report: reportWith({ state: 'OBSERVING' }),
     };
     expect(picks([observer, server(2, 299)])).toEqual(new Set([2]));
     expect(picks([observer, server(2, 300)])).toEqual(new Set([4]));

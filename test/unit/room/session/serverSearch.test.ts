@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { pickServer, ServerSearch } from '../../../../src/room/session/serverSearch.ts';
 import { SimClock, SimTime } from '../../../../src/platform/sim/simClock.ts';
 import { testRandom } from '../membership/testWorld.ts';
+import { reportWith, stateWith } from '../memberStates.ts';
 
 const CLIENT_COUNT = 300;
 
@@ -12,9 +13,9 @@ function spreadOver(clientCounts: readonly number[]): number[] {
   const servers = clientCounts.map((clientCount, index) => ({
     tab: `tab${index}`,
     sid: index,
-    report: { state: 'FOLLOWING' as const, serving: true, zxid: '0', clientCount },
+    report: reportWith({ clientCount }),
     isNearby: false,
-    view: { servers: 3 },
+    view: stateWith(),
   }));
   const picked = clientCounts.map(() => 0);
   for (let count = 0; count < CLIENT_COUNT; count++) {
@@ -39,7 +40,7 @@ it.each([[[1, 2, 3]], [[2, 1, 3]]])(
         sid,
         report: null,
         isNearby: false,
-        view: { servers: 3, history },
+        view: stateWith({ history }),
       });
     }
     expect([...search.found.keys()]).toEqual([2]);
@@ -62,7 +63,7 @@ it('a client that has just connected waits for a busy server’s reply', () => {
       sid,
       report: null,
       isNearby: false,
-      view: { servers: 3 },
+      view: stateWith(),
     });
     time.runFor(1_800);
   }

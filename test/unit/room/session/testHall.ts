@@ -33,6 +33,7 @@ import { SimWebRtcLink } from '../../../sim/rooms/webRtcLink.ts';
 import { RelayLink } from '../../../../src/room/transport/relayLink.ts';
 // Loaded in advance: virtual time does not wait for files.
 import '../../../../src/room/membership/seats/refusals.ts';
+import { reportWith } from '../memberStates.ts';
 
 const TICK_MS = 500;
 const SIGNAL_MS = 5;
@@ -112,7 +113,7 @@ class TestRelay {
   readonly busyUntilMs = new Map<TabId, number>();
   deliveredCount = 0;
   toClientsCount = 0;
-  /** Without this, it is a room server of version 1.0.0. */
+  /** Without this, the shared relay is down. */
   sharesLinks = false;
   /** The messages to and from phones on the shared relay. */
   sharedCount = 0;
@@ -202,6 +203,11 @@ export class TestServer {
   tickMs = TICK_MS;
   /** It has lost its seat to another tab, after which a page starts over. */
   isUnseated = false;
+  waitReason: string | null = null;
+  /** Each function reports that this tab of the same browser has released its lock. */
+  readonly watchedTabs = new Map<TabId, () => void>();
+  /** Delivers a message from a tab of the same browser. */
+  hearNearby: (sealed: Uint8Array) => void = () => {};
 
   constructor(hall: TestHall, sid: number, browser = new TestBrowser(hall.link.servers)) {
     const { random, time, link } = hall;
@@ -234,11 +240,17 @@ export class TestServer {
         locks: {
           areReal: true,
           seat: async () => ({ real: true, release: () => {} }),
-          watch: () => () => {},
+          watch: (other, gone) => {
+            this.watchedTabs.set(other, gone);
+            return () => {};
+          },
         },
         makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
         disks: browser.seatDisks,
-        nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
+        nearby: (received) => {
+          this.hearNearby = received;
+          return { kind: 'broadcast', send: () => {}, close: () => {} };
+        },
         roomServer: (handler, suffix) =>
           suffix === '/hub'
             ? hall.relay.connectShared(Infinity)
@@ -250,6 +262,7 @@ export class TestServer {
         incoming: (from, port, pipe) => this.#network.incoming({ port, to: sid, from }, pipe),
         ownsDisk: async () => true,
         unseated: () => (this.isUnseated = true),
+        waiting: (reason) => (this.waitReason = reason),
         events: () => {},
         control: () => {},
         linkUp: () => {},
@@ -295,7 +308,7 @@ export class TestServer {
     if (!this.isRunning) return null;
     const role = this.isLeader ? 'LEADING' : 'FOLLOWING';
     const state = this.#isServing ? role : 'LOOKING';
-    return { state, serving: this.#isServing, zxid: '0', clientCount: this.clientCount };
+    return reportWith({ state, serving: this.#isServing, clientCount: this.clientCount });
   }
 
   #tick(): void {

@@ -121,18 +121,6 @@ describe('the connection to the room server', () => {
     expect(FakeSocket.all).toHaveLength(2);
   });
 
-  it('to an older room server is replaced only after a change of network', () => {
-    newest().says('welcome 0');
-    time.runFor(60 * 60_000);
-    expect(FakeSocket.all).toHaveLength(1);
-    expect(newest().said).toEqual([]);
-    signalling.networkChanged();
-    time.runFor(1_000);
-    newest().says('welcome 0');
-    time.runFor(60 * 60_000);
-    expect(FakeSocket.all).toHaveLength(2);
-  });
-
   it('is tried again if the room server does not answer', () => {
     time.runFor(16_000);
     expect(told).toEqual(['it does not answer']);

@@ -13,7 +13,6 @@ const tab = (sid: number, fields: Partial<TabState> = {}): TabState => ({
   serving: true,
   readOnly: false,
   stopped: null,
-  endedBecause: null,
   members: [],
   ...fields,
 });

@@ -35,7 +35,6 @@ const tab = (sid: number, leader: number | null, gone: readonly number[] = []): 
   servers: [1, 2, 3],
   readOnly: false,
   stopped: null,
-  endedBecause: null,
   members: [1, 2, 3].map((other) => ({
     sid: other,
     server: other,

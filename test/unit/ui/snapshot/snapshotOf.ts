@@ -48,7 +48,7 @@ export function snapshotOf(members: readonly Member[], options: Options = {}): R
       status,
       members,
       faults: shown,
-      slowMotion: { isOn: options.isSlowed ?? false, olderVoters: [] },
+      isSlowMotion: options.isSlowed ?? false,
       circumstances,
       loadingUntilMs: options.loadingUntilMs ?? null,
       nowMs,

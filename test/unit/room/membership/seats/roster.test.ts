@@ -6,7 +6,7 @@ import {
   emptyRoomRecord,
   type RoomRecord,
 } from '../../../../../src/room/membership/seats/bindings.ts';
-import { LEGACY_HISTORY } from '../../../../../src/room/membership/seats/olderVersions.ts';
+import { LEGACY_HISTORY } from '../../../../../src/room/membership/seats/legacyRooms.ts';
 import type {
   LinkSignal,
   RoomMessage,
@@ -17,6 +17,7 @@ import { RetryingMemory } from '../../../../../src/room/membership/seats/retryin
 import { Roster } from '../../../../../src/room/membership/seats/roster.ts';
 import { VotingRight } from '../../../../../src/room/membership/invites/votingRight.ts';
 import { TestBrowser, TestRoom, type TestTab } from '../testWorld.ts';
+import { stateWith } from '../../memberStates.ts';
 
 const OTHER = 'b'.repeat(32);
 const CLAIMING: Seat = { kind: 'claiming', sid: 2, diskId: 'd'.repeat(32) };
@@ -75,7 +76,7 @@ function roster(onAdmitted = (): void => {}) {
     await new Promise(setImmediate);
   };
   const state = (seat: Seat, sequence?: number) =>
-    hear({ type: 'state', state: { servers: 3, seat, report: null }, answer: false }, sequence);
+    hear({ type: 'state', state: stateWith({ seat }), answer: false }, sequence);
   return { roster: made, passedOn, sent, hear, admit, state };
 }
 

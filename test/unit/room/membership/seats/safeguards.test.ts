@@ -6,8 +6,9 @@ import { nodeRandom } from '../../../../../src/platform/node/nodeClock.ts';
 import { emptyRoomRecord } from '../../../../../src/room/membership/seats/bindings.ts';
 import { reconfigureRoom } from '../../../../../src/room/control/reconfigurer.ts';
 import { TestBrowser, TestRoom, type TestTab } from '../testWorld.ts';
+import { reportWith } from '../../memberStates.ts';
 
-const FOLLOWING = { state: 'FOLLOWING', serving: true, zxid: '0', epoch: '2' } as const;
+const FOLLOWING = reportWith({ epoch: '2' });
 
 async function join(room: TestRoom, sid: number | null = null): Promise<TestTab> {
   const tab = room.open(new TestBrowser(room.link.servers));

@@ -5,8 +5,9 @@ import { ControlKey, newRoomLink } from '../../../../../src/room/membership/invi
 import type { RoomLink } from '../../../../../src/room/membership/invites/roomLink.ts';
 import { previewVoterChange } from '../../../../../src/room/membership/seats/voterChange.ts';
 import { TestBrowser, testRandom, TestRoom, type TestTab } from '../testWorld.ts';
+import { reportWith } from '../../memberStates.ts';
 
-const SERVING = { state: 'FOLLOWING', serving: true, zxid: '0' } as const;
+const SERVING = reportWith();
 const WATCH_ONLY = { secret: null };
 const REPLACED = { version: '100000007', voters: [1, 2, 4], removed: [] };
 
@@ -172,26 +173,11 @@ describe('a tab that took a seat while it could not reach the room', () => {
     expect([first.roster.holderOf(3), late.roster.holderOf(1)]).toEqual([null, null]);
     expect(first.roster.voters.sids).toEqual([1, 2, 3]);
   });
-
-  it('is not linked if it runs an older version, even in a seat that was never used', async () => {
-    const { room, first } = await apart();
-    first.roster.voters.learn(REPLACED);
-    const seat = { kind: 'holding', sid: 5, diskId: 'd'.repeat(32), generation: 1 } as const;
-    const message = {
-      type: 'state',
-      state: { servers: 3, seat, report: null },
-      answer: false,
-    } as const;
-    first.roster.received({ from: 'e'.repeat(32), to: null, sequence: 1, message }, 'server');
-    await room.clock.run(100);
-    expect(first.roster.holderOf(5)).toBeNull();
-    expect(first.problems).toEqual([expect.stringContaining('Server 5 runs an older version')]);
-  });
 });
 
 describe('the preview of a change', () => {
   const running = (...sids: number[]) =>
-    sids.map((sid) => ({ sid, isServing: true, mayVote: true, canReconfigure: true }));
+    sids.map((sid) => ({ sid, isServing: true, mayVote: true }));
 
   it('counts only running voters as spare', () => {
     expect(previewVoterChange([1, 2, 3], [1, 2, 4], running(1, 2, 4))).toMatchObject({

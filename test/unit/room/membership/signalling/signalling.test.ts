@@ -9,6 +9,7 @@ import type { ChannelKind } from '../../../../../src/room/membership/signalling/
 import { newId, Signalling } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { readObserverZxids } from '../../../../../src/room/session/forwardedZxids.ts';
 import { TestBrowser, TestRoom, testRandom } from '../testWorld.ts';
+import { reportWith } from '../../memberStates.ts';
 
 const key = testRandom(1).bytes(16);
 
@@ -39,19 +40,18 @@ describe('a sealed message', () => {
 });
 
 describe('the report of a server', () => {
-  const older = { state: 'LEADING', serving: true, zxid: '100000001' };
+  const report = reportWith({ state: 'LEADING', zxid: '100000001' });
 
-  it('has its epoch and the end of its log, which older versions leave out', () => {
-    const newer = { ...older, loggedZxid: '100000003', epoch: '1' };
-    expect(readReport(newer)).toEqual(newer);
-    expect(readReport(older)).toEqual(older);
+  it('has its epoch and the end of its log', () => {
+    expect(readReport(report)).toEqual(report);
+    expect(readReport({ ...report, epoch: undefined })).toBeUndefined();
   });
 
   it('is ignored if a zxid or an epoch in it is invalid', () => {
     for (const wrong of ['', '0x1', '10000000000000000', 3, null]) {
-      expect(readReport({ ...older, zxid: wrong })).toBeUndefined();
-      expect(readReport({ ...older, loggedZxid: wrong })).toBeUndefined();
-      expect(readReport({ ...older, epoch: wrong })).toBeUndefined();
+      expect(readReport({ ...report, zxid: wrong })).toBeUndefined();
+      expect(readReport({ ...report, loggedZxid: wrong })).toBeUndefined();
+      expect(readReport({ ...report, epoch: wrong })).toBeUndefined();
     }
   });
 });

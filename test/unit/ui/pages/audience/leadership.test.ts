@@ -4,14 +4,10 @@ import {
   type Leadership,
   trackLeadership,
 } from '../../../../../src/ui/pages/audience/leadership.ts';
+import { reportWith } from '../../../room/memberStates.ts';
 
-const report = (leader: number, epoch: number, serving = true): ServerReport => ({
-  state: 'FOLLOWING',
-  serving,
-  zxid: '0',
-  leader,
-  epoch: epoch.toString(16),
-});
+const report = (leader: number, epoch: number, serving = true): ServerReport =>
+  reportWith({ serving, leader, epoch: epoch.toString(16) });
 
 const track = (...reports: (ServerReport | null)[]) =>
   reports.reduce<Leadership | null>(trackLeadership, null);

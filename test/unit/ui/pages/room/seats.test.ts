@@ -13,7 +13,7 @@ function recordLeader() {
   const listeners = new Set<() => void>();
   const server = {
     sid: 1,
-    roomControl: { slowMotion: { isOn: false, olderVoters: [] } },
+    roomControl: { isSlowMotion: false },
     members: () => [leader],
     onChange: (listener: () => void) => {
       listeners.add(listener);

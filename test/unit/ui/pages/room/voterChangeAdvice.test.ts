@@ -19,7 +19,7 @@ function adviceOf(before: number[], after: number[], room: Room = {}) {
   const sids = [1, 2, 3, 4, 5, 6, 7];
   const occupied = sids
     .filter((sid) => ![...down, ...absent, ...unused].includes(sid))
-    .map((sid) => ({ sid, isServing: true, mayVote: true, canReconfigure: true }));
+    .map((sid) => ({ sid, isServing: true, mayVote: true }));
   const seats = sids.map(
     (sid) =>
       ({

@@ -15,12 +15,7 @@ function draw(snapshot: RoomSnapshot, selectedSids: readonly number[] = []) {
   const layout = layOutOn(SCREENS[0] ?? expect.fail(), listCardServers(snapshot));
   const directionOf = (from: number, to: number) => directionIn(faults, from, to);
   const links = drawnRoomLinks(layout, { ...snapshot, faults, directionOf, selectedSids });
-  const name = (isHidden: boolean) =>
-    links
-      .filter((link) => (link.isHidden === true) === isHidden)
-      .map(({ from, to }) => `${from.sid}-${to.sid}`)
-      .sort();
-  return { shown: name(false), hidden: name(true) };
+  return links.map(({ from, to }) => `${from.sid}-${to.sid}`).sort();
 }
 
 test('an observer has one line, and the others appear when they matter', async () => {
@@ -28,35 +23,35 @@ test('an observer has one line, and the others appear when they matter', async (
   await room.open(4);
   const page = room.page(1);
   const triangle = ['1-2', '1-3', '2-3'];
-  const settled = { shown: [...triangle, '2-4'], hidden: ['1-4', '3-4'] };
-  expect(draw(page.read().snapshot)).toEqual(settled);
-  expect(draw(page.read().snapshot, [4]).hidden).toEqual([]);
-  expect(draw(page.read().snapshot, [3]).hidden).toEqual(['1-4']);
+  const all = [...triangle, '1-4', '2-4', '3-4'].sort();
+  expect(draw(page.read().snapshot)).toEqual([...triangle, '2-4']);
+  expect(draw(page.read().snapshot, [4])).toEqual(all);
+  expect(draw(page.read().snapshot, [3])).toEqual([...triangle, '2-4', '3-4']);
 
   await room.fault(1, 'hold 1 4');
-  expect(draw(page.read().snapshot).hidden).toEqual(['3-4']);
+  expect(draw(page.read().snapshot)).toEqual(all.filter((ends) => ends !== '3-4'));
   await room.fault(1, 'heal');
   await room.fault(1, 'freeze 2');
-  expect(draw(page.read().snapshot).shown).toContain('2-4');
+  expect(draw(page.read().snapshot)).toContain('2-4');
   await room.fault(1, 'heal');
   await room.settle();
 
   await room.fault(1, 'stop 2');
   await room.fault(1, 'stop 3');
   await room.room.run(3_000);
-  expect(draw(page.read().snapshot).hidden).toEqual([]);
+  expect(draw(page.read().snapshot)).toEqual(all);
 });
 
 test('five voters draw the leader’s lines, and all of them in an election', async () => {
   const room = await openRoom({ servers: 5 });
   const page = room.page(1);
   const leader = page.read().snapshot.leader?.sid ?? expect.fail();
-  const { shown, hidden } = draw(page.read().snapshot);
+  const shown = draw(page.read().snapshot);
   expect(shown.filter((ends) => ends.includes(`${leader}`))).toHaveLength(4);
-  expect([shown.length, hidden.length]).toEqual([4, 6]);
+  expect(shown).toHaveLength(4);
   room.close(leader);
   await room.room.run(500);
-  expect(draw(page.read().snapshot).shown).toHaveLength(10);
+  expect(draw(page.read().snapshot)).toHaveLength(10);
 });
 
 test.each([4, 5, 6, 7])('no line between two of %i voters passes behind a third', async (count) => {
@@ -93,9 +88,9 @@ test('a crowd of dots has lines only on request', async () => {
   const room = await openRoom({ frameMs: 5_000, isSlow: false });
   for (const sid of range(9, 4)) await room.open(sid);
   const { snapshot } = room.page(1).read();
-  expect(draw(snapshot).hidden).toEqual(['2-12']);
-  expect(draw(snapshot).shown).toHaveLength(3 + 8);
-  expect(draw(snapshot, [12]).hidden).toEqual([]);
+  expect(draw(snapshot)).not.toContain('2-12');
+  expect(draw(snapshot)).toHaveLength(3 + 8);
+  expect(draw(snapshot, [12])).toContain('2-12');
 });
 
 test('an observer’s card says that it is cut off', async () => {

@@ -1,0 +1,67 @@
+/**
+ * Tracks the members whose protocol differs from ours. Their messages are ignored, so to the seat rules they are on the
+ * other side of a partition, which those rules survive: only one side can have a majority of the disks.
+ */
+
+import type { TabId } from '../membership/signalling/messages.ts';
+import type { ChannelKind } from '../membership/signalling/signalling.ts';
+import type { RoomLocks } from './sessionWorld.ts';
+
+/** Limits what other browsers can make us remember. It is larger than a room's seats and audience together. */
+const MAX_TAB_COUNT = 1024;
+
+interface OtherVersionsHandler {
+  /** Called once for each such member. */
+  met(tab: TabId): void;
+  left(): void;
+}
+
+export class OtherVersions {
+  readonly #locks: RoomLocks;
+  readonly #handler: OtherVersionsHandler;
+  readonly #met = new Set<TabId>();
+  readonly #present = new Set<TabId>();
+  /** Those of `#present` that are in this browser. */
+  readonly #nearby = new Set<TabId>();
+
+  constructor(locks: RoomLocks, handler: OtherVersionsHandler) {
+    this.#locks = locks;
+    this.#handler = handler;
+  }
+
+  get count(): number {
+    return this.#present.size;
+  }
+
+  /** Whether one of them is in this browser, where it may be using our disks. */
+  get isNearby(): boolean {
+    return this.#nearby.size > 0;
+  }
+
+  heard(tab: TabId, via: ChannelKind): void {
+    const isNew = !this.#met.has(tab);
+    if (isNew && via === 'server' && this.#met.size >= MAX_TAB_COUNT) return;
+    this.#met.add(tab);
+    this.#present.add(tab);
+    if (via === 'broadcast' && !this.#nearby.has(tab)) {
+      this.#nearby.add(tab);
+      this.#locks.watch(tab, () => this.#remove(tab));
+    }
+    if (isNew) this.#handler.met(tab);
+  }
+
+  /** A tab of this browser can run without the room server, so its lock decides if there is one. */
+  leftRoomServer(tab: TabId): void {
+    if (!this.#nearby.has(tab) || !this.#locks.areReal) this.#remove(tab);
+  }
+
+  /** The room server has no other member. It does not report those that left while we were disconnected. */
+  aloneAtRoomServer(): void {
+    for (const tab of this.#present) if (!this.#nearby.has(tab)) this.#remove(tab);
+  }
+
+  #remove(tab: TabId): void {
+    this.#nearby.delete(tab);
+    if (this.#present.delete(tab)) this.#handler.left();
+  }
+}

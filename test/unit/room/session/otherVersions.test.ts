@@ -1,0 +1,141 @@
+/** Two protocols in one room, as after an update between opening two tabs. */
+
+import { describe, expect, test, vi } from 'vitest';
+import { OTHER_VERSION_TEXT } from '../../../../src/room/membership/seats/refusals.ts';
+import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
+import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
+import { OtherVersions } from '../../../../src/room/session/otherVersions.ts';
+import type { RoomServerChannel } from '../../../../src/room/session/sessionWorld.ts';
+import { stateWith } from '../memberStates.ts';
+import { TestClient, TestHall, TestServer } from './testHall.ts';
+
+const ANY_SEAT = { sid: null, observer: false, lastSid: null };
+
+/** A tab with another protocol. It says hello when it connects, and answers each broadcast. */
+class OtherTab {
+  readonly tab: string;
+  readonly heard: unknown[] = [];
+  readonly #sealer: Sealer;
+  readonly #channel: RoomServerChannel;
+  readonly #protocol: number | undefined;
+
+  /** Protocol 1 has no number. */
+  constructor({ link, random, relay }: TestHall, protocol?: number) {
+    this.tab = newId(random);
+    this.#protocol = protocol;
+    this.#sealer = new Sealer(link.room, link.key, random);
+    this.#channel = relay.connect(this.tab, false, {
+      connected: () => this.say(null),
+      received: (sealed) => {
+        const envelope = JSON.parse(this.#sealer.open(sealed) ?? '');
+        this.heard.push({ to: envelope.to, protocol: envelope.protocol });
+        if (envelope.to === null) this.say(envelope.from);
+      },
+      away: () => {},
+      left: () => {},
+    });
+  }
+
+  seal(to: string | null, message: object = { type: 'hello' }): Uint8Array {
+    const envelope = { from: this.tab, to, sequence: 1, protocol: this.#protocol, message };
+    return this.#sealer.seal(JSON.stringify(envelope));
+  }
+
+  say(to: string | null, message?: object): void {
+    this.#channel.send(this.seal(to, message), to);
+  }
+
+  close(): void {
+    this.#channel.close();
+  }
+}
+
+test.each([undefined, 3])(
+  'a server ignores a tab with protocol %s, and tells it and its own user once',
+  async (protocol) => {
+    const hall = new TestHall();
+    const { session, events } = await hall.open(1);
+    const other = new OtherTab(hall, protocol);
+    await hall.run(100);
+    other.say(session.tab, { type: 'state', state: stateWith(), answer: true });
+    await hall.run(100);
+    expect(session.roster.members.size).toBe(0);
+    expect(events.filter(({ type }) => type === 'problem')).toEqual([
+      { topic: 'room', type: 'problem', message: OTHER_VERSION_TEXT },
+    ]);
+    expect(other.heard).toEqual([{ to: other.tab, protocol: 2 }]);
+  },
+);
+
+test('a forgotten guest with another protocol keeps no voter out', async () => {
+  const hall = new TestHall();
+  await hall.open(1);
+  const guest = new OtherTab(hall);
+  expect((await hall.open(2)).session.seat?.sid).toBe(2);
+  expect(guest.heard).not.toEqual([]);
+});
+
+test('a tab starts no second copy of the room while another protocol is there, and says why', async () => {
+  const hall = new TestHall();
+  const other = new OtherTab(hall);
+  await hall.run(100);
+  const server = new TestServer(hall, 1);
+  void server.session.join(ANY_SEAT);
+  await hall.run(6_000, 10);
+  expect([server.waitReason, server.session.roster.view.history]).toEqual(['otherVersion', null]);
+  other.close();
+  await hall.run(1_500, 10);
+  expect(server.session.seat?.sid).toBe(1);
+});
+
+test('a tab waits for the other protocol’s tabs of its browser, and joins once the last has gone', async () => {
+  const hall = new TestHall();
+  await hall.open(1);
+  const others = [new OtherTab(hall), new OtherTab(hall)];
+  const server = new TestServer(hall, 2);
+  void server.session.join(ANY_SEAT);
+  for (const other of others) server.hearNearby(other.seal(null));
+  for (const other of others) {
+    await hall.run(2_000, 10);
+    expect([server.waitReason, server.session.seat]).toEqual(['otherVersionNearby', null]);
+    server.watchedTabs.get(other.tab)?.();
+  }
+  await hall.run(2_000, 10);
+  expect(server.session.seat?.sid).toBe(2);
+});
+
+test('a phone knows of the other protocol until it finds a server with its own', async () => {
+  const hall = new TestHall();
+  const other = new OtherTab(hall);
+  await hall.run(100);
+  const phone = new TestClient(hall);
+  await hall.run(100);
+  expect([phone.member.hasMetOtherVersion, other.heard.length > 0]).toEqual([true, true]);
+  other.close();
+  await hall.open(1);
+  await hall.run(10_000, 10);
+  expect([phone.member.hasMetOtherVersion, phone.isConnected]).toEqual([false, true]);
+});
+
+describe('a tab of this browser that leaves the room server', () => {
+  const track = (areReal: boolean) => {
+    const locks = { areReal, seat: vi.fn(), watch: () => () => {} };
+    const others = new OtherVersions(locks, { met: () => {}, left: () => {} });
+    others.heard('near', 'broadcast');
+    others.heard('far', 'server');
+    return others;
+  };
+
+  test('still counts while it holds its lock', () => {
+    const others = track(true);
+    others.leftRoomServer('near');
+    others.aloneAtRoomServer();
+    expect([others.isNearby, others.count]).toEqual([true, 1]);
+  });
+
+  test('is gone if the browser has no locks', () => {
+    const others = track(false);
+    others.leftRoomServer('near');
+    expect([others.isNearby, others.count]).toEqual([false, 1]);
+  });
+});
