@@ -74,8 +74,8 @@ export interface Automation {
   stop(): void;
   start(): void;
   /**
-   * Injects or heals a fault, given as a lab command such as `freeze 2`. It expires after `durationMs` (default: a
-   * minute; `Infinity`: an hour). Rejects with the reason if it is refused. Also takes membership commands, such as `promote 4`.
+   * Injects or heals a fault, given as a lab command such as `freeze 2`. It ends after `durationMs`, and by default
+   * when it is healed, or after an hour. Rejects with the reason if it is refused. Also takes membership commands, such as `promote 4`.
    */
   fault(line: string, durationMs?: number): Promise<void>;
   /** The faults in force on all servers. */
