@@ -217,6 +217,7 @@ const PUBLIC_MODULES = {
     'pastedLink',
     'roomLink',
     'startOnce',
+    'votingRight',
   ],
   'room/membership/signalling': [
     'iceServers',
@@ -270,9 +271,11 @@ const PUBLIC_MODULES = {
   ],
   'platform/browser/disk': [
     'diskRecords',
+    'roomData',
     'storageHealth',
     'storagePersistence',
     'storedDirectory',
+    'storedRooms',
   ],
   'platform/browser/guest': ['consent', 'guestAcceptor'],
   'platform/browser/net': [

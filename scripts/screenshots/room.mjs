@@ -23,7 +23,8 @@ export async function openTab(context, url) {
 /** Returns the tabs in the order of their server ids, with the hints closed. */
 export async function openRoom(context) {
   const first = await openTab(context, '/#new');
-  const url = first.url().replace(/&sid=\d+/, '');
+  await first.waitForFunction(() => globalThis.tabkeeper);
+  const url = await first.evaluate(() => globalThis.tabkeeper.link);
   const tabs = [first, await openTab(context, url), await openTab(context, url)];
   await Promise.all(tabs.map(waitUntilServing));
   await first.getByRole('button', { name: 'Hide hints' }).click();

@@ -51,7 +51,7 @@ async function showRoom(target: Element): Promise<void> {
   const { enterLinkedRoom, enterNewRoom, newRoom } = await loadRoom();
   if (location.hash === NEW_ROOM_HASH)
     return enterNewRoom(newRoom(DEFAULT_VOTER_COUNT), takeWorker);
-  const flaws = enterLinkedRoom(location.href, takeWorker);
+  const flaws = await enterLinkedRoom(location.href, takeWorker);
   if (flaws.length === 0) return;
   takeWorker().terminate();
   await showHome(target, flaws);

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { PageState } from './pageState.svelte.ts';
   import CannotJoin from './pages/room/CannotJoin.svelte';
+  import Invited from './pages/room/Invited.svelte';
   import Joining from './pages/room/Joining.svelte';
   import { keepHiddenTabRunning } from './pages/room/keepHiddenTabRunning.ts';
   import RoomPage from './pages/room/RoomPage.svelte';
@@ -23,8 +24,10 @@
 
 {#if page.kind === 'joining'}
   <Joining voterCount={page.voterCount} />
+{:else if page.kind === 'invited'}
+  <Invited link={state.link} onjoin={page.onjoin} />
 {:else if page.kind === 'waiting'}
-  <Waiting wait={page} />
+  <Waiting link={state.link} wait={page} />
 {:else if page.kind === 'room' && !state.hasViews}
   <ServerLine server={page.server} />
 {:else if page.kind === 'room'}
@@ -35,5 +38,5 @@
     isNewRoom={page.isNewRoom}
   />
 {:else}
-  <CannotJoin failure={page} />
+  <CannotJoin link={state.link} failure={page} />
 {/if}

@@ -1,6 +1,7 @@
 /** What a tab that was opened with a room's link is showing. */
 
 import type { TabServer } from '../platform/browser/tabServer.ts';
+import type { RoomLink } from '../room/membership/invites/roomLink.ts';
 import type { WaitReason } from '../room/membership/seats/seating.ts';
 
 export interface JoinedRoom {
@@ -30,17 +31,20 @@ export interface RoomWait {
 }
 
 export type Page =
+  | { readonly kind: 'invited'; readonly onjoin: () => void }
   | ({ readonly kind: 'waiting' } & RoomWait)
   | { readonly kind: 'joining'; readonly voterCount: number }
   | ({ readonly kind: 'room' } & JoinedRoom)
   | JoinFailure;
 
 export class PageState {
+  readonly link: RoomLink;
   page: Page;
   /** False in a test that has opened the room with `ui: false`. */
   hasViews = $state(true);
 
-  constructor(voterCount: number) {
-    this.page = $state.raw({ kind: 'joining', voterCount });
+  constructor(link: RoomLink) {
+    this.link = link;
+    this.page = $state.raw({ kind: 'joining', voterCount: link.servers });
   }
 }

@@ -7,11 +7,9 @@ import { findRoomServer } from '../platform/browser/roomServerElsewhere.ts';
 import { CryptoRandom } from '../platform/browser/worker/workerWorld.ts';
 import { newRoomLink } from '../room/membership/invites/control.ts';
 import {
-  formatRoomLink,
   formatRoomQuery,
   hasReadOnlyQuery,
   type LinkFlaw,
-  parseRoomLink,
   type RoomLink,
   type VoterCount,
 } from '../room/membership/invites/roomLink.ts';
@@ -20,11 +18,13 @@ import App from './App.svelte';
 import { demoLauncher } from './panels/demo/demoLauncher.svelte.ts';
 import { acceptGuests } from './panels/guests/acceptGuests.ts';
 import { type Page, PageState, type RoomWait } from './pageState.svelte.ts';
+import { mustAskFirst } from './pages/room/askFirst.ts';
+import { keepLinkStored, readOwnLink, storeSecret } from './pages/room/ownLink.ts';
 import { parseSeatLink } from './pages/room/seatLink.ts';
 import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.ts';
 import { markRoomOpen } from './base/util/openRooms.ts';
 import { viewsLoader } from './pages/room/viewsLoader.ts';
-import { rememberRoom } from './base/util/recentRooms.ts';
+import { type AddressState, readAddressState, showAddress } from './base/util/roomAddress.ts';
 import { mayKeepData, tryToKeep } from './base/util/siteData.ts';
 import { loadForAction, loadPart } from './base/util/loadPart.ts';
 
@@ -34,21 +34,26 @@ const REQUIRED_FEATURES: readonly (readonly [name: string, isAvailable: () => bo
   ['BroadcastChannel', () => 'BroadcastChannel' in globalThis],
 ];
 
-/** The history entry's state until a new room is stored. Without it, a reload would wait for a room that never started. */
-const CREATING_ROOM = 'creating room';
-
 const STORAGE_BLOCKED =
   'This browser does not let this page store data, which a server needs. Open the page in a tab of its own, and allow site data (cookies) for this address.';
 
 /** Joins the link's room. If the link is invalid, returns its flaws instead. */
-export function enterLinkedRoom(href: string, makeWorker: () => Worker): readonly LinkFlaw[] {
+export async function enterLinkedRoom(
+  href: string,
+  makeWorker: () => Worker,
+): Promise<readonly LinkFlaw[]> {
   const { url, preferredSid } = parseSeatLink(href);
   if (url !== href) history.replaceState(null, '', url);
-  const parsed = parseRoomLink(url);
+  const parsed = await readOwnLink(url);
   if (parsed.kind !== 'room') return parsed.kind === 'bad' ? parsed.flaws : [];
-  if (preferredSid !== null && mayKeepData()) preferSeat(parsed.link, preferredSid, sessionStorage);
-  if (isServerFrame()) void runInFrame(parsed.link, makeWorker);
-  else void runInTab(parsed.link, history.state === CREATING_ROOM, makeWorker);
+  const { link } = parsed;
+  if (preferredSid !== null && mayKeepData()) preferSeat(link, preferredSid, sessionStorage);
+  if (isServerFrame()) void runInFrame(link, makeWorker);
+  else {
+    storeSecret(link, false);
+    showAddress(link);
+    void runInTab(link, readAddressState().isCreating === true, makeWorker);
+  }
   return [];
 }
 
@@ -61,12 +66,9 @@ export function newRoom(
 }
 
 export function enterNewRoom(link: RoomLink, makeWorker: () => Worker): void {
-  // With the link in the address bar, a reload or a copied address leads to this room.
-  history.replaceState(
-    CREATING_ROOM,
-    '',
-    location.pathname + formatRoomQuery(link) + formatRoomLink(link),
-  );
+  storeSecret(link, true);
+  markCreating(true);
+  showAddress(link, formatRoomQuery(link));
   void runInTab(link, true, makeWorker);
 }
 
@@ -77,13 +79,8 @@ async function runInTab(
 ): Promise<void> {
   const target = document.querySelector('#app');
   if (target === null) throw new Error('The page has no #app element.');
-  const state = new PageState(link.servers);
-  const joining = join(
-    link,
-    isNewRoom,
-    makeWorker,
-    (wait) => (state.page = { kind: 'waiting', ...wait }),
-  );
+  const state = new PageState(link);
+  const joining = askAndJoin(state, isNewRoom, makeWorker);
   if (globalThis.tabkeeperTestProcess !== undefined) {
     state.hasViews = (await globalThis.tabkeeperTestProcess(link.room))?.ui !== false;
     globalThis.tabkeeperShowViews = () => (state.hasViews = true);
@@ -93,10 +90,25 @@ async function runInTab(
   const page = await joining;
   state.page = page;
   if (page.kind !== 'room') return;
-  if (isNewRoom) history.replaceState(null, '');
+  if (isNewRoom) markCreating(false);
   acceptGuests(page.server);
-  rememberRoom(page.server.shareUrl, Date.now());
-  markRoomOpen(page.server.shareUrl);
+}
+
+function markCreating(isCreating: boolean): void {
+  history.replaceState({ ...readAddressState(), isCreating } satisfies AddressState, '');
+}
+
+async function askAndJoin(
+  state: PageState,
+  isNewRoom: boolean,
+  makeWorker: () => Worker,
+): Promise<Page> {
+  const { link, page } = state;
+  if (!isNewRoom && (await mustAskFirst(link))) {
+    await new Promise<void>((onjoin) => (state.page = { kind: 'invited', onjoin }));
+    state.page = page;
+  }
+  return join(link, isNewRoom, makeWorker, (wait) => (state.page = { kind: 'waiting', ...wait }));
 }
 
 /** A frame renders nothing. Its parent page shows the server like any other. */
@@ -120,6 +132,7 @@ async function join(
   // The number is the format's version.
   const devicesKey = `tabkeeper/${room}/devices.1`;
   const signallingUrl = await loadPart('the site’s settings', findRoomServer);
+  const markClosed = markRoomOpen(room);
   try {
     const server = await joinRoom(link, {
       pageUrl: location.origin + location.pathname,
@@ -134,6 +147,7 @@ async function join(
         write: (text) => void tryToKeep(devicesKey, text),
       },
     });
+    if (!isServerFrame()) keepLinkStored(link, server);
     globalThis.tabkeeper = createAutomation(server, server.clients, globalThis.tabkeeperFilmData);
     demoLauncher.watch(server);
     return {
@@ -144,6 +158,7 @@ async function join(
       isFirstVisit: !isNewRoom && !server.knewRoom,
     };
   } catch (error) {
+    markClosed();
     if (error instanceof JoinError)
       return { kind: 'refused', reason: error.message, isFull: error.isFull };
     reportError(error);

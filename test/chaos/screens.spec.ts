@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { SimRandom } from '../../src/platform/sim/simRandom.ts';
 import { ready, write } from '../browser/harness/ensemble.ts';
-import { closeTab, openTab, status } from '../browser/harness/room.ts';
+import { closeTab, openTab, readLink, seated, status } from '../browser/harness/room.ts';
 import { expect, test } from '../browser/harness/servers.ts';
 import { findUntruths } from './screens.ts';
 
@@ -25,8 +25,8 @@ for (const hasDemo of [false, true]) {
     const pages = new Map<number, Page>([[1, await openTab(context, `${appUrl}#new`)]]);
     const tabs = { pages, frozen: new Set<number>(), apart: new Set<number>(), hasDemo };
     const tab = (sid: number) => pages.get(sid) as Page;
-    await tab(1).waitForURL(/#room=/);
-    const url = tab(1).url();
+    await seated(tab(1));
+    const url = await readLink(tab(1));
     const fault = (line: string) =>
       tab(4).evaluate((text) => globalThis.tabkeeper?.fault(text, Infinity), line);
 

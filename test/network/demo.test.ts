@@ -108,7 +108,7 @@ async function giveTalk(
   const ownLink = front.url();
   expect(ownLink).toContain(LOCAL_URL);
   const watchLink = await scanQrCode(front);
-  expect(watchLink).toBe(ownLink.replace(LOCAL_URL, guestUrl).replace(/control=.*/, 'observer'));
+  expect(watchLink).toBe(ownLink.replace(LOCAL_URL, guestUrl) + '&observer');
   const viewer = await openTab(talk.laptop, watchLink);
   await serving(viewer);
   await expect(viewer.getByRole('treeitem', { name: 'talk' })).toBeVisible();

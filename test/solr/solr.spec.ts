@@ -5,6 +5,7 @@ import type { Page } from '@playwright/test';
 import { connect } from '../../src/platform/node/client.ts';
 import { leaderLeaves, openAtFollower } from '../browser/harness/ensemble.ts';
 import { Program } from '../browser/harness/program.ts';
+import { readLink } from '../browser/harness/room.ts';
 import { expect, test } from '../browser/harness/servers.ts';
 import { reservePorts } from '../interop/frame/ports.ts';
 import { CONFIG_SET, SolrCloud } from './solrCloud.ts';
@@ -50,7 +51,7 @@ test('Solr keeps every acknowledged document when the leader’s tab closes, and
   const { leader, page, other } = await openAtFollower(context, appUrl);
   const block = await reservePorts();
   const ports = block.ports.slice(0, SIDS.length);
-  const bridge = new Program('bridge', page.url(), '--port', String(ports[0]));
+  const bridge = new Program('bridge', await readLink(page), '--port', String(ports[0]));
   for (const sid of SIDS) await bridge.prints(`Server ${sid} is here.`);
   const connectString = ports.map((port) => `127.0.0.1:${port}`).join(',');
   const zk = await connect(connectString);

@@ -56,6 +56,8 @@ export interface AutomationFault {
 }
 
 export interface Automation {
+  /** The invite link with this tab's rights. The page's address has no secret, so it only lets other browsers watch. */
+  readonly link: string;
   status(): AutomationStatus;
   members(): readonly AutomationMember[];
   /** The ZooKeeper client of this tab's own server. It is replaced with a new client when its session ends. */

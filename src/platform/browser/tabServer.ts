@@ -22,6 +22,7 @@ import {
   formatRoomQuery,
   toShareableLink,
   getRoomRight,
+  isBareAddress,
 } from '../../room/membership/invites/roomLink.ts';
 import type { EventSharing } from '../../room/session/eventSharing.ts';
 import type { DeviceStore } from '../../room/member/memberPlatform.ts';
@@ -140,6 +141,11 @@ export class TabServer implements Admin {
   /** The sids for which this browser has stored data, including replaced disks. */
   get storedSids(): readonly number[] {
     return Object.keys(this.#session.memory.record.held).map(Number);
+  }
+
+  /** Whether the tab only watches because it was opened with another browser's address. */
+  get hasBareAddress(): boolean {
+    return isBareAddress(this.#link);
   }
 
   /** The room's name, as in its link. */

@@ -6,7 +6,7 @@
 import type { Frame, Page } from '@playwright/test';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { read } from '../harness/ensemble.ts';
-import { newLink, serving } from '../harness/room.ts';
+import { newLink, removeSecret, serving } from '../harness/room.ts';
 import { PlainHost } from '../harness/plainHost.ts';
 import { expect, test as base } from '../harness/servers.ts';
 import { built } from '../harness/built.ts';
@@ -55,7 +55,8 @@ const NO_REPLY_WAIT_MS = 2_000;
 /** Opens a one-server room in a frame of the guest page. */
 async function embed(guest: Page, url: string): Promise<Frame> {
   await guest.evaluate((at) => globalThis.tabkeeperGuest?.embed(at), url);
-  const isRoom = (): Frame | undefined => guest.frames().find((one) => one.url() === url);
+  const isRoom = (): Frame | undefined =>
+    guest.frames().find((one) => one.url() === removeSecret(url));
   await expect.poll(() => isRoom() !== undefined).toBe(true);
   const frame = isRoom();
   if (frame === undefined) throw new Error('the frame is gone');

@@ -34,3 +34,10 @@ export async function openWithoutViews(context: BrowserContext, url: string): Pr
   await page.goto(url);
   return page;
 }
+
+/** The invite link with the tab's rights. Its address has no secret. */
+export const readLink = (tab: Page): Promise<string> =>
+  tab.evaluate(() => globalThis.tabkeeper?.link ?? 'this tab has no seat');
+
+/** The address that a tab shows for the link. */
+export { removeSecret } from '../../../src/ui/base/util/recentRooms.ts';

@@ -7,7 +7,7 @@ import {
   toObserverLink,
 } from '../../../src/room/membership/invites/invitations.ts';
 import { openRoom, ready } from '../harness/ensemble.ts';
-import { openTab, seated } from '../harness/room.ts';
+import { openTab, readLink, seated } from '../harness/room.ts';
 import { PHONE, saveScreenshot } from '../harness/screens.ts';
 import { test as base, expect } from '../harness/servers.ts';
 
@@ -62,7 +62,7 @@ test('a guest whose WebSocket does not open is told the possible causes, the hos
   // Unlike a link from `newLink`, this one never starts a second copy of the room.
   const host = await openTab(context, `${lanUrl}#new`);
   await seated(host);
-  const url = host.url();
+  const url = await readLink(host);
   const guests = await browser.newContext({ viewport: PHONE, userAgent: IPHONE });
   await guests.addInitScript(refuseWebSockets);
 

@@ -4,7 +4,7 @@ import type { BrowserContext, Page } from '@playwright/test';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { read, ready, write } from '../harness/ensemble.ts';
 import { LESSONS, stopped } from '../harness/lessons.ts';
-import { newLink, openTab, serving } from '../harness/room.ts';
+import { newLink, openTab, removeSecret, serving } from '../harness/room.ts';
 import { expect } from '../harness/servers.ts';
 import { test } from '../harness/site.ts';
 import { built } from '../harness/built.ts';
@@ -19,7 +19,7 @@ test('a link with a percent-encoded # opens its target', async ({ page, siteUrl 
   }
   const room = newLink(3);
   await page.goto(siteUrl + room.replace('#', '%23'));
-  await expect(page).toHaveURL(siteUrl + room);
+  await expect(page).toHaveURL(removeSecret(siteUrl + room));
 });
 
 test('a link with an encoded # and a doubled slash stays on the site', async ({ page }) => {

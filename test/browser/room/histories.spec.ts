@@ -3,7 +3,15 @@
 import type { Page } from '@playwright/test';
 import { read, write } from '../harness/ensemble.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
-import { closeTab, newLink, openTab, openWithoutViews, seated, serving } from '../harness/room.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  openWithoutViews,
+  readLink,
+  seated,
+  serving,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { showMoreOptions } from '../harness/invite.ts';
 
@@ -23,8 +31,8 @@ test(
     await first.getByTestId('open-tab').first().click();
     const second = await opened;
     await serving(second);
-    const url = second.url();
-    expect(url).toBe(first.url());
+    const url = await readLink(second);
+    expect(second.url()).toBe(first.url());
     await write(second, '/speaker', 'kept');
     for (const tab of [first, second]) await closeTab(tab);
 
@@ -97,7 +105,7 @@ test(
     await page.getByTestId('continue-in-new-room').click();
     await expect(page.getByTestId('my-sid')).toHaveText('Server 1');
     await serving(page);
-    expect(page.url()).not.toBe(url);
+    expect(await readLink(page)).not.toBe(url);
     await page.getByTestId('share').click();
     for (const setting of settings) await expect(setting).toBeChecked();
     expect(await read(page, '/kept')).toBe('yes');

@@ -5,7 +5,7 @@ import { DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { prefixProxy } from '../harness/prefixProxy.ts';
 import { canMount } from '../harness/profile.ts';
-import { linked, newLink, openTab, seated, serving } from '../harness/room.ts';
+import { linked, newLink, openTab, removeSecret, seated, serving } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { built } from '../harness/built.ts';
 
@@ -131,7 +131,7 @@ test('a link opens the room even if its # was percent-encoded, and the key is re
   const link = newLink(1);
   const page = await openTab(context, appUrl + link.replace('#', '%23'));
   await seated(page);
-  expect(page.url()).toBe(appUrl + link);
+  expect(page.url()).toBe(removeSecret(appUrl + link));
   // A tab alone in an unknown room: data written elsewhere is not here.
   await expect(page.getByTestId('first-visit')).toContainText(new URL(appUrl).origin);
   await page.reload();
@@ -155,7 +155,8 @@ for (const [whose, end, shown] of [
     );
     await page.goto(appUrl + link.replace('#', '%23'));
     await expect(page.getByTestId(shown)).toBeVisible();
-    expect(page.url()).toBe(appUrl + link);
+    // Only a server's page stores the secret, and so can take it out of the address.
+    expect(page.url()).toBe(end === '' ? removeSecret(appUrl + link) : appUrl + link);
   });
 }
 

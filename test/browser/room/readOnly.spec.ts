@@ -16,7 +16,7 @@ test('the last server of a read-only room answers reads until a quorum returns',
   await expect(page.locator('[data-testid=member][data-state=FOLLOWING]')).toHaveCount(2);
   await ready(page);
   await write(page, '/x', 'kept');
-  expect(page.url()).toMatch(/\?readonlymode#room=[^&]+&servers=3&key=[^&]+&control=[^&]+$/);
+  expect(page.url()).toMatch(/\?readonlymode#room=[^&]+&servers=3&key=[^&]+$/);
   expect(page.frames().filter((frame) => frame.url().includes('?readonlymode'))).toHaveLength(3);
 
   for (const sid of [2, 3]) {

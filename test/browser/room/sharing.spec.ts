@@ -13,6 +13,7 @@ import {
 import { startProxy } from '../../unit/roomServer/testProxy.ts';
 import { expect, test as base } from '../harness/servers.ts';
 import { chooseRole, showMoreOptions } from '../harness/invite.ts';
+import { readLink, removeSecret } from '../harness/room.ts';
 import { built } from '../harness/built.ts';
 
 const test = base.extend<{ urls: { local: string; proxy: string } }>({
@@ -192,7 +193,7 @@ test('a sub-path opens without its final slash, and a refused page names the opt
 }) => {
   const link = newLink(1);
   await page.goto(urls.proxy + link, { waitUntil: 'commit' });
-  await expect(page).toHaveURL(`${urls.proxy}/${link}`);
+  await expect(page).toHaveURL(removeSecret(`${urls.proxy}/${link}`));
   await expect(page.getByTestId('room-server-away')).toContainText(
     '--public-url, or --behind-proxy',
   );
@@ -206,7 +207,7 @@ test('a browser without WebRTC runs a server through the relay', async ({
   await openInvite(page, appUrl);
   const without = await browser.newContext();
   await without.addInitScript(() => Object.assign(globalThis, { RTCPeerConnection: undefined }));
-  const guest = await openTab(without, page.url());
+  const guest = await openTab(without, await readLink(page));
   await serving(guest);
   expect(await read(guest, '/talk')).toBe('prepared');
 });

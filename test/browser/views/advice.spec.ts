@@ -34,7 +34,7 @@ test('after all voters lose their site data, the suggested new room works', asyn
   appUrl,
 }) => {
   const context = await (await newProfile()).launch();
-  const { pages, url } = await openRoom(context, appUrl);
+  const { pages } = await openRoom(context, appUrl);
   const [first] = pages as [Page];
   for (const page of pages) await showViews(page);
   await clearSiteData(first);
@@ -44,11 +44,12 @@ test('after all voters lose their site data, the suggested new room works', asyn
     );
     await expect(standing(page)).not.toContainText('Reload');
   }
-  // The room's key goes with its data.
-  expect(await first.evaluate(() => localStorage.getItem('tabkeeper.rooms'))).toBeNull();
+  const oldAddress = first.url();
 
   await standing(first).getByRole('link', { name: 'Open a new room' }).click();
-  await first.waitForURL((address) => address.hash.startsWith('#room=') && address.href !== url);
+  await first.waitForURL(
+    (address) => address.hash.startsWith('#room=') && address.href !== oldAddress,
+  );
   await seated(first);
   for (const page of pages.slice(1)) await page.goto(first.url());
   await serving(first);

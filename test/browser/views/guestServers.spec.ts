@@ -2,7 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { openAtFollower, ready, write } from '../harness/ensemble.ts';
-import { closeTab, openTab, openWithoutViews, status } from '../harness/room.ts';
+import { closeTab, openTab, openWithoutViews, readLink, status } from '../harness/room.ts';
 import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { checkMoment, SMALL_SCREENS } from '../harness/smallScreens.ts';
@@ -52,14 +52,14 @@ test('guests move no voter, and a room of five voters draws its leader’s lines
 
   await using laptops = await browser.newContext({ viewport: LAPTOP });
   await using phones = await browser.newContext({ viewport: SMALL_SCREENS.phone });
-  const laptop = await openTab(laptops, host.url());
+  const laptop = await openTab(laptops, await readLink(host));
   await ready(laptop);
   await expect(host.locator('[data-testid=link][data-state=up]')).toHaveCount(4);
   await expect.poll(() => listDrawnLinks(host)).toEqual(['1-2', '1-3', '2-3', ...linksTo([4])]);
   await card(host, 4).hover();
   await expect.poll(() => listDrawnLinks(host)).toHaveLength(6);
   await host.mouse.move(0, 0);
-  const phone = await openTab(phones, host.url());
+  const phone = await openTab(phones, await readLink(host));
   await ready(phone);
   await write(host, '/app', 'b');
   await expect(card(host, 5)).toContainText('Observer');
@@ -72,9 +72,9 @@ test('guests move no voter, and a room of five voters draws its leader’s lines
   };
   await look('two-observers');
 
-  const others = [await openWithoutViews(laptops, host.url())];
+  const others = [await openWithoutViews(laptops, await readLink(host))];
   await ready(...others);
-  others.push(await openWithoutViews(phones, host.url()));
+  others.push(await openWithoutViews(phones, await readLink(host)));
   await ready(...others);
   await promote(host, 6);
   await look('four-voters');

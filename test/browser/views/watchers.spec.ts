@@ -11,7 +11,7 @@ import {
   write,
 } from '../harness/ensemble.ts';
 import { chooseRole } from '../harness/invite.ts';
-import { closeTab, openTab, openWithoutViews, seated, status } from '../harness/room.ts';
+import { closeTab, openTab, openWithoutViews, readLink, seated, status } from '../harness/room.ts';
 import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { checkMoment, SMALL_SCREENS } from '../harness/smallScreens.ts';
@@ -46,7 +46,7 @@ test('three watchers move no card, and a paused election keeps its picture @dema
   const centres = await findCardCentres(host);
 
   await using guests = await browser.newContext({ viewport: SMALL_SCREENS.phone });
-  const url = invitationUrl(host.url(), toObserverLink);
+  const url = invitationUrl(await readLink(host), toObserverLink);
   const phone = await openTab(guests, url);
   const others = [await openWithoutViews(guests, url), await openWithoutViews(guests, url)];
   await ready(phone, ...others);

@@ -25,6 +25,8 @@ const STORE = 'records';
 export const META_KEY = 'meta';
 export const OWNER_KEY = 'owner';
 
+/** Has each room's record under the room's id. */
+export const ROOMS_DATABASE = 'tabkeeper';
 export const diskDatabaseName = (room: string, sid: number): string => `tabkeeper/${room}/${sid}`;
 /** Returns the database name of another server in the same room. */
 export const otherDatabaseName = (databaseName: string, sid: number): string =>

@@ -43,6 +43,18 @@ export async function findJournal(
   }
 }
 
+export async function deleteJournal(databaseName: string): Promise<void> {
+  const { storage } = navigator as { storage?: StorageManager };
+  if (storage === undefined || !('getDirectory' in storage)) return;
+  try {
+    await (await storage.getDirectory()).removeEntry(fileNameOf(databaseName));
+  } catch (error) {
+    // The private windows of Firefox and Safari have no file system, and so no journal.
+    const isAbsent = ['NotFoundError', 'SecurityError', 'UnknownError'];
+    if (!(error instanceof DOMException && isAbsent.includes(error.name))) throw error;
+  }
+}
+
 /** Returns null if the file is still in use after `timeoutMs`. */
 export async function openJournal(
   file: JournalFile,

@@ -8,9 +8,7 @@ import {
   readRoomRecord,
   toStoredRecord,
 } from '../../../room/membership/seats/storedRecord.ts';
-import { completed, createDurableStore } from './diskRecords.ts';
-
-const DATABASE_NAME = 'tabkeeper';
+import { completed, createDurableStore, ROOMS_DATABASE } from './diskRecords.ts';
 
 type Change = (record: RoomRecord) => RoomRecord;
 
@@ -30,7 +28,7 @@ export class StoredRoomMemory implements SessionMemory {
   #batch: Batch | null = null;
 
   private constructor(room: string, servers: number, keyMark: string) {
-    this.#store = createDurableStore(DATABASE_NAME, (reason) => (this.#lossReason = reason));
+    this.#store = createDurableStore(ROOMS_DATABASE, (reason) => (this.#lossReason = reason));
     this.#room = room;
     this.#servers = servers;
     this.#keyMark = keyMark;

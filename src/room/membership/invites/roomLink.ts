@@ -78,12 +78,13 @@ export type ParsedLink =
 /**
  * Parses a whole URL, or its fragment with or without `#`. Reports every flaw, not only the first. Accepts `%23` for
  * `#` and `&amp;` for `&`, which some programs write when they pass links on, and ignores trailing punctuation.
+ * `ownSecret` stands in if the text has no secret.
  */
-export function parseRoomLink(text: string): ParsedLink {
+export function parseRoomLink(text: string, ownSecret: RoomSecret | null = null): ParsedLink {
   const fragment = trimPastedLink(fragmentOf(text));
   if (fragment === '') return { kind: 'none' };
   const flaws: LinkFlaw[] = [];
-  const link = readLink(fragment, flaws);
+  const link = readLink(fragment, ownSecret, flaws);
   if (link === null || flaws.length > 0) return { kind: 'bad', flaws };
   return {
     kind: 'room',
@@ -118,6 +119,10 @@ export function getRoomRight({ room, secret }: Pick<RoomLink, 'room' | 'secret'>
   return secret?.right ?? 'watch';
 }
 
+/** Whether it is what a page's address bar shows: it has neither a secret nor a guest's role, in a room with rights. */
+export const isBareAddress = (link: RoomLink): boolean =>
+  getRoomRight(link) === 'watch' && !link.observer && !link.audience;
+
 /** Whether the tab may delete or restore its server's data. */
 export const mayDeleteData = (right: RoomRight): boolean =>
   right === 'control' || right === 'unguarded';
@@ -137,7 +142,11 @@ function fragmentOf(text: string): string {
 
 const KNOWN_PARTS = ['room', 'servers', 'key', 'control', 'vote', 'sid', 'observer', 'audience'];
 
-function readLink(fragment: string, flaws: LinkFlaw[]): RoomLink | null {
+function readLink(
+  fragment: string,
+  ownSecret: RoomSecret | null,
+  flaws: LinkFlaw[],
+): RoomLink | null {
   const parts = new Map<string, string>();
   const reportFlaw = (kind: LinkFlaw['kind'], value: string | null = null): null => {
     flaws.push({ kind, value, servers });
@@ -158,7 +167,7 @@ function readLink(fragment: string, flaws: LinkFlaw[]): RoomLink | null {
   servers = VOTER_COUNTS.find((count) => String(count) === get('servers')) ?? null;
   if (servers === null) reportFlaw('servers', get('servers'));
   const key = decodeSecret(get('key')) ?? reportFlaw('key', get('key'));
-  const secret = readSecret(parts, reportFlaw);
+  const secret = readSecret(parts, reportFlaw) ?? ownSecret;
   const observer = get('observer') !== null;
   if (observer && get('observer') !== '') reportFlaw('observer', get('observer'));
   const audience = get('audience') !== null;

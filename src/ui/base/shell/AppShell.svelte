@@ -74,9 +74,9 @@
 
   /** A room's link would start one more server, or revive the one that a presenter has just closed. */
   async function goToRoom(): Promise<void> {
-    const url = listRecentRooms()[0]?.url;
-    isRoomElsewhere = url !== undefined && (await isRoomOpen(url));
-    if (!isRoomElsewhere) open(url ?? roomUrl, target ?? '_self');
+    const [latest] = listRecentRooms();
+    isRoomElsewhere = latest !== undefined && (await isRoomOpen(latest.room));
+    if (!isRoomElsewhere) open(latest?.url ?? roomUrl, target ?? '_self');
   }
 
   function onRoomClick(event: MouseEvent): void {

@@ -1,34 +1,35 @@
 /** Lets a page ask whether another tab of this browser runs a room. */
 
-import { parseRoomId } from './recentRooms.ts';
-
 /** A tab answers within milliseconds, unless it is busy. */
 const ANSWER_MS = 500;
 
-const nameOf = (url: string): string => `tabkeeper/open/${parseRoomId(url)}`;
+const nameOf = (room: string): string => `tabkeeper/open/${room}`;
 /** A lock needs no answer from a busy or frozen tab, but exists only on HTTPS and localhost. */
 const findLocks = (): LockManager | undefined => navigator.locks;
 
-/** Marks the room as open for as long as this page exists. */
-export function markRoomOpen(url: string): void {
+/** Marks the room as open for as long as this page exists, or until the returned function is called. */
+export function markRoomOpen(room: string): () => void {
   const locks = findLocks();
   if (locks !== undefined) {
-    locks.request(nameOf(url), { mode: 'shared' }, () => new Promise(() => {})).catch(reportError);
-    return;
+    let release = (): void => {};
+    const released = new Promise<void>((resolve) => (release = resolve));
+    locks.request(nameOf(room), { mode: 'shared' }, () => released).catch(reportError);
+    return release;
   }
-  const channel = new BroadcastChannel(nameOf(url));
+  const channel = new BroadcastChannel(nameOf(room));
   channel.addEventListener('message', ({ data }) => {
     if (data === 'ask') channel.postMessage('open');
   });
+  return () => channel.close();
 }
 
-export async function isRoomOpen(url: string): Promise<boolean> {
+export async function isRoomOpen(room: string): Promise<boolean> {
   const locks = findLocks();
   if (locks !== undefined) {
     const { held = [] } = await locks.query();
-    return held.some(({ name }) => name === nameOf(url));
+    return held.some(({ name }) => name === nameOf(room));
   }
-  const channel = new BroadcastChannel(nameOf(url));
+  const channel = new BroadcastChannel(nameOf(room));
   return new Promise<boolean>((resolve) => {
     channel.addEventListener('message', ({ data }) => {
       if (data === 'open') resolve(true);

@@ -1,73 +1,132 @@
-/** The rooms that this browser has joined, for the front page. Their links contain the rooms' keys. */
+/** The rooms whose links this browser has. Addresses contain no secrets, so an entry goes only when its room is deleted. */
 
 import { mayKeepData, tryToKeep } from './siteData.ts';
 
-const KEY = 'tabkeeper.rooms';
-const VERSION = 1;
-const MAX_ROOM_COUNT = 8;
+/** Each room has its own item, so that two tabs cannot overwrite each other's. The number is the format's version. */
+const keyOf = (room: string): string => `tabkeeper/${room}/link.1`;
+const ROOM_KEY = /^tabkeeper\/[\w-]+\/link\.1$/;
+/** Up to 1.12.0, the last eight rooms were in this item. */
+const OLD_KEY = 'tabkeeper.rooms';
 const NAME_LENGTH = 6;
 const ROOM_URL = /^https?:\/\/[^#]+#room=([\w-]+)&servers=\d&/;
 /** The parameters that give a link its rights, weakest first. */
 const RIGHTS = ['&key=', '&vote=', '&control='];
+const SECRET = /&(?:control|vote)=[\w-]+/;
 
-interface Visit {
+export interface Visit {
+  /** The invite link, with its secret. */
+  readonly url: string;
+  readonly lastVisitedMs: number;
+  /** This browser has created the room, or has had a seat with this link. Until then, the link may be mistyped. */
+  readonly hasJoined: boolean;
+}
+
+export interface RecentRoom {
+  readonly room: string;
+  /** Has no secret. */
   readonly url: string;
   readonly lastVisitedMs: number;
 }
 
-export interface RecentRoom extends Visit {
-  /** The first characters of the room's id. */
-  readonly name: string;
-}
-
-/** Newest first. Empty if storage is forbidden or damaged. */
-export function listRecentRooms(): readonly RecentRoom[] {
-  return readVisits().map(({ url, lastVisitedMs }) => ({
-    url,
-    lastVisitedMs,
-    name: parseRoomId(url).replace(/^-/, '').slice(0, NAME_LENGTH),
-  }));
-}
-
-/** Keeps the first link with the most rights, so that trying an invite link or a mistyped one does not cost the host control. */
-export function rememberRoom(url: string, nowMs: number): void {
-  const visits = readVisits();
-  const known = visits.find((visit) => isSameRoom(visit.url, url));
-  const best = known !== undefined && rankRights(known.url) >= rankRights(url) ? known.url : url;
-  writeVisits([{ url: best, lastVisitedMs: nowMs }, ...visits.filter((visit) => visit !== known)]);
-}
-
-/** `url` can be any link to the room. */
-export function forgetRoom(url: string): void {
-  writeVisits(readVisits().filter((visit) => !isSameRoom(visit.url, url)));
-}
-
 export const parseRoomId = (url: string): string => ROOM_URL.exec(url)?.[1] ?? '';
-const isSameRoom = (one: string, other: string): boolean => parseRoomId(one) === parseRoomId(other);
-const rankRights = (url: string): number => RIGHTS.findLastIndex((part) => url.includes(part));
+export const removeSecret = (url: string): string => url.replace(SECRET, '');
+/** The first characters of the room's id. */
+export const formatRoomName = (room: string): string =>
+  room.replace(/^-/, '').slice(0, NAME_LENGTH);
 
-function readVisits(): readonly Visit[] {
+/** Newest first. Empty if storage is forbidden. */
+export function listRecentRooms(): readonly RecentRoom[] {
   if (!mayKeepData()) return [];
+  moveOldVisits();
+  const items = Object.keys(localStorage).filter((key) => ROOM_KEY.test(key));
+  const unmoved = readOldVisits().filter(({ url }) => readVisit(parseRoomId(url)) === null);
+  return [...items.map(readItem).filter(isVisit), ...unmoved]
+    .map(({ url, lastVisitedMs }) => ({
+      room: parseRoomId(url),
+      url: removeSecret(url),
+      lastVisitedMs,
+    }))
+    .sort((one, other) => other.lastVisitedMs - one.lastVisitedMs);
+}
+
+export function findVisit(room: string): Visit | null {
+  if (!mayKeepData()) return null;
+  moveOldVisits();
+  return readVisit(room) ?? readOldVisits().find(({ url }) => parseRoomId(url) === room) ?? null;
+}
+
+/** Returns false if storage refuses it. */
+export function rememberVisit(visit: Visit): boolean {
+  return writeVisit(mergeVisits(findVisit(parseRoomId(visit.url)), visit));
+}
+
+/** Keeps the link with the most rights, so that trying an invite link or a mistyped one does not cost the host control. */
+export function mergeVisits(known: Visit | null, visit: Visit): Visit {
+  if (known === null) return visit;
+  const gain = rankRights(visit.url) - rankRights(known.url);
+  const isBetter = known.hasJoined
+    ? gain > 0 && (visit.hasJoined || readKey(visit.url) === readKey(known.url))
+    : gain >= 0;
+  const lastVisitedMs = Math.max(known.lastVisitedMs, visit.lastVisitedMs);
+  return { ...(isBetter ? visit : known), lastVisitedMs };
+}
+
+/** Removes the room's link, and whatever else `localStorage` and this tab's `sessionStorage` have about it. */
+export function forgetRoom(room: string): void {
+  if (!mayKeepData()) return;
+  for (const storage of [localStorage, sessionStorage]) {
+    for (const key of Object.keys(storage))
+      if (key.startsWith(`tabkeeper/${room}/`)) storage.removeItem(key);
+  }
+  writeOldVisits(readOldVisits().filter(({ url }) => parseRoomId(url) !== room));
+}
+
+export function isVisit(value: unknown): value is Visit {
+  const { url, lastVisitedMs, hasJoined }: Partial<Record<keyof Visit, unknown>> = Object(value);
+  return (
+    typeof url === 'string' &&
+    ROOM_URL.test(url) &&
+    Number.isFinite(lastVisitedMs) &&
+    typeof hasJoined === 'boolean'
+  );
+}
+
+const rankRights = (url: string): number => RIGHTS.findLastIndex((part) => url.includes(part));
+const readKey = (url: string): string | undefined => /&servers=\d&key=[\w-]*/.exec(url)?.[0];
+const writeVisit = (visit: Visit): boolean =>
+  tryToKeep(keyOf(parseRoomId(visit.url)), JSON.stringify(visit));
+
+function readVisit(room: string): Visit | null {
+  const item = readItem(keyOf(room));
+  return isVisit(item) ? item : null;
+}
+
+/** Those that do not fit stay where they are. */
+function moveOldVisits(): void {
+  const visits = readOldVisits();
+  if (visits.length === 0) return;
+  writeOldVisits(
+    visits.filter((visit) => !writeVisit(mergeVisits(readVisit(parseRoomId(visit.url)), visit))),
+  );
+}
+
+function readOldVisits(): readonly Visit[] {
+  const { version, rooms }: { version?: unknown; rooms?: unknown } = Object(readItem(OLD_KEY));
+  if (version !== 1 || !Array.isArray(rooms)) return [];
+  return rooms.map((room: unknown) => ({ ...Object(room), hasJoined: true })).filter(isVisit);
+}
+
+function writeOldVisits(visits: readonly Visit[]): void {
+  const rooms = visits.map(({ url, lastVisitedMs }) => ({ url, lastVisitedMs }));
+  if (rooms.length === 0) localStorage.removeItem(OLD_KEY);
+  else tryToKeep(OLD_KEY, JSON.stringify({ version: 1, rooms }));
+}
+
+function readItem(key: string): unknown {
   try {
-    const { version, rooms }: { version?: unknown; rooms?: unknown } = Object(
-      JSON.parse(localStorage.getItem(KEY) ?? '{}'),
-    );
-    if (version !== VERSION || !Array.isArray(rooms)) return [];
-    return rooms.filter(isVisit).slice(0, MAX_ROOM_COUNT);
+    return JSON.parse(localStorage.getItem(key) ?? 'null');
   } catch (error) {
-    if (error instanceof SyntaxError) return [];
+    if (error instanceof SyntaxError) return null;
     throw error;
   }
-}
-
-function isVisit(value: unknown): value is Visit {
-  const { url, lastVisitedMs }: { url?: unknown; lastVisitedMs?: unknown } = Object(value);
-  return typeof url === 'string' && ROOM_URL.test(url) && Number.isFinite(lastVisitedMs);
-}
-
-function writeVisits(visits: readonly Visit[]): void {
-  if (!mayKeepData()) return;
-  const rooms = visits.slice(0, MAX_ROOM_COUNT);
-  if (rooms.length === 0) localStorage.removeItem(KEY);
-  else tryToKeep(KEY, JSON.stringify({ version: VERSION, rooms }));
 }

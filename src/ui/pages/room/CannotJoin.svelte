@@ -1,15 +1,17 @@
 <!-- Says why this tab cannot join the room, and offers the ways forward. -->
 <script lang="ts">
-  import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
+  import { toAudienceLink } from '../../../room/membership/invites/invitations.ts';
+  import { formatRoomLink, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
   import type { JoinFailure } from '../../pageState.svelte.ts';
   import AppShell from '../../base/shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../../base/util/pageUrl.ts';
 
   interface Props {
+    link: RoomLink;
     failure: JoinFailure;
   }
 
-  const { failure }: Props = $props();
+  const { link, failure }: Props = $props();
 
   const linkWithoutSid = location.hash.includes('&sid=')
     ? location.hash.replace(/&sid=\d*/, '')
@@ -17,11 +19,7 @@
 </script>
 
 {#snippet joinAudience()}
-  <a
-    class="button primary"
-    href={invitationUrl(location.href, toAudienceLink)}
-    data-testid="join-audience"
-  >
+  <a class="button primary" href={formatRoomLink(toAudienceLink(link))} data-testid="join-audience">
     Join the audience
   </a>
 {/snippet}

@@ -3,6 +3,8 @@
   import { invitationUrl, toAudienceLink } from '../../../room/membership/invites/invitations.ts';
   import Notice from '../../base/design/Notice.svelte';
   import { mayUsePrivateRelay } from '../../base/util/blockedWebSocket.ts';
+
+  const { shareUrl }: { shareUrl: string } = $props();
 </script>
 
 <Notice isOpen data-testid="one-websocket">
@@ -15,7 +17,7 @@
   {#snippet actions()}
     <a
       class="button small primary"
-      href={invitationUrl(location.href, toAudienceLink)}
+      href={invitationUrl(shareUrl, toAudienceLink)}
       data-testid="join-audience"
     >
       Join the audience

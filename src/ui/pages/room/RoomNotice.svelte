@@ -41,7 +41,7 @@
   const needsRelay = $derived(
     room.health.kind === 'electing' && room.health.waitsFor?.kind === 'link',
   );
-  const observerText = $derived(describeObserver(room.snapshot, room.server.right));
+  const observerText = $derived(describeObserver(room.snapshot, room.server));
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
   onMount(() => watchLateTimers(document, (areLate) => (areTimersLate = areLate)));
@@ -77,7 +77,7 @@
     {/snippet}
   </Notice>
 {:else if needsRelay && room.snapshot.room.circumstances.hasOneWebSocket === true}
-  <OneWebSocketNotice />
+  <OneWebSocketNotice shareUrl={room.server.shareUrl} />
 {:else if room.frames.failure !== null}
   <Notice tone="danger" ondismiss={() => (room.frames.failure = null)} data-testid="frame-failed">
     <strong>Server {room.frames.failure.sid} could not start in this window.</strong>
@@ -122,7 +122,7 @@
   <Notice ondismiss={() => (room.hasSharingEnded = false)} data-testid="sharing-ended">
     Sharing has ended, so other devices cannot join. You can share the room again from Invite.
   </Notice>
-{:else if isUnknownRoom}
+{:else if isUnknownRoom && !room.server.hasBareAddress}
   <Notice data-testid="unknown-room">
     Expecting data? This browser has none for this room at
     <span translate="no">{location.origin}</span>. Open the link at the address and port where it

@@ -3,11 +3,16 @@
 import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
 import { areSeatsTaken } from '../../base/util/isSeatFree.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import { BARE_ADDRESS } from './bareAddress.ts';
 import { listReclaims } from './voterChanges.ts';
 
 /** Null if this tab's server is a voter, or a watch-only guest, whose header says so. */
-export function describeObserver(snapshot: RoomSnapshot, right: RoomRight): string | null {
+export function describeObserver(
+  snapshot: RoomSnapshot,
+  { right, hasBareAddress }: { readonly right: RoomRight; readonly hasBareAddress: boolean },
+): string | null {
   const { members } = snapshot.room;
+  if (hasBareAddress && !areSeatsTaken(members)) return BARE_ADDRESS;
   const self = members.find(({ isSelf }) => isSelf);
   if (self?.kind !== 'observer' || right === 'watch') return null;
   const reclaim = listReclaims(snapshot).find(({ command }) =>

@@ -2,10 +2,12 @@
 
 import { addProjectorMark } from '../../base/shell/projectorLink.ts';
 import { pageSize } from '../../base/util/pageSize.svelte.ts';
+import { formatOwnAddress } from '../../base/util/roomAddress.ts';
 import { formatSeatLink } from './seatLink.ts';
 
 /** Without `sid`, the tab takes any free seat. */
 export function formatOwnTabLink(shareUrl: string, sid?: number): string {
-  const link = sid === undefined ? shareUrl : formatSeatLink(shareUrl, sid);
+  const address = formatOwnAddress(shareUrl);
+  const link = sid === undefined ? address : formatSeatLink(address, sid);
   return pageSize.isProjector ? addProjectorMark(link) : link;
 }

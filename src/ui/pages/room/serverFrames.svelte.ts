@@ -4,6 +4,7 @@
  */
 
 import { isSeatFree } from '../../base/util/isSeatFree.ts';
+import { formatOwnAddress } from '../../base/util/roomAddress.ts';
 import { framesKey, type FrameState, saveFrames } from '../../base/util/savedFrames.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 
@@ -70,9 +71,9 @@ export class ServerFrames {
     const frame = document.createElement('iframe');
     frame.hidden = true;
     frame.title = `Server ${sid}`;
-    const { shareUrl } = this.#host;
-    const separator = shareUrl.includes('?') ? '&' : '?';
-    frame.src = `${shareUrl.replace('#', `${separator}${FRAME_PARAMETER}#`)}&sid=${sid}`;
+    const address = formatOwnAddress(this.#host.shareUrl);
+    const separator = address.includes('?') ? '&' : '?';
+    frame.src = `${address.replace('#', `${separator}${FRAME_PARAMETER}#`)}&sid=${sid}`;
     const timeout = setTimeout(() => this.#fail(sid, NO_RESPONSE), JOIN_TIMEOUT_MS);
     frame.addEventListener(JOIN_EVENT, (event) => {
       clearTimeout(timeout);

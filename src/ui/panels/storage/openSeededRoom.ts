@@ -9,6 +9,8 @@ import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
 import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
 import { voterSids } from '../../../room/membership/seats/seats.ts';
 import { signFirstSettings } from '../../../room/control/roomSettings.ts';
+import { rememberVisit } from '../../base/util/recentRooms.ts';
+import { formatOwnAddress } from '../../base/util/roomAddress.ts';
 import { saveFrames } from '../../base/util/savedFrames.ts';
 import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
@@ -32,5 +34,7 @@ export async function openSeededRoom(
   const framed = voterSids(majorityOf(servers)).slice(1);
   saveFrames(link.room, Object.fromEntries(framed.map((sid) => [sid, 'starting'] as const)));
   // The query stays, and with it read-only mode.
-  location.hash = formatRoomLink(link);
+  const url = new URL(formatRoomLink(link), location.href).href;
+  rememberVisit({ url, lastVisitedMs: Date.now(), hasJoined: true });
+  location.assign(formatOwnAddress(url));
 }

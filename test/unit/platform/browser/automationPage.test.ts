@@ -148,6 +148,7 @@ function automation(): ReturnType<typeof createAutomation> {
     }),
     members: () => [self],
     events: log.records,
+    shareUrl: 'http://127.0.0.1/#room=a',
     roomEvents: unused,
     watch: unused,
     stop: unused,

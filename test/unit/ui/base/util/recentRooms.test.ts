@@ -1,84 +1,128 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
+  findVisit,
   forgetRoom,
   listRecentRooms,
-  rememberRoom,
+  rememberVisit,
 } from '../../../../../src/ui/base/util/recentRooms.ts';
 
-const KEY = 'tabkeeper.rooms';
+const OLD_KEY = 'tabkeeper.rooms';
 const link = (room: string, rest = ''): string =>
   `https://site.example/app/#room=${room}&servers=5&key=k${rest}`;
 const listUrls = (): readonly string[] => listRecentRooms().map(({ url }) => url);
+const join = (url: string, lastVisitedMs = 1): boolean =>
+  rememberVisit({ url, lastVisitedMs, hasJoined: true });
+const open = (url: string): boolean => rememberVisit({ url, lastVisitedMs: 1, hasJoined: false });
+const storeOldList = (rooms: readonly unknown[]): void =>
+  localStorage.setItem(OLD_KEY, JSON.stringify({ version: 1, rooms }));
 
-let stored: Map<string, string>;
+/** As in a browser, the items are the object's own properties. */
+class FakeStorage {
+  getItem(key: string): unknown {
+    return Reflect.get(this, key) ?? null;
+  }
+  setItem(key: string, value: string): void {
+    Reflect.set(this, key, value);
+  }
+  removeItem(key: string): void {
+    Reflect.deleteProperty(this, key);
+  }
+}
+
+function fillStorage(): void {
+  vi.spyOn(FakeStorage.prototype, 'setItem').mockImplementation(() => {
+    throw new DOMException('Full.', 'QuotaExceededError');
+  });
+}
 
 beforeEach(() => {
-  stored = new Map();
-  vi.stubGlobal('localStorage', {
-    getItem: (key: string) => stored.get(key) ?? null,
-    setItem: (key: string, value: string) => stored.set(key, value),
-    removeItem: (key: string) => stored.delete(key),
-  });
+  vi.stubGlobal('localStorage', new FakeStorage());
+  vi.stubGlobal('sessionStorage', new FakeStorage());
 });
 
-afterEach(() => vi.unstubAllGlobals());
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
 
-describe('the list of recent rooms', () => {
-  it('has each room once, newest first', () => {
-    rememberRoom(link('-abcdefghij'), 1);
-    rememberRoom(link('other'), 2);
-    rememberRoom(link('-abcdefghij'), 3);
+describe('the list of rooms', () => {
+  it('has each room once, newest first, at an address without its secret', () => {
+    join(link('a', '&control=c'), 1);
+    join(link('other', '&vote=v'), 2);
+    join(link('a', '&control=c'), 3);
     expect(listRecentRooms()).toEqual([
-      { url: link('-abcdefghij'), name: 'abcdef', lastVisitedMs: 3 },
-      { url: link('other'), name: 'other', lastVisitedMs: 2 },
+      { room: 'a', url: link('a'), lastVisitedMs: 3 },
+      { room: 'other', url: link('other'), lastVisitedMs: 2 },
     ]);
   });
 
   it('keeps the link with the most rights', () => {
-    rememberRoom(link('a', '&vote=v'), 1);
-    rememberRoom(link('a', '&control=c'), 2);
-    rememberRoom(link('a', '&control=mistyped'), 3);
-    rememberRoom(link('a', '&observer'), 3);
-    expect(listRecentRooms()).toMatchObject([{ url: link('a', '&control=c'), lastVisitedMs: 3 }]);
+    join(link('a', '&vote=v'));
+    join(link('a', '&control=c'));
+    join(link('a', '&control=mistyped'));
+    join(link('a', '&observer'));
+    expect(findVisit('a')?.url).toBe(link('a', '&control=c'));
   });
 
-  it('drops the oldest room when it is full', () => {
-    for (let index = 0; index < 9; index++) rememberRoom(link(`r${index}`), index);
-    expect(listUrls()).toHaveLength(8);
-    expect(stored.get(KEY)).not.toContain('r0');
+  it('replaces a link that has never had a seat, which may be mistyped', () => {
+    open(link('a', '&vote=mistyped'));
+    open(link('a', '&vote=v'));
+    join(link('a', '&observer'));
+    expect(findVisit('a')).toMatchObject({ url: link('a', '&vote=v'), hasJoined: false });
   });
 
-  it('removes the keys of a forgotten room, given any of its links', () => {
-    rememberRoom(link('a', '&control=c'), 1);
-    forgetRoom(link('a', '&observer'));
-    expect(stored.size).toBe(0);
+  it('does not give up a working link for one with another key', () => {
+    join(link('a', '&vote=v'));
+    open(link('a', 'mistyped&control=c'));
+    expect(findVisit('a')?.url).toBe(link('a', '&vote=v'));
   });
 
-  it.each(['{', 'null', '7', '{"version":1,"rooms":7}', '{"version":2,"rooms":[]}'])(
-    'is empty if the stored value is %s, and works again afterwards',
+  it('never drops a room', () => {
+    for (let index = 0; index < 30; index++) join(link(`r${index}`), index);
+    expect(listUrls()).toHaveLength(30);
+  });
+
+  it('forgets everything about one room, and nothing about another', () => {
+    join(link('a', '&control=c'));
+    join(link('ab'));
+    localStorage.setItem('tabkeeper/a/demo', '1');
+    sessionStorage.setItem('tabkeeper/a/sid', '1');
+    forgetRoom('a');
+    expect([...Object.keys(localStorage), ...Object.keys(sessionStorage)]).toEqual([
+      'tabkeeper/ab/link.1',
+    ]);
+  });
+
+  it('takes over the list of 1.12.0 with its secrets, and skips entries that are not links to rooms', () => {
+    const urls = ['javascript:0#room=a&servers=3&', 7, link('good', '&control=c')];
+    storeOldList([null, { url: link('a') }, ...urls.map((url) => ({ url, lastVisitedMs: 1 }))]);
+    expect(listUrls()).toEqual([link('good')]);
+    expect(localStorage.getItem(OLD_KEY)).toBeNull();
+    expect(findVisit('good')).toMatchObject({ url: link('good', '&control=c'), hasJoined: true });
+  });
+
+  it('still has the rooms of that list if storage is too full to move them', () => {
+    storeOldList([{ url: link('a', '&control=c'), lastVisitedMs: 1 }]);
+    fillStorage();
+    expect(listUrls()).toEqual([link('a')]);
+    expect(findVisit('a')?.url).toBe(link('a', '&control=c'));
+  });
+
+  it.each(['{', 'null', '7', '{"version":1,"rooms":7}'])(
+    'ignores the stored value %s, and works again afterwards',
     (value) => {
-      stored.set(KEY, value);
+      for (const key of [OLD_KEY, 'tabkeeper/a/link.1']) localStorage.setItem(key, value);
       expect(listUrls()).toEqual([]);
-      rememberRoom(link('a'), 1);
+      join(link('a'));
       expect(listUrls()).toEqual([link('a')]);
     },
   );
 
-  it('skips entries that are not links to rooms', () => {
-    const urls = ['javascript:0#room=a&servers=3&', 7, link('good')];
-    const rooms = [null, { url: link('a') }, ...urls.map((url) => ({ url, lastVisitedMs: 1 }))];
-    stored.set(KEY, JSON.stringify({ version: 1, rooms }));
-    expect(listUrls()).toEqual([link('good')]);
-  });
-
-  it('stays empty if storage is full or forbidden', () => {
-    vi.spyOn(localStorage, 'setItem').mockImplementation(() => {
-      throw new DOMException('Full.', 'QuotaExceededError');
-    });
-    rememberRoom(link('a'), 1);
-    expect(listUrls()).toEqual([]);
+  it('reports that storage is full or forbidden', () => {
+    fillStorage();
+    expect(join(link('a'))).toBe(false);
     vi.stubGlobal('localStorage', null);
-    rememberRoom(link('a'), 1);
+    expect(join(link('a'))).toBe(false);
     expect(listUrls()).toEqual([]);
   });
 });

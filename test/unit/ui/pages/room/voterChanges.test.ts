@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { sid } from '../../../../../src/core/wire/ids.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
 import { lacksLeaderWithoutFault } from '../../../../../src/ui/pages/room/lateTimers.ts';
+import type { RoomRight } from '../../../../../src/room/membership/invites/roomLink.ts';
 import { describeObserver } from '../../../../../src/ui/pages/room/observerText.ts';
 import { listReclaims, listVoterChanges } from '../../../../../src/ui/pages/room/voterChanges.ts';
 import { chooseNewRoomSize } from '../../../../../src/ui/panels/storage/newRoomSize.ts';
@@ -51,6 +52,8 @@ it.each(['absent', 'closed', 'crashed', 'silent', 'cutOff'] as const)(
   },
 );
 
+const tabWith = (right: RoomRight, hasBareAddress = false) => ({ right, hasBareAddress });
+
 it('it is replaced only with an observer of this browser that is in sync, preferably this tab', () => {
   const syncing = { ...observer, serving: false };
   const watcher = { ...observer, mayVote: false };
@@ -88,14 +91,21 @@ it('nothing is offered without a quorum, or without full control', () => {
 
 it('an observer is told why it has no vote, but only a reason that holds', () => {
   const tab = { ...observer, ...self };
-  expect(describeObserver(room(own, leader, own, tab), 'vote')).toContain('seat is taken');
-  expect(describeObserver(room(own, leader, own, tab), 'watch')).toBeNull();
-  expect(describeObserver(room(own, leader, own, tab), 'control')).toContain('make it a voter');
-  expect(describeObserver(room(own, leader, unused, tab), 'vote')).toMatch(
+  expect(describeObserver(room(own, leader, own, tab), tabWith('vote'))).toContain('seat is taken');
+  expect(describeObserver(room(own, leader, own, tab), tabWith('watch'))).toBeNull();
+  expect(describeObserver(room(own, leader, own, tab), tabWith('watch', true))).toBeNull();
+  expect(describeObserver(room(own, leader, unused, tab), tabWith('watch'))).toBeNull();
+  expect(describeObserver(room(own, leader, unused, tab), tabWith('watch', true))).toContain(
+    'Invite',
+  );
+  expect(describeObserver(room(own, leader, own, tab), tabWith('control'))).toContain(
+    'make it a voter',
+  );
+  expect(describeObserver(room(own, leader, unused, tab), tabWith('vote'))).toMatch(
     /^This tab is an observer: [^.]+\.$/,
   );
-  expect(describeObserver(room({ ...leader, ...self }, observer), 'vote')).toBeNull();
-  expect(describeObserver(room(own, leader, gone, tab), 'control')).toMatch(
+  expect(describeObserver(room({ ...leader, ...self }, observer), tabWith('vote'))).toBeNull();
+  expect(describeObserver(room(own, leader, gone, tab), tabWith('control'))).toMatch(
     /^Press Replace on server 3 /,
   );
 });

@@ -1,0 +1,63 @@
+/** Finds the link for which this tab's address stands, and keeps its secret stored. */
+
+import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import { ControlKey } from '../../../room/membership/invites/control.ts';
+import {
+  formatRoomLink,
+  formatRoomQuery,
+  type ParsedLink,
+  parseRoomLink,
+  type RoomLink,
+  toShareableLink,
+} from '../../../room/membership/invites/roomLink.ts';
+import { copyVisit, loadVisit } from '../../base/util/linkCopies.ts';
+import { findVisit, rememberVisit, type Visit } from '../../base/util/recentRooms.ts';
+import { findOwnSecret, readAddressState, showAddress } from '../../base/util/roomAddress.ts';
+
+/** Adds this browser's secret to an address that has none. */
+export async function readOwnLink(url: string): Promise<ParsedLink> {
+  // A voter's `sid` is a flaw as long as the secret is missing.
+  const bare = parseRoomLink(url.replace(/&sid=\d+/, ''));
+  if (bare.kind !== 'room') return parseRoomLink(url);
+  const { room, observer, secret: given } = bare.link;
+  const visit = await loadVisit(room);
+  return parseRoomLink(url, given ?? findOwnSecret(visit, observer, readAddressState()));
+}
+
+/** Stores the link's secret before the tab has a seat, so that it can leave the address at once. */
+export function storeSecret(link: RoomLink, isNewRoom: boolean): void {
+  const { room, secret } = link;
+  if (secret === null) return;
+  // A mistyped `control` must not replace a working `vote`.
+  if (secret.right === 'control' && !isNewRoom && new ControlKey(secret.seed).room !== room) return;
+  rememberVisit(toVisit(link, isNewRoom));
+}
+
+/** Stores the link of a running server, and again whenever the site's data has been cleared. */
+export function keepLinkStored(link: RoomLink, server: TabServer): void {
+  let isListed = false;
+  let isDeleted = false;
+  const list = (): void => {
+    isListed = rememberVisit(toVisit(link, true));
+    // The secret would be lost with this tab, so it returns to the address, unless the tab is on its way elsewhere.
+    if (!isListed && location.hash.includes(link.room)) showAddress(link);
+  };
+  const copy = (): void => void copyVisit(toVisit(link, true)).catch(reportError);
+  const check = (): void => {
+    if (isListed && findVisit(link.room) === null) list();
+    // Not earlier, because Chromium may never answer a request made during the deletion.
+    if (isDeleted !== server.directory.isDeleted) copy();
+    ({ isDeleted } = server.directory);
+  };
+  list();
+  copy();
+  server.onChange(check);
+  addEventListener('storage', check);
+  addEventListener('pagehide', check);
+}
+
+function toVisit(link: RoomLink, hasJoined: boolean): Visit {
+  const page = location.origin + location.pathname;
+  const url = page + formatRoomQuery(link) + formatRoomLink(toShareableLink(link));
+  return { url, lastVisitedMs: Date.now(), hasJoined };
+}
