@@ -17,6 +17,7 @@ const ENTRIES = {
   inspector: ['entries/inspector/InspectPage.svelte'],
   films: ['ui/pages/film/FilmPage.svelte', 'extras/diagnose/pages/incident/IncidentView.svelte'],
   disk: ['ui/panels/storage/StorageView.svelte', 'ui/panels/history/HistoryView.svelte'],
+  panels: ['ui/pages/room/closedPanels.ts'],
   room: ['ui/roomEntry.ts'],
   views: ['ui/pages/room/liveViews.ts'],
 } as const;

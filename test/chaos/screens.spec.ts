@@ -56,7 +56,7 @@ for (const hasDemo of [false, true]) {
     await write(tab(2), '/hello', 'world');
     for (const sid of [3, 4]) await open(sid);
     if (hasDemo) {
-      await tab(1).getByTestId('tab-audience').click();
+      await tab(1).getByTestId('tab-demo').click();
       await tab(1).getByTestId('start-demo').click();
     }
     await check('at the start', []);

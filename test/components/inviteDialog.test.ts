@@ -281,7 +281,7 @@ test('each role says whom it is for, outside the name by which programs find it'
       .element(page.getByRole('radio', { name, exact: true }))
       .toHaveAccessibleDescription(purpose);
   }
-  expect(page.getByTestId('invite-role').element().textContent).toBe('Full control');
+  await expect.element(page.getByTestId('invite-control')).toBeChecked();
 });
 
 test.each([
@@ -303,11 +303,11 @@ test.each([
   },
 );
 
-test('the keyboard chooses a role, and a program still finds it in `invite-role`', async () => {
+test('the keyboard chooses a role', async () => {
   invite(`${LAN}/${ROOM}&vote=${SECRET}`);
-  await page.getByTestId('invite-role').click();
+  await page.getByRole('radio', { checked: true }).click();
   await userEvent.keyboard('{ArrowDown}');
-  await expect.element(page.getByTestId('invite-role')).toHaveTextContent('Watch only');
+  await expect.element(page.getByTestId('invite-watch')).toBeChecked();
   await userEvent.tab();
   await expect.element(field).toHaveFocus();
 });

@@ -60,11 +60,11 @@ test.each([
   const { cluster } = await openRoom();
   const draw = vi.spyOn(frameBudget, 'draw');
   onTestFinished(() => draw.mockRestore());
-  const { activeVersion } = cluster;
+  const { version } = cluster;
   const record = { sid: sid(from), timeMs: 61_000, wallTimeMs: 61_000, sequence: 1e6, event };
   cluster.addEvents({ sid: sid(from), records: [record], missedCount: 0 });
   expect(draw.mock.calls.length > 0).toBe(isUrgent);
-  await expect.poll(() => cluster.activeVersion, { timeout: 5_000 }).toBeGreaterThan(activeVersion);
+  await expect.poll(() => cluster.version, { timeout: 5_000 }).toBeGreaterThan(version);
 });
 
 test('Show all asks for the messages of the other watchers', async () => {

@@ -47,7 +47,7 @@
   ];
   const TREE_TABS: readonly Tab[] = [
     { id: 'data', label: 'Data', content: dataTab },
-    { id: 'compare', label: 'Compare', content: compareTab, isLazy: true },
+    { id: 'compare', label: 'Compare', content: compareTab },
   ];
 </script>
 

@@ -3,8 +3,8 @@
 import type { Page } from '@playwright/test';
 
 export async function showMoreOptions(page: Page): Promise<void> {
-  const button = page.getByRole('dialog').getByRole('button', { name: 'More options' });
-  if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
+  const fold = page.getByTestId('more-options');
+  if ((await fold.locator('..').getAttribute('open')) === null) await fold.click();
 }
 
 export async function chooseRole(

@@ -187,7 +187,7 @@ test('the demo keeps doing jobs in hidden tabs, and after the holder’s tab clo
 }) => {
   const { leader, followers } = await hiddenRoom(plainBrowser, appUrl);
   const tabs = [leader, ...followers];
-  await click(leader, '[data-testid=tab-audience]');
+  await click(leader, '[data-testid=tab-demo]');
   await click(leader, '[data-testid=start-demo]');
   await expect.poll(() => found(leader, ['/demo/jobs'])).toHaveLength(1);
   const jobs = async (tab: PlainTab) => JSON.parse(await read(tab, '/demo/jobs'));

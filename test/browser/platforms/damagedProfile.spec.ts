@@ -36,6 +36,7 @@ test('a page reports that the browser has deleted its databases', async ({
   const again = await openTab(after, link);
   await serving(again);
   expect(await read(again, '/kept')).toBeNull();
+  await again.getByTestId('tab-events').click();
   await expect(
     again.getByTestId('reason').filter({ hasText: 'and deleted them' }).first(),
   ).toContainText('the data of this browser’s servers is lost');

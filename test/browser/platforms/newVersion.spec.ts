@@ -41,7 +41,7 @@ test('a room keeps working after a deployment, and offers a reload when a partâ€
   await context.route(/room-code\.json/, (route) => route.abort());
   const page = await openTab(context, host.url + newLink(1));
   await serving(page);
-  await expect(page.getByTestId('console-line')).toBeVisible();
+  await expect(page.getByTestId('tree')).toBeVisible();
   await host.deploy();
   await page.evaluate(() => globalThis.tabkeeper?.fault('crash 1', 1_000));
   await page.waitForFunction(() => Number(globalThis.tabkeeper?.status().epoch) >= 2);
@@ -106,7 +106,7 @@ test('an idle room fetches its code, and opens every part without its host', asy
   await page.keyboard.press('Escape');
   await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('download-zip')).toBeVisible();
-  await page.getByTestId('tab-audience').click();
+  await page.getByTestId('tab-demo').click();
   await page.getByTestId('start-demo').click();
   await expect(page.getByTestId('start-demo')).toHaveCount(0);
   await expect(page.getByText(/failed to load|did not (load|start)/)).toHaveCount(0);
@@ -161,7 +161,7 @@ test('a part that fails to load advises no reload while the host is unreachable'
 }) => {
   await context.route(/room-code\.json/, (route) => route.abort());
   const page = await openTab(context, host.url + newLink(1));
-  await expect(page.getByTestId('console-line')).toBeVisible();
+  await expect(page.getByTestId('tree')).toBeVisible();
   await host.stop();
   await page.getByTestId('tab-storage').click();
   await expect(page.getByText(/failed to load/)).toContainText(/Do not reload.*start Tabkeeper/s);

@@ -133,9 +133,11 @@ test('a link opens the room even if its # was percent-encoded, and the key is re
   await seated(page);
   expect(page.url()).toBe(removeSecret(appUrl + link));
   // A tab alone in an unknown room: data written elsewhere is not here.
+  await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('first-visit')).toContainText(new URL(appUrl).origin);
   await page.reload();
   await seated(page);
+  await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('storage')).toBeVisible();
   await expect(page.getByTestId('first-visit')).toHaveCount(0);
 });

@@ -263,7 +263,7 @@ test('a public address keeps the chosen role, and the room says when it has died
   await page.getByLabel('Public address').fill(proxy.url);
   await press(page, 'Use this address');
   await expect(page.getByRole('dialog')).toContainText('reaches this server');
-  await expect(page.getByTestId('invite-role')).toHaveText('Can join as a server');
+  await expect(page.getByTestId('invite-server')).toBeChecked();
   await proxy.close();
   // The next check is due within 20 s.
   await expect(page.getByTestId('address-dead')).toContainText('cannot be reached', {

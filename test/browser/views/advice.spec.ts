@@ -22,10 +22,7 @@ const standing = (page: Page) => page.getByTestId('standing');
 
 async function openAnotherTab(page: Page): Promise<Page> {
   const opened = page.context().waitForEvent('page');
-  await page
-    .getByRole('link', { name: 'Open in a new tab' })
-    .and(page.locator('[href$="sid=2"]'))
-    .click();
+  await page.getByTestId('open-tab').and(page.locator('[href$="sid=2"]')).click();
   return opened;
 }
 

@@ -414,6 +414,7 @@ test('tabs exchange events over a BroadcastChannel too', async ({ context, appUr
   await expect(details).toContainText('A BroadcastChannel carries this link');
   await expect(details).toContainText(/Election connection\s+open\s+Server 2 opened it/);
   await page.keyboard.press('Escape');
+  await page.getByTestId('tab-events').click();
   await page.getByTestId('steps').check();
   await expect(page.getByTestId('reason').filter({ hasText: 'Server 2' }).first()).toBeAttached();
 });

@@ -12,6 +12,7 @@ test('the console writes to the room, switches between its servers and sends fou
   const [page] = pages as [Page];
   await showViews(page);
   await page.bringToFront();
+  await page.getByTestId('tab-console').click();
   const line = page.getByTestId('console-line');
   const output = page.getByTestId('console-output');
   const run = async (text: string): Promise<void> => {

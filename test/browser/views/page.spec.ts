@@ -46,6 +46,7 @@ test('the page says whether the browser keeps the server’s data, and can ask t
   appUrl,
 }) => {
   const page = await openSingleServer(context, appUrl);
+  await page.getByTestId('tab-storage').click();
   const note = page.getByTestId('storage');
   await expect(note).toHaveAttribute('data-promise', /^(kept|mayBeDropped)$/);
   if ((await note.getAttribute('data-promise')) === 'kept') return;

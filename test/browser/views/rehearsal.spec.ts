@@ -125,10 +125,10 @@ for (const voterCount of [3, 5] as const) {
     await checkMoment(host, moment('reopened'));
 
     await test.step('the demo runs', async () => {
-      await host.getByTestId('tab-audience').click();
+      await host.getByTestId('tab-demo').click();
       await host.getByTestId('start-demo').click();
       await expect(host.getByTestId('demo-queue').getByRole('listitem').nth(1)).toBeVisible();
-      await checkMoment(host, moment('demo', 'tab-audience'));
+      await checkMoment(host, moment('demo', 'tab-demo'));
       await host.getByTestId('stop-demo').click();
       await expect(host.getByTestId('start-demo')).toBeVisible();
     });

@@ -246,8 +246,7 @@ test('a reopened tab offers to reopen a server that closed before it, and inheri
   await serving(reopened);
   await showViews(reopened);
   await expect(card(reopened, closed)).toContainText('Closed');
-  const byReleasedName = card(reopened, closed).getByRole('link', { name: 'Open in a new tab' });
-  await expect(byReleasedName).toHaveText('Reopen');
+  await expect(card(reopened, closed).getByRole('link', { name: 'Reopen' })).toBeVisible();
   await reopened.getByRole('tab', { name: 'Events' }).click();
   await expect(reopened.getByTestId('reasons')).toContainText(
     new RegExp(`Server ${closed}(, the leader,)? was closed`),

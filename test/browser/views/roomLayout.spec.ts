@@ -16,7 +16,7 @@ test('the first tab of a room fits every screen', async ({ page, appUrl }) => {
   await page.getByTestId('share').click();
   await expect(page.getByTestId('room-link')).toBeVisible();
   await checkView(page, 'invite', { part: '[role=dialog]' });
-  await page.getByRole('button', { name: 'More options' }).click();
+  await page.getByTestId('more-options').click();
   await checkView(page, 'invite-options', { part: '[role=dialog]' });
 });
 

@@ -172,6 +172,7 @@ test('every tab names the server that a session has moved to, even a tab opened 
   await showViews(page);
   await page.bringToFront();
   const sids = await Promise.all(others.map(async (other) => (await status(other)).sid));
+  await page.getByTestId('tab-console').click();
   const line = page.getByTestId('console-line');
   for (const command of [
     `connect ${sids.map((sid) => `tab-${sid}:2181`).join()}`,

@@ -42,7 +42,7 @@ const FIELDS: Readonly<Record<string, Reach>> = {
   'the history': behind('data', ['znode-history'], byLabel('Go to zxid')),
   'the message filter': inTab('messages', byId('sequence-path')),
   'the console': inTab('console', byId('console-line')),
-  'a question': behind('audience', [/^Ask a question$/, /Ask something else/], byLabel('Question')),
+  'a question': behind('demo', [/^Ask a question$/, /Ask something else/], byLabel('Question')),
 };
 
 const ITEMS: Readonly<Record<string, Reach>> = {
@@ -124,7 +124,7 @@ test('a demo that another tab starts does not replace the panel in which somebod
   const [page, other] = (await openRoom(context, appUrl)).pages as [Page, Page];
   await Promise.all([showViews(page), showViews(other)]);
   await page.getByTestId('data').fill('first');
-  await other.getByTestId('tab-audience').click();
+  await other.getByTestId('tab-demo').click();
   await other.getByTestId('start-demo').click();
   await expect(page.getByTestId('tree-view')).toContainText('demo');
   await expect(page.getByTestId('stage')).toContainText(/worker/i);

@@ -58,14 +58,6 @@ test('every link from the app leads to a page and a heading that exist', () => {
   expect(links.filter(isBroken)).toEqual([]);
 });
 
-test('links to the sections of the guide in 1.4.0 still work', () => {
-  const headings =
-    'open-three-tabs connections one-window close-the-leaders-tab watch-the-election watch-a-server-catch-up clients ' +
-    'watch-a-timeout lose-the-quorum read-only-mode follow-a-write look-inside-a-server edit-the-data storage ' +
-    'look-into-files what-a-tab-records';
-  expect(headings.split(' ').filter((id) => isBroken(`#docs/guide#${id}`))).toEqual([]);
-});
-
 test('the pages and sections that commands name in their output exist', () => {
   const printed = ['sharing', 'hosting', 'server', 'authentication#in-tests'];
   expect(printed.filter((path) => isBroken(`#docs/${path}`))).toEqual([]);

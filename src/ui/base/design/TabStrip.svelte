@@ -1,13 +1,9 @@
-<!--
-  Tabs whose panels lie side by side in a scroll-snap strip. The selected tab follows the scroll position, so a swipe
-  or a test that scrolls an element into view also switches tabs.
--->
+<!-- Tabs and their panels. A panel is mounted when it is first opened, and is then only hidden, so that it keeps its state. -->
 <script lang="ts">
   import { Tabs } from 'bits-ui';
   import type { Snippet } from 'svelte';
   import { SvelteSet } from 'svelte/reactivity';
   import type { Tab } from './tab.ts';
-  import { muteLiveRegions } from './muteLiveRegions.ts';
 
   interface Props {
     label: string;
@@ -23,62 +19,23 @@
   let { label, tabs, active = $bindable(), onpick, action }: Props = $props();
   const uid = $props.id();
 
-  let strip: HTMLElement;
-  let stripWidth = $state(0);
   const shownIds = new SvelteSet<string>();
-  /** Unselected panels are inert only while Tab is held down, because test scripts must be able to click in them. */
-  let skippedIds: readonly string[] = $state.raw([]);
+  let barWidth = $state(0);
 
-  const index = $derived(
-    Math.max(
-      0,
-      tabs.findIndex(({ id }) => id === active),
-    ),
-  );
-  const selectedId = $derived(tabs[index]?.id ?? '');
-  const scrolledIndex = (): number =>
-    Math.round(strip.scrollLeft / strip.getBoundingClientRect().width);
-
-  function followScroll({ currentTarget }: Event): void {
-    // A resize can remove the strip while its scroll event is still pending.
-    if (currentTarget !== strip) return;
-    // A strip that was hidden returns at its old offset, which at a new width belongs to another panel.
-    if (strip.clientWidth !== stripWidth) return;
-    const tab = tabs[scrolledIndex()];
-    if (tab !== undefined) active = tab.id;
-  }
-
-  function skipOtherPanels({ key }: KeyboardEvent): void {
-    if (key !== 'Tab') return;
-    // The selection follows a new focus only after the next scroll event.
-    const hasFocus = (at: number): boolean => strip.children[at]?.matches(':focus-within') === true;
-    skippedIds = tabs.filter((_, at) => at !== index && !hasFocus(at)).map(({ id }) => id);
-  }
-
-  function stopSkipping(): void {
-    if (skippedIds.length > 0) skippedIds = [];
-  }
+  const selectedId = $derived((tabs.find(({ id }) => id === active) ?? tabs[0])?.id ?? '');
 
   $effect(() => {
     shownIds.add(selectedId);
-    // A swipe has already scrolled there, and must not be interrupted.
-    if (stripWidth > 0 && scrolledIndex() !== index) strip.scrollLeft = index * stripWidth;
     const button = document.getElementById(`${uid}-tab-${selectedId}`);
     const list = button?.parentElement;
-    if (button && list) list.scrollLeft = button.offsetLeft - list.clientWidth / 2;
+    if (button && list && barWidth > 0) list.scrollLeft = button.offsetLeft - list.clientWidth / 2;
   });
 </script>
-
-<svelte:window
-  onkeydowncapture={skipOtherPanels}
-  onkeyupcapture={stopSkipping}
-  onblur={stopSkipping}
-/>
 
 <Tabs.Root bind:value={() => selectedId, (id) => (active = id)}>
   {#snippet child({ props })}
     <div {...props} class="tabs">
-      <div class="bar">
+      <div class="bar" bind:clientWidth={barWidth}>
         <!-- First, so that the Tab key leads from a tab straight into its panel. -->
         {@render action?.()}
         <Tabs.List aria-label={label}>
@@ -95,19 +52,17 @@
           {/each}
         </Tabs.List>
       </div>
-      <div class="strip" bind:this={strip} bind:clientWidth={stripWidth} onscroll={followScroll}>
-        {#each tabs as { id, content, isLazy } (id)}
-          <div
-            role="tabpanel"
-            id="{uid}-panel-{id}"
-            aria-labelledby="{uid}-tab-{id}"
-            inert={skippedIds.includes(id)}
-            {@attach id !== selectedId && muteLiveRegions}
-          >
-            {#if isLazy !== true || shownIds.has(id)}{@render content(id === selectedId)}{/if}
-          </div>
-        {/each}
-      </div>
+      {#each tabs as { id, content } (id)}
+        {const isActive = $derived(id === selectedId)}
+        <div
+          role="tabpanel"
+          id="{uid}-panel-{id}"
+          aria-labelledby="{uid}-tab-{id}"
+          hidden={!isActive}
+        >
+          {#if isActive || shownIds.has(id)}{@render content(isActive)}{/if}
+        </div>
+      {/each}
     </div>
   {/snippet}
 </Tabs.Root>
@@ -172,25 +127,14 @@
     box-shadow: inset 0 -2px var(--accent);
   }
 
-  .strip {
-    display: flex;
-    flex: 1;
-    min-height: 0;
-    overflow: auto hidden;
-    overscroll-behavior-x: contain;
-    scroll-snap-type: x mandatory;
-    scrollbar-width: none;
-  }
-
-  [role='tabpanel'] {
+  [role='tabpanel']:not([hidden]) {
     position: relative;
     display: flex;
-    flex: 0 0 100%;
+    flex: 1;
     flex-direction: column;
     min-width: 0;
+    min-height: 0;
     overflow: hidden auto;
     container-type: inline-size;
-    scroll-snap-align: start;
-    scroll-snap-stop: always;
   }
 </style>

@@ -5,8 +5,6 @@ export interface Tab {
   /** The tab's button gets the test id `tab-<id>`. */
   readonly id: string;
   readonly label: string;
-  /** Rendered in a flex column that fills the panel. Skip expensive drawing while `isActive` is false. */
+  /** Rendered in a flex column that fills the panel. While `isActive` is false it is hidden, and need not be current. */
   readonly content: Snippet<[isActive: boolean]>;
-  /** Mounts the content when the tab is first shown. Not for elements that docs/api.md promises to be in the page. */
-  readonly isLazy?: boolean;
 }

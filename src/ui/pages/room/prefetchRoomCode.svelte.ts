@@ -5,18 +5,16 @@ const LIST = 'room-code.json';
 /** The room's other tabs may still be starting. */
 const DELAY_MS = 3_000;
 
-/** Call while a component initialises. After a failure it tries again when `isReady` next becomes true. */
-export function prefetchRoomCode(isReady: () => boolean): void {
+/** Call while a component initialises. After a failure it tries again when the result of `readConnection` changes. */
+export function prefetchRoomCode(readConnection: () => unknown): void {
   let hasStarted = false;
-  const ready = $derived(isReady());
+  const connection = $derived(readConnection());
   $effect(() => {
-    if (!ready || hasStarted || import.meta.env.DEV) return;
-    const timer = setTimeout(() => {
-      hasStarted = true;
-      // Nothing is missing yet. A part that fails to load later says so itself.
-      fetchOnce().catch(() => (hasStarted = false));
-    }, DELAY_MS);
-    return () => clearTimeout(timer);
+    void connection;
+    if (hasStarted || import.meta.env.DEV) return;
+    hasStarted = true;
+    // Nothing is missing yet. A part that fails to load later says so itself.
+    setTimeout(() => fetchOnce().catch(() => (hasStarted = false)), DELAY_MS);
   });
 }
 
@@ -45,8 +43,8 @@ async function fetchAll(): Promise<void> {
   const files: unknown = await (await get(LIST)).json();
   if (!Array.isArray(files)) throw new TypeError(`${LIST} is not a list`);
   for (const file of files) {
-    // Safari has no `requestIdleCallback`.
-    if ('requestIdleCallback' in globalThis)
+    // Safari has no `requestIdleCallback`, and a hidden tab would wait a second for each.
+    if ('requestIdleCallback' in globalThis && !document.hidden)
       await new Promise((resolve) => requestIdleCallback(resolve, { timeout: 100 }));
     // Only a response that was read to its end is cached.
     await (await get(String(file))).blob();

@@ -1,4 +1,4 @@
-<!-- Chooses what the invite link allows. Released programs check these radio buttons, and read the chosen one from `invite-role`. -->
+<!-- Chooses what the invite link allows. -->
 <script lang="ts">
   import type { InviteRole } from './inviteRoles.ts';
 
@@ -28,7 +28,7 @@
         data-testid="invite-{id}"
       />
       <span class="texts">
-        <span id="{uid}-{id}" data-testid={id === role.id ? 'invite-role' : null}>{label}</span>
+        <span id="{uid}-{id}">{label}</span>
         <span id="{uid}-{id}-purpose" class="purpose muted">{purpose}</span>
       </span>
     </label>

@@ -1,4 +1,4 @@
-<!-- A room's Storage tab. The persistence note is always in the page; the rest loads when the tab is first shown. -->
+<!-- A room's Storage tab: the server's files, and whether the browser keeps them. -->
 <script lang="ts">
   import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import Lazy from '../../base/design/Lazy.svelte';
@@ -18,24 +18,17 @@
 
   const { server, status, members, isFirstVisit, isActive, onhistory }: Props = $props();
 
-  let wasShown = $state(false);
-  $effect(() => {
-    if (isActive) wasShown = true;
-  });
-
   const isAlone = $derived(
     members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
   );
 </script>
 
 <div class="grow">
-  {#if wasShown}
-    <Lazy name="the Storage panel" load={() => import('./StorageView.svelte')}>
-      {#snippet children({ default: StorageView })}
-        <StorageView {server} {status} {members} {isActive} {onhistory} />
-      {/snippet}
-    </Lazy>
-  {/if}
+  <Lazy name="the Storage panel" load={() => import('./StorageView.svelte')}>
+    {#snippet children({ default: StorageView })}
+      <StorageView {server} {status} {members} {isActive} {onhistory} />
+    {/snippet}
+  </Lazy>
 </div>
 <PersistenceNote startedEmpty={isFirstVisit && isAlone} />
 

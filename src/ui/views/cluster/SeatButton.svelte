@@ -11,7 +11,6 @@
 
   const { sid, action, class: variant }: Props = $props();
 
-  /** A description and not part of the name, by which released programs find the button. */
   const title = $derived(`Server ${sid}`);
   const isLink = $derived(variant === 'link');
   const isPrimary = $derived(action.isPrimary === true && !isLink);
@@ -30,7 +29,6 @@
     class={[classes, { button: !isLink }]}
     href={action.href}
     {title}
-    aria-label={action.name}
     target="_blank"
     rel="noopener"
     draggable="false"

@@ -9,8 +9,6 @@ import type { MenuItem } from '../../base/design/menuItems.ts';
 /** The button on a server that is not running: a link that opens a new tab, or a callback. */
 export type SeatAction = {
   readonly label: string;
-  /** The accessible name, if it says more than the label. */
-  readonly name?: string;
   readonly isPrimary?: boolean;
   /** The badge says why the button is there, so a long label must not take its place. */
   readonly keepsBadge?: boolean;

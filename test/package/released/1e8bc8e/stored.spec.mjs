@@ -47,7 +47,7 @@ test('a room keeps its reused seats, and its demo goes on where it was', async (
     expect(await read(viewer, '/demo/colour')).toBe('teal');
     expect(await read(viewer, '/demo/problem')).toBe('');
 
-    await host.getByTestId('tab-audience').click();
+    await host.getByTestId('tab-demo').click();
     for (const id of ['demo', 'demo-queue', 'demo-jobs', 'demo-online', 'suggestion']) {
       await expect(host.getByTestId(id)).toBeVisible({ timeout: 45_000 });
     }

@@ -381,6 +381,7 @@ test('the roles and settings in Invite', async ({ openEnsemble }) => {
   await expect(page.getByTestId('room-link')).toHaveValue(/&observer$/);
   await page.keyboard.press('Escape');
   await page.getByTestId('share').click();
+  await page.getByTestId('more-options').click();
   await page.getByTestId('close-room').check();
   await expect(page.getByTestId('close-room')).toBeChecked();
 });
@@ -573,6 +574,7 @@ test('a first visit without a room server', async ({ page, tabkeeperUrl }) => {
   await page.goto(tabkeeperUrl + newLink(1));
   await serving(page);
   await expectVisible(page, 'room-server-away', 'first-visit');
+  await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('storage')).toHaveAttribute(
     'data-promise',
     /^(kept|mayBeDropped|unknown)$/,
@@ -642,6 +644,7 @@ test('the data tree, by roles and button names', async ({ openEnsemble }) => {
   await button(page, 'Delete').click();
   await page.getByTestId('delete-confirm').click();
   await expect(item).toHaveCount(0);
+  await page.getByTestId('tab-events').click();
   await expect(page.getByRole('log').first()).toBeAttached();
 });
 
@@ -666,6 +669,7 @@ test('the ensemble, its election and the timeline', async ({ openEnsemble }) => 
   const former = await ensemble.closeLeader();
   await servesWithout(page, former);
   await expect(member(page, former)).toHaveAttribute('data-presence', 'closed');
+  await page.getByTestId('tab-events').click();
   await page.getByTestId('details').check();
   await page.getByTestId('whose').selectOption(String(sid));
   const reason = page
@@ -689,6 +693,7 @@ test('messages and the message sequence', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble(3);
   const page = await ensemble.leader();
   await page.bringToFront();
+  await page.getByTestId('tab-messages').click();
   await page.getByTestId('every-message').check();
   const writeMany = (count: number): Promise<unknown> =>
     page.evaluate(async (length) => {
@@ -709,6 +714,7 @@ test('messages and the message sequence', async ({ openEnsemble }) => {
   await page.getByTestId('sequence-session').fill('0xdead');
   await expect(page.getByTestId('sequence-count')).toHaveText(/^0/);
 
+  await page.getByTestId('tab-events').click();
   await expect(async () => {
     await writeMany(1_000);
     await expect(page.getByTestId('missed')).toHaveText(/\d/, briefly);

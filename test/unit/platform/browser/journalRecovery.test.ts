@@ -147,18 +147,6 @@ describe('a journal that a tab of an earlier release still uses', () => {
     access.close();
     await expectWriteIntact(databaseName);
   });
-
-  test('is stored by that tab when a reader asks', async () => {
-    const { databaseName, file, store } = await withJournalledWrite();
-    await file.open();
-    const tab = new BroadcastChannel(`tabkeeper/journal/${databaseName}`);
-    tab.onmessage = async ({ data }: MessageEvent<string>) => {
-      await set(['log.1', 100, 200], LOG.slice(100), store);
-      tab.postMessage(`stored ${data}`);
-    };
-    expect(await new StoredDirectory(databaseName).read()).toEqual([{ path: 'log.1', bytes: LOG }]);
-    tab.close();
-  });
 });
 
 describe('a journal that cannot be read', () => {

@@ -62,7 +62,7 @@ it.each(['downloaded', 'kept'])('rejoins once its disk is wiped, if it was %s', 
   void tab.seated.wipe(true);
   await serve(tab);
   expect([tab.names, tab.seated.newerData]).toEqual([['w1'], null]);
-  expect(toStoredRecord(a.record)).toMatchObject({ format: 3 });
+  expect(a.record.keptDisks ?? []).toEqual([]);
 });
 
 it('keeps running if it has no writes from its later epoch', async () => {

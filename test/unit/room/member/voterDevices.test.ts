@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { VoterDevices } from '../../../../src/room/member/voterDevices.ts';
 import { decodeEnvelope } from '../../../../src/room/membership/signalling/messages.ts';
+import { stateWith } from '../memberStates.ts';
 
 function createStore(stored: string | null = null) {
   const store = {
@@ -45,7 +46,7 @@ test.each([
   [{}, undefined],
   [undefined, undefined],
 ])('a member that announces the device %j is accepted, as %s', (device, expected) => {
-  const state = { servers: 3, seat: { kind: 'none' }, report: null, device };
+  const state = { ...stateWith(), device };
   const [from, to] = ['a'.repeat(32), 'b'.repeat(32)];
   const message = { type: 'state', state, answer: false };
   const decoded = decodeEnvelope(JSON.stringify({ from, to, sequence: 1, message }))?.message;

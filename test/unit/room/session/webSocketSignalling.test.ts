@@ -192,13 +192,6 @@ describe('the connection to the room server', () => {
       expect(FakeSocket.all).toHaveLength(2);
     });
 
-    it('is left alone if the room server is too old to answer pings', () => {
-      newest().says('welcome 0');
-      signalling.pageShown();
-      time.runFor(60_000);
-      expect([FakeSocket.all.length, newest().said]).toEqual([1, []]);
-    });
-
     it('stays closed in a page that has left the room', () => {
       signalling.close();
       signalling.pageShown();

@@ -2,7 +2,6 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { PipeMux } from '../../../../src/room/transport/pipeMux.ts';
 import { Retransmitter } from '../../../../src/room/transport/retransmitter.ts';
 
 function makeEnd() {
@@ -67,21 +66,4 @@ test('a gap is requested once, and only unacknowledged batches are sent again', 
   expect(b.outbox).toHaveLength(1);
   deliverOne(b, a);
   expect(a.outbox.map(([, frame]) => frame)).toEqual(a.sent.slice(7));
-});
-
-test('a tab of release 11b265f, which knows no headers, can exchange frames with this version', () => {
-  const end = makeEnd();
-  end.stream.received([['close', 2, null]]);
-  expect(end.delivered).toEqual([['close', 2, null]]);
-
-  const heard: unknown[] = [];
-  const released = new PipeMux({ post: () => {} }, 'second', () => ({
-    message: (message) => heard.push(message),
-    closed: (reason) => heard.push(reason),
-  }));
-  end.stream.send([['open', 1, { port: 'quorum', to: 0, from: 0 }]]);
-  end.stream.sendHeartbeat();
-  end.send();
-  for (const message of end.outbox) released.received(message);
-  expect(heard).toEqual(['text 0']);
 });

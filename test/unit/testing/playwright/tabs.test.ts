@@ -85,7 +85,7 @@ test.each([
     ];
     let at = -1;
     vi.stubGlobal('tabkeeper', { status: () => states[++at] });
-    vi.stubGlobal('document', { documentElement: null });
+    vi.stubGlobal('document', { documentElement: null, querySelector: () => null });
     const page = {
       evaluate: () => ({ sid: 1 }),
       waitForFunction: async (task: (argument: unknown) => unknown, argument: unknown) => {

@@ -101,8 +101,8 @@
     hasLogs={false}
     tabs={[
       DIAGNOSIS_TAB,
-      { id: 'events', label: 'Events', content: eventsTab, isLazy: true },
-      { id: 'messages', label: 'Messages', content: messagesTab, isLazy: true },
+      { id: 'events', label: 'Events', content: eventsTab },
+      { id: 'messages', label: 'Messages', content: messagesTab },
       FILES_TAB,
     ]}
   >

@@ -72,8 +72,8 @@
   const toolPanels = { 'what-if': whatIfTab, 'break-a-rule': rulesTab };
   const tabs: readonly Tab[] = $derived([
     { id: 'data', label: 'Data', content: dataTab },
-    { id: 'messages', label: 'Messages', content: messagesTab, isLazy: true },
-    { id: 'events', label: 'Events', content: eventsTab, isLazy: true },
+    { id: 'messages', label: 'Messages', content: messagesTab },
+    { id: 'events', label: 'Events', content: eventsTab },
     { id: 'script', label: 'Script', content: scriptTab },
     ...(tool === null ? [] : [{ id: tool, label: TOOL_LABELS[tool], content: toolPanels[tool] }]),
   ]);

@@ -80,7 +80,7 @@
     ...(pageSize.isNarrow ? [{ id: 'result', label: 'Result', content: resultPanel }] : []),
     { id: 'data', label: 'Data', content: data },
     { id: 'messages', label: 'Messages', content: messages },
-    { id: 'output', label: 'Output', content: output, isLazy: true },
+    { id: 'output', label: 'Output', content: output },
   ]);
 
   $effect(() => {

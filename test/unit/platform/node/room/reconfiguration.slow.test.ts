@@ -161,9 +161,9 @@ const storedRoom = (sid: number): unknown =>
 it('grows from three voters to five and shrinks to three others, which survive a restart', async () => {
   await openRoom(3, 1, 2, 3, 4, 5);
   await (await bridgedClient(1)).create('/kept', 'before');
-  expect(storedRoom(1)).toMatchObject({ format: 3, servers: 3 });
+  expect(storedRoom(1)).toMatchObject({ format: 5, servers: 3 });
   await change('add 4 5', [1, 2, 3, 4, 5]);
-  expect(storedRoom(1)).toMatchObject({ format: 3, servers: 0, initialServers: 3 });
+  expect(storedRoom(1)).toMatchObject({ format: 5, servers: 0, initialServers: 3 });
   await change('remove 1 2', [3, 4, 5]);
   await stop(1, 2, 3, 4, 5);
   await start(4, 5);

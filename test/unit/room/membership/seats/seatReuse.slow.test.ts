@@ -24,18 +24,6 @@ async function fullRoom() {
   return { ...made, visit, voters, fourth, fifth, leader };
 }
 
-/** Makes the tab send only the fields that version 1.0.0 knows. */
-function speakAsVersion1({ session: { roster } }: SimTab): void {
-  const { own } = roster;
-  const added = ['isReusable', 'boundObservers'];
-  Object.defineProperty(own, 'state', {
-    get: (): unknown => {
-      const text = JSON.stringify(Reflect.get(Object.getPrototypeOf(own), 'state', own));
-      return JSON.parse(text, (key, value) => (added.includes(key) ? undefined : value));
-    },
-  });
-}
-
 const sidsWithData = ({ disks }: SimBrowser): number[] =>
   [...disks].flatMap(([sid, { files }]) => (files.names().length > 0 ? sid : []));
 
@@ -98,28 +86,13 @@ describe('an absent observer’s seat', () => {
     },
   );
 
-  it('stays reusable if its grant has passed through a voter of version 1.0.0', async () => {
-    const { room, voters, fourth, visit, close, serve, leader } = await fullRoom();
-    const [older, away] = voters.filter(({ isLeader }) => !isLeader) as [SimTab, SimTab];
-    speakAsVersion1(older);
-    await close(fourth, away);
-    await serve(await visit());
-    const { browser } = leader();
-    await close(...room.tabs.filter((tab) => tab !== older));
-    await visit(away.browser);
-    expect(away.browser.record.bindings[4]).toMatchObject({ generation: 2 });
-    expect(away.browser.record.bindings[4]?.isReusable).toBeUndefined();
-    await visit(browser);
-    expect(away.browser.record.bindings[4]?.isReusable).toBe(true);
-  });
-
-  it('is stored in format 4, and format 3 still opens', async () => {
+  it('keeps its mark in the stored record', async () => {
     const { a, fourth, visit, close } = await fullRoom();
-    expect(toStoredRecord(a.record)).toMatchObject({ format: 3 });
-    expect(readRoomRecord(toStoredRecord(a.record))).toEqual(a.record);
     await close(fourth);
     await visit();
-    expect(toStoredRecord(a.record)).toMatchObject({ format: 4 });
+    expect(readRoomRecord(toStoredRecord(a.record))?.bindings[4]).toMatchObject({
+      isReusable: true,
+    });
   });
 });
 
@@ -205,13 +178,6 @@ describe('a seat is kept', () => {
     room.storeAsOlderBuild();
     await serve(await visit(a), await visit(b));
     expect((await visit()).refusal).toContain(ALL_TAKEN);
-  });
-
-  it('while version 1.0.0 leads', async () => {
-    const { fourth, visit, close, leader } = await fullRoom();
-    speakAsVersion1(leader());
-    await close(fourth);
-    expect((await visit()).refusal).toContain('older version');
   });
 });
 

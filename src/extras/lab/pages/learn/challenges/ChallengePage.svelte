@@ -71,7 +71,7 @@
 
   const TABS: readonly Tab[] = [
     { id: 'data', label: 'Data', content: data },
-    { id: 'messages', label: 'Messages', content: messages, isLazy: true },
+    { id: 'messages', label: 'Messages', content: messages },
     { id: 'script', label: 'Script', content: script },
   ];
 </script>
