@@ -1,0 +1,55 @@
+/** A text that the user edits, possibly in several tabs. Whatever is overwritten unseen, or by a button, is kept in a list. */
+
+import { anyText, listOf, number, shape } from '../../../core/wire/fieldCodec.ts';
+import { storedJson, storedText, type StoredValue } from './storedValue.ts';
+
+const MAX_EARLIER_COUNT = 10;
+
+export interface EarlierDraft {
+  readonly text: string;
+  /** Wall-clock time. */
+  readonly replacedAtMs: number;
+}
+
+const earlierField = listOf(shape<EarlierDraft>({ text: anyText, replacedAtMs: number }), Infinity);
+
+export class StoredDraft {
+  readonly #text: StoredValue<string>;
+  readonly #earlier: StoredValue<readonly EarlierDraft[]>;
+
+  /** `key` must contain the version of the stored format. */
+  constructor(key: string) {
+    this.#text = storedText(key);
+    this.#earlier = storedJson(`${key}.earlier`, earlierField);
+  }
+
+  read(): string | null {
+    return this.#text.read();
+  }
+
+  /** Newest first. */
+  listEarlier(): readonly EarlierDraft[] {
+    return this.#earlier.read() ?? [];
+  }
+
+  /**
+   * Stores `next`, or removes the draft if that is null. `base` is the text that `next` is an edit of, if any. Another
+   * stored text first moves to the list. Returns false, and leaves the draft as it is, if the browser refuses.
+   */
+  replace(base: string | null, next: string | null): boolean {
+    const text = this.read();
+    if (text !== null && text !== base && text !== next) {
+      const isKept = this.#earlier.update((list) => {
+        const others = (list ?? []).filter((each) => each.text !== text && each.text !== next);
+        return [{ text, replacedAtMs: Date.now() }, ...others].slice(0, MAX_EARLIER_COUNT);
+      });
+      if (!isKept) return false;
+    }
+    return this.#text.update(() => next);
+  }
+
+  /** Calls `listener` after another tab has changed the draft. Returns a function that unsubscribes. */
+  follow(listener: () => void): () => void {
+    return this.#text.follow(listener);
+  }
+}
