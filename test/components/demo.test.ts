@@ -8,6 +8,7 @@ import { applyFault } from '../../src/faults/faultState.ts';
 import { createDemo } from '../../src/room/demo/director.ts';
 import type { WorkerStatus } from '../../src/room/demo/snapshot.ts';
 import type { Member } from '../../src/room/membership/admin.ts';
+import { ignoreStrayDoubleClicks } from '../../src/ui/base/util/doubleClicks.ts';
 import AudiencePage from '../../src/ui/pages/audience/AudiencePage.svelte';
 import type { AudienceState } from '../../src/ui/pages/audience/audienceState.svelte.ts';
 import type { DemoLoader } from '../../src/ui/panels/demo/demoLoader.svelte.ts';
@@ -155,6 +156,7 @@ test('a viewer cannot skip', async () => {
 });
 
 test('the second click of a double click does not carry out the next suggestion', async () => {
+  onTestFinished(ignoreStrayDoubleClicks());
   const { state, fault } = await openPanel();
   const button = page.getByTestId('suggestion');
   await button.click();

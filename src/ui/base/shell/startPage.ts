@@ -1,6 +1,7 @@
 /** What every page does before it loads its own code. */
 
 import { ignoreComposingKeys } from '../util/composing.ts';
+import { ignoreStrayDoubleClicks } from '../util/doubleClicks.ts';
 import { DownloadError, loadPart } from '../util/loadPart.ts';
 import { checkForNewVersion } from './newVersion.ts';
 import { applyStoredTheme } from './theme.ts';
@@ -52,6 +53,7 @@ export function startPage(show: (target: Element) => Promise<void>): void {
   // See scripts/vite/oldBrowsers.ts.
   if (target.hasAttribute('data-too-old')) return;
   ignoreComposingKeys();
+  ignoreStrayDoubleClicks();
   applyStoredTheme();
   globalThis.tabkeeperWatchdog?.entry.end();
   // Vite dispatches this for every `import()` that fails.

@@ -12,26 +12,19 @@
   const { demo, hasText = true }: Props = $props();
 
   const { suggestion, step, question } = $derived(demo);
-
-  /** The second click of a double click would hit the button that has taken the place of the first. */
-  const once =
-    (action: () => unknown) =>
-    ({ detail: clickCount }: MouseEvent): void => {
-      if (clickCount <= 1) void action();
-    };
 </script>
 
 {#if suggestion === null}
   <p>
     That is what ZooKeeper is for: programs agree, even when some of them or some servers fail.
-    <button class="link" onclick={once(() => demo.startOver())}>Try it again</button>
+    <button class="link" onclick={() => void demo.startOver()}>Try it again</button>
   </p>
 {:else}
   <div class="row">
     <button
       class="primary"
       disabled={!demo.canFollow(suggestion)}
-      onclick={once(() => demo.follow(suggestion))}
+      onclick={() => void demo.follow(suggestion)}
       onclickcapture={releaseFocusAfterClick}
       data-testid="suggestion"
     >

@@ -1,0 +1,39 @@
+/**
+ * Makes a double click one action. The first click often puts another button under the pointer, or changes what the
+ * button does, and the second click was not meant for that. Quick clicks on an unchanged control all count.
+ */
+
+const CONTROLS =
+  'a[href], button, input, select, textarea, label, summary, [role^="menuitem"], [role="tab"], [role="option"]';
+
+interface Click {
+  readonly control: Element | null;
+  readonly label: string | null;
+}
+
+function describeClick({ target }: MouseEvent): Click {
+  const hit = target instanceof Element ? target.closest(CONTROLS) : null;
+  // The browser repeats a click on a label on its field.
+  const control = hit instanceof HTMLLabelElement ? hit.control : hit;
+  return { control, label: control?.getAttribute('aria-label') ?? control?.textContent ?? null };
+}
+
+const opensTab = (control: Element | null): boolean =>
+  control instanceof HTMLAnchorElement && control.target === '_blank';
+
+/** Call it before any other click listener is added to the window. Returns a function that undoes it. */
+export function ignoreStrayDoubleClicks(): () => void {
+  let first: Click = { control: null, label: null };
+  function check(event: MouseEvent): void {
+    const click = describeClick(event);
+    // The count is 0 for the keyboard and for scripts, and 1 for each of a test's clicks.
+    if (event.detail === 1) first = click;
+    if (event.detail <= 1) return;
+    const isSame = click.control === first.control && click.label === first.label;
+    if (isSame && !opensTab(click.control)) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }
+  addEventListener('click', check, { capture: true });
+  return () => removeEventListener('click', check, { capture: true });
+}
