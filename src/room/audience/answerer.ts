@@ -1,10 +1,9 @@
 /**
- * The audience's side of a poll: reads the question, answers it, and increments the shared counter. An answer is an
- * ephemeral znode that only its author can change and only the speaker's pages can read. It is written again if the
- * session expires.
+ * The audience's side of a poll: reads the question, answers it, and increments the shared counter. An answer is a
+ * persistent znode that only its author can change and only the speaker's pages can read.
  */
 
-import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import { deriveSecret } from '../membership/invites/derive.ts';
 import { toHex } from '../membership/invites/encoding.ts';
@@ -21,6 +20,7 @@ import {
   type PollQuestion,
   QUESTION_PATH,
   readQuestion,
+  RECEIPT_SUFFIX,
 } from './question.ts';
 
 /** Minimum time between reads of the counter. Otherwise 200 people would each read every tap. */
@@ -41,8 +41,6 @@ export class Answerer {
   readonly #changed: () => void;
   readonly #followers: readonly NodeFollower[];
   #isWriting = false;
-  /** The answer's znode, once it is known to exist. Creating it again would only log an error. */
-  #existingPath: string | null = null;
   #question: PollQuestion | null = null;
   #questionZxid = 0n;
   /** When the demo last moved on to another suggestion. */
@@ -95,7 +93,12 @@ export class Answerer {
 
   answer(option: number): void {
     if (this.question === null || this.question.outcome !== null) return;
-    this.given = { question: this.question.id, option };
+    this.adopt({ question: this.question.id, option });
+  }
+
+  /** Takes over an answer, such as one that another tab of this browser has given. */
+  adopt(given: GivenAnswer | null): void {
+    this.given = given;
     this.#changed();
     void this.#write();
   }
@@ -132,33 +135,34 @@ export class Answerer {
     const acl = answerAcl(generateDigest(credential), question.reader);
     try {
       await this.#zk.addAuth('digest', credential);
-      const isNew = path !== this.#existingPath && (await this.#create(path, text, acl));
-      const isWritten = isNew || (await this.#set(path, text));
-      this.#existingPath = isWritten ? path : null;
-      if (!isWritten) return 'retry';
-      const stat = await this.#zk.exists(path, ({ type }) => {
-        // The znode's session has ended. It was either the session before a reload, or this one expired while the phone
-        // slept.
-        if (type !== EventType.NodeDeleted) return;
-        this.#existingPath = null;
-        void this.#write();
-      });
-      return stat === null ? 'retry' : 'written';
+      const stored = await this.#read(path);
+      if (stored === null) {
+        const receipt = Op.create(path + RECEIPT_SUFFIX, '', { mode: CreateMode.EPHEMERAL, acl });
+        const created = this.#zk.multi([receipt, Op.create(path, text, { acl })]);
+        // Another tab of this browser may have been faster.
+        if (await succeeds(created, ErrorCode.NodeExists)) return 'written';
+      }
+      if (stored !== text) await this.#zk.setData(path, text);
+      return 'written';
     } catch (error) {
       if (!(error instanceof KeeperError)) throw error;
       return error.code === ErrorCode.ConnectionLoss ? this.#whenConnected() : 'abandoned';
     }
   }
 
-  /** Returns false if this device already has an answer. */
-  #create(path: string, text: string, acl: readonly ACL[]): Promise<boolean> {
-    const created = this.#zk.create(path, text, { mode: CreateMode.EPHEMERAL, acl });
-    return succeeds(created, ErrorCode.NodeExists);
-  }
-
-  /** Returns false if the znode was just deleted along with its old session. */
-  #set(path: string, text: string): Promise<boolean> {
-    return succeeds(this.#zk.setData(path, text), ErrorCode.NoNode);
+  /** Null if this device has no answer yet. A refused write would tell that too, but appear in every log. */
+  async #read(path: string): Promise<string | null> {
+    const stat = await this.#zk.exists(path);
+    if (stat === null) return null;
+    if (stat.ephemeralOwner !== 0n) {
+      // A room's disks can hold an answer in the earlier format, which ends with its session.
+      const left = await this.#zk.exists(path, ({ type }) => {
+        if (type === EventType.NodeDeleted) void this.#write();
+      });
+      if (left === null) return null;
+    }
+    const { data } = await this.#zk.getData(path);
+    return new TextDecoder().decode(data ?? new Uint8Array());
   }
 
   #whenConnected(): Promise<WriteResult> {

@@ -3,7 +3,7 @@
  * voting link runs an `Asker`, so the results remain available after the tab that asked is closed.
  */
 
-import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { deriveSecret } from '../membership/invites/derive.ts';
@@ -12,11 +12,12 @@ import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import { newId } from '../membership/signalling/signalling.ts';
 import { votingSecret } from '../membership/invites/votingRight.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
-import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, ANYONE_ID, Perms } from '../../core/wire/dataRecords.ts';
-import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
+import type { MultiOp } from '../../core/wire/multiRecords.ts';
 import { NodeFollower } from './nodeFollower.ts';
 import {
+  ANSWERS_PREFIX,
   answersPath,
   COUNTER_PATH,
   AUDIENCE_PATH,
@@ -25,9 +26,12 @@ import {
   serializeQuestion,
   readQuestion,
 } from './question.ts';
-import { AnswerTally } from './tally.ts';
+import { AnswerTally, ignoreKeeperError } from './tally.ts';
 
 export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter'>;
+
+/** A poll is open, or another page has changed the question since this page last read it. */
+export class PollConflictError extends Error {}
 
 /** The other pages settle a question only if the leader's page has not, and one after the other. */
 const FALLBACK_DELAY_MS = 2_000;
@@ -48,7 +52,6 @@ export class Asker {
   readonly #follower: NodeFollower;
   readonly #stopListening: () => void;
   #tally: AnswerTally | null = null;
-  /** The latest leader known to this page. */
   /** The latest leaders, oldest first. Another election can end before a question is settled. */
   #leaders: readonly { readonly sid: number; readonly epoch: number }[] = [];
   /** How long this page leaves it to others to settle a question about that leader. */
@@ -56,7 +59,10 @@ export class Asker {
   #fallback: Timer | null = null;
   /** The question that this page is settling or has settled. Its znode is read again only afterwards. */
   #settledId: string | null = null;
+  /** Of the question's znode, or -1 if it does not exist. */
   #version = -1;
+  /** Resolves once that znode has been read. */
+  readonly #loaded: Promise<void>;
 
   /**
    * `secret` comes from the invite link; audience links do not include it. `changed` is called when the view must
@@ -79,9 +85,12 @@ export class Asker {
     this.#stopListening = zk.on('state', (state) => {
       if (state === 'connected') void this.#settleLeaderQuestion();
     });
+    let onloaded = (): void => {};
+    this.#loaded = new Promise((resolve) => (onloaded = resolve));
     this.#follower = new NodeFollower(zk, clock, QUESTION_PATH, 0, (node) => {
       this.#version = node?.version ?? -1;
       this.#setQuestion(node === null ? null : readQuestion(node.text));
+      onloaded();
     });
   }
 
@@ -97,18 +106,27 @@ export class Asker {
     await this.#ensure(COUNTER_PATH, Perms.READ | Perms.WRITE);
   }
 
+  /** @throws PollConflictError instead of replacing an open poll, or a question that this page has not seen */
   async ask(draft: QuestionDraft): Promise<void> {
-    await this.open();
+    // Unlike `#loaded`, this fails if the session ends.
+    await Promise.all([this.#loaded, this.open()]);
+    if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
     const question: PollQuestion = {
       ...draft,
       id: newId(this.#random),
       reader: this.#reader,
       outcome: null,
     };
-    // A container znode is deleted once its last child is gone.
-    await this.#ensure(answersPath(question), Perms.CREATE, CreateMode.CONTAINER);
-    await this.#ensure(QUESTION_PATH, Perms.READ);
-    await this.#zk.setData(QUESTION_PATH, serializeQuestion(question));
+    const text = serializeQuestion(question);
+    const write =
+      this.#version < 0
+        ? Op.create(QUESTION_PATH, text, { acl: this.#aclFor(Perms.READ) })
+        : Op.setData(QUESTION_PATH, text, this.#version);
+    await this.#zk.multi([write, this.#createAnswers(question)]).catch((error: unknown) => {
+      if (!hasCode(error, ErrorCode.BadVersion) && !hasCode(error, ErrorCode.NodeExists))
+        throw error;
+      throw new PollConflictError('Another tab has changed the poll.', { cause: error });
+    });
   }
 
   /** Closes the question. If several pages do so, the first one wins. */
@@ -120,6 +138,7 @@ export class Asker {
     if (version !== this.#version) return;
     const settled = serializeQuestion({ ...question, outcome: { right, counts: tally.counts } });
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, settled, version));
+    await this.#deleteEndedAnswers().catch(ignoreKeeperError);
   }
 
   /** Removes the question from every page, unless another has replaced it. */
@@ -176,23 +195,55 @@ export class Asker {
       this.#tally = null;
     }
     if (question !== null && question.outcome === null && this.#tally === null) {
-      const { options } = question;
-      const path = answersPath(question);
-      this.#tally = new AnswerTally(this.#zk, this.#clock, path, options.length, this.#changed);
+      this.#tally = new AnswerTally(this.#zk, this.#clock, question, {
+        changed: this.#changed,
+        missing: () => void this.#reopen(question).catch(ignoreKeeperError),
+      });
     }
     this.#changed();
     void this.#settleLeaderQuestion();
   }
 
-  /** Creates a znode on which the speaker's pages have all permissions and everyone else has `perms`. */
-  async #ensure(path: string, perms: number, mode: CreateMode = CreateMode.PERSISTENT) {
-    const acl: readonly ACL[] = [
+  /** Recreates the parent of an open poll's answers. The question is written too, so that the phones answer again. */
+  async #reopen(question: PollQuestion): Promise<void> {
+    const rewrite = Op.setData(QUESTION_PATH, serializeQuestion(question), this.#version);
+    await this.#zk.multi([rewrite, this.#createAnswers(question)]);
+  }
+
+  /** Also deletes those that an interrupted page has left behind. */
+  async #deleteEndedAnswers(): Promise<void> {
+    // In this order, because another page may ask a question in between.
+    const { children } = await this.#zk.getChildren(AUDIENCE_PATH);
+    const { data } = await this.#zk.getData(QUESTION_PATH);
+    const latest = readQuestion(new TextDecoder().decode(data ?? new Uint8Array()));
+    const openPath = latest?.outcome === null ? answersPath(latest) : null;
+    for (const parent of children.map((name) => `${AUDIENCE_PATH}/${name}`)) {
+      if (!parent.startsWith(ANSWERS_PREFIX) || parent === openPath) continue;
+      const { children: names } = await this.#zk.getChildren(parent);
+      const paths = [...names.map((name) => `${parent}/${name}`), parent];
+      await this.#zk.multi(paths.map((path) => Op.delete(path)));
+    }
+  }
+
+  #createAnswers(question: PollQuestion): MultiOp {
+    return Op.create(answersPath(question), '', { acl: this.#aclFor(Perms.CREATE) });
+  }
+
+  /** The speaker's pages have all permissions, and everyone else has `perms`. */
+  #aclFor(perms: number): readonly ACL[] {
+    return [
       { perms: Perms.ALL, id: { scheme: 'digest', id: this.#reader } },
       { perms, id: ANYONE_ID },
     ];
+  }
+
+  async #ensure(path: string, perms: number): Promise<void> {
     // A refused create would take a zxid, and appear in every log.
     if ((await this.#zk.exists(path)) !== null) return;
-    await ignoreError(ErrorCode.NodeExists, this.#zk.create(path, '', { mode, acl }));
+    await ignoreError(
+      ErrorCode.NodeExists,
+      this.#zk.create(path, '', { acl: this.#aclFor(perms) }),
+    );
   }
 }
 

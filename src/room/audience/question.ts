@@ -46,9 +46,19 @@ export interface PollOutcome {
   readonly counts: readonly number[];
 }
 
+export const ANSWERS_PREFIX = `${AUDIENCE_PATH}/answers-`;
+
 /** The parent znode of a question's answers. */
-export const answersPath = ({ id }: Pick<PollQuestion, 'id'>): string =>
-  `${AUDIENCE_PATH}/answers-${id}`;
+export const answersPath = ({ id }: Pick<PollQuestion, 'id'>): string => ANSWERS_PREFIX + id;
+
+/** The name of an answer's znode, which is derived from a secret of the phone. */
+export const ANSWER_NAME = /^[0-9a-f]{32}$/;
+
+/**
+ * An answer is persistent, so that it outlives its session, and therefore has no owner. It is created together with
+ * an ephemeral sibling, its receipt, which has this suffix. That shows the leader that the session has answered.
+ */
+export const RECEIPT_SUFFIX = '-receipt';
 
 export const serializeQuestion = (question: PollQuestion): string => JSON.stringify(question);
 

@@ -1,17 +1,18 @@
-/** Counts the answers to a question as they arrive. Each session counts once, however many znodes it creates. */
+/** Counts the answers to a question as they arrive. The leader allows each session only one (`viewerPolicy.ts`). */
 
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { type SessionId, sessionId } from '../../core/wire/ids.ts';
+import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { AddWatchMode } from '../../core/wire/watchTypes.ts';
+import { ANSWER_NAME, answersPath, type PollQuestion } from './question.ts';
 
 /** Minimum time between reads. It is short enough for the chart to keep up when everyone answers at once. */
 const READ_INTERVAL_MS = 300;
 
-interface Answer {
-  readonly owner: SessionId;
-  readonly option: number;
+interface TallyListener {
+  changed(): void;
+  /** The answers' parent does not exist, so nobody can answer. */
+  missing(): void;
 }
 
 export class AnswerTally {
@@ -19,20 +20,22 @@ export class AnswerTally {
   readonly #clock: Clock;
   readonly #path: string;
   readonly #optionCount: number;
-  readonly #changed: () => void;
+  readonly #listener: TallyListener;
   readonly #stopListening: () => void;
-  readonly #answers = new Map<string, Answer>();
+  /** The chosen option, by the name of the answer's znode. */
+  readonly #answers = new Map<string, number>();
   /** Names of the answer znodes that have changed since they were last read. */
   #changedNames = new Set<string>();
   #timer: Timer | null = null;
+  #isWatching = false;
   #isStopped = false;
 
-  constructor(zk: ZooKeeper, clock: Clock, path: string, optionCount: number, changed: () => void) {
+  constructor(zk: ZooKeeper, clock: Clock, question: PollQuestion, listener: TallyListener) {
     this.#zk = zk;
     this.#clock = clock;
-    this.#path = path;
-    this.#optionCount = optionCount;
-    this.#changed = changed;
+    this.#path = answersPath(question);
+    this.#optionCount = question.options.length;
+    this.#listener = listener;
     // The watch does not report changes that happened while the client was disconnected.
     this.#stopListening = zk.on('state', (state) => {
       if (state !== 'connected') return;
@@ -45,25 +48,18 @@ export class AnswerTally {
   /** The number of answers for each option. */
   get counts(): readonly number[] {
     const counts = Array<number>(this.#optionCount).fill(0);
-    const owners = new Set<SessionId>();
-    for (const { owner, option } of this.#answers.values()) {
-      if (owners.has(owner)) continue;
-      owners.add(owner);
-      counts[option] = (counts[option] ?? 0) + 1;
-    }
+    for (const option of this.#answers.values()) counts[option] = (counts[option] ?? 0) + 1;
     return counts;
   }
 
-  /** Reads new and changed answers, and removes deleted ones. */
+  /** Reads new and changed answers. */
   async read(): Promise<void> {
-    const { children } = await this.#zk.getChildren(this.#path);
+    const names = await this.#listAnswers();
     const changed = this.#changedNames;
     this.#changedNames = new Set();
-    for (const name of this.#answers.keys())
-      if (!children.includes(name)) this.#answers.delete(name);
-    const unread = children.filter((name) => changed.has(name) || !this.#answers.has(name));
+    const unread = names.filter((name) => changed.has(name) || !this.#answers.has(name));
     await Promise.all(unread.map((name) => this.#readAnswer(name)));
-    if (!this.#isStopped) this.#changed();
+    if (!this.#isStopped) this.#listener.changed();
   }
 
   stop(): void {
@@ -73,10 +69,14 @@ export class AnswerTally {
   }
 
   async #follow(): Promise<void> {
-    await this.#zk.addWatch(this.#path, AddWatchMode.PERSISTENT_RECURSIVE, ({ path }) => {
-      this.#changedNames.add(path.slice(this.#path.length + 1));
-      this.#readSoon();
-    });
+    // An election can interrupt the first attempt.
+    if (!this.#isWatching) {
+      await this.#zk.addWatch(this.#path, AddWatchMode.PERSISTENT_RECURSIVE, ({ path }) => {
+        this.#changedNames.add(path.slice(this.#path.length + 1));
+        this.#readSoon();
+      });
+      this.#isWatching = true;
+    }
     await this.read();
   }
 
@@ -84,31 +84,37 @@ export class AnswerTally {
     if (this.#isStopped || this.#timer !== null) return;
     this.#timer = this.#clock.after(READ_INTERVAL_MS, () => {
       this.#timer = null;
-      this.read().catch(ignoreKeeperError);
+      this.#follow().catch(ignoreKeeperError);
     });
+  }
+
+  async #listAnswers(): Promise<readonly string[]> {
+    try {
+      const { children } = await this.#zk.getChildren(this.#path);
+      return children.filter((name) => ANSWER_NAME.test(name));
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.NoNode)) throw error;
+      if (!this.#isStopped) this.#listener.missing();
+      return [];
+    }
   }
 
   async #readAnswer(name: string): Promise<void> {
     try {
-      const { data, stat } = await this.#zk.getData(`${this.#path}/${name}`);
+      const { data } = await this.#zk.getData(`${this.#path}/${name}`);
       const option = Number(new TextDecoder().decode(data ?? new Uint8Array()));
       const isValid = Number.isInteger(option) && option >= 0 && option < this.#optionCount;
-      if (isValid && stat.ephemeralOwner !== 0n) {
-        this.#answers.set(name, { owner: sessionId(stat.ephemeralOwner), option });
-      }
+      if (isValid) this.#answers.set(name, option);
     } catch (error) {
-      // The znode was deleted meanwhile, or its ACL does not allow reading.
+      // Another page has ended the poll, or the answer's ACL does not allow reading.
       if (!(error instanceof KeeperError) || !UNREADABLE.has(error.code)) throw error;
-      this.#answers.delete(name);
     }
   }
 }
 
 const UNREADABLE: ReadonlySet<number> = new Set([ErrorCode.NoNode, ErrorCode.NoAuth]);
 
-/**
- * ZooKeeper errors are safe to ignore: all answers are reread after a reconnect, and a new session gets a new tally.
- */
-function ignoreKeeperError(error: unknown): void {
+/** For work that is repeated anyway: after a reconnect, or by the new session's `Asker`. */
+export function ignoreKeeperError(error: unknown): void {
   if (!(error instanceof KeeperError)) throw error;
 }

@@ -1,17 +1,22 @@
-/** Enforces "Viewers cannot edit" on the leader. Pure. */
+/** Enforces "Viewers cannot edit", and the limits of a poll's answers, on the leader. Pure. */
 
-import type { WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
+import type { WriteFacts, WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { isDemoWrite } from '../demo/viewerWrites.ts';
 import { TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
-import { AUDIENCE_PATH, COUNTER_PATH } from './question.ts';
+import { ANSWER_NAME, ANSWERS_PREFIX, COUNTER_PATH, RECEIPT_SUFFIX } from './question.ts';
 
 /** The source id of a server's own page. */
 const OWN_PAGE = 0;
-const ANSWER_PATH = new RegExp(`^${AUDIENCE_PATH}/answers-[0-9a-f]{32}/[0-9a-f]{32}$`);
+const IN_POLL = new RegExp(`^(${ANSWERS_PREFIX}[0-9a-f]{32})/(.*)$`, 's');
 /** An answer is the number of an option, and the counter has no data. Neither is a place for a message to the screen. */
 const MAX_DATA_BYTES = 1;
+/** An answer's ACL names its author and the speaker. */
+const MAX_ACL_COUNT = 2;
+const DIGEST_ID = /^(speaker|[0-9a-f]{32}):[A-Za-z0-9+/]{27}=$/;
+/** Answers and receipts of one poll, which is enough for 1,000 phones. */
+const MAX_CHILD_COUNT = 2_000;
 
 /**
  * `editors` returns the seats whose holders have proven `vote`, or null while viewers may edit.
@@ -22,14 +27,33 @@ const MAX_DATA_BYTES = 1;
 export const createViewerPolicy =
   (editors: () => readonly number[] | null): WritePolicy =>
   ({ learner, client }, write, facts) => {
+    // This holds for editors too, because the count relies on it.
+    if (write.op === 'create' && IN_POLL.test(write.path)) return isFirstAnswer(write, facts);
     const seats = editors();
-    if (seats === null || isAudienceWrite(write) || isDemoWrite(write, facts)) return true;
+    if (seats === null || isAudienceUpdate(write) || isDemoWrite(write, facts)) return true;
     if (learner !== null && !seats.some((sid) => remoteOf(sid) === learner)) return false;
     return [OWN_PAGE, TRUSTED_SEATLESS, ...seats].some((source) => remoteOf(source) === client);
   };
 
-function isAudienceWrite({ op, path, data, flags }: ZnodeWrite): boolean {
-  if ((data?.length ?? 0) > MAX_DATA_BYTES) return false;
-  if (op === 'setData') return path === COUNTER_PATH || ANSWER_PATH.test(path);
-  return op === 'create' && flags === CreateMode.EPHEMERAL && ANSWER_PATH.test(path);
+const isAudienceUpdate = ({ op, path, data }: ZnodeWrite): boolean =>
+  op === 'setData' &&
+  (data?.length ?? 0) <= MAX_DATA_BYTES &&
+  (path === COUNTER_PATH || IN_POLL.test(path));
+
+/** A session gets one receipt in a poll, which it cannot delete, and may create only the answer of that name. */
+function isFirstAnswer({ path, data, flags, acl }: ZnodeWrite, facts: WriteFacts): boolean {
+  const [, parent = '', name = ''] = IN_POLL.exec(path) ?? [];
+  const isSmall =
+    (data?.length ?? 0) <= MAX_DATA_BYTES &&
+    (acl ?? []).length <= MAX_ACL_COUNT &&
+    (acl ?? []).every(({ id }) => id.scheme === 'digest' && DIGEST_ID.test(id.id));
+  if (!isSmall || facts.childCountOf(parent) >= MAX_CHILD_COUNT) return false;
+  const own = facts.ownEphemerals();
+  if (flags === CreateMode.PERSISTENT) return own.has(path + RECEIPT_SUFFIX);
+  return (
+    flags === CreateMode.EPHEMERAL &&
+    name.endsWith(RECEIPT_SUFFIX) &&
+    ANSWER_NAME.test(name.slice(0, -RECEIPT_SUFFIX.length)) &&
+    ![...own].some((other) => other.startsWith(`${parent}/`))
+  );
 }

@@ -2,17 +2,20 @@
 <script lang="ts">
   import type { QuestionDraft } from '../../../room/audience/asker.ts';
   import { MAX_OPTION_COUNT, MAX_TEXT_LENGTH } from '../../../room/audience/question.ts';
+  import type { UnaskedQuestion } from './unaskedQuestion.ts';
 
   interface Props {
+    question: UnaskedQuestion;
+    isAsking: boolean;
+    isPollOpen: boolean;
+    onedit: (question: UnaskedQuestion) => void;
     onask: (draft: QuestionDraft) => void;
     oncancel: () => void;
   }
 
-  const { onask, oncancel }: Props = $props();
+  const { question, isAsking, isPollOpen, onedit, onask, oncancel }: Props = $props();
 
-  let text = $state('');
-  let lines = $state('Yes\nNo');
-
+  const { text, lines } = $derived(question);
   const options = $derived(
     lines
       .split('\n')
@@ -20,6 +23,8 @@
       .filter((line) => line !== ''),
   );
   const problem = $derived.by(() => {
+    if (isAsking) return 'Waiting for a majority to save it…';
+    if (isPollOpen) return 'End the open poll first.';
     if (options.length < 2) return 'A question needs at least two answers.';
     if (options.length > MAX_OPTION_COUNT)
       return `A question can have at most ${MAX_OPTION_COUNT} answers.`;
@@ -38,7 +43,7 @@
   <label class="field">
     Question
     <input
-      bind:value={text}
+      bind:value={() => text, (typed) => onedit({ text: typed, lines })}
       required
       pattern=".*\S.*"
       maxlength={MAX_TEXT_LENGTH}
@@ -47,7 +52,10 @@
   </label>
   <label class="field">
     Answers, one per line
-    <textarea bind:value={lines} rows="4"></textarea>
+    <textarea
+      bind:value={() => lines, (typed) => onedit({ text, lines: typed })}
+      rows="4"
+    ></textarea>
   </label>
   <div class="row">
     <button class="primary">Ask</button>

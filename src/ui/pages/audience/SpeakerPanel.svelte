@@ -3,7 +3,7 @@
   import Smartphone from '@lucide/svelte/icons/smartphone';
   import { untrack } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
-  import type { QuestionDraft } from '../../../room/audience/asker.ts';
+  import { PollConflictError, type QuestionDraft } from '../../../room/audience/asker.ts';
   import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
@@ -11,6 +11,7 @@
   import AskForm from './AskForm.svelte';
   import { nextLeaders } from './nextLeaders.ts';
   import type { SpeakerState } from './speakerState.svelte.ts';
+  import { NEW_QUESTION } from './unaskedQuestion.ts';
 
   interface Props {
     speaker: SpeakerState;
@@ -24,13 +25,12 @@
 
   const { speaker, status, members, isInviting, holderWithLeader }: Props = $props();
 
-  let isWriting = $state(false);
   let error: string | null = $state(null);
 
   const isServing = $derived(status.serving);
   const phoneCount = $derived(members.reduce((sum, { clientCount }) => sum + clientCount, 0));
   const candidates = $derived(nextLeaders(status, members));
-  const { question } = $derived(speaker);
+  const { question, unasked, isAsking } = $derived(speaker);
   const outcome = $derived(question?.outcome ?? null);
   const answerCount = $derived(speaker.counts.reduce((sum, count) => sum + count, 0));
 
@@ -43,14 +43,14 @@
       await request;
       error = null;
     } catch (cause) {
-      error = `The request failed: ${errorMessage(cause)}`;
+      error =
+        cause instanceof PollConflictError
+          ? `${cause.message} Your question was not asked.`
+          : `The request failed: ${errorMessage(cause)}`;
     }
   }
 
-  function ask(draft: QuestionDraft): void {
-    isWriting = false;
-    void report(speaker.ask(draft));
-  }
+  const ask = (draft: QuestionDraft): void => void report(speaker.ask(draft));
 
   const askForLeader = (): void =>
     ask({
@@ -61,10 +61,14 @@
 </script>
 
 {#snippet askButtons()}
-  <button disabled={candidates.problem !== null} onclick={askForLeader} data-testid="ask-leader">
+  <button
+    disabled={candidates.problem !== null || isAsking}
+    onclick={askForLeader}
+    data-testid="ask-leader"
+  >
     Ask who will lead next
   </button>
-  <button onclick={() => (isWriting = true)}>Ask something else</button>
+  <button onclick={() => (speaker.unasked = NEW_QUESTION)}>Ask something else</button>
 {/snippet}
 
 <div class="scroll padded" data-testid="speaker">
@@ -73,14 +77,23 @@
     {phoneCount === 1 ? '1 phone connected' : `${phoneCount} phones connected`}
   </p>
   {#if error !== null}<ErrorText ondismiss={() => (error = null)}>{error}</ErrorText>{/if}
-  {#if isWriting}
-    <AskForm onask={ask} oncancel={() => (isWriting = false)} />
+  {#if unasked !== null}
+    <AskForm
+      question={unasked}
+      {isAsking}
+      isPollOpen={question?.outcome === null}
+      onedit={(edited) => (speaker.unasked = edited)}
+      onask={ask}
+      oncancel={() => (speaker.unasked = null)}
+    />
   {:else if question === null}
     <EmptyState title="Ask your audience" actions={askButtons}>
       {candidates.problem ??
         'The question appears on every audience page, and the answers appear here.'}
     </EmptyState>
-  {:else}
+  {/if}
+  <!-- Also below the form, so that the user sees what the new question would replace. -->
+  {#if question !== null}
     <h2>{question.text}</h2>
     <AnswerBars
       options={question.options}
@@ -106,12 +119,12 @@
     <div class="row">
       {#if outcome === null}
         <button onclick={() => report(speaker.settle(null))}>End without an answer</button>
-      {:else}
+      {:else if unasked === null}
         {@render askButtons()}
         <button class="ghost" onclick={() => report(speaker.clear())}>Clear</button>
       {/if}
     </div>
-    {#if outcome !== null && candidates.problem !== null}
+    {#if outcome !== null && unasked === null && candidates.problem !== null}
       <p class="muted small">{candidates.problem}</p>
     {/if}
   {/if}

@@ -1,23 +1,35 @@
-/** Keeps a phone's last answer, and the secret that identifies its answers, across reloads. */
+/** Keeps a phone's last answer, and the secret that identifies its answers. All tabs of a browser share both. */
 
 import type { GivenAnswer } from '../../../room/audience/answerer.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { fromBase64Url, toBase64Url } from '../../../room/membership/invites/encoding.ts';
-import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { anyText, nonNegative, nullable, shape } from '../../../core/wire/fieldCodec.ts';
 import { SECRET_BYTES } from '../../../room/membership/invites/roomLink.ts';
-import { mayKeepData, tryToKeep } from '../../base/util/siteData.ts';
+import { storedJson, type StoredValue } from '../../base/util/storedValue.ts';
+
+interface StoredPhone {
+  readonly secret: string;
+  readonly given: GivenAnswer | null;
+}
+
+const phoneField = shape<StoredPhone>({
+  secret: anyText,
+  given: nullable(shape<GivenAnswer>({ question: anyText, option: nonNegative })),
+});
 
 export class AnswerStore {
   readonly secret: Uint8Array;
   #given: GivenAnswer | null;
-  readonly #key: string;
+  readonly #stored: StoredValue<StoredPhone>;
 
   constructor(room: string) {
-    this.#key = `tabkeeper/${room}/phone`;
-    const stored = mayKeepData() ? tryParseJson(localStorage.getItem(this.#key) ?? '') : null;
-    const { secret, given } = readStored(stored);
+    this.#stored = storedJson(`tabkeeper/${room}/phone`, phoneField);
+    const phone = this.#stored.read();
+    const secret = phone === null ? null : fromBase64Url(phone.secret);
     this.secret = secret ?? new CryptoRandom().bytes(SECRET_BYTES);
-    this.#given = given;
+    this.#given = phone?.given ?? null;
+    // A second tab that opens before the first answer must find the secret too.
+    if (secret === null) this.save(null);
   }
 
   get given(): GivenAnswer | null {
@@ -26,28 +38,14 @@ export class AnswerStore {
 
   save(given: GivenAnswer | null): void {
     this.#given = given;
-    tryToKeep(this.#key, JSON.stringify({ secret: toBase64Url(this.secret), given }));
+    this.#stored.update(() => ({ secret: toBase64Url(this.secret), given }));
+  }
+
+  /** Calls `listener` when another tab has answered. Returns a function that unsubscribes. */
+  follow(listener: (given: GivenAnswer | null) => void): () => void {
+    return this.#stored.follow(() => {
+      this.#given = this.#stored.read()?.given ?? this.#given;
+      listener(this.#given);
+    });
   }
 }
-
-interface Stored {
-  readonly secret: Uint8Array | null;
-  readonly given: GivenAnswer | null;
-}
-
-function readStored(value: unknown): Stored {
-  if (typeof value !== 'object' || value === null) return { secret: null, given: null };
-  const { secret, given }: { secret?: unknown; given?: unknown } = value;
-  return {
-    secret: typeof secret === 'string' ? fromBase64Url(secret) : null,
-    given: isGiven(given) ? given : null,
-  };
-}
-
-const isGiven = (value: unknown): value is GivenAnswer =>
-  typeof value === 'object' &&
-  value !== null &&
-  'question' in value &&
-  typeof value.question === 'string' &&
-  'option' in value &&
-  typeof value.option === 'number';

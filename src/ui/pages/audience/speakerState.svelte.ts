@@ -8,12 +8,16 @@ import { AUDIENCE_PATH, type PollQuestion } from '../../../room/audience/questio
 import type { TabServerStatus } from '../../../room/membership/admin.ts';
 import type { RoomSecret } from '../../../room/membership/invites/roomLink.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
+import { type UnaskedQuestion, unaskedQuestion } from './unaskedQuestion.ts';
 
 export class SpeakerState {
   /** Somebody has invited an audience to this room. */
   isOpen = $state(false);
   question: PollQuestion | null = $state.raw(null);
   counts: readonly number[] = $state.raw([]);
+  /** A question is waiting for a majority. */
+  isAsking = $state(false);
+  #unasked: UnaskedQuestion | null = $state.raw(unaskedQuestion.read());
   readonly #clients: TabClients;
   readonly #sid: number;
   readonly #secret: RoomSecret;
@@ -27,6 +31,16 @@ export class SpeakerState {
     this.#clients = clients;
     this.#sid = sid;
     this.#secret = secret;
+  }
+
+  /** What the form holds, or null while it is closed. */
+  get unasked(): UnaskedQuestion | null {
+    return this.#unasked;
+  }
+
+  set unasked(question: UnaskedQuestion | null) {
+    this.#unasked = question;
+    unaskedQuestion.update(() => question);
   }
 
   /** Call after each change of the room, which may have replaced the page's client or the leader. */
@@ -49,8 +63,16 @@ export class SpeakerState {
     return this.#openAsker().open();
   }
 
-  ask(draft: QuestionDraft): Promise<void> {
-    return this.#openAsker().ask(draft);
+  /** Closes the form once the question is committed, unless the user has typed on. */
+  async ask(draft: QuestionDraft): Promise<void> {
+    const { unasked } = this;
+    this.isAsking = true;
+    try {
+      await this.#openAsker().ask(draft);
+      if (this.unasked === unasked) this.unasked = null;
+    } finally {
+      this.isAsking = false;
+    }
   }
 
   async settle(right: number | null): Promise<void> {

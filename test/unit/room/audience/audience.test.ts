@@ -1,14 +1,18 @@
 /** A speaker and phones on real servers in virtual time: who may answer, read and change something. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import { Op, ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { Answerer, type GivenAnswer } from '../../../../src/room/audience/answerer.ts';
 import { Asker, type QuestionDraft } from '../../../../src/room/audience/asker.ts';
 import { answersPath, readQuestion } from '../../../../src/room/audience/question.ts';
+import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.ts';
 import { createDemo } from '../../../../src/room/demo/director.ts';
 import type { World } from '../../../../src/core/ports/world.ts';
 import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
+import { Perms } from '../../../../src/core/wire/dataRecords.ts';
+import { deriveSecret } from '../../../../src/room/membership/invites/derive.ts';
+import { toHex } from '../../../../src/room/membership/invites/encoding.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { testRandom } from '../membership/testWorld.ts';
 
@@ -25,10 +29,15 @@ interface Phone {
 }
 
 class TestHall {
-  readonly #ensemble = new SimEnsemble({ seed: 1, participantCount: 3 });
+  readonly #ensemble: SimEnsemble;
 
-  static async open(): Promise<TestHall> {
-    const hall = new TestHall();
+  private constructor(hasPolicy: boolean) {
+    const config = hasPolicy ? { writePolicy: createViewerPolicy(() => null) } : {};
+    this.#ensemble = new SimEnsemble({ seed: 1, participantCount: 3, config });
+  }
+
+  static async open({ hasPolicy = true } = {}): Promise<TestHall> {
+    const hall = new TestHall(hasPolicy);
     hall.#ensemble.startAll();
     await hall.#ensemble.untilServing();
     return hall;
@@ -63,10 +72,6 @@ class TestHall {
     this.#ensemble.crash(sid);
   }
 
-  expire({ zk }: Phone): void {
-    this.#ensemble.expireSession(zk.sessionId);
-  }
-
   async client(sids: readonly number[] = [1, 2, 3]): Promise<[ZooKeeper, World]> {
     const world = this.#ensemble.clientMachine().boot();
     const addresses = sids.map((sid) => this.#ensemble.clientAddress(sid));
@@ -76,8 +81,14 @@ class TestHall {
   }
 
   async speaker(): Promise<Asker> {
+    const [speaker] = await this.speakerWithClient();
+    return speaker;
+  }
+
+  /** A speaker, and its client, which has the speaker's rights. */
+  async speakerWithClient(): Promise<[Asker, ZooKeeper]> {
     const [zk, { clock, random }] = await this.client();
-    return new Asker(zk, clock, random, SECRET, () => {});
+    return [new Asker(zk, clock, random, SECRET, () => {}), zk];
   }
 
   async phone(seed: number, given: GivenAnswer | null = null): Promise<Phone> {
@@ -103,7 +114,7 @@ class TestHall {
 /** An audience in which two phones have answered. */
 async function answered() {
   const hall = await TestHall.open();
-  const speaker = await hall.speaker();
+  const [speaker, zk] = await hall.speakerWithClient();
   await hall.settle(speaker.ask(COLOURS));
   const [one, two] = [await hall.phone(1), await hall.phone(2)];
   await hall.until(() => one.part.question !== null && two.part.question !== null);
@@ -112,7 +123,14 @@ async function answered() {
   await hall.until(() => speaker.counts[1] === 2);
   const { question } = speaker;
   if (question === null) throw new Error('nothing was asked');
-  return { hall, speaker, one, two, question };
+  return { hall, speaker, zk, one, two, question };
+}
+
+/** Ends the poll, and resolves with its result. */
+async function end(hall: TestHall, speaker: Asker): Promise<readonly number[]> {
+  await hall.settle(speaker.settle(null));
+  await hall.until(() => Boolean(speaker.question?.outcome));
+  return speaker.counts;
 }
 
 describe('a question to the audience', () => {
@@ -164,6 +182,7 @@ describe('a question to the audience', () => {
       return getChildren(path);
     });
     const closing = slow.settle(0);
+    await end(hall, speaker);
     await hall.settle(speaker.ask({ ...COLOURS, text: 'And now?' }));
     await hall.until(() => slow.question?.text === 'And now?');
     resume();
@@ -179,6 +198,7 @@ describe('a question to the audience', () => {
     const resumed = new Promise<void>((resolve) => (resume = resolve));
     vi.spyOn(one.zk, 'addAuth').mockReturnValueOnce(resumed);
     one.part.answer(0);
+    await end(hall, speaker);
     await hall.settle(speaker.ask({ ...COLOURS, text: 'And now?' }));
     await hall.until(() =>
       [one.part, speaker].every(({ question }) => question?.text === 'And now?'),
@@ -193,7 +213,7 @@ describe('a question to the audience', () => {
     const { hall, one, two, question } = await answered();
     const answers = answersPath(question);
     expect(await hall.codeOf(two.zk.getChildren(answers))).toBe(ErrorCode.NoAuth);
-    const [path] = await hall.settle(one.zk.getEphemerals());
+    const path = (await hall.settle(one.zk.getEphemerals()))[0]?.replace('-receipt', '');
     if (path === undefined) throw new Error('the first phone has no answer');
     expect(await hall.codeOf(two.zk.getData(path))).toBe(ErrorCode.NoAuth);
     expect(await hall.codeOf(two.zk.getACL(path))).toBe(ErrorCode.NoAuth);
@@ -204,28 +224,132 @@ describe('a question to the audience', () => {
     expect(await hall.codeOf(one.zk.getData(path))).toBe(0);
   });
 
-  it('counts one answer per session, and only ephemeral ones', async () => {
-    const { hall, speaker, two, question } = await answered();
-    const more = `${answersPath(question)}/more`;
-    await hall.settle(two.zk.create(more, '0', { mode: CreateMode.EPHEMERAL }));
-    await hall.settle(two.zk.create(`${more}-and-more`, '0'));
-    const three = await hall.phone(3);
-    await hall.until(() => three.part.question !== null);
-    three.part.answer(0);
-    await hall.until(() => speaker.counts.reduce((sum, count) => sum + count) === 3);
-    expect(speaker.counts[0]).toBeLessThanOrEqual(2);
+  it('accepts only one answer from a session, with a small ACL', async () => {
+    const { hall, two, question } = await answered();
+    const [fresh] = await hall.client();
+    const path = `${answersPath(question)}/${'0'.repeat(32)}`;
+    const acl = [{ perms: Perms.READ, id: { scheme: 'digest', id: question.reader } }];
+    const ephemeral = { mode: CreateMode.EPHEMERAL, acl };
+    const answer = (given = acl) => [
+      Op.create(`${path}-receipt`, '', ephemeral),
+      Op.create(path, '0', { acl: given }),
+    ];
+    const long = [{ perms: Perms.READ, id: { scheme: 'digest', id: `${'x'.repeat(999)}:y` } }];
+    const sequential = { mode: CreateMode.PERSISTENT_SEQUENTIAL, acl };
+    for (const [zk, ops] of [
+      [two.zk, answer()],
+      [two.zk, [Op.create(path, '0', ephemeral)]],
+      [fresh, [Op.create(path, '0', { acl })]],
+      [fresh, [Op.create(path.slice(0, -10), '0', sequential)]],
+      [fresh, answer(long)],
+      [fresh, answer([...acl, ...acl, ...acl])],
+    ] as const) {
+      expect(await hall.codeOf(zk.multi(ops))).toBe(ErrorCode.NoAuth);
+    }
+    expect(await hall.codeOf(fresh.multi(answer()))).toBe(0);
+    expect(await hall.codeOf(fresh.delete(`${path}-receipt`))).toBe(ErrorCode.NoAuth);
   });
 
-  it('keeps a phone’s answer after its page reloads or its session is lost', async () => {
+  it('counts a phone once after its page reloads, and lets it change its answer', async () => {
     const { hall, speaker, one } = await answered();
     one.part.stop();
     const again = await hall.phone(1, one.part.given);
     await hall.until(() => again.part.chosen === 1);
-    hall.expire(one);
-    await hall.settle(hall.phone(9));
-    await hall.until(() => speaker.counts[1] === 2);
-    const [path] = await hall.settle(again.zk.getEphemerals());
-    expect(path).toContain('/hall/answers-');
+    again.part.answer(0);
+    await hall.until(() => speaker.counts.join() === '1,1');
+  });
+
+  it('counts the answers of phones that have left, through a failover and on a page that opens later', async () => {
+    const { hall, speaker, one, two } = await answered();
+    speaker.stop();
+    for (const phone of [one, two]) {
+      phone.part.stop();
+      await hall.settle(phone.zk.close());
+    }
+    const { leader } = hall;
+    hall.crash(leader);
+    // Long enough for the leader to look for empty containers.
+    await hall.sleep(130_000);
+    const later = await hall.speaker();
+    await hall.until(() => later.question !== null);
+    expect(await end(hall, later)).toEqual([0, 2]);
+  });
+
+  it('leaves no answers in the tree once it has ended', async () => {
+    const { hall, speaker, zk } = await answered();
+    await end(hall, speaker);
+    const { children } = await hall.settle(zk.getChildren('/hall'));
+    expect(children.toSorted()).toEqual(['counter', 'question']);
+  });
+
+  it('is not replaced from a second tab while it is open', async () => {
+    const { hall, speaker } = await answered();
+    const second = await hall.speaker();
+    await expect(hall.settle(second.ask(COLOURS))).rejects.toThrow('Another poll is open');
+    expect(await end(hall, speaker)).toEqual([0, 2]);
+  });
+
+  it.each(['the first', 'a later'])(
+    'is asked by only one of two tabs that ask %s one at once',
+    async (which) => {
+      const hall = await TestHall.open();
+      const pages = [await hall.speaker(), await hall.speaker()] as const;
+      if (which === 'a later') {
+        await hall.settle(pages[0].ask(COLOURS));
+        await hall.until(() => pages[0].question !== null);
+        await end(hall, pages[0]);
+        await hall.until(() => Boolean(pages[1].question?.outcome));
+      }
+      const results = await hall.settle(Promise.allSettled(pages.map((page) => page.ask(COLOURS))));
+      expect(results.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);
+    },
+  );
+});
+
+describe('a poll that was stored with ephemeral answers in a container', () => {
+  /** Replaces the answers' parent by a container, or deletes it as the leader does with an empty container. */
+  async function stored(hasContainer: boolean) {
+    const hall = await TestHall.open();
+    const [asker, zk] = await hall.speakerWithClient();
+    await hall.settle(asker.ask(COLOURS));
+    await hall.until(() => asker.question !== null);
+    asker.stop();
+    const question = asker.question ?? expect.fail();
+    await hall.settle(zk.delete(answersPath(question)));
+    if (hasContainer)
+      await hall.settle(zk.create(answersPath(question), '', { mode: CreateMode.CONTAINER }));
+    return { hall, question };
+  }
+
+  it.each([true, false])(
+    'takes answers and can be ended (container exists: %s)',
+    async (hasContainer) => {
+      const { hall, question } = await stored(hasContainer);
+      const phone = await hall.phone(1, { question: question.id, option: 0 });
+      await hall.until(() => phone.part.chosen === 0);
+      await hall.sleep(1_000);
+      const speaker = await hall.speaker();
+      await hall.until(() => speaker.counts[0] === 1);
+      expect(await end(hall, speaker)).toEqual([1, 0]);
+    },
+  );
+
+  it('keeps an answer whose ephemeral znode ends with its old session', async () => {
+    const hall = await TestHall.open({ hasPolicy: false });
+    const [speaker, zk] = await hall.speakerWithClient();
+    await hall.settle(speaker.ask(COLOURS));
+    await hall.until(() => speaker.question !== null);
+    const question = speaker.question ?? expect.fail();
+    const name = toHex(deriveSecret(testRandom(1).bytes(16), `answer ${question.id}`, 16));
+    const path = `${answersPath(question)}/${name}`;
+    const [old] = await hall.client();
+    await hall.settle(old.create(path, '1', { mode: CreateMode.EPHEMERAL }));
+    await hall.phone(1, { question: question.id, option: 1 });
+    await hall.sleep(1_000);
+    await hall.settle(old.close());
+    await hall.sleep(1_000);
+    expect((await hall.settle(zk.exists(path)))?.ephemeralOwner).toBe(0n);
+    expect(await end(hall, speaker)).toEqual([0, 1]);
   });
 });
 
@@ -240,16 +364,17 @@ it('a second question and a changed answer take no zxid for a refused create', a
   phone.part.answer(1);
   await hall.until(() => speaker.counts[1] === 1);
   expect(hall.txnCount - before).toBe(1);
-  // The container of its answers, and the question.
+  // The result, the deletion of the answers, and the next question.
+  await end(hall, speaker);
   await hall.settle(speaker.ask(COLOURS));
-  expect(hall.txnCount - before).toBe(3);
+  expect(hall.txnCount - before).toBe(4);
 });
 
 describe('the question who will lead next', () => {
   it.each([
     ['the leader’s page', true],
     ['another page, if the leader has none', false],
-  ])('is settled in one write by %s', async (_, hasLeaderPage) => {
+  ])('is settled only once, by %s', async (_, hasLeaderPage) => {
     const hall = await TestHall.open();
     const { leader, epoch } = hall;
     const sids = [1, 2, 3].filter((sid) => hasLeaderPage || sid !== leader);
@@ -266,7 +391,8 @@ describe('the question who will lead next', () => {
     }
     expect(first.question?.outcome !== null).toBe(hasLeaderPage);
     await hall.sleep(10_000);
-    expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 1]);
+    // The result, and the deletion of the answers.
+    expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 2]);
   });
 
   it('names the next leader, even if another has followed it before a page settles it', async () => {

@@ -1,6 +1,7 @@
 /** Whose writes the leader accepts while viewers cannot edit. */
 
 import { expect, it } from 'vitest';
+import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.ts';
 import { remoteOf } from '../../../../src/room/transport/pipeNetwork.ts';
 
@@ -21,4 +22,15 @@ it.each([
 ])('a write from %s', (_who, learner, client, isAllowed) => {
   const policy = createViewerPolicy(() => [1, 2]);
   expect(policy({ learner, client }, { op: 'delete', path: '/app' }, FACTS)).toBe(isAllowed);
+});
+
+it.each([
+  [1_999, true],
+  [2_000, false],
+])('a new session may answer a poll with %i znodes: %s', (childCount, isAllowed) => {
+  const path = `/hall/answers-${'a'.repeat(32)}/${'b'.repeat(32)}-receipt`;
+  const write = { op: 'create', path, flags: CreateMode.EPHEMERAL, acl: [] } as const;
+  const facts = { ...FACTS, childCountOf: () => childCount };
+  const policy = createViewerPolicy(() => [1, 2]);
+  expect(policy({ learner: VIEWER, client: PAGE }, write, facts)).toBe(isAllowed);
 });

@@ -1,0 +1,18 @@
+/** The question that the speaker is writing. The tab keeps it until it has been asked or cancelled. */
+
+import { anyText, shape } from '../../../core/wire/fieldCodec.ts';
+import { storedJson } from '../../base/util/storedValue.ts';
+
+export interface UnaskedQuestion {
+  readonly text: string;
+  /** One answer per line. */
+  readonly lines: string;
+}
+
+export const NEW_QUESTION: UnaskedQuestion = { text: '', lines: 'Yes\nNo' };
+
+export const unaskedQuestion = storedJson(
+  'tabkeeper.poll.1.draft',
+  shape<UnaskedQuestion>({ text: anyText, lines: anyText }),
+  'sessionStorage',
+);
