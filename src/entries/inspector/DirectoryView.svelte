@@ -129,6 +129,7 @@
   <HistoryBar
     {page}
     txnCount={report.txnCount}
+    range={report}
     epochs={historyReport.epochs}
     offset={historyReport.olderCount}
     onseek={(position) => void directory.seek(position)}

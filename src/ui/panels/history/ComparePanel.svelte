@@ -10,7 +10,7 @@
   import IconButton from '../../base/design/IconButton.svelte';
   import ChangeMark from './ChangeMark.svelte';
   import { Comparison } from './comparison.svelte.ts';
-  import { CHANGE_LABELS, INVALID_ZXID_MESSAGE, parseZxid, startZxid } from './historyText.ts';
+  import { CHANGE_LABELS, findZxidProblem, parseZxid, rangeOf, startZxid } from './historyText.ts';
   import ZnodeDiff from './ZnodeDiff.svelte';
 
   interface Props {
@@ -34,9 +34,9 @@
     to: report.lastZxid ?? zxid,
     path: '',
   });
-  let isInvalid = $state(false);
+  let problem: string | null = $state(null);
 
-  const result = $derived(comparison.result);
+  const result = $derived(problem === null ? comparison.result : null);
   const counts = $derived(
     (result?.counts ?? [])
       .filter(({ count }) => count > 0)
@@ -46,8 +46,10 @@
   function submit(event: SubmitEvent): void {
     event.preventDefault();
     const [from, to] = [parseZxid(form.from), parseZxid(form.to)];
-    isInvalid = from === null || to === null;
-    if (from !== null && to !== null) void comparison.compare(history, from, to, form.path);
+    const range = rangeOf(report);
+    problem = findZxidProblem(form.from, range) ?? findZxidProblem(form.to, range);
+    if (from !== null && to !== null && problem === null)
+      void comparison.compare(history, from, to, form.path);
   }
 </script>
 
@@ -85,8 +87,8 @@
   <button class="primary" data-testid="compare-run">Compare</button>
 </form>
 <div class="summary" role="status">
-  {#if isInvalid}
-    <ErrorText alert={false}>{INVALID_ZXID_MESSAGE}</ErrorText>
+  {#if problem !== null}
+    <ErrorText alert={false}>{problem}</ErrorText>
   {:else if result !== null}
     <p data-testid="compare-counts">
       <b>{counts.join(', ') || 'No differences'}</b>

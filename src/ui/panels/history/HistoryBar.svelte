@@ -8,11 +8,12 @@
   import ErrorText from '../../base/design/ErrorText.svelte';
   import IconButton from '../../base/design/IconButton.svelte';
   import Slider from '../../views/timeline/Slider.svelte';
-  import { INVALID_ZXID_MESSAGE, parseZxid } from './historyText.ts';
+  import { findZxidProblem, parseZxid, type ZxidRange } from './historyText.ts';
 
   interface Props {
     page: TreeHistoryView | null;
     txnCount: number;
+    range: ZxidRange;
     epochs: HistoryReport['epochs'];
     /** The number of transactions before the first of `epochs`. */
     offset?: number;
@@ -27,6 +28,7 @@
   const {
     page,
     txnCount,
+    range,
     epochs,
     offset = 0,
     committedCount = null,
@@ -36,7 +38,7 @@
   }: Props = $props();
 
   let zxidInput = $state('');
-  let isInvalid = $state(false);
+  let problem: string | null = $state(null);
 
   const position = $derived(page?.moment ?? 0);
   const marks = $derived.by(() => {
@@ -60,8 +62,8 @@
   function jump(event: SubmitEvent): void {
     event.preventDefault();
     const zxid = parseZxid(zxidInput);
-    isInvalid = zxid === null;
-    if (zxid !== null) onzxid(zxid);
+    problem = findZxidProblem(zxidInput, range);
+    if (zxid !== null && problem === null) onzxid(zxid);
   }
 </script>
 
@@ -104,10 +106,10 @@
     <input
       class="mono"
       bind:value={zxidInput}
-      oninput={() => (isInvalid = false)}
+      oninput={() => (problem = null)}
       placeholder="Go to zxid"
       aria-label="Go to zxid"
-      aria-invalid={isInvalid}
+      aria-invalid={problem !== null}
       spellcheck="false"
       autocomplete="off"
       data-testid="history-zxid"
@@ -115,7 +117,7 @@
   </form>
   {@render children?.()}
 </div>
-{#if isInvalid}<ErrorText>{INVALID_ZXID_MESSAGE}</ErrorText>{/if}
+{#if problem !== null}<ErrorText>{problem}</ErrorText>{/if}
 
 <style>
   .row {

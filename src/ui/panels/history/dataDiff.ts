@@ -2,6 +2,7 @@
 
 import { diffArrays } from 'diff/lib/diff/array.js';
 import { hexOf, printableOf, readableTextOf, textOf } from '../../views/znodes/contentViews.ts';
+import { prettyPrint } from '../../views/znodes/editorText.ts';
 
 export interface DiffLine {
   readonly mark: 'same' | 'added' | 'removed';
@@ -61,7 +62,10 @@ function kindOf(left: Uint8Array, right: Uint8Array): DataDiff['as'] {
   if (texts.includes(null)) return 'hex';
   const isJson = texts.some((text) => prettyJson(text ?? '') !== null);
   const isAllJson = texts.every((text) => text === '' || prettyJson(text ?? '') !== null);
-  return isJson && isAllJson ? 'json' : 'text';
+  // Formatting would hide a change of the spacing.
+  const [one, other] = texts;
+  const isOnlySpacing = one !== other && prettyJson(one ?? '') === prettyJson(other ?? '');
+  return isJson && isAllJson && !isOnlySpacing ? 'json' : 'text';
 }
 
 function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
@@ -81,7 +85,9 @@ function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
 function prettyJson(text: string): string | null {
   if (!/^\s*[[{]/.test(text)) return null;
   try {
-    return JSON.stringify(JSON.parse(text), null, 2).replace(/,$/gm, '');
+    // Only a check. The parsed value has rounded numbers, and has lost repeated keys.
+    JSON.parse(text);
+    return prettyPrint(text.trim()).replace(/,$/gm, '');
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;

@@ -12,7 +12,7 @@ export const CHANGE_LABELS: Readonly<Record<ChangeKind, string>> = {
   children: 'children changed',
 };
 
-export const INVALID_ZXID_MESSAGE = 'A zxid has up to 16 hexadecimal digits, such as 0x100000003.';
+const INVALID_ZXID_MESSAGE = 'A zxid has up to 16 hexadecimal digits, such as 0x100000003.';
 
 /** Says where the history starts, and which older transactions it lacks. */
 export function describeStart({ floor, firstZxid, olderCount }: HistoryReport): string {
@@ -26,9 +26,11 @@ export function describeStart({ floor, firstZxid, olderCount }: HistoryReport): 
   return `${start} It leaves out ${formatCount(olderCount, 'older transaction')}, whose starting tree is unknown.`;
 }
 
-/** The zxid of the tree that the history starts with. */
-export const startZxid = ({ floor }: HistoryReport): string =>
-  floor.kind === 'snapshot' ? floor.zxid : '0x0';
+/** The zxid of the oldest tree that is known. */
+export function startZxid({ floor, firstZxid }: HistoryReport): string {
+  if (floor.kind === 'snapshot') return floor.zxid;
+  return floor.kind === 'lost' ? (firstZxid ?? '0x0') : '0x0';
+}
 
 /** Says whether the newest transactions are committed. `committedCount` is null while the server has no leader. */
 export function describeCommits(
@@ -49,4 +51,26 @@ export function parseZxid(text: string): string | null {
   const digits = /^\s*(?:0x)?([0-9a-f_]{1,20})\s*$/i.exec(text)?.[1]?.replace(/_/g, '');
   if (digits === undefined || digits === '' || digits.length > 16) return null;
   return `0x${BigInt(`0x${digits}`).toString(16)}`;
+}
+
+/** The zxids of the oldest and the newest tree that can be shown. */
+export interface ZxidRange {
+  readonly firstZxid: string;
+  readonly lastZxid: string;
+}
+
+export const rangeOf = (report: HistoryReport): ZxidRange => ({
+  firstZxid: startZxid(report),
+  lastZxid: report.lastZxid ?? startZxid(report),
+});
+
+/** Why there is no tree to show for this text, or null. The nearest tree would be mistaken for the wanted one. */
+export function findZxidProblem(text: string, { firstZxid, lastZxid }: ZxidRange): string | null {
+  const zxid = parseZxid(text);
+  if (zxid === null) return INVALID_ZXID_MESSAGE;
+  if (BigInt(zxid) < BigInt(firstZxid))
+    return `${zxid} is before the history, which starts at ${firstZxid}.`;
+  return BigInt(zxid) > BigInt(lastZxid)
+    ? `${zxid} is after the history, which ends at ${lastZxid}.`
+    : null;
 }

@@ -95,7 +95,7 @@ function tokensOf(json: string): Pieces {
 const isOnOneLine = (json: string): boolean => !LINE_END.test(json.trim());
 
 /** Works on the tokens, since `JSON.parse` would round large numbers. */
-function prettyPrint(json: string): string {
+export function prettyPrint(json: string): string {
   let text = '';
   let depth = 0;
   let before = '';

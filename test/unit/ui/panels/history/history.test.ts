@@ -6,7 +6,9 @@ import { dataDiff, isSameAfter } from '../../../../../src/ui/panels/history/data
 import {
   describeCommits,
   describeStart,
+  findZxidProblem,
   parseZxid,
+  rangeOf,
 } from '../../../../../src/ui/panels/history/historyText.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -36,6 +38,20 @@ describe('a comparison of data', () => {
       ' }',
     ]);
     expect(dataDiff(bytes('{"a":1}'), bytes('{broken')).as).toBe('text');
+  });
+
+  test('shows JSON as it is stored: large numbers, decimals and repeated keys', () => {
+    expect(lines('{"id":72057594037927937}', '{"id":72057594037927938}')).toEqual([
+      ' {',
+      '-  "id": 72057594037927937',
+      '+  "id": 72057594037927938',
+      ' }',
+    ]);
+    expect(lines(null, '{"a":1.10,"a":1e3}')).toEqual(['+{', '+  "a": 1.10', '+  "a": 1e3', '+}']);
+  });
+
+  test('shows a change that affects only the spacing of JSON', () => {
+    expect(lines('{"a":1}', '{"a": 1}')).toEqual(['-{"a":1}', '+{"a": 1}']);
   });
 
   test('says when there is more than it compares, and whether that differs', () => {
@@ -90,6 +106,19 @@ describe('the history view', () => {
     olderCount: 0,
     findings: [],
   };
+
+  test('refuses a zxid outside the history', () => {
+    const floor = { kind: 'snapshot', file: 'snapshot.100000002', zxid: '0x100000002' } as const;
+    const range = rangeOf({ ...report, floor, firstZxid: '0x100000003' });
+    const zxids = ['0x100000001', '0x100000002', '0x100000005', '0x100000006'];
+    expect(zxids.map((zxid) => findZxidProblem(zxid, range))).toEqual([
+      '0x100000001 is before the history, which starts at 0x100000002.',
+      null,
+      null,
+      '0x100000006 is after the history, which ends at 0x100000005.',
+    ]);
+    expect(findZxidProblem('0x0', rangeOf(report))).toBeNull();
+  });
 
   test('says which older transactions it lacks', () => {
     expect(describeStart(report)).toContain('the ensemble’s first transaction');
