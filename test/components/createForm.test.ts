@@ -176,3 +176,32 @@ test('a large tree does not unfold', async () => {
   await expect.element(field).toHaveValue('done');
   expect(znode('n-0').query()).toBeNull();
 });
+
+test('Escape keeps the input for the next form, and Cancel discards it', async () => {
+  await showTree();
+  await openForm();
+  await newPath.fill('/mine');
+  await page.getByTestId('create-data').fill('long text');
+  await userEvent.keyboard('{Escape}');
+  await expect.element(dialog).not.toBeInTheDocument();
+  await openForm();
+  expect(newPath.element()).toHaveValue('/mine');
+  expect(page.getByTestId('create-data').element()).toHaveValue('long text');
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await openForm();
+  expect(page.getByTestId('create-data').element()).toHaveValue('');
+});
+
+test('the input returns if its write fails after the form was closed', async () => {
+  const { client } = await showTree();
+  const release = holdCreates(client);
+  await openForm();
+  await newPath.fill('/app');
+  await page.getByTestId('create-data').fill('long text');
+  await page.getByTestId('create-confirm').click();
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  release();
+  await expect.element(page.getByText('it already exists')).toBeVisible();
+  await openForm();
+  expect(page.getByTestId('create-data').element()).toHaveValue('long text');
+});

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
 import { field, path, showTree, znode } from './harness/shownTree.ts';
 
 const dialog = page.getByRole('dialog');
@@ -181,3 +181,34 @@ test.each([18, 24, 31, 44])(
     await expect.element(page.getByTestId('stat-cversion')).not.toBeInViewport();
   },
 );
+
+test('unsaved text is a conflict if its znode is created again while another is selected', async () => {
+  const { writer } = await showTree();
+  await writer.create('/config', 'old');
+  await select('config');
+  await field.fill('mine');
+  await select('app');
+  await writer.multi([Op.delete('/config'), Op.create('/config', 'theirs')]);
+  await expect.element(page.getByRole('tree')).toHaveTextContent('theirs');
+  await select('config');
+  await expect.element(page.getByTestId('conflict')).toBeVisible();
+  await expect.element(field).toHaveValue('mine');
+});
+
+test('the menu can undo a deletion after a later save', async () => {
+  const { writer } = await showTree();
+  await writer.create('/config', 'old');
+  await select('app');
+  await click('delete');
+  await dialog.getByRole('button', { name: 'Delete 2 znodes' }).click();
+  await expect.element(dialog).not.toBeInTheDocument();
+  await select('config');
+  await field.fill('new');
+  await click('save');
+  await expect.element(page.getByTestId('undo')).toHaveTextContent('Saved /config.');
+  await click('data-menu');
+  await click('earlier-actions');
+  await page.getByRole('menuitem', { name: 'Deleted /app (2 znodes).' }).click();
+  await expect.poll(() => writer.exists('/app/part')).not.toBeNull();
+  expect(await textOf(writer, '/config')).toBe('new');
+});

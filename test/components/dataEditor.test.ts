@@ -1,11 +1,14 @@
 /** The znode data editor: what its text, JSON, hex and gzip views show, reject and save. */
 
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import DataEditor from '../../src/ui/panels/data/editor/DataEditor.svelte';
 import type { SelectedZnode } from '../../src/ui/panels/data/state/selection.svelte.ts';
+import { UnsavedTexts } from '../../src/ui/panels/data/editor/unsavedTexts.ts';
 import { zxid } from '../../src/core/wire/ids.ts';
 import { show } from './harness/shown.svelte.ts';
+
+beforeEach(() => sessionStorage.clear());
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -38,7 +41,7 @@ function showZnode(znode: SelectedZnode) {
     znode,
     disabled: false,
     mayEdit: true,
-    drafts: new Map(),
+    drafts: new UnsavedTexts('room'),
     onsave,
   });
   return { saved, change };
@@ -194,7 +197,7 @@ test('an outage disables Save and not the field, which only a viewer cannot edit
   await expect.element(field).toHaveFocus();
 });
 
-test('a draft survives a look at other znodes, until it is saved or its znode is created again', async () => {
+test('a draft survives a look at other znodes, until it is saved, and is a conflict if its znode is created again', async () => {
   const { change } = showZnode(znodeOf('stored'));
   const other = { ...znodeOf('other'), path: '/other' };
   const lookAway = async (): Promise<void> => {
@@ -222,7 +225,8 @@ test('a draft survives a look at other znodes, until it is saved or its znode is
   await lookAway();
   const again = znodeOf('C', 4n);
   change({ znode: { ...again, stat: { ...again.stat, czxid: zxid(4n) } } });
-  await expect.element(field).toHaveValue('43');
+  await expect.element(page.getByTestId('conflict')).toBeVisible();
+  await expect.element(field).toHaveValue('42');
 });
 
 test('the editor shows the beginning of large data, and all of it on request', async () => {
@@ -257,4 +261,28 @@ test.each([
   await expect.element(field).toHaveValue(typed);
   await page.getByRole('button', { name: 'Discard changes' }).click();
   await expect.element(field).toHaveValue('{"a":1}');
+});
+
+test('the tab stores unsaved text in format 1, until it is discarded', async () => {
+  showZnode(znodeOf('old'));
+  await expect.element(field).toHaveValue('old');
+  await field.fill('mine');
+  expect(JSON.parse(sessionStorage.getItem('tabkeeper/room/unsaved.1') ?? '')).toEqual([
+    { path: '/node', mzxid: '0x1', view: 'text', text: 'mine' },
+  ]);
+  await page.getByRole('button', { name: 'Discard changes' }).click();
+  await expect.element(field).toHaveValue('old');
+  expect(sessionStorage.length).toBe(0);
+});
+
+test.each([
+  [1n, 'Save'],
+  [2n, 'Save anyway'],
+])('stored text opens on a znode with the mzxid %s, and offers %s', async (mzxid, label) => {
+  const stored = '[{"path":"/node","mzxid":"0x1","view":"text","text":"mine"}]';
+  sessionStorage.setItem('tabkeeper/room/unsaved.1', stored);
+  showZnode(znodeOf('old', mzxid));
+  await expect.element(field).toHaveValue('mine');
+  await expect.element(save).toHaveTextContent(new RegExp(`^${label}$`));
+  expect(sessionStorage.getItem('tabkeeper/room/unsaved.1')).toBe(stored);
 });

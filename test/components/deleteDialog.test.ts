@@ -6,6 +6,7 @@ import DeleteDialog from '../../src/ui/panels/data/dialogs/DeleteDialog.svelte';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { Perms } from '../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
+import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
 
@@ -82,4 +83,20 @@ test('Delete anyway deletes a queue that grows before each request, and Undo res
   expect(await other.exists('/queue')).toBeNull();
   await tree.runUndo(unwatched);
   expect(await other.getAllChildrenNumber('/queue')).toBe(6);
+});
+
+test('neither many saves nor the deletion of an ephemeral znode use up the Undo of a subtree', async () => {
+  const client = (await liveServer()).client();
+  const tree = new TreeState(client);
+  const remove = async (path: string): Promise<boolean> =>
+    tree.remove((await tree.read(path, unwatched)) ?? expect.fail(), unwatched);
+  await client.create('/app', 'data');
+  await remove('/app');
+  await remove(await client.create('/lock', '', { mode: CreateMode.EPHEMERAL }));
+  for (let count = 0; count < 25; count++) {
+    await tree.select(await client.create(`/config-${count}`));
+    await tree.save(new Uint8Array([1]));
+  }
+  while (await tree.runUndo(unwatched));
+  expect(await client.exists('/app')).not.toBeNull();
 });

@@ -107,7 +107,40 @@ test('an import that replaces deletes no znode that was added after its preview'
   await expect.element(plan).toHaveTextContent('delete /app');
   await client.create('/app/new');
   await apply.click();
-  await expect.element(problem).toHaveTextContent('it has children');
-  await expect.element(plan).not.toBeInTheDocument();
+  await expect.element(problem).toHaveTextContent('changed /app after the preview');
+  await expect.element(plan).toHaveTextContent('delete /app/new');
   expect(await client.exists('/app/new')).not.toBeNull();
+});
+
+const APP_EXPORT = JSON.stringify({
+  format: 'tabkeeper-subtree-1',
+  root: '/app',
+  nodes: [{ path: '/', text: 'from the file', acl: ['world:anyone:cdrwa'] }],
+});
+
+test('an export is imported to its own path, unless the user has typed another', async () => {
+  await showImport();
+  const target = page.getByTestId('import-target');
+  await choose('app.json', APP_EXPORT);
+  await expect.element(page.getByTestId('import-chosen')).toBeVisible();
+  expect(target.element()).toHaveValue('/app');
+  await target.fill('/copy');
+  await choose('again.json', APP_EXPORT);
+  await expect.element(page.getByTestId('import-chosen')).toHaveTextContent('again.json');
+  expect(target.element()).toHaveValue('/copy');
+});
+
+test('a value that changes after the preview leads to a new preview', async () => {
+  const client = await showImport();
+  await choose('app.json', APP_EXPORT);
+  await page.getByTestId('import-preview').click();
+  await expect.element(plan).toHaveTextContent('set /app');
+  await client.setData('/app', 'newer');
+  await apply.click();
+  await expect.element(apply).toHaveTextContent('Import anyway');
+  await expect.element(problem).toHaveTextContent('Another client changed /app after the preview.');
+  expect((await client.exists('/app'))?.version).toBe(1);
+  await apply.click();
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
+  expect((await client.exists('/app'))?.version).toBe(2);
 });

@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { openAtFollower, openRoom, read, showViews, write } from '../harness/ensemble.ts';
+import { openAtFollower, openRoom, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
@@ -107,6 +107,20 @@ test.describe('in a room of three', () => {
     await expect(page.getByRole('dialog')).toBeHidden();
     expect(await read(page, '/src/a')).toBe('of /src/a');
     expect(await read(page, '/src/extra')).toBeNull();
+  });
+
+  test('unsaved text survives a reload', async () => {
+    const { page } = room();
+    await write(page, '/draft', 'old');
+    await show(page, '/draft');
+    await expect(page.getByTestId('data')).toHaveValue('old');
+    await page.getByTestId('data').fill('mine');
+    await page.reload();
+    await ready(page);
+    await show(page, '/draft');
+    await expect(page.getByTestId('data')).toHaveValue('mine');
+    await page.getByTestId('save').click();
+    await expect.poll(() => read(page, '/draft')).toBe('mine');
   });
 
   test('a user creates znodes of every kind, and the page shows their times, versions and owners', async () => {

@@ -28,6 +28,7 @@ function holdConfirmations(): () => void {
 }
 
 export async function showTree(isServing = true) {
+  onTestFinished(() => sessionStorage.clear());
   const ageConfirmation = holdConfirmations();
   const server = await liveServer();
   const writer = server.client();
@@ -51,6 +52,7 @@ export async function showTree(isServing = true) {
   const onhistory = vi.fn<(path: string) => void>();
   const { host, change } = show(DataPanel, {
     server: {
+      shareUrl: 'http://here/',
       onChange: (listener: () => void) => {
         notify = listener;
         return () => undefined;

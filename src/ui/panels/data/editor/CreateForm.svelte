@@ -5,6 +5,7 @@
   import { CreateMode, isSequential, isTTL } from '../../../../core/wire/createModes.ts';
   import { readProblemOf } from '../../../views/znodes/problemText.ts';
   import { Creation, findMissingParents } from '../state/creation.svelte.ts';
+  import type { CreationInput } from './creationInput.svelte.ts';
   import CreationNotice from '../notices/CreationNotice.svelte';
   import {
     completePath,
@@ -17,13 +18,16 @@
   interface Props {
     tree: TreeState;
     canWrite: boolean;
+    entered: CreationInput;
     /** The last one that this form has submitted. */
     creation: Creation | null;
     oncreate: (creation: Creation) => void;
     onclose: () => void;
+    /** Unlike closing, this discards the input. */
+    oncancel: () => void;
   }
 
-  const { tree, canWrite, creation, oncreate, onclose }: Props = $props();
+  const { tree, canWrite, entered, creation, oncreate, onclose, oncancel }: Props = $props();
   const uid = $props.id();
 
   const MODES = [
@@ -56,11 +60,7 @@
 
   let dialog: HTMLElement;
   let pathField: HTMLInputElement;
-  /** Null until the user edits the path. Until then it follows the row that they choose. */
-  let typed: string | null = $state(null);
-  let data = $state('');
-  let mode: CreateMode = $state(CreateMode.PERSISTENT);
-  let ttlSeconds = $state(60);
+  const { path: typed, data, mode, ttlSeconds } = $derived(entered);
   let parentsNote: string | null = $state(null);
 
   const suggestion = $derived(
@@ -115,8 +115,8 @@
       firstInput: typed === null ? (input?.data ?? null) : null,
     };
     // Changing the field would interrupt an input method.
-    typed = input?.isComposing === true ? edit.text : replaceSuggestion(suggestion, edit);
-    if (typed !== edit.text) pathField.value = typed;
+    entered.path = input?.isComposing === true ? edit.text : replaceSuggestion(suggestion, edit);
+    if (entered.path !== edit.text) pathField.value = entered.path;
     if (hasOutcome && creation?.isSettled === true) tree.dismiss(creation);
   }
 
@@ -124,7 +124,7 @@
     event.preventDefault();
     if (isWaiting || !canWrite) return;
     if (lacksName) return focus();
-    typed = text;
+    entered.path = text;
     const options = isTTL(mode) ? { mode, ttlMs: ttlSeconds * 1_000 } : { mode };
     oncreate(new Creation(path, new TextEncoder().encode(data), options));
   }
@@ -171,7 +171,7 @@
       rows={data.split('\n', MAX_DATA_ROWS).length}
       autocapitalize="off"
       spellcheck="false"
-      bind:value={data}
+      bind:value={entered.data}
       data-testid="create-data"
     ></textarea>
     {#if isTTL(mode)}
@@ -182,7 +182,7 @@
           type="number"
           min="1"
           required
-          bind:value={ttlSeconds}
+          bind:value={entered.ttlSeconds}
           data-testid="create-ttl"
         />
       </label>
@@ -198,14 +198,16 @@
     <div class="row">
       <select
         id="{uid}-mode"
-        bind:value={mode}
+        bind:value={entered.mode}
         aria-describedby="{uid}-hint"
         data-testid="create-mode"
       >
         {#each MODES as [value, name] (value)}<option {value}>{name}</option>{/each}
       </select>
       <!-- A write that has been sent cannot be cancelled. -->
-      <button type="button" onclick={onclose}>{creation === null ? 'Cancel' : 'Close'}</button>
+      <button type="button" onclick={creation === null ? oncancel : onclose}>
+        {creation === null ? 'Cancel' : 'Close'}
+      </button>
       <!-- A disabled button would lose the focus. -->
       <button class="primary" aria-disabled={isWaiting || !canWrite} data-testid="create-confirm">
         Create

@@ -5,16 +5,18 @@ import { requestFrame } from '../../../../client/requestFrame.ts';
 import { aclText } from '../../../../inspect/data/aclText.ts';
 import { parentPath } from '../../../../core/tree/paths.ts';
 import { writeSetACLRequest } from '../../../../core/wire/clientRequests.ts';
-import { Perms } from '../../../../core/wire/dataRecords.ts';
+import { Perms, type Stat } from '../../../../core/wire/dataRecords.ts';
 import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
 import { writeMultiRequest } from '../../../../core/wire/multiRecords.ts';
 import { OpCode } from '../../../../core/wire/opCodes.ts';
 import { type Identity, isAccepted, mayAllow, findMaskedUser } from '../subtree/permissions.ts';
-import { type ImportStep, opOf, sizeOf } from '../subtree/importSteps.ts';
+import { type ImportStep, opsOf, sizeOf } from '../subtree/importSteps.ts';
 import type { SubtreeZnode } from '../subtree/subtreeFile.ts';
 
 /** A znode that already exists at the destination. */
 export interface ExistingZnode extends SubtreeZnode {
+  /** Missing if it is unreadable. */
+  readonly stat?: Stat;
   /** This tab may not read it, so its data and its ACL are unknown. */
   readonly isUnreadable?: boolean;
 }
@@ -43,9 +45,9 @@ function checkSize(step: ImportStep): string | null {
 const MAX_UTF8_BYTES_PER_UNIT = 3;
 
 function requestOf(step: ImportStep): Uint8Array {
-  const op = opOf(step);
-  if (op !== null)
-    return requestFrame(0, OpCode.multi, (writer) => writeMultiRequest(writer, [op]));
+  const ops = opsOf(step);
+  if (ops.length > 0)
+    return requestFrame(0, OpCode.multi, (writer) => writeMultiRequest(writer, ops));
   const acl = 'znode' in step ? step.znode.acl : [];
   return requestFrame(0, OpCode.setACL, (writer) =>
     writeSetACLRequest(writer, { path: step.path, acl, version: -1 }),
@@ -77,6 +79,7 @@ function checkExisting(step: ImportStep, { found, parent, identity }: StepContex
         ? `${path} cannot be created, because its parent is ephemeral.`
         : checkPermission(parentPath(path), parent, 'CREATE', identity);
     case 'delete':
+    case 'placeholder':
       return checkPermission(parentPath(path), parent, 'DELETE', identity);
     case 'change':
       return checkPermission(path, found, 'WRITE', identity);

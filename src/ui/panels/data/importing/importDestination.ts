@@ -25,10 +25,20 @@ export async function readDestination(
   const identity = await identityOf(client);
   const existing =
     mode === 'replace'
-      ? ((await readSubtree(client, target, work))?.znodes ?? [])
+      ? await readAll(client, target, work)
       : await readListed(client, imported, target, work);
   const ancestor = existing.length === 0 ? await readAncestors(client, target) : NO_ANCESTORS;
   return { target, identity, existing, ...ancestor };
+}
+
+async function readAll(
+  client: ZooKeeper,
+  target: string,
+  work: LongWork,
+): Promise<readonly ExistingZnode[]> {
+  const existing: ExistingZnode[] = [];
+  await readSubtree(client, target, work, (znode, stat) => existing.push({ ...znode, stat }));
+  return existing;
 }
 
 const NO_ANCESTORS = { missing: [], ancestor: null };
@@ -111,7 +121,7 @@ async function readZnode(client: ZooKeeper, at: string, path: string): Promise<F
     if (znode === null) return null;
     const [{ data, stat }, { acl }] = znode;
     const ephemeral = stat.ephemeralOwner !== 0n;
-    return { path, ephemeral, childCount: stat.numChildren, data, acl: acl ?? [] };
+    return { path, ephemeral, childCount: stat.numChildren, data, acl: acl ?? [], stat };
   } catch (error) {
     if (!isNoAuth(error)) throw error;
     // Even its stat is hidden, so it may have any children.

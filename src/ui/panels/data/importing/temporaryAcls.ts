@@ -18,9 +18,11 @@ import {
   definitelyAllows,
 } from '../subtree/permissions.ts';
 import type { ImportStep } from '../subtree/importSteps.ts';
+import type { CounterPlan } from '../subtree/sequenceCounters.ts';
 
 interface RestrictedZnode {
   readonly acl: readonly ACL[];
+  readonly hasPlaceholders: boolean;
   /** Null for a znode that gets no children. */
   lastChild: string | null;
 }
@@ -48,6 +50,7 @@ export class TemporaryAcls {
   static async of(
     client: ZooKeeper,
     steps: readonly ImportStep[],
+    { placeholders }: CounterPlan,
     work: LongWork,
   ): Promise<TemporaryAcls> {
     const identity = await identityOf(client);
@@ -57,8 +60,10 @@ export class TemporaryAcls {
       const { path, znode } = step;
       const parent = restricted.get(parentPath(path));
       if (parent !== undefined) parent.lastChild = path;
-      if (!definitelyAllows(znode.acl, Perms.CREATE, identity)) {
-        restricted.set(path, { acl: znode.acl, lastChild: null });
+      const hasPlaceholders = placeholders.has(path);
+      const needed = hasPlaceholders ? [Perms.CREATE, Perms.DELETE] : [Perms.CREATE];
+      if (!needed.every((perms) => definitelyAllows(znode.acl, perms, identity))) {
+        restricted.set(path, { acl: znode.acl, hasPlaceholders, lastChild: null });
       }
     });
     return new TemporaryAcls(client, identity, restricted);
@@ -69,7 +74,9 @@ export class TemporaryAcls {
     for (const step of steps) {
       if (step.kind === 'create' && this.#needsTemporaryAcl(step.path)) {
         const { znode } = step;
-        yield { ...step, znode: { ...znode, acl: temporaryAcl(znode.acl, this.#identity) } };
+        const hasPlaceholders = this.#restricted.get(step.path)?.hasPlaceholders === true;
+        const acl = temporaryAcl(znode.acl, this.#identity, hasPlaceholders);
+        yield { ...step, znode: { ...znode, acl } };
       } else yield step;
     }
   }

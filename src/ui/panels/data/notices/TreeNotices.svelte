@@ -45,9 +45,9 @@
   }: Props = $props();
 
   // The offer also ends when the user moves on to another znode.
-  const offeredAt = $derived(tree.undo && untrack(() => tree.selectedPath));
+  const offeredAt = $derived(tree.offeredUndo && untrack(() => tree.selectedPath));
   $effect(() => {
-    if (tree.selectedPath !== offeredAt) tree.dismissedUndo = tree.undo;
+    if (tree.selectedPath !== offeredAt) tree.offeredUndo = null;
   });
 
   const creations = $derived(tree.creations.filter((each) => each !== inForm));
@@ -103,12 +103,12 @@
         {/snippet}
       </StatusItem>
     {/if}
-    {#if tree.undo !== null && tree.undo !== tree.dismissedUndo}
+    {#if tree.offeredUndo !== null}
       <StatusItem
-        onexpire={hasDialog ? undefined : () => (tree.dismissedUndo = tree.undo)}
+        onexpire={hasDialog ? undefined : () => (tree.offeredUndo = null)}
         data-testid="undo"
       >
-        {tree.undo.description}
+        {tree.offeredUndo.description}
         {#snippet action()}
           <button class="link" disabled={!isServing} onclick={onundo}>Undo</button>
         {/snippet}

@@ -1,6 +1,7 @@
 /** Deletes a subtree that other clients may be adding to, and remembers over all attempts what Undo must restore. */
 
 import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
+import { type Zxid, zxid } from '../../../../core/wire/ids.ts';
 import { type LongWork, withoutProgress } from '../../../base/scheduling/longWork.ts';
 import { isNotEmpty } from '../../../views/znodes/problemText.ts';
 import { deleteSubtree, readSubtree } from './subtree.ts';
@@ -12,6 +13,8 @@ const MAX_ROUND_COUNT = 50;
 export class Deletion {
   /** The user has been told of new znodes, so the next attempt also deletes those that arrive while it runs. */
   includesNew = false;
+  /** The last zxid that the client had seen at the first attempt. A znode with a later `czxid` is not one that was read. */
+  startZxid: Zxid = zxid(0n);
   /** Parents first. */
   #deleted: readonly SubtreeZnode[] = [];
   /** Read but not known to be deleted, parents first. */
@@ -32,6 +35,7 @@ export class Deletion {
 
   async run(client: ZooKeeper, first: Subtree, work: LongWork): Promise<void> {
     const { root } = first;
+    if (this.#readCount === 0) this.startZxid = client.lastZxid;
     this.#remaining = first.znodes;
     this.#readCount++;
     for (let round = 1; !(await this.#deleteFrom(0, client, root, work)); round++) {
