@@ -77,6 +77,58 @@ test('a draft of format 1 opens, and is removed when the code is the starter aga
   expect(localStorage.length).toBe(0);
 });
 
+const openLock = (): CodeSession => new CodeSession(exercise('lock'), null, passing);
+const openLink = (link: string): CodeSession =>
+  new CodeSession(exercise('lock'), { link, code: '// shared', seed: 1 }, passing);
+const earlierTexts = (): readonly string[] => openLock().earlierDrafts.map(({ text }) => text);
+
+test('a tab that has not seen another tab’s draft keeps it as an earlier one', () => {
+  const [one, two] = [openLock(), openLock()];
+  one.edit('// an hour');
+  one.edit('// an hour of work');
+  two.edit('// a keystroke');
+  expect([openLock().code, earlierTexts()]).toEqual(['// a keystroke', ['// an hour of work']]);
+});
+
+test('the solution, the starter and an earlier draft replace the code without losing it', () => {
+  const session = openLock();
+  const { solution, starter } = session.exercise;
+  session.edit('// first');
+  session.replace(solution ?? '');
+  session.replace(starter);
+  session.edit('// second');
+  expect(earlierTexts()).toEqual(['// first']);
+  session.replace('// first');
+  expect([openLock().code, earlierTexts()]).toEqual(['// first', ['// second']]);
+});
+
+test('a draft stays stored if there is no space for its copy', () => {
+  const session = openLock();
+  session.edit('// mine');
+  const setItem = localStorage.setItem.bind(localStorage);
+  vi.spyOn(Storage.prototype, 'setItem').mockImplementation((key, value) => {
+    if (key.endsWith('.earlier')) throw new DOMException('full', 'QuotaExceededError');
+    setItem(key, value);
+  });
+  session.replace(session.exercise.starter);
+  session.edit('// more');
+  expect([session.isSaved, openLock().code]).toEqual([false, '// mine']);
+});
+
+test('each shared link keeps its own edits', () => {
+  openLink('a').edit('// of a');
+  openLink('b').edit('// of b');
+  expect([openLink('a').code, openLink('b').code]).toEqual(['// of a', '// of b']);
+});
+
+test('edits that are stored under the single key for links open, also after edits to another link', () => {
+  localStorage.setItem('tabkeeper.code.1.shared', 'a\n// of a');
+  openLink('b').edit('// of b');
+  expect(openLink('a').code).toBe('// of a');
+  openLink('a').edit('// more');
+  expect([openLink('a').code, openLink('a').earlierDrafts]).toEqual(['// more', []]);
+});
+
 test('says so if the browser refuses to store a draft, and keeps the code', () => {
   vi.spyOn(Storage.prototype, 'setItem').mockImplementation(() => {
     throw new DOMException('full', 'QuotaExceededError');

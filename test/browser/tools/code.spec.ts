@@ -5,6 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { formatShareFragment } from '../../../src/extras/simulate/pages/code/shareLink.ts';
 import { breakCounter, press, resultOf, typeCode } from '../harness/code.ts';
 import { PHONE } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -129,6 +130,37 @@ test('the editor completes the client’s methods', async ({ page, appUrl }) => 
   await page.keyboard.type('.getEph');
   await page.getByRole('option', { name: 'getEphemerals' }).click();
   await expect(page.getByTestId('code')).toHaveText('await zk.getEphemerals');
+});
+
+test('a second tab follows the draft, and buttons that replace it keep it as an earlier draft', async ({
+  page,
+  context,
+  appUrl,
+}) => {
+  const second = await context.newPage();
+  for (const tab of [page, second]) await tab.goto(`${appUrl}code#exercise=lock`);
+  await expect(second.getByTestId('code')).toBeVisible();
+  await typeCode(page, '// an hour of work');
+  await expect(second.getByTestId('code')).toHaveText('// an hour of work');
+  await second.close();
+
+  await page.getByTestId('exercises').click();
+  await page.getByTestId('start-over').click();
+  await page.reload();
+  await expect(page.getByTestId('code')).toContainText('zk.create');
+  await page.getByTestId('exercises').click();
+  await page.getByTestId('earlier-drafts').click();
+  await page.getByTestId('earlier-draft').click();
+  await expect(page.getByTestId('code')).toHaveText('// an hour of work');
+
+  const shared = await formatShareFragment({ exerciseId: 'lock', code: '// theirs', seed: 1 });
+  await page.goto(`${appUrl}code${shared}`);
+  await page.getByRole('button', { name: 'Replace my draft' }).click();
+  await expect(page.getByTestId('shared-code')).toBeHidden();
+  await page.getByTestId('exercises').click();
+  await page.getByTestId('earlier-drafts').click();
+  await page.getByTestId('earlier-draft').click();
+  await expect(page.getByTestId('code')).toHaveText('// an hour of work');
 });
 
 test('a draft survives a reload, and a shared link replaces it only on request', async ({

@@ -15,10 +15,9 @@
   import { CodeSession, type SharedSource } from './codeSession.svelte.ts';
   import CodeWorkspace from './CodeWorkspace.svelte';
   import {
-    loadDraft,
     loadLastExercise,
     markRunning,
-    saveDraft,
+    openDraft,
     saveLastExercise,
     takeCrashMark,
   } from './drafts.ts';
@@ -81,7 +80,7 @@
   }
 
   function adopt({ exercise, code }: CodeSession): void {
-    if (saveDraft(exercise.id, code)) location.hash = exerciseFragment(exercise.id);
+    if (openDraft(exercise.id).replace(null, code)) location.hash = exerciseFragment(exercise.id);
     else error = 'The browser refused to store the draft.';
   }
 
@@ -89,6 +88,8 @@
     session?.cancel();
     markRunning(false);
   }
+
+  $effect(() => session?.followOtherTabs());
 
   onMount(() => {
     void follow();
@@ -117,7 +118,7 @@
             </Notice>
           {/if}
           {#if current.shared !== null}
-            {const hasDraft = $derived(loadDraft(current.exercise.id) !== null)}
+            {const hasDraft = $derived(openDraft(current.exercise.id).read() !== null)}
             <Notice data-testid="shared-code">
               This code is from a link. It runs only when you start it.
               {#snippet actions()}

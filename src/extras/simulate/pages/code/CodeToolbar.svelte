@@ -4,6 +4,7 @@
   import Circle from '@lucide/svelte/icons/circle';
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import FileCode from '@lucide/svelte/icons/file-code';
+  import History from '@lucide/svelte/icons/history';
   import Play from '@lucide/svelte/icons/play';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import Square from '@lucide/svelte/icons/square';
@@ -13,6 +14,8 @@
   import type { MenuItem } from '../../../../ui/base/design/menuItems.ts';
   import { progress } from '../../../lab/pages/learn/progress.svelte.ts';
   import { exerciseFragment } from '../../../../ui/base/util/codeLinks.ts';
+  import { formatCount } from '../../../../core/base/formatCount.ts';
+  import { dateAndTime } from '../../../../ui/base/util/timeText.ts';
   import type { CodeSession } from './codeSession.svelte.ts';
   import type { Job } from './sandbox/messages.ts';
 
@@ -28,11 +31,7 @@
   const titleOf = (each: Exercise): string =>
     each.solution === null ? each.title : `${EXERCISES.indexOf(each) + 1}. ${each.title}`;
 
-  function searchOrCancel({ detail: clickCount }: MouseEvent): void {
-    if (!isRunning) onstart('search');
-    // A double click must not cancel the search that it has just started.
-    else if (clickCount < 2) session.cancel();
-  }
+  const searchOrCancel = (): void => (isRunning ? session.cancel() : onstart('search'));
 
   const items: readonly MenuItem[] = $derived([
     ...EXERCISES.map((each) => {
@@ -49,11 +48,23 @@
     'separator',
     {
       label: 'Start over',
-      description: 'Restores the original code. You can undo this.',
+      description: 'Restores the original code. Yours moves to Earlier drafts.',
       icon: RotateCcw,
       isDisabled: session.code === exercise.starter,
       testid: 'start-over',
-      onselect: () => session.edit(exercise.starter),
+      onselect: () => session.replace(exercise.starter),
+    },
+    {
+      label: 'Earlier drafts',
+      icon: History,
+      isDisabled: session.earlierDrafts.length === 0,
+      testid: 'earlier-drafts',
+      items: session.earlierDrafts.map(({ text, replacedAtMs }) => ({
+        label: `Replaced ${dateAndTime(replacedAtMs)}`,
+        description: formatCount(text.trimEnd().split('\n').length, 'line'),
+        testid: 'earlier-draft',
+        onselect: () => session.replace(text),
+      })),
     },
   ]);
 </script>

@@ -168,7 +168,7 @@
 {#if dialog === 'solution' && session.exercise.solution !== null}
   <SolutionDialog
     solution={session.exercise.solution}
-    onuse={(code) => session.edit(code)}
+    onuse={(code) => session.replace(code)}
     onclose={() => (dialog = null)}
   />
 {:else if dialog === 'vitest'}

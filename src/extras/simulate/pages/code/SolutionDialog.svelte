@@ -20,7 +20,7 @@
 <Dialog title="Solution" {onclose} isWide>
   <div class="panel"><CodeEditor code={solution} label="Solution" testid="solution" /></div>
   {#snippet footer()}
-    <span class="grow small muted">It replaces your code. You can undo that in the editor.</span>
+    <span class="grow small muted">Your code moves to Earlier drafts, in the exercise menu.</span>
     <button class="primary" onclick={use} data-testid="use-solution">Use this solution</button>
   {/snippet}
 </Dialog>

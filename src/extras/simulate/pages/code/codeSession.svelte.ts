@@ -3,14 +3,8 @@
 import type { Exercise } from '../../exercises/exercises.ts';
 import type { SimulateOptions } from '../../results.ts';
 import { progress as course } from '../../../lab/pages/learn/progress.svelte.ts';
-import {
-  loadDraft,
-  loadSharedDraft,
-  markRunning,
-  markStopping,
-  saveDraft,
-  saveSharedDraft,
-} from './drafts.ts';
+import type { EarlierDraft, StoredDraft } from '../../../../ui/base/util/storedDraft.ts';
+import { markRunning, markStopping, openDraft, openSharedDraft } from './drafts.ts';
 import { Replay } from './replay/replay.svelte.ts';
 import type { Job, Problem, Progress, Result } from './sandbox/messages.ts';
 import { INVALID_RESULT, type Outcome, type Supervision } from './sandbox/supervise.ts';
@@ -42,6 +36,13 @@ export class CodeSession {
   state: RunState = $state.raw({ type: 'idle' });
   /** False if the browser refused to store the latest change. */
   isSaved = $state(true);
+  /** The drafts that a button or another tab has replaced, newest first. */
+  earlierDrafts: readonly EarlierDraft[];
+  readonly #draft: StoredDraft;
+  /** The code that needs no draft. */
+  readonly #original: string;
+  /** The stored text that `code` is an edit of, which may therefore be overwritten. */
+  #base: string | null;
   readonly #sandbox: Sandbox;
   #running: AbortController | null = null;
 
@@ -49,11 +50,11 @@ export class CodeSession {
     this.exercise = exercise;
     this.shared = shared;
     this.#sandbox = sandbox;
-    this.code = $state(
-      shared === null
-        ? (loadDraft(exercise.id) ?? exercise.starter)
-        : (loadSharedDraft(shared.link) ?? shared.code),
-    );
+    this.#draft = shared === null ? openDraft(exercise.id) : openSharedDraft(shared.link);
+    this.#original = shared?.code ?? exercise.starter;
+    this.#base = this.#draft.read();
+    this.code = $state(this.#base ?? this.#original);
+    this.earlierDrafts = $state.raw(this.#draft.listEarlier());
     this.seed = $state(shared?.seed ?? FIRST_SEED);
   }
 
@@ -66,15 +67,32 @@ export class CodeSession {
     return 'job' in this.state && this.state.job.code !== this.code;
   }
 
-  /** Edits to code from a link are stored apart from the visitor's own draft. */
   edit(code: string): void {
     if (code === this.code) return;
     this.code = code;
-    const { exercise, shared } = this;
-    this.isSaved =
-      shared === null
-        ? saveDraft(exercise.id, code === exercise.starter ? null : code)
-        : saveSharedDraft(shared.link, code);
+    const text = code === this.#original ? null : code;
+    this.isSaved = this.#draft.replace(this.#base, text);
+    if (this.isSaved) this.#base = text;
+    this.earlierDrafts = this.#draft.listEarlier();
+  }
+
+  /** Replaces all of the code, which becomes an earlier draft unless the page can show it again anyway. */
+  replace(code: string): void {
+    if (code === this.code) return;
+    const { starter, solution } = this.exercise;
+    if (this.#base !== starter && this.#base !== solution) this.#base = null;
+    this.edit(code);
+  }
+
+  /** Shows the edits of other tabs. Returns a function that unsubscribes. */
+  followOtherTabs(): () => void {
+    return this.#draft.follow(() => {
+      this.earlierDrafts = this.#draft.listEarlier();
+      // Otherwise the editor has the only copy of its code.
+      if (!this.isSaved) return;
+      this.#base = this.#draft.read();
+      this.code = this.#base ?? this.#original;
+    });
   }
 
   async start(mode: Job['mode']): Promise<void> {

@@ -1,54 +1,43 @@
 /** What the Code page remembers in this browser: drafts, the last exercise, and whether a run was interrupted. */
 
-import { mayKeepData } from '../../../../ui/base/util/siteData.ts';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { StoredDraft } from '../../../../ui/base/util/storedDraft.ts';
+import { storedText } from '../../../../ui/base/util/storedValue.ts';
 
 /** The number is the version of the stored format. */
 const PREFIX = 'tabkeeper.code.1.';
-const LAST_KEY = `${PREFIX}last`;
-/** Edits to code from a link: the link's content, a line break and the code. Only the latest link has an entry. */
-const SHARED_KEY = `${PREFIX}shared`;
-/** In `sessionStorage`, which belongs to the tab and outlives a crash. */
-const RUNNING_KEY = `${PREFIX}running`;
 const STOPPING_MS = 30_000;
+const LINK_HASH_BYTES = 16;
 
-const draftKey = (exerciseId: string): string => `${PREFIX}draft.${exerciseId}`;
+const lastExercise = storedText(`${PREFIX}last`);
+/** In `sessionStorage`, which belongs to the tab and outlives a crash. */
+const runningMark = storedText(`${PREFIX}running`, 'sessionStorage');
+/** The earlier format of edits to code from a link: the link's content, a line break and the code. */
+const onlySharedDraft = storedText(`${PREFIX}shared`);
 
-const load = (key: string): string | null => (mayKeepData() ? localStorage.getItem(key) : null);
+export const openDraft = (exerciseId: string): StoredDraft =>
+  new StoredDraft(`${PREFIX}draft.${exerciseId}`);
 
-/** Null removes the entry. Returns false if the browser refuses to store it. */
-function save(area: 'localStorage' | 'sessionStorage', key: string, value: string | null): boolean {
-  try {
-    if (value === null) globalThis[area].removeItem(key);
-    else globalThis[area].setItem(key, value);
-    return true;
-  } catch (error) {
-    if (error instanceof DOMException || !mayKeepData()) return false;
-    throw error;
-  }
+/** Edits to code from a link are stored apart from the visitor's own draft, and from those of other links. */
+export function openSharedDraft(link: string): StoredDraft {
+  const hash = bytesToHex(sha256(utf8ToBytes(link)).subarray(0, LINK_HASH_BYTES));
+  const draft = new StoredDraft(`${PREFIX}shared.${hash}`);
+  const old = onlySharedDraft.read();
+  if (old?.startsWith(`${link}\n`) === true && draft.replace(null, old.slice(link.length + 1)))
+    onlySharedDraft.update(() => null);
+  return draft;
 }
 
-export const loadDraft = (exerciseId: string): string | null => load(draftKey(exerciseId));
+export const loadLastExercise = (): string | null => lastExercise.read();
 
-export const saveDraft = (exerciseId: string, code: string | null): boolean =>
-  save('localStorage', draftKey(exerciseId), code);
-
-export function loadSharedDraft(link: string): string | null {
-  const stored = load(SHARED_KEY);
-  return stored?.startsWith(`${link}\n`) === true ? stored.slice(link.length + 1) : null;
-}
-
-export const saveSharedDraft = (link: string, code: string): boolean =>
-  save('localStorage', SHARED_KEY, `${link}\n${code}`);
-
-export const loadLastExercise = (): string | null => load(LAST_KEY);
-
-export const saveLastExercise = (id: string): boolean => save('localStorage', LAST_KEY, id);
+export const saveLastExercise = (id: string): boolean => lastExercise.update(() => id);
 
 let unmarkTimer: ReturnType<typeof setTimeout> | undefined;
 
 export function markRunning(isRunning: boolean): void {
   clearTimeout(unmarkTimer);
-  save('sessionStorage', RUNNING_KEY, isRunning ? 'true' : null);
+  runningMark.update(() => (isRunning ? 'true' : null));
 }
 
 /** A Worker that is told to stop runs on for some seconds, and can still crash the tab. */
@@ -59,7 +48,7 @@ export function markStopping(): void {
 
 /** Whether this tab ended during a run without `pagehide`, which means that it crashed. Reports that only once. */
 export function takeCrashMark(): boolean {
-  const hasCrashed = mayKeepData() && sessionStorage.getItem(RUNNING_KEY) !== null;
+  const hasCrashed = runningMark.read() !== null;
   markRunning(false);
   return hasCrashed;
 }
