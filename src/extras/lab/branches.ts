@@ -3,9 +3,6 @@
 import type { RunPosition } from './playback.ts';
 import type { Run } from '../../inspect/runs/run.ts';
 
-/** Maximum number of branches. A fork beyond this limit drops the oldest branch other than its parent. */
-const MAX_BRANCHES_COUNT = 12;
-
 export interface Branch {
   readonly id: number;
   readonly run: Run;
@@ -47,8 +44,7 @@ export function forkBranch(branches: Branches, run: Run, left: BranchView): Bran
   const from = branches.current;
   const id = Math.max(...branches.all.map((branch) => branch.id)) + 1;
   const { all } = updateCurrent(branches, { lastView: left });
-  const kept = all.length < MAX_BRANCHES_COUNT ? all : withoutOldest(all, from);
-  return { all: [...kept, { id, run, fork: { from, position }, lastView: null }], current: id };
+  return { all: [...all, { id, run, fork: { from, position }, lastView: null }], current: id };
 }
 
 /** Switches to another branch, saving the view of the current one. */
@@ -69,9 +65,4 @@ function updateCurrent(branches: Branches, change: Partial<Branch>): Branches {
     all: all.map((branch) => (branch.id === current ? { ...branch, ...change } : branch)),
     current,
   };
-}
-
-function withoutOldest(all: readonly Branch[], but: number): readonly Branch[] {
-  const oldest = all.find(({ id }) => id !== but);
-  return all.filter((branch) => branch !== oldest);
 }

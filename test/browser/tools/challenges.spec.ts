@@ -42,6 +42,36 @@ test('a player tries a challenge, restarts it and solves it, and can share the s
   await expect(other.getByRole('heading', { name: 'Two leaders' })).toBeVisible();
 });
 
+test('a solution survives a reload and a new attempt', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}learn.html#challenge=one-cut`);
+  const standing = page.getByTestId('standing');
+  await cutInHalf(page);
+  await expect(standing).toContainText('Solved with 1 fault.');
+  await page.getByTestId('restart-challenge').click();
+  await expect(standing).toHaveText('Server 4 leads, and clients can write.');
+  await page.reload();
+  await expect(standing).toContainText('Solved with 1 fault.');
+  await expect(page.getByTestId('copy-answer')).toBeVisible();
+});
+
+test('somebody else’s answer is not the visitor’s progress', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}learn.html#challenge=one-cut`);
+  await cutInHalf(page);
+  await page.getByTestId('copy-answer').click();
+  const link = await page.getByTestId('answer-link').inputValue();
+  await page.evaluate(() => localStorage.clear());
+  await page.goto('about:blank');
+  await page.goto(link);
+  const standing = page.getByTestId('standing');
+  await expect(standing).toContainText('Solved with 1 fault.');
+  await page.getByTestId('restart-challenge').click();
+  await expect(standing).toHaveText('Server 4 leads, and clients can write.');
+  await expect(page.getByTestId('faults')).toContainText(/Your best\s*–/);
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('one-cut');
+  await cutInHalf(page);
+  await expect(page.getByTestId('faults')).toContainText(/Your best\s*1/);
+});
+
 test('a cut made while a challenge’s checker is still loading counts', async ({ page, appUrl }) => {
   let finishLoading = (): void => {};
   const isCut = new Promise<void>((resolve) => (finishLoading = resolve));

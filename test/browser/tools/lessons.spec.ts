@@ -204,6 +204,39 @@ test('the ten questions end with a score, and link to the lessons for the wrong 
   await expect(page.getByRole('heading', { name: 'The leader crashes' })).toBeVisible();
 });
 
+test('a quiz keeps its first answers across a reload, until the reader clears them', async ({
+  page,
+  appUrl,
+}) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const steps = LESSONS.find(({ id }) => id === 'ten-questions')?.lesson.steps ?? [];
+  const answers = steps.at(-1)?.question?.answers ?? [];
+  const choose = (isRight: boolean): Promise<void> =>
+    answerButton(page, answers.find((each) => each.isRight === isRight)?.text ?? '').click();
+  await page.goto(`${appUrl}learn#lesson=ten-questions&step=${steps.length}`);
+  await choose(false);
+  await page.reload();
+  await choose(true);
+  await expect(page.getByTestId('score')).toHaveText('You got 0 of 1 right on the first try.');
+  await page.getByTestId('quiz-again').click();
+  await expect(page.getByTestId('lesson-back')).toBeDisabled();
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('tabkeeper.quiz');
+});
+
+test('a double click on Next does not skip a lesson’s last step', async ({ page, appUrl }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const found = LESSONS.find(({ lesson }) =>
+    lesson.steps.slice(-2).every(({ question }) => question === null),
+  );
+  if (found === undefined) throw new Error('every lesson ends with a question');
+  const { id, lesson } = found;
+  await page.goto(`${appUrl}learn#lesson=${id}&step=${lesson.steps.length - 1}`);
+  await stopped(page);
+  await page.getByTestId('lesson-next').dblclick();
+  await stopped(page);
+  await expect(page).toHaveURL(new RegExp(`lesson=${id}&step=${lesson.steps.length}$`));
+});
+
 /** The short example in docs/lessons.md. */
 const EXAMPLE_LESSON = /```\n(tabkeeper lesson[\s\S]*?)```/.exec(
   readFileSync('docs/lessons.md', 'utf8'),

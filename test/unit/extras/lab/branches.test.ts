@@ -47,13 +47,10 @@ describe('The branches of a run', () => {
     expect(switchBranch(back, 99, later)).toBe(back);
   });
 
-  it('are limited in number, and the current one is never dropped', () => {
+  it('all stay, however many there are', () => {
     let branches = createBranches(RUN);
-    for (let index = 0; index < 30; index++) {
-      branches = part(branches, 2, `slow 1 2 ${index}`);
-      branches = switchBranch(branches, branches.all[0]?.id ?? 0, otherwise(2, '').view);
-    }
-    expect(branches.all.length).toBe(12);
-    expect(findBranch(branches, branches.current)).not.toBeNull();
+    for (let index = 0; index < 30; index++) branches = part(branches, 2, `slow 1 2 ${index}`);
+    expect(branches.all.length).toBe(31);
+    expect(findBranch(branches, 1)?.run).toBe(RUN);
   });
 });

@@ -1,26 +1,44 @@
 /** The lessons finished, and the challenges and code exercises solved, in this browser. */
 
-import { mayKeepData, tryToKeep } from '../../../../ui/base/util/siteData.ts';
+import { storedText, type StoredValue } from '../../../../ui/base/util/storedValue.ts';
 
-/** Lesson ids, separated by spaces. */
-const LESSONS_KEY = 'tabkeeper.lessons';
-/** `id:faults` pairs, separated by spaces. */
-const CHALLENGES_KEY = 'tabkeeper.challenges';
-/** Ids of the Code page's exercises, separated by spaces. */
-const EXERCISES_KEY = 'tabkeeper.code.1.solved';
+/** Entries separated by spaces, to which every tab may add. */
+class StoredSet {
+  entries: readonly string[];
+  readonly #stored: StoredValue<string>;
+
+  constructor(key: string) {
+    this.#stored = storedText(key);
+    this.entries = $state.raw(merge([], this.#stored.read()));
+    this.#stored.follow(() => (this.entries = merge(this.entries, this.#stored.read())));
+  }
+
+  add(entry: string): void {
+    if (this.entries.includes(entry)) return;
+    this.entries = [...this.entries, entry];
+    this.#stored.update((text) => merge(this.entries, text).join(' '));
+  }
+}
+
+const merge = (known: readonly string[], text: string | null): readonly string[] =>
+  [...(text?.split(' ') ?? []), ...known].filter(
+    (each, index, all) => each !== '' && all.indexOf(each) === index,
+  );
 
 class Progress {
-  #lessons: readonly string[] = $state.raw(load(LESSONS_KEY));
-  #challenges: readonly string[] = $state.raw(load(CHALLENGES_KEY));
-  #exercises: readonly string[] = $state.raw(load(EXERCISES_KEY));
+  readonly #lessons = new StoredSet('tabkeeper.lessons');
+  /** `id:faults` pairs. */
+  readonly #challenges = new StoredSet('tabkeeper.challenges');
+  /** Ids of the Code page's exercises. */
+  readonly #exercises = new StoredSet('tabkeeper.code.1.solved');
 
   isFinished(lessonId: string): boolean {
-    return this.#lessons.includes(lessonId);
+    return this.#lessons.entries.includes(lessonId);
   }
 
   /** The fewest faults with which the challenge was solved, or null. */
   getScore(challengeId: string): number | null {
-    const counts = this.#challenges
+    const counts = this.#challenges.entries
       .filter((entry) => entry.startsWith(`${challengeId}:`))
       .map((entry) => Number(entry.slice(challengeId.length + 1)))
       .filter(Number.isInteger);
@@ -28,35 +46,21 @@ class Progress {
   }
 
   isSolved(exerciseId: string): boolean {
-    return this.#exercises.includes(exerciseId);
+    return this.#exercises.entries.includes(exerciseId);
   }
 
   solveExercise(id: string): void {
-    if (!this.isSolved(id)) this.#exercises = add(EXERCISES_KEY, this.#exercises, id);
+    this.#exercises.add(id);
   }
 
   finishLesson(id: string): void {
-    if (!this.isFinished(id)) this.#lessons = add(LESSONS_KEY, this.#lessons, id);
+    this.#lessons.add(id);
   }
 
   solveChallenge(id: string, faultCount: number): void {
     if ((this.getScore(id) ?? Infinity) <= faultCount) return;
-    this.#challenges = add(CHALLENGES_KEY, this.#challenges, `${id}:${faultCount}`);
+    this.#challenges.add(`${id}:${faultCount}`);
   }
-}
-
-function load(key: string): readonly string[] {
-  const stored = mayKeepData() ? localStorage.getItem(key) : null;
-  return stored?.split(' ').filter((entry) => entry !== '') ?? [];
-}
-
-/** Reads the stored entries again, because another tab may have added some. */
-function add(key: string, known: readonly string[], entry: string): readonly string[] {
-  const entries = [...load(key), ...known, entry].filter(
-    (each, index, all) => all.indexOf(each) === index,
-  );
-  tryToKeep(key, entries.join(' '));
-  return entries;
 }
 
 export const progress = new Progress();

@@ -143,7 +143,13 @@
               {/if}
             </span>
             <span class="muted small">
-              {outcome === undefined ? 'Simulating…' : describeOutcome(outcome)}
+              {#if outcome !== undefined}
+                {describeOutcome(outcome)}
+              {:else if whatIf.comparedRuns.includes(branch.run)}
+                Simulating…
+              {:else}
+                Open it to see how it ends.
+              {/if}
             </span>
           </button>
         {/each}

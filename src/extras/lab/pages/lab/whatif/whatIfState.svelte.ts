@@ -19,6 +19,8 @@ import { describeContinuations, questionText } from './whatIfText.ts';
 
 /** Dragging the timeline passes many moments. Only the one where it stops is simulated. */
 const DEBOUNCE_MS = 250;
+/** Each takes a whole run. Of older branches, only the one on screen is simulated. */
+const MAX_SIMULATED_BRANCH_COUNT = 12;
 
 type Task<Result> = (
   tasks: Remote<LabTasks>,
@@ -54,6 +56,13 @@ export class WhatIfState {
     this.#lab.cluster.playhead.isPlaying ? null : JSON.stringify(this.#lab.position),
   );
   readonly #writeIndex = $derived.by(() => findLastWriteIndex(this.#lab.run, this.#lab.position));
+
+  /** The runs of the branches whose outcome is wanted. */
+  get comparedRuns(): readonly Run[] {
+    const { all, current } = this.#lab.branches;
+    const first = all.length - MAX_SIMULATED_BRANCH_COUNT;
+    return all.filter(({ id }, index) => index >= first || id === current).map(({ run }) => run);
+  }
 
   get isPaused(): boolean {
     return this.#moment !== null;
@@ -121,9 +130,10 @@ export class WhatIfState {
 
   simulateBranches(): () => void {
     const runs = this.#lab.branches.all.map(({ run }) => run);
+    const compared = this.comparedRuns;
     const cancels = untrack(() => {
       for (const run of this.outcomes.keys()) if (!runs.includes(run)) this.outcomes.delete(run);
-      const unknown = runs.length > 1 ? runs.filter((run) => !this.outcomes.has(run)) : [];
+      const unknown = runs.length > 1 ? compared.filter((run) => !this.outcomes.has(run)) : [];
       return unknown.map((run) =>
         this.#schedule<RunOutcome>(
           (tasks, id, report) => tasks.outcome(id, run, report),

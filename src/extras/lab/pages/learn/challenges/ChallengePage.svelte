@@ -20,6 +20,7 @@
   import Workspace from '../../../../../ui/views/workspace/Workspace.svelte';
   import OpenInLab from '../OpenInLab.svelte';
   import { startLab } from '../startLab.ts';
+  import { loadBestRun } from './bestRuns.ts';
   import ChallengePanel from './ChallengePanel.svelte';
 
   interface Props {
@@ -42,11 +43,13 @@
 
   let linkError: string | null = $state(null);
   let isOpening = $state(false);
+  let isOwnRun = $state(true);
 
   async function openAnswer(encoded: string): Promise<void> {
     isOpening = true;
     try {
       const { run, position, isAsWritten } = await runFromLink(encoded);
+      isOwnRun = false;
       if (!isAsWritten) {
         linkError =
           'This answer was made with another version of Tabkeeper, and plays differently.';
@@ -59,14 +62,17 @@
     }
   }
 
-  function restart(): void {
+  async function restart(): Promise<void> {
     linkError = null;
     cluster.playhead.pause();
-    void lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
+    await lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
+    isOwnRun = true;
   }
 
   onMount(() => {
-    if (encodedRun !== null) void openAnswer(encodedRun);
+    if (encodedRun !== null) return void openAnswer(encodedRun);
+    const best = loadBestRun(challenge.id);
+    if (best !== null) void lab.open(best.run, best.branches, best.view);
   });
 
   const TABS: readonly Tab[] = [
@@ -97,8 +103,9 @@
         {chapter}
         {lab}
         {linkError}
+        {isOwnRun}
         hasMenu={!isEmbedded}
-        onrestart={restart}
+        onrestart={() => void restart()}
       />
     {/snippet}
     {#snippet headline()}

@@ -2,7 +2,7 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
-  import { onDestroy } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { errorMessage } from '../../../../../core/base/errors.ts';
   import type { Challenge } from '../../../challenges/challenge.ts';
   import type { Chapter } from '../../../lessons/course.ts';
@@ -17,6 +17,7 @@
   import LessonText from '../lesson/LessonText.svelte';
   import { challengeFragment } from '../../../../../ui/base/util/learnLinks.ts';
   import { formatFaults, progress } from '../progress.svelte.ts';
+  import { saveBestRun } from './bestRuns.ts';
   import { ChallengeChecker } from './challengeChecker.svelte.ts';
 
   interface Props {
@@ -25,17 +26,20 @@
     lab: LabState;
     /** Why the answer in the link could not be opened. */
     linkError: string | null;
+    /** False for an answer from a link, whoever continues it. */
+    isOwnRun: boolean;
     hasMenu: boolean;
     onrestart: () => void;
   }
 
-  const { challenge, chapter, lab, linkError, hasMenu, onrestart }: Props = $props();
+  const { challenge, chapter, lab, linkError, isOwnRun, hasMenu, onrestart }: Props = $props();
 
   const checker = new ChallengeChecker();
   onDestroy(() => checker.close());
   $effect(() => checker.check(challenge, lab.run));
 
   let answerLink: string | null = $state(null);
+  let isStored = $state(true);
   let copyError: string | null = $state(null);
 
   const fragment = $derived(challengeFragment(challenge.id));
@@ -51,7 +55,20 @@
   );
 
   $effect(() => {
-    if (isSolved) progress.solveChallenge(challenge.id, faultCount);
+    // Until the checker has answered, the status is that of the previous run.
+    if (!isSolved || !isOwnRun || checker.checkedRun !== lab.run) return;
+    progress.solveChallenge(challenge.id, faultCount);
+    const { run, branches, view } = untrack(() => ({
+      run: lab.run,
+      branches: lab.branches,
+      view: lab.view,
+    }));
+    isStored = saveBestRun(challenge.id, faultCount, {
+      run,
+      branches,
+      view,
+      savedAtMs: Date.now(),
+    });
   });
 
   async function copyAnswer(): Promise<void> {
@@ -82,6 +99,9 @@
     </p>
     {#if isSolved}
       <button onclick={() => void copyAnswer()} data-testid="copy-answer">Copy your answer</button>
+      {#if !isStored}
+        <p class="small">The browser refused to store it, so copy it before you leave.</p>
+      {/if}
     {/if}
   </div>
   <dl data-testid="faults">

@@ -17,7 +17,9 @@ const startWorker = (): Worker =>
 export class ChallengeChecker {
   /** The Worker could not be loaded, or threw. */
   hasFailed = $state(false);
-  /** The status changes of the run that was checked last. They stay until the next result arrives. */
+  /** The run that was checked last. */
+  checkedRun: Run | null = $state.raw(null);
+  /** The status changes of that run. They stay until the next result arrives. */
   #statuses: readonly ChallengeStatus[] = $state.raw([]);
   readonly #worker = new OwnWorker<typeof checkChallenge>(startWorker);
   /** Only the result of the latest request is used. */
@@ -32,7 +34,9 @@ export class ChallengeChecker {
     const request = ++this.#requestCount;
     this.#worker.answer(this.#worker.remote(challenge, run)).then(
       (statuses) => {
-        if (request === this.#requestCount) this.#statuses = statuses;
+        if (request !== this.#requestCount) return;
+        this.#statuses = statuses;
+        this.checkedRun = run;
       },
       () => {
         if (request === this.#requestCount) this.hasFailed = true;

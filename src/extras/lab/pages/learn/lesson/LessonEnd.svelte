@@ -10,9 +10,10 @@
     lesson: Lesson;
     entry: LessonInChapter | null;
     score: Score | null;
+    onagain: () => void;
   }
 
-  const { lesson, entry, score }: Props = $props();
+  const { lesson, entry, score, onagain }: Props = $props();
 
   const exercises = $derived(
     entry !== null && entry.chapter.lessons.at(-1)?.id === entry.id
@@ -43,6 +44,11 @@
         {/each}
       </ul>
     {/if}
+    <p>
+      <button class="small" onclick={onagain} data-testid="quiz-again">
+        Clear my answers and start again
+      </button>
+    </p>
   {/if}
   {#if lesson.summary.length > 0}
     <div class="summary">

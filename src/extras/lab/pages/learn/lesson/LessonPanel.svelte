@@ -67,7 +67,7 @@
   ];
 
   /** The pressed button may now be disabled or gone, and the new text starts at the top. */
-  export async function move(direction: 'next' | 'back'): Promise<void> {
+  export async function move(direction: 'next' | 'back' | 'startAgain'): Promise<void> {
     reader[direction]();
     await tick();
     heading.parentElement?.scrollTo(0, 0);
@@ -123,7 +123,12 @@
     {/if}
   {/if}
   {#if reader.isOver}
-    <LessonEnd {lesson} entry={isEmbedded ? null : entry} score={reader.score} />
+    <LessonEnd
+      {lesson}
+      entry={isEmbedded ? null : entry}
+      score={reader.score}
+      onagain={() => void move('startAgain')}
+    />
   {/if}
   <div class="views">{@render children()}</div>
 

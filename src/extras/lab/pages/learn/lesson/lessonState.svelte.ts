@@ -22,6 +22,7 @@ import {
   type TimeControls,
   type TimeRange,
 } from '../../../../../ui/views/timeline/timeControls.ts';
+import { type GivenAnswers, QuizAnswers } from './quizAnswers.ts';
 
 /** Plays a script in a Worker. Rejects with a message for the lesson's author. */
 export type PlayScript = (script: Script) => Promise<PlayedScript>;
@@ -56,15 +57,17 @@ export class LessonState {
   #reacting: ReturnType<typeof setTimeout> | undefined = $state.raw();
   /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
   #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
-  /** The latest answer in each step. */
-  readonly #answers = new SvelteMap<number, LessonAnswer>();
-  #firstAnswers: readonly { question: LessonQuestion; isRight: boolean }[] = $state.raw([]);
+  /** By the index of the step. */
+  readonly #answers = new SvelteMap<number, GivenAnswers>();
+  readonly #quiz: QuizAnswers;
 
   constructor(lesson: Lesson, lab: LabState, play: PlayScript, stepIndex: number) {
     this.#lesson = lesson;
     this.#lab = lab;
     this.#play = play;
     this.#stepScenes = buildStepScenes(lesson);
+    this.#quiz = new QuizAnswers(lesson);
+    this.#readQuiz();
     this.#goTo(Math.min(stepIndex, lesson.steps.length - 1), false);
   }
 
@@ -121,7 +124,12 @@ export class LessonState {
 
   /** Null if no scored question has been answered. */
   get score(): Score | null {
-    const scored = this.#firstAnswers.filter(({ question }) => question.taughtBy !== null);
+    const scored = this.#lesson.steps.flatMap(({ question }, index) => {
+      const first = this.#answers.get(index)?.first;
+      return question === null || question.taughtBy === null || first === undefined
+        ? []
+        : [{ question, isRight: first.isRight }];
+    });
     if (scored.length === 0) return null;
     const missed = scored.flatMap(({ question, isRight }) => (isRight ? [] : [question]));
     return { questionCount: scored.length, missed };
@@ -149,12 +157,19 @@ export class LessonState {
     this.answer = answer;
     clearTimeout(this.#reacting);
     this.#reacting = setTimeout(() => (this.#reacting = undefined), REACTION_MS);
-    this.#answers.set(this.stepIndex, answer);
-    if (this.#firstAnswers.every((first) => first.question !== question)) {
-      this.#firstAnswers = [...this.#firstAnswers, { question, isRight: answer.isRight }];
-    }
+    const first = this.#answers.get(this.stepIndex)?.first ?? answer;
+    this.#answers.set(this.stepIndex, { first, latest: answer });
+    this.#quiz.add(this.stepIndex, answer);
+    this.#readQuiz();
     const answerScene = buildAnswerScene(stepScene, answer);
     void this.#show(answerScene ?? stepScene, answerScene !== null);
+  }
+
+  /** Forgets all answers, and goes back to the first step. */
+  startAgain(): void {
+    this.#quiz.clear();
+    this.#answers.clear();
+    this.#goTo(0, false);
   }
 
   showEnd(): void {
@@ -174,11 +189,15 @@ export class LessonState {
     return this.#advance !== null && this.#lab.cluster.playhead.isPlaying;
   }
 
+  #readQuiz(): void {
+    for (const [stepIndex, given] of this.#quiz.read()) this.#answers.set(stepIndex, given);
+  }
+
   #goTo(stepIndex: number, animate: boolean): void {
     const [step, scene] = [this.#lesson.steps[stepIndex], this.#stepScenes[stepIndex]];
     if (step === undefined || scene === undefined) return;
     this.stepIndex = stepIndex;
-    this.answer = this.#answers.get(stepIndex) ?? null;
+    this.answer = this.#answers.get(stepIndex)?.latest ?? null;
     const answerScene = this.answer === null ? null : buildAnswerScene(scene, this.answer);
     void this.#show(answerScene ?? scene, answerScene === null && animate && isAnimated(step));
   }

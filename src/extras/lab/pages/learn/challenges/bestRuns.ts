@@ -1,0 +1,33 @@
+/** For each challenge, the run with which this browser's user has solved it with the fewest faults. */
+
+import { isObject, nonNegative, primitive, shape } from '../../../../../core/wire/fieldCodec.ts';
+import { storedJson, type StoredValue } from '../../../../../ui/base/util/storedValue.ts';
+import { decodeSavedRun, encodeSavedRun, type SavedRun } from '../../lab/saved/savedRun.ts';
+
+interface BestRun {
+  readonly faultCount: number;
+  /** As the lab stores its runs. */
+  readonly run: object;
+}
+
+const bestRunField = shape<BestRun>({
+  faultCount: nonNegative,
+  run: primitive<object>('an object', isObject),
+});
+
+const stored = (challengeId: string): StoredValue<BestRun> =>
+  storedJson(`tabkeeper.challenge.1.${challengeId}`, bestRunField);
+
+export const loadBestRun = (challengeId: string): SavedRun | null =>
+  decodeSavedRun(stored(challengeId).read()?.run);
+
+/** Does nothing if a run with fewer faults is stored. Returns false if the browser refuses to store it. */
+export function saveBestRun(challengeId: string, faultCount: number, saved: SavedRun): boolean {
+  const run = encodeSavedRun(saved);
+  return (
+    run !== null &&
+    stored(challengeId).update((best) =>
+      best !== null && best.faultCount < faultCount ? best : { faultCount, run },
+    )
+  );
+}
