@@ -2,6 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { openSingleServer, ready } from '../harness/ensemble.ts';
+import { newLink, openTab } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
@@ -23,13 +24,15 @@ test('a browser with two tabs has one answer, and a double click on End keeps th
   context,
   appUrl,
 }) => {
-  const host = await openSingleServer(context, appUrl);
+  const link = appUrl + newLink(1);
+  const host = await openTab(context, link);
+  await ready(host);
   await typeQuestion(host, 'Tea?');
   await button(host, 'Ask').click();
   const phone = await browser.newContext({ permissions: ['microphone'] });
   const [one, two] = [await phone.newPage(), await phone.newPage()];
   for (const tab of [one, two]) {
-    await tab.goto(`${host.url().replace(/&(control|vote|sid)=[^&]*/g, '')}&audience`);
+    await tab.goto(`${link}&audience`);
     await expect(tab.getByTestId('audience-question')).toContainText('Tea?');
   }
   await button(one, 'Yes').click();
