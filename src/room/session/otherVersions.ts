@@ -33,6 +33,11 @@ export class OtherVersions {
     return this.#present.size;
   }
 
+  /** Stays true, because a member that reloads is briefly gone, and then comes back with its copy of the room. */
+  get hasMetAny(): boolean {
+    return this.#met.size > 0;
+  }
+
   /** Whether one of them is in this browser, where it may be using our disks. */
   get isNearby(): boolean {
     return this.#nearby.size > 0;

@@ -143,6 +143,7 @@ test('in an old room, a new tab, phone, join and bridge name the cause, and star
 
   await old.reload();
   await expect(tab.getByTestId('waiting')).toBeHidden();
+  await serving(old);
   await write(old, '/one-copy', 'yes');
   expect([(await serving(tab)).sid, await read(tab, '/one-copy')]).toEqual([2, 'yes']);
 });

@@ -242,7 +242,7 @@ export class TestTab {
       },
       {
         linkAs: () => {},
-        otherVersions: { count: 0, isNearby: false },
+        otherVersions: { count: 0, hasMetAny: false, isNearby: false },
         ownsDisk: async () => true,
         unseated: () => (this.isUnseated = true),
         waiting: () => {},

@@ -75,7 +75,7 @@ test('a forgotten guest with another protocol keeps no voter out', async () => {
   expect(guest.heard).not.toEqual([]);
 });
 
-test('a tab starts no second copy of the room while another protocol is there, and says why', async () => {
+test('a tab starts no second copy of the room while a member with another protocol is there or reloads', async () => {
   const hall = new TestHall();
   const other = new OtherTab(hall);
   await hall.run(100);
@@ -84,8 +84,8 @@ test('a tab starts no second copy of the room while another protocol is there, a
   await hall.run(6_000, 10);
   expect([server.waitReason, server.session.roster.view.history]).toEqual(['otherVersion', null]);
   other.close();
-  await hall.run(1_500, 10);
-  expect(server.session.seat?.sid).toBe(1);
+  await hall.run(6_000, 10);
+  expect([server.waitReason, server.session.roster.view.history]).toEqual(['nobody', null]);
 });
 
 test('a tab waits for the other protocol’s tabs of its browser, and joins once the last has gone', async () => {
