@@ -1,8 +1,9 @@
-/** Events and Messages while another tab of the side panel is in front. */
+/** Panels while another tab of the side panel is in front. */
 
+import { createRawSnippet } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import { sid } from '../../src/core/wire/ids.ts';
+import TabStrip from '../../src/ui/base/design/TabStrip.svelte';
 import { Throttle } from '../../src/ui/base/scheduling/throttle.ts';
 import EventList from '../../src/ui/views/explain/EventList.svelte';
 import MessagesPanel from '../../src/ui/views/messages/MessagesPanel.svelte';
@@ -13,16 +14,30 @@ import { electionOfThree } from './harness/simulated.ts';
 test.each([
   ['Events', EventList, 'reason', /was elected/],
   ['Messages', MessagesPanel, 'sequence-count', /^[1-9]/],
-])('hidden, %s follows an election but does no work for pings', async (_, panel, testId, text) => {
+])('closed, %s does no work, and catches up when it is opened', async (_, panel, testId, text) => {
   const fake = await FakeStage.listening();
-  fake.cluster.listsPings = true;
-  show(panel, { cluster: fake.cluster, isActive: false });
-  await fake.addEvents(await electionOfThree());
-  await expect.element(page.getByTestId(testId)).toHaveTextContent(text);
-
+  const { change } = show(panel, { cluster: fake.cluster, isActive: false });
   const request = vi.spyOn(Throttle.prototype, 'request');
   onTestFinished(() => request.mockRestore());
-  const event = { topic: 'zab', type: 'pingCheck', synced: [], voterCount: 3 } as const;
-  await fake.addEvents([{ sid: sid(3), timeMs: 60_000, wallTimeMs: 60_000, sequence: 1e6, event }]);
+  await fake.addEvents(await electionOfThree());
   expect(request).not.toHaveBeenCalled();
+  change({ isActive: true });
+  await expect.element(page.getByTestId(testId)).toHaveTextContent(text);
+});
+
+test('a panel is mounted when it is first opened, and keeps its text while it is hidden', async () => {
+  const tabs = ['a', 'b'].map((id) => ({
+    id,
+    label: id,
+    content: createRawSnippet<[boolean]>(() => ({ render: () => `<input data-testid="${id}">` })),
+  }));
+  show(TabStrip, { label: 'Panels', tabs });
+  await page.getByTestId('a').fill('typed');
+  await expect.element(page.getByTestId('b')).not.toBeInTheDocument();
+  await page.getByTestId('tab-b').click();
+  await expect.element(page.getByTestId('b')).toBeVisible();
+  await expect.element(page.getByTestId('a')).not.toBeVisible();
+  await page.getByTestId('tab-a').click();
+  await expect.element(page.getByTestId('a')).toHaveValue('typed');
+  await expect.element(page.getByTestId('b')).not.toBeVisible();
 });

@@ -106,6 +106,8 @@ test('an idle room fetches its code, and opens every part without its host', asy
   await page.keyboard.press('Escape');
   await page.getByTestId('tab-storage').click();
   await expect(page.getByTestId('download-zip')).toBeVisible();
+  await page.getByTestId('tab-console').click();
+  await expect(page.getByTestId('console-line')).toBeVisible();
   await page.getByTestId('tab-demo').click();
   await page.getByTestId('start-demo').click();
   await expect(page.getByTestId('start-demo')).toHaveCount(0);
@@ -113,7 +115,7 @@ test('an idle room fetches its code, and opens every part without its host', asy
   await host.start();
 });
 
-test('a tab fetches no code ahead while it is hidden, has no views, or another tab has done so', async ({
+test('one tab with views fetches the code ahead, even if it is hidden and has no quorum', async ({
   context,
   appUrl,
 }) => {
@@ -122,28 +124,22 @@ test('a tab fetches no code ahead while it is hidden, has no views, or another t
   context.on('request', (request) => {
     if (request.url().endsWith('room-code.json')) isFetching.add(request.frame().page());
   });
-  const link = appUrl + newLink(3);
+  const link = appUrl + newLink(5);
   const bare = await openWithoutViews(context, link);
-  const hidden = await context.newPage();
-  await hidden.addInitScript(() =>
-    Object.defineProperty(document, 'visibilityState', { value: 'hidden', configurable: true }),
-  );
-  await hidden.goto(link);
-  await Promise.all([serving(bare), serving(hidden)]);
-  await expect(hidden.getByTestId('ring')).toBeVisible();
-
-  // This tab serves last, so the others would have begun before it has finished.
   const fetched = context.waitForEvent('requestfinished', (request) =>
     request.url().endsWith(files.at(-1) ?? 'none'),
   );
-  const visible = await openTab(context, link);
+  const hidden = await context.newPage();
+  await hidden.addInitScript(() =>
+    Object.defineProperties(document, {
+      visibilityState: { value: 'hidden' },
+      hidden: { value: true },
+    }),
+  );
+  await hidden.goto(link);
   await fetched;
-  expect([bare, hidden, visible].map((page) => isFetching.has(page))).toEqual([false, false, true]);
 
-  await hidden.evaluate(() => {
-    Reflect.deleteProperty(document, 'visibilityState');
-    document.dispatchEvent(new Event('visibilitychange'));
-  });
+  const visible = await openTab(context, link);
   const countDone = () =>
     hidden.evaluate(
       async () =>
@@ -152,7 +148,7 @@ test('a tab fetches no code ahead while it is hidden, has no views, or another t
         ).length,
     );
   await expect.poll(countDone).toBe(2);
-  expect(isFetching.has(hidden)).toBe(false);
+  expect([bare, hidden, visible].map((page) => isFetching.has(page))).toEqual([false, true, false]);
 });
 
 test('a part that fails to load advises no reload while the host is unreachable', async ({

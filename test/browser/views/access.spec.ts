@@ -84,11 +84,11 @@ test.describe('on a single server', () => {
     await page.evaluate(
       async () => void (await window.tabkeeper?.client.setData('/', 'a second row')),
     );
+    await page.getByTestId('tab-events').click();
     await expect(page.getByTestId('reason').nth(1)).toBeAttached();
     const sentences = page.getByTestId('reason').locator('summary');
     const focused = sentences.and(page.locator(':focus'));
 
-    await page.getByTestId('tab-events').click();
     await page.getByRole('tabpanel', { name: 'Events' }).locator('.toolbar button').last().focus();
     await page.keyboard.press('Tab');
     await expect(focused).toHaveCount(1);
@@ -107,8 +107,8 @@ test.describe('on a single server', () => {
     const page = server();
     const tab = page.getByTestId('tab-console');
     const focused = page.getByRole('tabpanel', { name: 'Console' }).locator(':focus');
-    await expect(page.getByTestId('console-line')).toBeAttached();
     await tab.click();
+    await expect(page.getByTestId('console-line')).toBeVisible();
     await page.keyboard.press('Tab');
     await expect(focused).toHaveCount(1);
     await page.keyboard.press('Shift+Tab');
@@ -122,10 +122,6 @@ test.describe('on a single server', () => {
     }).toPass();
     await expect(focused).toHaveCount(1);
     await expect(tab).toHaveAttribute('aria-selected', 'true');
-    // Programs use the other panels without selecting them.
-    await page.getByTestId('create').click();
-    await expect(page.getByTestId('create-path')).toBeVisible();
-    await page.keyboard.press('Escape');
   });
 
   test('the tree, its dialogs and a used console have no accessibility violations', async () => {

@@ -90,7 +90,7 @@ test('a room can be used with the keyboard alone', async ({ context, appUrl }) =
 
   await tabTo(page.getByTestId('tab-data'));
   await keyboard.press('ArrowRight');
-  await expect(page.getByTestId('sequence')).toBeInViewport();
+  await expect(page.getByRole('tabpanel', { name: 'Demo' })).toBeInViewport();
   await keyboard.press('ArrowLeft');
   await tabTo(page.getByTestId('create'));
   await keyboard.press('Enter');

@@ -573,8 +573,8 @@ test('a first visit without a room server', async ({ page, tabkeeperUrl }) => {
   });
   await page.goto(tabkeeperUrl + newLink(1));
   await serving(page);
-  await expectVisible(page, 'room-server-away', 'first-visit');
   await page.getByTestId('tab-storage').click();
+  await expectVisible(page, 'room-server-away', 'first-visit');
   await expect(page.getByTestId('storage')).toHaveAttribute(
     'data-promise',
     /^(kept|mayBeDropped|unknown)$/,
