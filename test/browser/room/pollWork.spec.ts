@@ -9,7 +9,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 const questionField = (page: Page) => page.getByRole('textbox', { name: 'Question' });
 
 async function showPolls(page: Page): Promise<void> {
-  await page.getByTestId('tab-audience').click();
+  await page.getByTestId('tab-demo').click();
   await button(page, 'Ask a question').click();
 }
 

@@ -66,10 +66,10 @@ test('somebody else’s answer is not the visitor’s progress', async ({ page, 
   await expect(standing).toContainText('Solved with 1 fault.');
   await page.getByTestId('restart-challenge').click();
   await expect(standing).toHaveText('Server 4 leads, and clients can write.');
-  await expect(page.getByTestId('faults')).toContainText(/Your best\s*–/);
+  await expect(page.getByTestId('challenge')).toContainText(/Your best\s*–/);
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('one-cut');
   await cutInHalf(page);
-  await expect(page.getByTestId('faults')).toContainText(/Your best\s*1/);
+  await expect(page.getByTestId('challenge')).toContainText(/Your best\s*1/);
 });
 
 test('a cut made while a challenge’s checker is still loading counts', async ({ page, appUrl }) => {
