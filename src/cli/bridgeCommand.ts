@@ -3,8 +3,9 @@
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../core/base/errors.ts';
 import { ClientPorts } from '../platform/node/room/clientPorts.ts';
-import { readInvitation } from '../platform/node/room/invitation.ts';
 import { RoomBridge } from '../platform/node/room/roomBridge.ts';
+import { getRoomRight } from '../room/membership/invites/roomLink.ts';
+import { takeInvitation } from './linkArgument.ts';
 import { log } from './serverLog.ts';
 import { observerSids, voterSids } from '../room/membership/seats/seats.ts';
 import { exitAfterFlush } from './exitAfterFlush.ts';
@@ -22,7 +23,9 @@ export async function runBridge(args: readonly string[]): Promise<void> {
   });
   const [text, ...more] = positionals;
   if (text === undefined || more.length > 0) {
-    throw new Error('"bridge" takes a room’s link in quotes: tabkeeper bridge "http://..."');
+    throw new Error(
+      '"bridge" takes a room’s link in quotes, or - to read it from standard input: tabkeeper bridge "http://..."',
+    );
   }
   const port = Number(values.port);
   if (!/^\d{1,5}$/.test(values.port) || port === 0) {
@@ -30,7 +33,7 @@ export async function runBridge(args: readonly string[]): Promise<void> {
       `"${values.port}" is not a valid port. Server 1 listens on it, and the others count up from it.`,
     );
   }
-  const invitation = readInvitation(text, null);
+  const invitation = await takeInvitation('bridge', text, null);
   const { servers } = invitation.link;
   const bridge = new RoomBridge(invitation, {
     log: (level, line) => log(level, line, 'room'),
@@ -57,6 +60,13 @@ export async function runBridge(args: readonly string[]): Promise<void> {
   }
   const table = addresses.map((address, index) => `  server ${index + 1}  ${address}`);
   console.log([`Connect to ${addresses.join(',')}`, '', ...table, ''].join('\n'));
+  if (getRoomRight(invitation.link) === 'watch') {
+    log(
+      'WARN',
+      'This link only watches, so clients cannot write unless the host lets viewers edit. To write, take the link for “Can join as a server” from Invite.',
+      'room',
+    );
+  }
   setTimeout(() => {
     if (!bridge.reachesRoomServer || bridge.voters.some((sid) => bridge.isHere(sid))) return;
     log(

@@ -17,11 +17,13 @@ ${HOSTING_USAGE}
 
 tabkeeper join <link> --data <folder> [--sid <number>]
   Joins a room as a server that keeps running when all tabs are closed.
+  <link>            a link from Invite, or - to read it from standard input
   --data <folder>   where the server stores its data
   --sid <number>    the server id to use
 
 tabkeeper bridge <link> [--port <number>]
   Lets ZooKeeper clients on this machine, such as kazoo or zkCli.sh, connect to a room.
+  <link>            a link from Invite, or - to read it from standard input
   --port <number>   client port of server 1; the others count up from it (default: 2181)
 
 tabkeeper server <zoo.cfg>

@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { waitForStaleLocks } from '../platform/node/directoryLock.ts';
-import { readInvitation } from '../platform/node/room/invitation.ts';
+import { takeInvitation } from './linkArgument.ts';
 import { RejoiningMember } from './rejoiningMember.ts';
 import { log, LogProbe } from './serverLog.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
@@ -19,10 +19,10 @@ export async function runJoin(args: readonly string[]): Promise<void> {
   const { data: folder, sid = null } = values;
   if (link === undefined || more.length > 0 || folder === undefined) {
     throw new Error(
-      '"join" takes a room’s link in quotes, and a folder for the data: tabkeeper join "http://..." --data my-room',
+      '"join" takes a room’s link in quotes, or - to read it from standard input, and a folder for the data: tabkeeper join "http://..." --data my-room',
     );
   }
-  const invitation = readInvitation(link, sid);
+  const invitation = await takeInvitation('join', link, sid);
   await waitForStaleLocks(folder);
   const member = new RejoiningMember(invitation, folder, {
     log: (level, text) => log(level, text, 'room'),

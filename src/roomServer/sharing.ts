@@ -39,7 +39,6 @@ export class Sharing {
   #tunnel: QuickTunnel | null = null;
   /** The address that the user has chosen. It needs no listener of its own if the server is always on the LAN. */
   #lan: { readonly address: string; readonly listener: Listener | null } | null = null;
-  #isSetByPage = false;
   #isClosed = false;
   /** Changes run one at a time, so that two tabs cannot open two listeners. */
   #lastChange: Promise<unknown> = Promise.resolve();
@@ -75,7 +74,6 @@ export class Sharing {
       check: this.#public?.result,
       tunnel: this.#tunnelStatus(),
       isAlwaysOnLan,
-      isSetByPage: this.#isSetByPage,
     };
   }
 
@@ -131,7 +129,6 @@ export class Sharing {
     if (this.#tunnel?.isRunning === false) await this.#stopTunnel();
     const previous = this.#lan;
     this.#lan = { address, listener };
-    this.#isSetByPage = true;
     await previous?.listener?.close();
     report(`Sharing on this network at ${this.status().lanUrl}`);
   }
@@ -181,7 +178,6 @@ export class Sharing {
     // Entering the tunnel's own address must not end it.
     if (url !== this.publicUrl) await this.#stopTunnel();
     if (this.#tunnel === null) this.#public = new PublicAddress(url, this.#world.check);
-    this.#isSetByPage = true;
     this.#world.report(`Invite links now use the public address ${url}`);
   }
 
@@ -191,7 +187,6 @@ export class Sharing {
     const [listener, publicUrl] = [this.#lan?.listener ?? null, this.publicUrl];
     this.#lan = null;
     this.#public = null;
-    this.#isSetByPage = false;
     if (publicUrl !== null) report(`Invite links no longer use ${publicUrl}`);
     if (listener === null) return;
     await listener.close();

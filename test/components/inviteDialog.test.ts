@@ -20,12 +20,18 @@ const choose = (name: string): Promise<void> => page.getByLabelText(name, { exac
 const showMoreOptions = (): Promise<void> =>
   page.getByText('More options', { exact: true }).click();
 
-function invite(shareUrl: string, rest: Partial<ComponentProps<typeof InviteDialog>> = {}) {
+function invite(
+  shareUrl: string,
+  rest: Partial<ComponentProps<typeof InviteDialog>> = {},
+  viewersCannotEdit = true,
+) {
   const parsed = parseRoomLink(shareUrl);
   if (parsed.kind !== 'room') throw new Error(`${shareUrl} is not a room's link`);
   const roomControl = {
     isDoorClosed: false,
-    viewersCannotEdit: false,
+    viewersCannotEdit,
+    isShared: undefined,
+    setShared: (): Promise<void> => Promise.resolve(),
     setDoor: (isOn: boolean): Promise<void> =>
       Promise.resolve(void (roomControl.isDoorClosed = isOn)),
     setViewersCannotEdit: (isOn: boolean): Promise<void> =>
@@ -119,46 +125,24 @@ describe.each([
           expect(findPlaces(), name).toEqual(places);
         }
       }
-      expect(control).toMatchObject({ viewersCannotEdit: false, isDoorClosed: false });
+      expect(control).toMatchObject({ viewersCannotEdit: true, isDoorClosed: false });
     },
   );
 });
 
-test.each(['Watch only', 'Audience'])(
-  '%s warns above the link while it can edit, until that is forbidden',
-  async (name) => {
-    const control = invite(`http://127.0.0.1:8080/${ROOM}&control=${SECRET}`);
-    await choose(name);
-    const warning = page.getByTestId('edit-warning');
-    await expect.element(warning).toHaveTextContent(/can change .*data\. They get no vote/);
-    const { top } = field.element().getBoundingClientRect();
-    expect(warning.element().getBoundingClientRect().bottom).toBeLessThanOrEqual(top);
-    await warning.getByRole('button', { name: 'Forbid editing' }).click();
-    await expect.element(page.getByTestId('link-allows')).toHaveTextContent('cannot change');
-    expect([control.viewersCannotEdit, field.element().getBoundingClientRect().top]).toEqual([
-      true,
-      top,
-    ]);
-  },
-);
-
-test('projector mode starts with the watch-only link', async () => {
-  setProjector(true);
+test.each([
+  ['Watch only', /a copy of all data, and cannot change it/],
+  ['Audience', /no copy of the data\. They cannot change/],
+])('%s says what its guests get', async (name, text) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
-  await expect.element(field).toHaveValue(`${LAN}/${ROOM}&observer`);
+  await choose(name);
+  await expect.element(page.getByTestId('link-allows')).toHaveTextContent(text);
 });
 
-test('the dialog says whether viewers can edit', async () => {
-  invite(`${LAN}/${ROOM}&control=${SECRET}`, {});
-  await choose('Watch only');
-  await expect.element(page.getByTestId('edit-warning')).toBeVisible();
-  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can change its data');
-});
-
-test('a viewer is told that its link can edit, but cannot forbid that', async () => {
-  invite(`${LAN}/${ROOM}&observer`);
-  await expect.element(page.getByTestId('edit-warning')).toBeVisible();
-  expect(page.getByRole('button', { name: 'Forbid editing' }).elements()).toEqual([]);
+test.each(['Watch only', 'Audience'])('%s says so if the host lets viewers edit', async (name) => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, false);
+  await choose(name);
+  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can change');
 });
 
 test.each([
@@ -172,7 +156,7 @@ test.each([
     const link = `${origin}/${ROOM}&control=${SECRET}`;
     invite(link, { isRoomServerAway });
     await expect.element(page.getByTestId('share-panel')).toHaveTextContent(label);
-    await expect.element(field).toHaveValue(link);
+    await expect.element(field).toHaveValue(`${origin}/${ROOM}&observer`);
     await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeInViewport();
     await choose('Watch only');
     await choose('Full control');
@@ -193,11 +177,17 @@ test('polls start only on request, after the dialog has named the znodes that th
 });
 
 test.each([
-  [`${ROOM}&vote=${SECRET}`, 'run a server, and can change data', 3],
-  [`${ROOM}&observer`, 'see the room', 2],
-  [`#room=old&servers=3&key=${SECRET}`, 'can change, delete and restore', 3],
-])('the link %s offers no more rights than it has', async (link, first, count) => {
+  [`${ROOM}&vote=${SECRET}`, 'Can join as a server', 'run a server, and can change data', 3],
+  [`${ROOM}&observer`, 'Watch only', 'a copy of all data', 2],
+  [
+    `#room=old&servers=3&key=${SECRET}`,
+    'Can join as a server',
+    'can change, delete and restore',
+    3,
+  ],
+])('the link %s offers no more rights than it has', async (link, name, first, count) => {
   invite(`${LAN}/${link}`);
+  await choose(name);
   await expect.element(roles).toHaveAccessibleDescription(new RegExp(first));
   await expect.element(field).toHaveValue(`${LAN}/${link}`);
   expect(page.getByRole('radio').elements()).toHaveLength(count);
@@ -281,7 +271,7 @@ test('each role says whom it is for, outside the name by which programs find it'
       .element(page.getByRole('radio', { name, exact: true }))
       .toHaveAccessibleDescription(purpose);
   }
-  await expect.element(page.getByTestId('invite-control')).toBeChecked();
+  await expect.element(page.getByTestId('invite-watch')).toBeChecked();
 });
 
 test.each([
@@ -307,22 +297,17 @@ test('the keyboard chooses a role', async () => {
   invite(`${LAN}/${ROOM}&vote=${SECRET}`);
   await page.getByRole('radio', { checked: true }).click();
   await userEvent.keyboard('{ArrowDown}');
-  await expect.element(page.getByTestId('invite-watch')).toBeChecked();
+  await expect.element(page.getByTestId('invite-audience')).toBeChecked();
   await userEvent.tab();
   await expect.element(field).toHaveFocus();
 });
 
-test('at a public address, the first link is for the host’s own tabs, and one button gives the guests’', async () => {
+test('at a public address, the first link only watches, and has its code', async () => {
   const link = `https://rooms.example/${ROOM}`;
-  const control = invite(`${link}&control=${SECRET}`);
-  await expect.element(page.getByRole('dialog')).toHaveTextContent('for your own tabs');
-  await expect.element(field).toHaveValue(`${link}&control=${SECRET}`);
-  await expect.element(code).not.toBeInTheDocument();
-  expect(page.getByTestId(/warning/).elements()).toEqual([]);
-  await page.getByRole('button', { name: 'Get a link for guests' }).click();
+  invite(`${link}&control=${SECRET}`);
   await expect.element(field).toHaveValue(`${link}&observer`);
   await expect.element(code).toBeVisible();
-  expect(control.viewersCannotEdit).toBe(true);
+  expect(page.getByTestId(/warning/).elements()).toEqual([]);
 });
 
 test('a screen reader gets the options only once they are open', async () => {

@@ -41,6 +41,8 @@ export interface QuorumStreamOwner {
   /** A dialled connection is up. */
   opened(): void;
   packet(packet: QuorumPacket): void;
+  /** The part of a packet's data that its event has. By default, all of it. */
+  showData?(packet: QuorumPacket): Uint8Array | null;
   /** The next piece of a raw stream, after {@link QuorumStream.beginRaw}. */
   raw(bytes: Uint8Array): void;
   /** The send buffer is empty again. */
@@ -153,7 +155,7 @@ export class QuorumStream implements ConnectionHandler {
         offsetBytes: this.#sentBytes,
         packetType: packet.type,
         zxid: packet.zxid,
-        data: packet.data,
+        data: this.#owner.showData?.(packet) ?? packet.data,
         dataBytes: packet.data?.length ?? 0,
       });
     }
@@ -368,7 +370,7 @@ export class QuorumStream implements ConnectionHandler {
         offsetBytes,
         packetType: packet.type,
         zxid: packet.zxid,
-        data: packet.data,
+        data: this.#owner.showData?.(packet) ?? packet.data,
         dataBytes: packet.data?.length ?? 0,
       });
     }

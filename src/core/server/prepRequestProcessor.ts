@@ -4,6 +4,7 @@
  * is not modified. A failed write becomes an error transaction.
  */
 
+import { isRestricted } from '../config/restrictedSource.ts';
 import { decodeUtf8 } from '../wire/utf8.ts';
 import {
   readCreateRequest,
@@ -65,6 +66,7 @@ export class PrepRequestProcessor implements RequestProcessor {
       zxid: this.#server.nextZxid(),
       time: this.#server.world.clock.wallTime(),
     };
+    request.isRestricted = isRestricted(this.#server.options.writePolicy, request.source);
     try {
       this.#attachTxn(request, stamp, this.#toTxn(request, stamp));
     } catch (error) {

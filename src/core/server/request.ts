@@ -1,5 +1,6 @@
 /** A request and its transaction as they pass through the processor chain (`Request`). */
 
+import { findClientHost } from '../config/restrictedSource.ts';
 import type { WriteSource } from '../config/writePolicy.ts';
 import type { Address } from '../ports/network.ts';
 import type { TxnHeader, Txn, TxnDigest } from '../wire/txns.ts';
@@ -72,6 +73,8 @@ export class Request {
   zxid: Zxid = zxid(-1n);
   /** The error, if the request failed before it was applied. */
   error: KeeperError | null = null;
+  /** Set by the leader if the write policy restricts its client, whose text no event may then repeat. */
+  isRestricted = false;
 
   constructor(init: RequestInit) {
     this.cnxn = init.cnxn ?? null;
@@ -88,9 +91,7 @@ export class Request {
   /** Null for the server's own requests. */
   get source(): WriteSource | null {
     if (this.cnxn === null && this.#learner === null) return null;
-    // A server puts the connection's address first, before any id that the client adds.
-    const [first] = this.authInfo;
-    return { learner: this.#learner, client: first?.scheme === 'ip' ? first.id : null };
+    return { learner: this.#learner, client: findClientHost(this.authInfo) };
   }
 
   /** Makes a request from a committed transaction of the leader, for a learner's processors. */

@@ -7,6 +7,7 @@ import type { World } from '../../core/ports/world.ts';
 import { mayDeleteData, type RoomRight } from '../../room/membership/invites/roomLink.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import type { MultiOp, MultiResult } from '../../core/wire/multiRecords.ts';
+import { requestPersistenceQuietly } from './disk/storagePersistence.ts';
 import { OpCode } from '../../core/wire/opCodes.ts';
 
 /**
@@ -22,7 +23,7 @@ export function openClient(
 ): ZooKeeper {
   const limited = { ...options, maxReplyBytes: MAX_REPLY_BYTES };
   if (right === 'watch') return new ViewerClient(world, limited);
-  return mayDeleteData(right) ? new ZooKeeper(world, limited) : new KeepingClient(world, limited);
+  return mayDeleteData(right) ? new PageClient(world, limited) : new KeepingClient(world, limited);
 }
 
 /** The operation is refused, and the message says what this tab's invite link has to do with it. */
@@ -32,7 +33,30 @@ export class InvitePermissionError extends KeeperError {
   }
 }
 
-class KeepingClient extends ZooKeeper {
+/** @throws InvitePermissionError */
+export function checkMayDelete(client: ZooKeeper, path: string): void {
+  if (client instanceof KeepingClient) throw new InvitePermissionError(path);
+}
+
+/** Once there is something to lose, the browser is asked to keep it. */
+class PageClient extends ZooKeeper {
+  override create(...args: Parameters<ZooKeeper['create']>): ReturnType<ZooKeeper['create']> {
+    requestPersistenceQuietly();
+    return super.create(...args);
+  }
+
+  override setData(...args: Parameters<ZooKeeper['setData']>): ReturnType<ZooKeeper['setData']> {
+    requestPersistenceQuietly();
+    return super.setData(...args);
+  }
+
+  override multi(ops: readonly MultiOp[]): Promise<readonly MultiResult[]> {
+    requestPersistenceQuietly();
+    return super.multi(ops);
+  }
+}
+
+class KeepingClient extends PageClient {
   override delete(path: string): Promise<void> {
     return Promise.reject(new InvitePermissionError(path));
   }

@@ -129,11 +129,13 @@ export class HostedServer implements MemberServer {
   #createRun(options: RunOptions, platform: RunPlatform, faults: ServerFaults): HostedRun {
     assert(this.#handler !== null, 'a member listens to its server');
     this.#failure = null;
+    const policy = createViewerPolicy(() => this.#editors);
     const run: HostedRun = new HostedRun(options, platform, {
       clock: this.#clock,
       random: this.#random,
       faults,
-      writePolicy: createViewerPolicy(() => this.#editors),
+      // A viewer's server never leads, but its events must not repeat its own page's requests either.
+      writePolicy: (...write) => this.#editors?.length !== 0 && policy(...write),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,
       isFrozen: () => this.host.condition.isFrozen,

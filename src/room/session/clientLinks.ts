@@ -54,6 +54,8 @@ export interface ClientLinksWorld {
 
 interface Client {
   readonly pair: LinkPair;
+  /** It has proven that it holds `vote`. */
+  readonly isTrusted: boolean;
   readonly isRelayShared: boolean;
   readonly generation: number;
   keptAliveAtMs: number;
@@ -71,6 +73,7 @@ export class ClientLinks {
   readonly #stalls = new StallDetector();
   #lastKeepAlive = { atMs: -Infinity, isServing: false };
   #upgradedAtMs = -Infinity;
+  #shutsOutViewers = false;
 
   constructor(world: ClientLinksWorld) {
     this.#world = world;
@@ -86,7 +89,7 @@ export class ClientLinks {
     if (signal.kind === 'ask' && (signal.generation ?? 0) > known)
       this.#drop(tab, 'that client has started over');
     const client =
-      this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal) : null);
+      this.#clients.get(tab) ?? (signal.kind === 'ask' ? this.#admit(tab, signal, via) : null);
     if (client === null) return;
     if (via === 'broadcast') client.isNearby = true;
     client.signalledAtMs = this.#world.clock.now();
@@ -118,18 +121,33 @@ export class ClientLinks {
     this.#openQueued();
   }
 
+  shutOutViewers(isOn: boolean): void {
+    this.#shutsOutViewers = isOn;
+    for (const [tab, { pair, isTrusted, isNearby }] of isOn ? [...this.#clients] : []) {
+      if (isTrusted || isNearby) continue;
+      pair.sayGoodbye();
+      this.#drop(tab, 'sharing has ended');
+    }
+  }
+
   sayGoodbye(): void {
     for (const { pair } of this.#clients.values()) pair.sayGoodbye();
     for (const tab of [...this.#clients.keys()]) this.#drop(tab, 'this tab closed');
   }
 
-  /** Adds a client to the queue. Returns null if the server is full. */
-  #admit(tab: TabId, { proof, relay: wanted, generation = 0 }: Ask): Client | null {
+  /** Adds a client to the queue. Returns null if the server is full, or shuts it out. */
+  #admit(
+    tab: TabId,
+    { proof, relay: wanted, generation = 0 }: Ask,
+    via: ChannelKind,
+  ): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
     const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret, tab);
+    if (this.#shutsOutViewers && !isTrusted && via !== 'broadcast') return null;
     const relay = wanted === 'shared' && !this.#world.hub.isPossible ? undefined : wanted;
     const client: Client = {
       pair: this.#pair(tab, isTrusted, relay),
+      isTrusted,
       isRelayShared: relay === 'shared',
       generation,
       keptAliveAtMs: -Infinity,

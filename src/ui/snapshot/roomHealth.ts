@@ -351,6 +351,15 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
     : guests.map(({ sid }) => sid);
 }
 
+/** The servers of other browsers that are here with a link that may vote. */
+export const listVotingGuests = (members: readonly Member[]): readonly Sid[] =>
+  sidsOf(
+    members.filter(
+      ({ presence, disk, isWatcher }) =>
+        presence === 'here' && disk !== 'here' && isWatcher !== true,
+    ),
+  );
+
 const sidsOf = (members: readonly Member[]): readonly Sid[] => members.map(({ sid }) => sid);
 
 /** The smallest first, and of equal ones those with the earliest items. A room has at most seven voters. */

@@ -4,7 +4,7 @@
  */
 
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -19,6 +19,7 @@ import {
   openTab,
   openWithoutViews,
   PATIENCE_MS,
+  readLink,
   seated,
   sees,
   serving,
@@ -188,6 +189,31 @@ test('zkCli.sh and the C client write to tabs over a bridge', async ({ context, 
       await expect.poll(() => read(tab, path)).not.toBeNull();
     }
   }
+  expect(await bridge.stop()).toBe(0);
+  await block.release();
+});
+
+test('join reads its link from standard input, and a watch-only bridge says that it cannot write', async ({
+  context,
+  appUrl,
+}) => {
+  const tab = await openTab(context, appUrl + newLink(1));
+  await serving(tab);
+  const link = await readLink(tab);
+  const bare = new Program('join', tab.url(), '--data', folder);
+  await bare.prints('Press Invite');
+  expect(await bare.ended).toBe(1);
+  const member = new Program('join', '-', '--data', folder);
+  member.typeLine(link);
+  await member.prints(/server 2/i);
+  expect(await member.stop()).toBe(0);
+
+  const block = await reservePorts();
+  const bridge = new Program('bridge', `${tab.url()}&observer`, '--port', String(block.ports[0]));
+  await bridge.prints('clients cannot write');
+  await expect(tab.getByTestId('bridges')).toContainText('a viewer’s computer');
+  if (process.platform === 'linux')
+    expect(readFileSync(`/proc/${bridge.pid}/cmdline`, 'utf8')).not.toContain('key=');
   expect(await bridge.stop()).toBe(0);
   await block.release();
 });

@@ -34,6 +34,14 @@ export class Program {
     }
   }
 
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
+  typeLine(line: string): void {
+    this.#child.stdin?.write(`${line}\n`);
+  }
+
   async prints(text: string | RegExp): Promise<void> {
     await expect.poll(() => this.#output, { timeout: PATIENCE_MS }).toMatch(text);
   }

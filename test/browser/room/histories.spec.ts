@@ -87,11 +87,14 @@ test(
     const page = await openTab(context, url);
     await serving(page);
     await write(page, '/kept', 'yes');
-    const settings = [page.getByLabel('Viewers cannot edit'), page.getByTestId('close-room')];
+    const [noEditing, closed] = [
+      page.getByLabel('Viewers cannot edit'),
+      page.getByTestId('close-room'),
+    ];
     await page.getByTestId('share').click();
     await showMoreOptions(page);
-    for (const setting of settings) await setting.click();
-    for (const setting of settings) await expect(setting).toBeChecked();
+    await noEditing.uncheck();
+    await closed.check();
     await page.keyboard.press('Escape');
     await closeTab(gone);
     const notice = page.getByTestId('missing-servers');
@@ -107,7 +110,8 @@ test(
     await serving(page);
     expect(await readLink(page)).not.toBe(url);
     await page.getByTestId('share').click();
-    for (const setting of settings) await expect(setting).toBeChecked();
+    await expect(noEditing).not.toBeChecked();
+    await expect(closed).toBeChecked();
     expect(await read(page, '/kept')).toBe('yes');
     await server.stop();
   },

@@ -71,6 +71,7 @@ test('two browsers agree on their seats behind a proxy with a path prefix, and e
   }).toPass();
   await expect(first.getByTestId('room-server-away')).toHaveCount(0);
   await first.getByTestId('share').click();
+  await first.getByTestId('invite-control').check();
   await expect(first.getByTestId('room-link')).toHaveValue(url);
   await second.goto(proxy.url);
   await second.getByTestId('to-inspect').click();

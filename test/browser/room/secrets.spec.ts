@@ -164,6 +164,17 @@ test('the secret stays in the address if storage refuses it', async ({ context, 
   expect(tab.url()).toBe(link);
 });
 
+test('the first write asks once for persistent storage', async ({ context, appUrl }) => {
+  await context.addInitScript(() => {
+    navigator.storage.persist = () => Promise.resolve(Boolean((window.name += 'asked')));
+  });
+  const tab = await openTab(context, appUrl + newLink(1));
+  await ready(tab);
+  expect(await tab.evaluate(() => window.name)).toBe('');
+  for (const path of ['/a', '/b']) await write(tab, path, '');
+  expect(await tab.evaluate(() => window.name)).toBe('asked');
+});
+
 test('Firefox keeps control after a reload and in a new tab', async ({ firefox, appUrl }) => {
   const link = appUrl + newLink(3);
   const hasLink = (wanted: string): boolean =>

@@ -4,10 +4,12 @@ import type { Page } from '@playwright/test';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import {
   closeTab,
+  linked,
   newLink,
   openTab,
   read,
   serving,
+  status,
   write,
 } from '../../../src/testing/playwright/tabs.ts';
 import { startProxy } from '../../unit/roomServer/testProxy.ts';
@@ -54,7 +56,7 @@ async function openInvite(page: Page, url: string): Promise<void> {
 /** Returns the link for guests. */
 async function share(page: Page): Promise<string> {
   await press(page, 'Share on this network');
-  await expect(page.getByLabel('Viewers cannot edit')).toBeChecked();
+  await expect(page.getByRole('button', { name: 'Stop sharing' })).toBeVisible();
   return page.getByTestId('room-link').inputValue();
 }
 
@@ -80,6 +82,65 @@ test(
     expect(await read(page, '/talk')).toBe('prepared');
   },
 );
+
+test('a viewer’s Console says why it is refused, and its tab offers no way to its files', async ({
+  context,
+  appUrl,
+}) => {
+  const host = await openTab(context, appUrl + newLink(1));
+  await serving(host);
+  await write(host, '/talk', 'prepared');
+  const guest = await openTab(context, `${host.url()}&observer`);
+  await guest.getByRole('treeitem', { name: 'talk' }).click();
+  await expect(guest.getByTestId('watch-data')).toBeVisible();
+  await guest.getByTestId('tab-console').click();
+  for (const [line, reason] of [
+    ['create /RUDE', 'watch-only link forbids writes'],
+    ['deleteall /talk', 'does not let it delete znodes'],
+    ['reconfig -remove 1', 'does not let it control the room'],
+  ] as const) {
+    await guest.getByTestId('console-line').fill(line);
+    await guest.keyboard.press('Enter');
+    await expect(guest.getByTestId('console-output')).toContainText(reason);
+  }
+  await host.getByTestId('tab-events').click();
+  await write(host, '/later', '');
+  await expect(host.getByTestId('standing')).toContainText('/later');
+  expect(await host.content()).not.toContain('RUDE');
+
+  await guest.getByTestId('tab-storage').click();
+  await expect(guest.getByTestId('stored-file').first()).toBeVisible();
+  await guest.getByTestId('storage-menu').click();
+  await expect(guest.getByTestId('take-snapshot')).toBeVisible();
+  await expect(guest.getByTestId(/^(open-history|download-zip|try-in-lab)$/)).toHaveCount(0);
+  await expect(guest.getByTitle('Open in History')).toHaveCount(0);
+});
+
+test('Stop sharing ends the WebRTC links of a viewer and a phone, until the host lets them back', async ({
+  page,
+  context,
+  urls,
+}) => {
+  await openInvite(page, urls.local);
+  const link = await share(page);
+  // This address keeps working, as a tunnel of the host's own does.
+  const local = urls.local.replace('127.0.0.1', 'localhost') + new URL(link).hash;
+  const guest = await openTab(context, link);
+  await linked(guest, 1, 'webrtc');
+  const phone = await openTab(context, local.replace('&observer', '&audience'));
+  const phoneState = phone.getByTestId('audience-state');
+  await expect(phoneState).toHaveAttribute('data-server', /\d/);
+  await page.bringToFront();
+  await press(page, 'Stop sharing');
+  await expect(guest.getByTestId('shut-out')).toContainText('stopped sharing');
+  await expect(phoneState).not.toHaveAttribute('data-server', '1');
+  await write(page, '/afterwards', '');
+  expect((await status(guest)).serving).toBe(false);
+  await press(page, 'Let viewers back');
+  await expect(phoneState).toHaveAttribute('data-server', '1');
+  await share(page);
+  await expect(page.getByTestId('viewers-shut-out')).toBeHidden();
+});
 
 test('the checklist has what an Android phone needs', async ({ page, urls }) => {
   await openInvite(page, urls.local);
@@ -107,7 +168,7 @@ test('Invite names the options of the command if Safari blocks the control port'
   await expect(page.getByTestId('share-panel')).toContainText('npm start -- --host');
 });
 
-test('the next room starts with “Viewers cannot edit” too, and says when sharing has ended', async ({
+test('another room of the same room server says when sharing has ended', async ({
   page,
   context,
   urls,
@@ -116,7 +177,7 @@ test('the next room starts with “Viewers cannot edit” too, and says when sha
   await share(page);
   const next = await context.newPage();
   await openInvite(next, urls.local);
-  await expect(next.getByLabel('Viewers cannot edit')).toBeChecked();
+  await expect(next.getByRole('button', { name: 'Stop sharing' })).toBeVisible();
   await press(next, 'Close');
   const notice = next.getByTestId('sharing-ended');
   await expect(notice).toBeHidden();
@@ -229,7 +290,9 @@ test('a host is warned before Stop sharing costs the quorum, and is then told to
   await expect(page.getByRole('dialog')).toContainText('no majority without servers 2 and 3');
   await page.screenshot({ path: test.info().outputPath('warning.png') });
   await press(page, 'Stop anyway');
-  await expect(page.getByRole('dialog')).toContainText('Sharing has stopped.');
+  await expect(page.getByRole('dialog')).toContainText(
+    /Sharing has stopped.*Voting guests stay.*servers 2 and 3/,
+  );
   await page.reload();
   await expect(page.getByTestId('missing-servers')).toContainText('Sharing is off');
   await page.screenshot({ path: test.info().outputPath('sharing-off.png') });

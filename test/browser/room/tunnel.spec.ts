@@ -108,7 +108,6 @@ test('a guest watches a failover through the tunnel of a running room', async ({
   expect(guestLink).toContain(standIn.last.url);
   const guest = await openGuest(browser, guestLink.replace('127.0.0.1', TUNNEL_NAME));
   await expect(write(guest, '/guest', '')).rejects.toThrow('viewers cannot edit');
-  await expect(host.getByTestId('address-bar-warning')).toBeVisible();
   await photograph(host, 'shared');
 
   await closeTab(voters[states.indexOf('LEADING')] as Page);
@@ -120,11 +119,10 @@ test('a guest watches a failover through the tunnel of a running room', async ({
   await expect(guest.getByTestId('why-now')).toHaveAttribute('data-leader', `${leader}`);
   await press(host, 'Stop sharing');
   await expect(host.getByRole('dialog')).toContainText('The tunnel has ended');
-  await expect(guest.getByTestId('missing-servers')).toContainText('you need their new link');
-  await expect(guest.getByTestId('missing-servers')).not.toContainText('resumes');
+  await expect(guest.getByTestId('shut-out')).toContainText('you may need a new link');
 });
 
-test('an expired tunnel is shared again with the chosen role, and its new address explains empty seats', async ({
+test('an expired tunnel is shared again, and its new address explains empty seats', async ({
   page,
   browser,
   standIn,
@@ -149,8 +147,8 @@ test('an expired tunnel is shared again with the chosen role, and its new addres
   standIn.expire();
   await expect(page.getByTestId('address-dead')).toContainText('Cloudflare has ended the tunnel');
   await press(page, 'Share again…');
+  await chooseRole(page, 'server');
   expect(await readLink(page)).toBe(standIn.last.url + new URL(link).hash);
-  await expect(page.getByTestId('address-bar-warning')).toBeHidden();
   await expect(page.getByTestId('address-changed')).toContainText(
     `server 2 joined, ${new URL(link).origin}`,
   );

@@ -10,7 +10,7 @@ import {
   showViews,
   write,
 } from '../harness/ensemble.ts';
-import { chooseRole } from '../harness/invite.ts';
+import { showMoreOptions } from '../harness/invite.ts';
 import { closeTab, openTab, openWithoutViews, readLink, seated, status } from '../harness/room.ts';
 import { saveScreenshot } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -113,8 +113,9 @@ for (const [voterCount, znodeCount] of [
     });
     const guest = await openTab(guests, invitationUrl(url, toObserverLink));
     await ready(guest);
-    for (const path of ['/a', '/b', '/c']) await write(guest, path, 'value');
-    await expect(guest.getByTestId('who-am-i').getByText('Can edit')).toBeVisible();
+    if (host === undefined) throw new Error('The room has no tab.');
+    for (const path of ['/a', '/b', '/c']) await write(host, path, 'value');
+    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
     await expect(guest.getByTestId('my-state')).toHaveText('Observer');
     await expect(guest.getByTestId('my-state')).toHaveAttribute('data-state', 'OBSERVING');
     await expect(guest.getByTestId('notices')).toBeEmpty();
@@ -126,12 +127,11 @@ for (const [voterCount, znodeCount] of [
     await expect(guest.getByTestId('log-row').last()).toBeInViewport({ ratio: 1 });
     await saveScreenshot(guest, `guest-${voterCount}-laptop`);
 
-    if (host === undefined) throw new Error('The room has no tab.');
     await showViews(host);
     await host.getByTestId('share').click();
-    await chooseRole(host, 'watch');
-    await host.getByRole('button', { name: 'Forbid editing' }).click();
-    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
+    await showMoreOptions(host);
+    await host.getByLabel('Viewers cannot edit').uncheck();
+    await expect(guest.getByTestId('who-am-i').getByText('Can edit')).toBeVisible();
   });
 }
 

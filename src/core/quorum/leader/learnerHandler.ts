@@ -4,6 +4,7 @@
  * timeouts to `LearnerTimeouts`.
  */
 
+import { toShownRequest } from '../../config/restrictedSource.ts';
 import type { LearnerType } from '../../config/quorumServer.ts';
 import { isQuorumType, Request } from '../../server/request.ts';
 import type { LoggedHistory } from '../../storage/txnLogProposals.ts';
@@ -439,6 +440,15 @@ export class LearnerHandler implements QuorumStreamOwner {
     });
   }
 
+  showData({ type, data, authinfo }: QuorumPacket): Uint8Array | null {
+    if (type !== PacketType.REQUEST || data === null) return data;
+    return toShownRequest(data, authinfo, this.#address, this.#master.limits.writePolicy);
+  }
+
+  get #address(): string {
+    return this.#stream.connection?.remoteAddress ?? 'unknown';
+  }
+
   #request(packet: QuorumPacket): void {
     if (packet.data === null) {
       this.#refuse(packet, 'without a request');
@@ -457,7 +467,7 @@ export class LearnerHandler implements QuorumStreamOwner {
         payload: forwarded.payload,
         authInfo: packet.authinfo ?? [],
         owner: this,
-        learner: this.#stream.connection?.remoteAddress ?? 'unknown',
+        learner: this.#address,
         createTimeMs: this.#master.clock.now(),
       }),
     );

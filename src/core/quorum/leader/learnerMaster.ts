@@ -83,6 +83,7 @@ export interface LearnerLimits {
   extraTimeMs(): number;
   readonly forceSnapshotSync: boolean;
   readonly reconfigEnabled: boolean;
+  readonly writePolicy?: PeerConfig['writePolicy'];
   /** Maximum field size in a quorum packet, in either direction. */
   readonly maxFieldBytes: number;
 }
@@ -97,6 +98,7 @@ export function computeLearnerLimits(config: PeerConfig): LearnerLimits {
     extraTimeMs: () => getExtraTimeMs(config),
     forceSnapshotSync,
     reconfigEnabled,
+    writePolicy: config.writePolicy,
     maxFieldBytes: maxFieldBytes(config.juteMaxBufferBytes),
   };
 }

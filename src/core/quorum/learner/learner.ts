@@ -7,6 +7,7 @@
 import { getInitTimeoutMs } from '../../config/joinTimeouts.ts';
 import { Queue } from '../../base/queue.ts';
 import { isRuleOff } from '../../base/ruleSwitches.ts';
+import { toShownRequest } from '../../config/restrictedSource.ts';
 import type { QuorumVerifier } from '../../config/quorumVerifier.ts';
 import type { ElectionOutcome } from '../../election/electionPeer.ts';
 import { findWinningField, type Vote } from '../../election/vote.ts';
@@ -293,6 +294,11 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     // Every request except createSession carries the client's auth ids.
     const authinfo = request.authInfo.length === 0 ? null : request.authInfo;
     this.#stream?.sendPacket(createQuorumPacket(PacketType.REQUEST, asZxid(-1n), data, authinfo));
+  }
+
+  showData({ type, data, authinfo }: QuorumPacket): Uint8Array | null {
+    if (type !== PacketType.REQUEST || data === null) return data;
+    return toShownRequest(data, authinfo, null, this.peer.config.writePolicy);
   }
 
   sendAck(zxid: Zxid): void {

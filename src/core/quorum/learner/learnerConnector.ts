@@ -125,6 +125,7 @@ export function connectToLeader(
           progress = 'answered';
           owner.packet(packet);
         },
+        showData: (packet) => owner.showData?.(packet) ?? packet.data,
         raw: (bytes) => {
           owner.raw(bytes);
         },

@@ -22,6 +22,15 @@ export async function requestPersistentStorage(): Promise<StoragePersistence> {
   return (await storage.persist()) ? 'kept' : 'mayBeDropped';
 }
 
+let hasRequested = false;
+
+/** Requests it once for each page, except in Firefox, which would show a prompt. */
+export function requestPersistenceQuietly(): void {
+  if (hasRequested || 'mozInnerScreenX' in globalThis) return;
+  hasRequested = true;
+  requestPersistentStorage().catch((error: unknown) => reportError(error));
+}
+
 /**
  * Whether the browser deletes a site's data after seven days of use without a visit, as Safari does. WebKit is detected
  * by `GestureEvent`, which no other engine has.
@@ -30,6 +39,6 @@ export const evictsUnvisitedSites = (): boolean => 'GestureEvent' in globalThis;
 
 /** Returns null outside a secure context, where the API is missing although the DOM types declare it. */
 function storageManager(): StorageManager | null {
-  const { storage } = navigator as { storage?: StorageManager };
+  const { storage }: { storage?: StorageManager } = Object(globalThis.navigator);
   return storage !== undefined && 'persist' in storage ? storage : null;
 }

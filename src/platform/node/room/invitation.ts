@@ -5,6 +5,7 @@ import { describeLinkFlaw } from '../../../room/membership/invites/linkProblems.
 import {
   formatRoomLink,
   formatRoomQuery,
+  isBareAddress,
   type ParsedLink,
   parseRoomLink,
   type RoomLink,
@@ -16,6 +17,9 @@ export interface Invitation {
   readonly roomServer: string;
 }
 
+const BARE_ADDRESS =
+  'This is the address of a room’s page, which has no rights. Press Invite in that page, and copy the link for “Can join as a server”, or for “Watch only” to only read.';
+
 /** @throws Error that says what is wrong with the link, and what to do */
 export function readInvitation(pasted: string, sid: string | null): Invitation {
   const text = pasted.trim();
@@ -23,6 +27,9 @@ export function readInvitation(pasted: string, sid: string | null): Invitation {
   if (folder === null) {
     throw new Error(`"${text}" is not a link to a room: it must start with http:// or https://.`);
   }
+  // Without a secret, a voter's `sid` would be reported as the flaw.
+  const seatless = parseRoomLink(text.replace(/&sid=\d+/, ''));
+  if (seatless.kind === 'room' && isBareAddress(seatless.link)) throw new Error(BARE_ADDRESS);
   const link = checked(parseRoomLink(text), text);
   const roomServer = folder.replace(/^http/, 'ws');
   if (sid === null) return { link, roomServer };

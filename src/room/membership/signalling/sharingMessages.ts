@@ -70,8 +70,6 @@ export interface SharingStatus {
   readonly tunnel?: TunnelStatus | undefined;
   /** With `--host`, the server listens on the network for as long as it runs. */
   readonly isAlwaysOnLan: boolean;
-  /** Whether the address in use was set in the page rather than on the command line. */
-  readonly isSetByPage: boolean;
   /** The other devices that are connected to this room. */
   readonly deviceCount: number;
 }
@@ -129,7 +127,6 @@ export const sharingMessageField = variants<'kind', SharingMessage>('kind', {
         }),
       ),
       isAlwaysOnLan: flag,
-      isSetByPage: flag,
       deviceCount: nonNegative,
     }),
   },

@@ -53,6 +53,11 @@
     text={room.status.stopped}
     isDownloaded={room.newerData === 'downloaded'}
   />
+{:else if room.isShared === false && room.server.right === 'watch' && !room.status.serving}
+  <Notice data-testid="shut-out">
+    <strong>The host has stopped sharing this room.</strong> If they share it again, you may need a
+    new link.
+  </Notice>
 {:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
   <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
 {:else if areTimersLate && room.health.kind !== 'stopped' && lacksLeaderWithoutFault(room.snapshot)}

@@ -5,6 +5,7 @@ import { childPath } from '../../../core/tree/paths.ts';
 import type { ACL } from '../../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
 import { keeperError } from '../../../core/wire/errorMeanings.ts';
+import { checkMayDelete } from '../../../platform/browser/openClient.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../../base/scheduling/longWork.ts';
 import { deletePaths, listSubtree } from '../data/subtree/subtree.ts';
@@ -49,6 +50,7 @@ async function deleteAll(context: CommandContext, args: Arguments): Promise<void
     throw new CommandError(`${root} cannot be deleted. Delete its children one by one.`);
   }
   if ((await client.exists(root)) === null) throw keeperError(ErrorCode.NoNode, root);
+  checkMayDelete(client, root);
   const paths = await listSubtree(client, root, work);
   const progress = (doneCount: number): void => work.progress(doneCount, paths.length);
   progress(0);

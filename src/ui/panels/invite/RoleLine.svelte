@@ -7,13 +7,9 @@
     role: InviteRole;
     /** Every role that it can come to describe. */
     possibleRoles: readonly InviteRole[];
-    /** Null if this tab cannot forbid editing, or has done so. */
-    onforbid: (() => void) | null;
   }
 
-  const { id, role, possibleRoles, onforbid }: Props = $props();
-
-  const FORBID = 'Forbid editing';
+  const { id, role, possibleRoles }: Props = $props();
 </script>
 
 <div class="small">
@@ -22,13 +18,10 @@
       <strong class={{ error: role.isUnsafe }}>{role.data}</strong>
       {role.vote}
     </span>
-    {#if role.isUnsafe && onforbid !== null}
-      <button class="link" onclick={onforbid}>{FORBID}</button>
-    {/if}
   </p>
   <!-- Generated content, so that neither a screen reader nor a program finds these texts. -->
-  {#each possibleRoles as { data, vote, isUnsafe }, index (index)}
-    <p class="spacer" data-text="{data} {vote} {isUnsafe ? FORBID : ''}" aria-hidden="true"></p>
+  {#each possibleRoles as { data, vote }, index (index)}
+    <p class="spacer" data-text="{data} {vote}" aria-hidden="true"></p>
   {/each}
 </div>
 
@@ -40,11 +33,6 @@
 
   p {
     grid-area: 1 / 1;
-  }
-
-  button {
-    min-height: 0;
-    line-height: inherit;
   }
 
   .spacer {

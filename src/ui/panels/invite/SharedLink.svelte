@@ -1,30 +1,21 @@
 <!-- The QR code of a link that other devices can open, or a cover of the same size. -->
 <script lang="ts">
-  import Offer from './Offer.svelte';
   import QrCode from './QrCode.svelte';
 
   interface Props {
     link: string;
     /** Why the code appears only on request. Null shows it at once. */
     codeWarning: string | null;
-    /** Set while the link is the host's own. */
-    oninvite: (() => void) | null;
   }
 
-  const { link, codeWarning, oninvite }: Props = $props();
+  const { link, codeWarning }: Props = $props();
 
   /** The link whose QR code the user has asked for. */
   let revealedLink = $state('');
 </script>
 
 <div class="shared">
-  {#if oninvite !== null}
-    <div class="cover small">
-      <Offer action="Get a link for guests" isPrimary onclick={oninvite}>
-        Guests scan a code, and cannot edit. The link below is for your own tabs.
-      </Offer>
-    </div>
-  {:else if codeWarning === null || revealedLink === link}
+  {#if codeWarning === null || revealedLink === link}
     <QrCode text={link} />
   {:else}
     <div class="cover small">

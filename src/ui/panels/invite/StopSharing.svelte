@@ -10,18 +10,20 @@
     sharing: SharingState;
     /** The voters of other browsers without which there would be no quorum. */
     neededGuests: readonly Sid[];
+    /** The running servers of other browsers whose links may vote. */
+    votingGuests: readonly Sid[];
+    /** Shuts out the viewers. Null if this tab may not. */
+    onstop: (() => Promise<void>) | null;
     /** Shares the button's line. */
     children: Snippet;
   }
 
-  const { sharing, neededGuests, children }: Props = $props();
+  const { sharing, neededGuests, votingGuests, onstop, children }: Props = $props();
 
   const STOPPED = {
-    lan: 'Sharing has stopped. Devices with a direct connection stay until they reload; relayed ones are disconnected. Their servers keep their data.',
-    tunnel:
-      'The tunnel has ended, and its address is gone for good. Devices with a direct connection stay until they reload.',
-    public:
-      'Links no longer use the public address. Devices that joined there stay until they reload. Stop your tunnel to keep others out.',
+    lan: 'Sharing has stopped.',
+    tunnel: 'The tunnel has ended, and its address is gone for good.',
+    public: 'Links no longer use the public address. Stop your tunnel to keep new voters out.',
   };
 
   let isConfirming = $state(false);
@@ -31,7 +33,7 @@
   const isPublic = $derived(status !== null && status.publicUrl !== null);
   const hasTunnel = $derived(status?.tunnel?.state === 'connected');
   const hasListener = $derived(status?.isAlwaysOnLan === false && status.lanUrl !== null);
-  const isShared = $derived(isPublic || hasListener);
+  const isShared = $derived(sharing.isStoppable);
 
   $effect(() => {
     if (isShared || sharing.isOpeningTunnel) stopText = '';
@@ -44,7 +46,18 @@
 
   async function stop(): Promise<void> {
     isConfirming = false;
-    const text = `${hasListener ? STOPPED.lan : ''} ${isPublic ? STOPPED[hasTunnel ? 'tunnel' : 'public'] : ''}`;
+    const text = [
+      hasListener ? STOPPED.lan : '',
+      isPublic ? STOPPED[hasTunnel ? 'tunnel' : 'public'] : '',
+      onstop === null
+        ? 'Only a tab with full control can disconnect the viewers.'
+        : 'Viewers in other browsers are disconnected.',
+      votingGuests.length === 0
+        ? ''
+        : `Voting guests stay while they have a direct connection: ${serverList(votingGuests)}.`,
+    ].join(' ');
+    // First, because the order reaches the other voters through the room server.
+    await onstop?.();
     if (await sharing.change({ kind: 'stop' })) stopText = text;
   }
 </script>

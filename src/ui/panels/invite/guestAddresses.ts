@@ -30,8 +30,6 @@ interface GuestSeat {
 
 interface SharingRecord {
   readonly seats: readonly GuestSeat[];
-  /** The last tunnel for which "Viewers cannot edit" was switched on. The host may have switched it off since. */
-  readonly tunnelUrl: string | null;
 }
 
 const recordField = shape<SharingRecord>({
@@ -39,7 +37,6 @@ const recordField = shape<SharingRecord>({
     shape<GuestSeat>({ sid: nonNegative, origin: anyText, isTemporary: flag }),
     Infinity,
   ),
-  tunnelUrl: nullable(anyText),
 });
 
 /** A quick tunnel never gets the same name again, whoever started it. */
@@ -55,7 +52,7 @@ const listOrigins = ({ publicUrl, lanUrl }: Addresses): string[] =>
 
 export class GuestAddresses {
   readonly #key: string;
-  #record: SharingRecord = { seats: [], tunnelUrl: null };
+  #record: SharingRecord = { seats: [] };
   /** The seats whose tab this page saw close. Any other guest may still have the page of an earlier address open. */
   readonly #left = new Set<number>();
 
@@ -67,14 +64,6 @@ export class GuestAddresses {
   /** Whether a guest has ever run a voter. */
   get hasSeats(): boolean {
     return this.#record.seats.length > 0;
-  }
-
-  /** Returns true only the first time that a tab of this room sees the tunnel. */
-  noteTunnel(tunnelUrl: string): boolean {
-    this.#load();
-    if (tunnelUrl === this.#record.tunnelUrl) return false;
-    this.#save({ tunnelUrl });
-    return true;
   }
 
   noteMembers(members: readonly Seat[], addresses: Addresses): void {

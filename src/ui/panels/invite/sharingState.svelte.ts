@@ -29,6 +29,14 @@ export class SharingState {
     const state = this.status?.tunnel?.state;
     return state === 'requesting' || state === 'connecting';
   });
+  /** Whether it is shared in a way that Stop sharing ends. `--host` is not. */
+  readonly isStoppable = $derived.by(() => {
+    const { status } = this;
+    return (
+      status !== null &&
+      (status.publicUrl !== null || (!status.isAlwaysOnLan && status.lanUrl !== null))
+    );
+  });
   publicUrl: string | null = $state(null);
   hasTunnel = $state(false);
   /** The app's address for guests, or null if it is the page's own. */

@@ -13,7 +13,7 @@ interface SharedRoom {
   readonly members: readonly Member[];
   readonly roomServerProblem: string | null;
   readonly isInviting: boolean;
-  readonly viewersCannotEdit: boolean;
+  readonly isShared: boolean | undefined;
   isSharingAgain: boolean;
   hasSharingEnded: boolean;
   addressProblem: string | null;
@@ -28,6 +28,8 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   /** The room was just created, and the room server has yet to say whether it is shared. */
   let isUndecided = $state(isNewRoom);
   let wasShared = false;
+  /** Null while the room server's status is unknown. Its restart is no reason to shut anyone out. */
+  let wasStoppable: boolean | null = null;
   let mayBeShared = $state(guests.hasSeats);
   const hasRoomServer = $derived(room.roomServerProblem === null);
   // Other rooms need the control port only if the command line has made the server public.
@@ -35,25 +37,23 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   const addressProblem = $derived(sharing.status && describeDeadAddress(sharing.status));
 
   $effect(() => {
-    // Sharing switches that setting on, also from another tab.
-    if (room.isInviting || room.viewersCannotEdit) mayBeShared = true;
+    if (room.isInviting || room.isShared !== undefined) mayBeShared = true;
   });
   $effect(() =>
     hasRoomServer ? sharing.connect(server.shareUrl, { onlyIfPublic: !needsStatus }) : undefined,
   );
   $effect(() => {
-    const { isLoading, status, guestUrl, hasTunnel, publicUrl } = sharing;
+    const { isLoading, status, guestUrl, isStoppable } = sharing;
     if (isLoading) return;
     untrack(() => {
-      // A co-host who comes through the tunnel must not undo the host's choice.
-      const isNewTunnel =
-        hasTunnel &&
-        publicUrl !== null &&
-        !location.href.startsWith(publicUrl) &&
-        guests.noteTunnel(publicUrl);
+      // Sharing applies to the whole room server, so it may have changed in another room's tab.
+      const hasChanged = isStoppable
+        ? wasStoppable !== true
+        : wasStoppable === true && status !== null && status.tunnel === undefined;
       // The setting is in force even if this browser cannot store it.
-      if (isNewTunnel || (isUndecided && status?.isSetByPage === true))
-        server.roomControl.setViewersCannotEdit(true).catch(reportError);
+      if (hasChanged && server.roomControl.isShared !== isStoppable)
+        server.roomControl.setShared(isStoppable).catch(reportError);
+      wasStoppable = status === null ? null : isStoppable;
       isUndecided = false;
       if (status === null) return;
       const isShared = guestUrl !== null;

@@ -24,9 +24,12 @@
   let persistence: StoragePersistence | null = $state(null);
   let wasRequested = $state(false);
 
-  onMount(async () => {
+  /** The first write requests it, so it can change. */
+  async function query(): Promise<void> {
     persistence = await queryStoragePersistence();
-  });
+  }
+
+  onMount(query);
 
   async function request(): Promise<void> {
     persistence = await requestPersistentStorage();
@@ -42,7 +45,7 @@
     </p>
   {/if}
   {#if persistence !== null}
-    <details data-testid="storage" data-promise={persistence}>
+    <details ontoggle={query} data-testid="storage" data-promise={persistence}>
       <summary>How long the browser keeps this data</summary>
       {TEXTS[persistence]}
       {#if persistence !== 'kept'}

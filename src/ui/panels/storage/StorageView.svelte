@@ -40,6 +40,8 @@
   const storage = new StorageState(server, makeStorageWorker);
   let dialog: 'restore' | 'undo' | 'lab' | null = $state(null);
 
+  /** The files have every value, also those that an ACL hides from a viewer. */
+  const mayReadFiles = $derived(server.right !== 'watch');
   const files = $derived(storage.listing === null ? [] : describeFiles(storage.listing));
   const isBusy = $derived(storage.work.running !== null);
   const items: readonly MenuItem[] = $derived([
@@ -58,12 +60,16 @@
       testid: 'restore',
       onselect: () => (dialog = 'restore'),
     },
-    {
-      label: 'Try in the lab…',
-      icon: FlaskConical,
-      testid: 'try-in-lab',
-      onselect: () => (dialog = 'lab'),
-    },
+    ...(mayReadFiles
+      ? [
+          {
+            label: 'Try in the lab…',
+            icon: FlaskConical,
+            testid: 'try-in-lab',
+            onselect: () => (dialog = 'lab'),
+          },
+        ]
+      : []),
   ]);
 
   $effect(() => (isActive ? untrack(() => storage.poll()) : undefined));
@@ -83,10 +89,12 @@
 <div data-testid="storage-view">
   <div class="toolbar">
     <h2 class="grow">Files</h2>
-    <button onclick={() => onhistory()} data-testid="open-history"><History />History</button>
-    <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
-      <Download />Download
-    </button>
+    {#if mayReadFiles}
+      <button onclick={() => onhistory()} data-testid="open-history"><History />History</button>
+      <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
+        <Download />Download
+      </button>
+    {/if}
     <Menu label="More storage actions" {items} testid="storage-menu" />
   </div>
   <div class="stack content">
@@ -113,7 +121,7 @@
           <li data-testid="stored-file" data-name={name} data-kind={kind}>
             <span class="glyph {kind}"><Icon /></span>
             <span class="grow">
-              {#if zxid === null}
+              {#if zxid === null || !mayReadFiles}
                 <b class="mono" translate="no">{name}</b>
               {:else}
                 <button

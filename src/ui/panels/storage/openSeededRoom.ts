@@ -4,7 +4,11 @@ import { assert } from '../../../core/base/assert.ts';
 import { majorityOf } from '../../../events/membership.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { ControlKey, newRoomLink } from '../../../room/membership/invites/control.ts';
-import { formatRoomLink, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
+import {
+  formatRoomLink,
+  type RoomLink,
+  type RoomRight,
+} from '../../../room/membership/invites/roomLink.ts';
 import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
 import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
 import { voterSids } from '../../../room/membership/seats/seats.ts';
@@ -16,7 +20,7 @@ import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
 /** `seed` stores the new room's data. @throws Error with a message for the user */
 export async function openSeededRoom(
-  oldRoom: OldRoom,
+  oldRoom: OldRoom & { readonly right: RoomRight },
   {
     isDoorClosed: isClosed,
     viewersCannotEdit,
@@ -26,10 +30,12 @@ export async function openSeededRoom(
   const servers = chooseNewRoomSize(oldRoom);
   const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));
   assert(link.secret !== null, 'a new room has a control secret');
-  await seed(
-    link,
-    signFirstSettings(new ControlKey(link.secret.seed), { isClosed, viewersCannotEdit }),
-  );
+  // In a room without rights, no host has chosen to let viewers edit.
+  const choices = {
+    isClosed,
+    viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded',
+  };
+  await seed(link, signFirstSettings(new ControlKey(link.secret.seed), choices));
   // The new page runs the rest of the quorum in frames, so that the data shows without another step.
   const framed = voterSids(majorityOf(servers)).slice(1);
   saveFrames(link.room, Object.fromEntries(framed.map((sid) => [sid, 'starting'] as const)));

@@ -534,10 +534,12 @@ test('opening a room and inviting others', async ({ context, tabkeeperUrl }) => 
   await expect(page.getByTestId('my-state')).toHaveAttribute('data-state', 'LOOKING');
 
   await page.getByTestId('share').click();
+  await page.getByTestId('invite-control').check();
   const link = await page.getByTestId('room-link').inputValue();
   expect(link).toMatch(/#room=/);
   await page.keyboard.press('Escape');
   await button(page, 'Invite').click();
+  await page.getByTestId('invite-control').check();
   await expect(page.getByRole('dialog').getByRole('textbox', { name: 'Room link' })).toHaveValue(
     link,
   );

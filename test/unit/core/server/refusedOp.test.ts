@@ -14,5 +14,5 @@ test.each([
   ['no path if it is a multi that failed as a whole', OpCode.multi, request('/a'), null],
 ])('a refused request is named by %s', (_, type, payload, path) => {
   const txn = { type: OpCode.error, err: -8 } as const;
-  expect(findRefusedOp({ type, payload, txn })).toEqual({ op: type, path });
+  expect(findRefusedOp({ type, payload, txn, isRestricted: false })).toEqual({ op: type, path });
 });

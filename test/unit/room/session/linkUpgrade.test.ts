@@ -54,6 +54,7 @@ describe('the links of server 3', () => {
         };
       },
       newLinkId: () => `link ${made.length}`,
+      isShutOut: () => false,
       isVoter: () => true,
       signal: () => {},
       incoming: () => ({ message: () => {}, closed: () => {} }),

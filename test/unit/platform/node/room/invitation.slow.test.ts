@@ -27,6 +27,14 @@ describe('a link in a terminal', () => {
     expect(() => readInvitation(LINK.replace('=3', '=4'), null)).toThrow('cannot have "4" servers');
   });
 
+  it('is refused if it is a page’s bare address, which would only watch', () => {
+    const address = LINK.replace('room=x', `room=-${KEY}`);
+    for (const end of ['', '&sid=2'])
+      expect(() => readInvitation(address + end, null)).toThrow('Press Invite');
+    for (const end of ['&observer', '&audience', `&vote=${KEY}`])
+      expect(() => readInvitation(address + end, null)).not.toThrow();
+  });
+
   it('suggests quotes when a shell has cut it', () => {
     expect(() => readInvitation('http://127.0.0.1:8080/#room=x', null)).toThrow(
       'Put it in quotes.',

@@ -1,0 +1,72 @@
+/** What a viewer's tab can and cannot do to the other members of a room. */
+
+import { expect, it } from 'vitest';
+import { Op } from '../../../../src/client/multi.ts';
+import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
+import { ErrorCode, hasCode } from '../../../../src/core/wire/errorCodes.ts';
+import {
+  toObserverLink,
+  withoutControl,
+} from '../../../../src/room/membership/invites/invitations.ts';
+import type { SimTab } from '../../../sim/rooms/tab.ts';
+import { scene } from '../scene.ts';
+
+async function roomWithViewer() {
+  const { room, a, b, c, open, serve, write } = scene(3, 'control');
+  const [host, voter] = [await open(a), room.open(b, withoutControl(room.link))];
+  await serve(host, voter);
+  const viewer = room.open(c, toObserverLink(room.link));
+  await serve(viewer);
+  return { room, host, voter, viewer, hostsBrowser: a, serve, write };
+}
+
+const connect = ({ seated }: SimTab, sid = seated.sid): ZooKeeper =>
+  new ZooKeeper(seated.clientWorld, { addresses: [`tab-${sid}`] });
+
+const toText = (events: readonly ProbeEvent[]): string =>
+  JSON.stringify(events, (_key, value: unknown) => {
+    if (value instanceof Uint8Array) return new TextDecoder().decode(value);
+    return typeof value === 'bigint' ? String(value) : value;
+  });
+
+it.each([1, 2, 4])('no event repeats what a viewer sends to server %i', async (sid) => {
+  const { room, host, viewer } = await roomWithViewer();
+  const events: ProbeEvent[] = [];
+  const { eventSharing } = host.seated;
+  eventSharing.listen(({ records }) => events.push(...records.map(({ event }) => event)));
+  eventSharing.watchAlways(['packet', 'txn', 'request']);
+  await room.run(2_000);
+  const client = connect(viewer, sid);
+  const outcomes = Promise.allSettled([
+    client.create('/RUDE', 'RUDE'),
+    client.setData('/RUDE', 'RUDE'),
+    client.delete('/RUDE'),
+    client.create('/RUDE', '', { ttlMs: 1_000 }),
+    client.multi([Op.check('/RUDE')]),
+    client.sync('/RUDE'),
+    connect(host).create('/missing/POLITE'),
+  ]);
+  await room.run(5_000);
+  const [created] = await outcomes;
+  expect(created?.status === 'rejected' && hasCode(created.reason, ErrorCode.NoAuth)).toBe(true);
+  expect(toText(events)).toContain('POLITE');
+  expect(toText(events).match(/.{80}RUDE/g)).toBeNull();
+});
+
+it('Stop sharing ends the links of viewers in other browsers, until the host shares again', async () => {
+  const { room, host, voter, viewer, hostsBrowser, serve, write } = await roomWithViewer();
+  void host.seated.control.setShared(false);
+  await room.run(2_000);
+  await write(voter);
+  const late = room.open(room.addBrowser(), toObserverLink(room.link));
+  await room.run(60_000);
+  expect([viewer.isServing, late.isServing]).toEqual([false, false]);
+  expect(viewer.seated.status().zxid).toBeLessThan(voter.seated.status().zxid);
+  expect(viewer.seated.control.isShared).toBe(false);
+  await serve(host, voter, room.open(hostsBrowser, { sid: null }));
+
+  void host.seated.control.setShared(true);
+  await room.run(30_000);
+  await serve(viewer, late);
+});
