@@ -3,7 +3,6 @@
 import { mayKeepData, tryToKeep } from './siteData.ts';
 
 /** Each room has its own item, so that two tabs cannot overwrite each other's. The number is the format's version. */
-const keyOf = (room: string): string => `tabkeeper/${room}/link.1`;
 const ROOM_KEY = /^tabkeeper\/[\w-]+\/link\.1$/;
 /** Up to 1.12.0, the last eight rooms were in this item. */
 const OLD_KEY = 'tabkeeper.rooms';
@@ -93,11 +92,15 @@ export function isVisit(value: unknown): value is Visit {
 
 const rankRights = (url: string): number => RIGHTS.findLastIndex((part) => url.includes(part));
 const readKey = (url: string): string | undefined => /&servers=\d&key=[\w-]*/.exec(url)?.[0];
-const writeVisit = (visit: Visit): boolean =>
-  tryToKeep(keyOf(parseRoomId(visit.url)), JSON.stringify(visit));
+
+function writeVisit(visit: Visit): boolean {
+  const room = parseRoomId(visit.url);
+  const visitKey = `tabkeeper/${room}/link.1`;
+  return tryToKeep(visitKey, JSON.stringify(visit));
+}
 
 function readVisit(room: string): Visit | null {
-  const item = readItem(keyOf(room));
+  const item = readItem(`tabkeeper/${room}/link.1`);
   return isVisit(item) ? item : null;
 }
 

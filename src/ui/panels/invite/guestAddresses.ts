@@ -8,7 +8,6 @@ import {
   flag,
   listOf,
   nonNegative,
-  nullable,
   readOrNull,
   shape,
   tryParseJson,
