@@ -93,6 +93,7 @@ test('a viewer’s Console says why it is refused, and its tab offers no way to 
   const guest = await openTab(context, `${host.url()}&observer`);
   await guest.getByRole('treeitem', { name: 'talk' }).click();
   await expect(guest.getByTestId('watch-data')).toBeVisible();
+  await expect(guest.getByTestId('znode-history')).toHaveCount(0);
   await guest.getByTestId('tab-console').click();
   for (const [line, reason] of [
     ['create /RUDE', 'watch-only link forbids writes'],
