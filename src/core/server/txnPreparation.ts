@@ -71,7 +71,7 @@ export class TxnPreparation {
     stamp: TxnStamp,
   ): Txn {
     const ttl = 'ttl' in body ? body.ttl : NO_TTL;
-    const mode = this.#createMode(request, type, body, ttl);
+    const mode = this.#createMode(type, body, ttl);
     this.#checkCreator(request, mode);
     // This operation makes a container whatever its flags say.
     const effective =
@@ -269,11 +269,11 @@ export class TxnPreparation {
     };
   }
 
-  #createMode(request: Request, type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {
+  #createMode(type: CreateType, body: CreateRequest, ttl: bigint): CreateMode {
     const mode = createModeFromFlags(body.flags);
     if (mode === null) throw refusal(ErrorCode.BadArguments, body.path);
     if (isTTL(mode) && !this.#server.options.extendedTypesEnabled) {
-      if (!request.isRestricted) this.#warnTTLDisabled(body.path);
+      this.#warnTTLDisabled(body.path);
       throw refusal(ErrorCode.Unimplemented, body.path);
     }
     const matchesType =

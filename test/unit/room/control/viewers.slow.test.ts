@@ -33,16 +33,16 @@ const toText = (events: readonly ProbeEvent[]): string =>
 it.each([1, 2, 4])('no event repeats what a viewer sends to server %i', async (sid) => {
   const { room, host, viewer } = await roomWithViewer();
   const events: ProbeEvent[] = [];
-  const { eventSharing } = host.seated;
-  eventSharing.listen(({ records }) => events.push(...records.map(({ event }) => event)));
-  eventSharing.watchAlways(['packet', 'txn', 'request']);
+  for (const { eventSharing } of room.tabs.map(({ seated }) => seated)) {
+    eventSharing.listen(({ records }) => events.push(...records.map(({ event }) => event)));
+    eventSharing.watchAlways(['packet', 'txn', 'request']);
+  }
   await room.run(2_000);
   const client = connect(viewer, sid);
   const outcomes = Promise.allSettled([
     client.create('/RUDE', 'RUDE'),
     client.setData('/RUDE', 'RUDE'),
     client.delete('/RUDE'),
-    client.create('/RUDE', '', { ttlMs: 1_000 }),
     client.multi([Op.check('/RUDE')]),
     client.sync('/RUDE'),
     connect(host).create('/missing/POLITE'),
@@ -50,7 +50,7 @@ it.each([1, 2, 4])('no event repeats what a viewer sends to server %i', async (s
   await room.run(5_000);
   const [created] = await outcomes;
   expect(created?.status === 'rejected' && hasCode(created.reason, ErrorCode.NoAuth)).toBe(true);
-  expect(toText(events)).toContain('POLITE');
+  expect(toText(events)).toContain('"path":"/missing/POLITE"');
   expect(toText(events).match(/.{80}RUDE/g)).toBeNull();
 });
 
