@@ -25,10 +25,10 @@ export type ConsoleServer = Pick<Admin, 'status' | 'members' | 'right'> & {
 export function roomConsole(server: ConsoleServer): ConsoleWorld {
   const addressOf = (sid: number): string => `${formatSeatHost(sid)}:2181`;
   const home = addressOf(Number(server.status().sid));
-  const control = server.right === 'control' ? server.control?.() : undefined;
+  const control = server.right === 'unguarded' ? undefined : server.control?.();
   return {
     home,
-    // No client of a room may reconfigure, so the control link sends a signed order to the leader instead.
+    // No client of a room may reconfigure, so the control link sends a signed order to the leader instead. Other links learn why they may not.
     reconfigure: control && (async (request) => (await control).reconfigure(request)),
     connect: (address) =>
       openClient(
