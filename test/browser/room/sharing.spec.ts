@@ -106,7 +106,7 @@ test('a viewer’s Console says why it is refused, and its tab offers no way to 
   }
   await host.getByTestId('tab-events').click();
   await write(host, '/later', '');
-  await expect(host.getByTestId('standing')).toContainText('/later');
+  await expect(host.getByRole('log').filter({ hasText: '/later' })).toBeVisible();
   expect(await host.content()).not.toContain('RUDE');
 
   await guest.getByTestId('tab-storage').click();

@@ -30,12 +30,15 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   let wasShared = false;
   /** Null while the room server's status is unknown. Its restart is no reason to shut anyone out. */
   let wasStoppable: boolean | null = null;
+  /** Invite shuts the viewers out before the status changes, and the host may have let them back since. */
+  let hasShutOut = false;
   let mayBeShared = $state(guests.hasSeats);
   const hasRoomServer = $derived(room.roomServerProblem === null);
   // Other rooms need the control port only if the command line has made the server public.
   const needsStatus = $derived(isUndecided || mayBeShared);
   const addressProblem = $derived(sharing.status && describeDeadAddress(sharing.status));
 
+  $effect(() => server.onChange(() => (hasShutOut ||= server.roomControl.isShared === false)));
   $effect(() => {
     if (room.isInviting || room.isShared !== undefined) mayBeShared = true;
   });
@@ -49,10 +52,11 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
       // Sharing applies to the whole room server, so it may have changed in another room's tab.
       const hasChanged = isStoppable
         ? wasStoppable !== true
-        : wasStoppable === true && status !== null && status.tunnel === undefined;
+        : wasStoppable === true && !hasShutOut && status !== null && status.tunnel === undefined;
       // The setting is in force even if this browser cannot store it.
       if (hasChanged && server.roomControl.isShared !== isStoppable)
         server.roomControl.setShared(isStoppable).catch(reportError);
+      if (hasChanged) hasShutOut = false;
       wasStoppable = status === null ? null : isStoppable;
       isUndecided = false;
       if (status === null) return;
