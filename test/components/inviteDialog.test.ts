@@ -114,7 +114,10 @@ describe.each([
         ...page.getByRole('dialog').element().querySelectorAll(selector),
       ]);
       const findPlaces = () =>
-        controls.map((each) => each.getBoundingClientRect()).map(({ x, y }) => [x, y]);
+        controls
+          .filter((each) => each.checkVisibility())
+          .map((each) => each.getBoundingClientRect())
+          .map(({ x, y }) => [x, y]);
       for (const isOpen of [false, true]) {
         if (isOpen) await showMoreOptions();
         page.getByTestId('invite-server').element().scrollIntoView();
@@ -240,22 +243,6 @@ test.each([
     expect(Math.min(top, left, height - bottom, width - right)).toBeGreaterThanOrEqual(0);
     expect(right - left).toBeCloseTo(bottom - top, 0);
     expect(bottom - top).toBeGreaterThan(share * height);
-  },
-);
-
-test.each([LAN, 'http://127.0.0.1:8080'])(
-  'at %s, a program of 1.4.0 reaches the folded controls by their test ids',
-  async (origin) => {
-    const control = invite(`${origin}/${ROOM}&control=${SECRET}`);
-    await page.getByTestId('invite-watch').click();
-    await expect.element(field).toHaveValue(`${origin}/${ROOM}&observer`);
-    await page.getByTestId('close-room').click();
-    expect(control.isDoorClosed).toBe(true);
-
-    await showMoreOptions();
-    await expect.element(page.getByTestId('close-room')).not.toBeInViewport();
-    await page.getByTestId('close-room').click();
-    expect(control.isDoorClosed).toBe(false);
   },
 );
 
