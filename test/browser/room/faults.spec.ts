@@ -28,7 +28,7 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   await opener.getByRole('button', { name: 'Cut 1 → 2' }).click();
   await expect(opener.getByTestId('faults')).toContainText(oneWay);
 
-  const edited = room.url.replace(/&control=[\w-]+/, '');
+  const edited = room.url.replace(/&control=[\w-]+/, '&observer');
   const watcher = await openTab(context, edited);
   expect(await seated(watcher)).toBe(4);
   await room.showViews(watcher);

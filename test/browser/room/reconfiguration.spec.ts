@@ -10,7 +10,7 @@ import { expect, test } from '../harness/servers.ts';
 
 const votersOf = async (page: Page): Promise<readonly number[]> => (await status(page)).servers;
 
-const withoutControl = (url: string): string => url.replace(/&control=[\w-]+/, '');
+const toWatchOnly = (url: string): string => url.replace(/&control=[\w-]+/, '&observer');
 
 async function choose(page: Page, sid: number, verb: string): Promise<void> {
   await page.bringToFront();
@@ -159,7 +159,7 @@ test('the console reconfigures with the control link, and not with a watch-only 
   const ensemble = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [first] = ensemble.tabs as [Page];
   await ensemble.addServer({ observer: true });
-  const watcher = await openTab(context, withoutControl(ensemble.url));
+  const watcher = await openTab(context, toWatchOnly(ensemble.url));
   await serving(watcher);
   const run = async (page: Page, line: string, output: string): Promise<void> => {
     await ensemble.showViews(page);
