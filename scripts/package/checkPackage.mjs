@@ -3,7 +3,7 @@
  *
  * - `package`: the types, publint and attw, every command, the recipes in
  *   docs/testing-with-tabkeeper.md, the last release's programs, and every release's data directories (test/package/released)
- * - `examples`: docs/examples/playwright
+ * - `examples`: docs/examples/playwright, and the fake clock on the oldest supported Playwright
  * - `released`: the last release's Playwright specs, and every release's browser data. Other arguments select files.
  * - `firefox`: the README's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
@@ -361,23 +361,39 @@ function playwrightExamples() {
   console.log(run(process.execPath, [playwrightCli, 'test', '--config', 'cluster-tests']).trim());
 }
 
-/** A project of its own, because it needs another Playwright than ours. */
-function inFirefox({ filename }) {
-  const cwd = join(scratch, 'firefox');
+/** Makes a folder a project of its own, with another Playwright than ours. */
+function installPlaywright(cwd, filename, playwright) {
   writeFileSync(join(cwd, 'package.json'), '{ "name": "consumer", "version": "1.0.0" }');
   const options = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
-  run('npm', ['install', join(scratch, filename), PLAYWRIGHT_FOR_FIREFOX, ...options], { cwd });
+  run('npm', ['install', join(scratch, filename), playwright, ...options], { cwd });
+}
+
+function runOwnPlaywright(cwd, use) {
+  const config = JSON.stringify({ workers: 1, reporter: 'list', use });
+  writeFileSync(join(cwd, 'playwright.config.mjs'), `export default ${config};`);
+  const cli = join(cwd, 'node_modules/@playwright/test/cli.js');
+  console.log(run(process.execPath, [cli, 'test'], { cwd }).trim());
+}
+
+function onOldestPlaywright({ filename }) {
+  const cwd = join(scratch, 'oldest');
+  const range = json(join(project, 'package.json')).peerDependencies['@playwright/test'];
+  installPlaywright(cwd, filename, `@playwright/test@${range.replace('>=', '')}.0`);
+  // It asks for the old headless mode, which today's Chromium no longer has.
+  const launchOptions = { ignoreDefaultArgs: ['--headless'], args: ['--headless=new'] };
+  runOwnPlaywright(cwd, { launchOptions });
+}
+
+function inFirefox({ filename }) {
+  const cwd = join(scratch, 'firefox');
+  installPlaywright(cwd, filename, PLAYWRIGHT_FOR_FIREFOX);
   const readme = readFileSync(join(project, 'README.md'), 'utf8');
   const [, test] = /```ts\n([^`]*'tabkeeper\/playwright'[^`]*)```/.exec(readme) ?? [];
   if (test === undefined) throw new Error('README.md has no Playwright test');
   writeFileSync(join(cwd, 'readme.spec.ts'), test);
   writeFileSync(join(cwd, 'restart.spec.ts'), recipe('Restart the browser'));
   const launchOptions = { executablePath: findFirefox() };
-  const use = { browserName: 'firefox', channel: 'moz-firefox', launchOptions };
-  const config = JSON.stringify({ workers: 1, reporter: 'list', use });
-  writeFileSync(join(cwd, 'playwright.config.mjs'), `export default ${config};`);
-  const cli = join(cwd, 'node_modules/@playwright/test/cli.js');
-  console.log(run(process.execPath, [cli, 'test'], { cwd }).trim());
+  runOwnPlaywright(cwd, { browserName: 'firefox', channel: 'moz-firefox', launchOptions });
 }
 
 const PACKAGE_STEPS = [
@@ -409,7 +425,10 @@ const PACKAGE_STEPS = [
 ];
 const SUITES = {
   package: PACKAGE_STEPS,
-  examples: [['the Playwright examples', playwrightExamples]],
+  examples: [
+    ['the Playwright examples', playwrightExamples],
+    ['the fake clock on the oldest Playwright', onOldestPlaywright],
+  ],
   released: [
     ['the scripts of the pages', compilePages],
     [

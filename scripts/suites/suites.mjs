@@ -133,7 +133,8 @@ const TABLE = {
     isOneTest: true,
   },
   examples: {
-    purpose: 'the Playwright examples of the manual, against the packed package',
+    purpose:
+      'the Playwright examples of the manual, and the oldest Playwright, against the packed package',
     tiers: ALL,
     needs: 'package tarball chromium',
     command: inPackage('examples'),

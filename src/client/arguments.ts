@@ -72,13 +72,13 @@ export function checkedVersion(version: number): number {
   return checked;
 }
 
-/** Throws unless `value` is a member of `constants`, an enumeration such as `AddWatchMode`. */
+/** Throws unless `value` is a member of `constants`, an enumeration such as `AddWatchMode`. A misspelt one is undefined. */
 export function checkConstant(
   name: string,
   constants: Readonly<Record<string, number>>,
-  value: number,
+  value: unknown,
 ): void {
-  if (Object.values(constants).includes(value)) return;
+  if (Object.values<unknown>(constants).includes(value)) return;
   throw badArgument(name, `one of the constants ${Object.keys(constants).join(', ')}`, value);
 }
 

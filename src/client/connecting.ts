@@ -4,6 +4,7 @@ import type { Clock } from '../core/ports/clock.ts';
 import { ErrorCode, hasCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { MAX_INT } from './clientOptions.ts';
 import type { ClientState } from './clientCnxn.ts';
+import { readLimitMs } from './waitOptions.ts';
 
 /** The part of `ZooKeeper` that a wait needs. */
 interface Connecting {
@@ -20,9 +21,10 @@ export function waitUntilConnected(
   client: Connecting,
   clock: Clock,
   endedError: () => KeeperError,
-  limitMs = Infinity,
+  options: unknown,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
+    const limitMs = readLimitMs('connected', options) ?? Infinity;
     const check = (state: ClientState): void => {
       if (state === 'connecting' || state === 'disconnected') return;
       stop();

@@ -5,7 +5,7 @@ import { CreateMode, createModeFromFlags, isTTL } from '../core/wire/createModes
 import type { ACL } from '../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { coerceToBigInt } from './arguments.ts';
-import { warnOfMissingAcl, warnOfUnknownOptions, warnOnce } from './unknownOptions.ts';
+import { describeMissingAcl, describeUnknownOption } from './unknownOptions.ts';
 
 export interface CreateOptions {
   /** Default: a persistent node. */
@@ -32,33 +32,30 @@ const WITH_TTL: ReadonlyMap<CreateMode, CreateMode> = new Map([
   [CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL],
 ]);
 
+const OPTION_NAMES: readonly (keyof CreateOptions)[] = ['mode', 'acl', 'ttlMs'];
+
 /**
  * Returns the create mode and TTL. Throws `KeeperError` BadArguments if the options are invalid. A TTL on an ephemeral
- * node or a container is ignored, because both are deleted automatically and existing programs may pass one.
+ * node or a container is ignored, because both are deleted automatically.
  */
 export function resolveCreateMode(path: string, options: CreateOptions): ResolvedCreateMode {
-  const mode = modeOf(path, options);
-  warnOfUnknownOptions('create', options, { mode: true, acl: true, ttlMs: true });
-  // A misspelt constant, such as `CreateMode.Ephemeral`, is undefined.
-  if ('mode' in options && (options.mode ?? null) === null)
-    warnOnce(`mode is ${options.mode}, so the znode is persistent; CreateMode has ${listModes()}.`);
-  warnOfMissingAcl(options);
-  const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
-  if (withTTL === undefined) return { mode, ttl: null };
-  return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
-}
-
-function modeOf(path: string, options: unknown): CreateMode {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
     throw badOptions(
       path,
       'the options of a create must be an object, such as { mode, acl, ttlMs }',
     );
   }
-  const { mode: given, ephemeral }: { mode?: unknown; ephemeral?: unknown } = options;
-  // Reject `ephemeral: true`, because ignoring it would create a persistent znode that is never deleted. Other unknown
-  // fields, even `ttl`, only get a warning because they may be the caller's own.
-  const flags: unknown = given ?? (ephemeral === true ? 'ephemeral: true' : CreateMode.PERSISTENT);
+  const mistake =
+    describeUnknownOption('create', options, OPTION_NAMES) ?? describeMissingAcl(options);
+  if (mistake !== null) throw badOptions(path, mistake);
+  // A misspelt constant, such as `CreateMode.Ephemeral`, is undefined.
+  const mode = modeOf(path, 'mode' in options ? options.mode : CreateMode.PERSISTENT);
+  const withTTL = wantsTTL(mode, options) ? WITH_TTL.get(mode) : undefined;
+  if (withTTL === undefined) return { mode, ttl: null };
+  return { mode: withTTL, ttl: ttlOf(path, options.ttlMs) };
+}
+
+function modeOf(path: string, flags: unknown): CreateMode {
   const mode = typeof flags === 'number' ? createModeFromFlags(flags) : null;
   if (mode !== null) return mode;
   if (typeof flags === 'string' && Object.hasOwn(CreateMode, flags)) {

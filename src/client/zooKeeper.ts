@@ -74,8 +74,6 @@ import {
 } from './watchRegistry.ts';
 import type { ReadOnlyModeFactory } from './readOnlyMode.ts';
 import { buildSetWatchesRequests } from './setWatchesRequests.ts';
-import { warnOfUndefinedConstant } from './unknownOptions.ts';
-import { readTimeoutMsOrWarn } from './waitOptions.ts';
 
 export type { CreateOptions } from './createOptions.ts';
 export type { NodeContent } from './arguments.ts';
@@ -232,7 +230,7 @@ export class ZooKeeper {
    */
   connected(options: { readonly timeout?: number } = {}): Promise<void> {
     const ended = (): KeeperError => this.#sessionError(ErrorCode.SessionExpired);
-    return waitUntilConnected(this, this.#clock, ended, readTimeoutMsOrWarn('connected', options));
+    return waitUntilConnected(this, this.#clock, ended, options);
   }
 
   /** Creates a node and returns its path. Sequential modes add a number to the end. */
@@ -359,16 +357,15 @@ export class ZooKeeper {
    */
   addWatch(
     path: string,
-    ...rest: [mode?: AddWatchMode | undefined, watch?: true | Watcher | undefined]
+    ...rest: [mode?: AddWatchMode, watch?: true | Watcher | undefined]
   ): Promise<void> {
-    warnOfUndefinedConstant('mode', AddWatchMode, 'PERSISTENT', rest);
     const [mode = AddWatchMode.PERSISTENT, watch = true] = rest;
     const kind = mode === AddWatchMode.PERSISTENT ? 'persistent' : 'persistentRecursive';
     return this.#submit(
       OpCode.addWatch,
       path,
       (writer) => {
-        checkConstant('mode', AddWatchMode, mode);
+        if (rest.length > 0) checkConstant('mode', AddWatchMode, rest[0]);
         if (!wantsWatch(watch)) throw badArgument('watch', 'true or a function', watch);
         writeAddWatchRequest(writer, { path: this.#chroot.toServer(path), mode });
       },
@@ -385,11 +382,10 @@ export class ZooKeeper {
    */
   async removeWatches(
     path: string,
-    ...rest: [type?: WatcherType | undefined, watch?: true | Watcher | null | undefined]
+    ...rest: [type?: WatcherType, watch?: true | Watcher | null | undefined]
   ): Promise<void> {
-    warnOfUndefinedConstant('type', WatcherType, 'Any', rest);
     const [type = WatcherType.Any, watch = null] = rest;
-    checkConstant('type', WatcherType, type);
+    if (rest.length > 0) checkConstant('type', WatcherType, rest[0]);
     const watcher = watch === true ? this.#defaultWatcher : watch;
     const serverPath = this.#chroot.toServer(path);
     if (!this.#watches.has(type, serverPath, watcher)) throw keeperError(ErrorCode.NoWatcher, path);

@@ -3,7 +3,7 @@
  */
 
 import { join } from 'node:path';
-import { warnOfUnknownOptions } from '../client/unknownOptions.ts';
+import { checkKnownOptions } from '../client/unknownOptions.ts';
 import { intendedAuthKey } from '../core/config/authKeys.ts';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
 import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
@@ -16,6 +16,7 @@ import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
 import type { PortReservations } from './portReservations.ts';
+import { checkTopics, wrongArgument } from './shared/arguments.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -70,10 +71,7 @@ export interface EnsembleOptions {
   readonly filmData?: boolean;
 }
 
-/**
- * Warns about an unknown setting name, such as `zoo.cfg`'s `tickTime`. Existing programs may pass such names, so it
- * throws only for a security setting.
- */
+/** Refuses an unknown name, such as `zoo.cfg`'s `tickTime`. */
 function checkSettings(settings: ServerSettings): void {
   const known = Object.keys(withDefaults({ sid: null, quorumVerifier: null, dataDir: '' }));
   const given = Object.entries<unknown>(settings).flatMap(([name, value]) => (value ? [name] : []));
@@ -91,12 +89,14 @@ function checkSettings(settings: ServerSettings): void {
   if (unknown === undefined) return;
   const similar = known.filter((name) => name.toLowerCase().startsWith(unknown.toLowerCase()));
   const names = (similar.length > 0 ? similar : known).join(', ');
-  process.emitWarning(`unknown server setting "${unknown}"; try ${names}`, 'Tabkeeper');
+  throw new TypeError(`unknown server setting "${unknown}"; try ${names}`);
 }
 
 export function checkOptions(options: EnsembleOptions): void {
-  const { servers = 1, observers = 0, clientPort = 0, settings = {} } = options;
-  warnOfUnknownOptions('Ensemble.start', options, {
+  if (typeof options !== 'object' || options === null)
+    throw wrongArgument('the options', 'an object such as { servers: 3 }', options);
+  const { servers = 1, observers = 0, clientPort = 0, settings = {}, topics = [] } = options;
+  checkKnownOptions('Ensemble.start', options, {
     servers: true,
     observers: true,
     clientPort: true,
@@ -110,6 +110,7 @@ export function checkOptions(options: EnsembleOptions): void {
     filmData: true,
   });
   checkSettings(settings);
+  checkTopics(topics);
   const isCount = (count: number, min: number): boolean =>
     Number.isInteger(count) && count >= min && count <= MAX_SERVERS_COUNT;
   if (!isCount(servers, 1)) {

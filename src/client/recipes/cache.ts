@@ -20,7 +20,7 @@ export type CachedTree = ReadonlyMap<string, GetDataResponse>;
  * in quick succession may be reported together. Survives lost connections and expired sessions, and resolves after the
  * signal aborts. A descendant that the client may not read is left out, with everything below it.
  */
-export function watchTree(
+export async function watchTree(
   connect: Connect,
   path: string,
   onChange: (tree: CachedTree) => void | Promise<void>,

@@ -1,7 +1,6 @@
 /** A leader election that can be shared with Curator's `LeaderLatch`. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { warnOfMissingAcl } from '../unknownOptions.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, type ZnodeOptions } from './parents.ts';
 import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
@@ -27,15 +26,14 @@ export interface Leadership extends Lease {
  * aborts; the candidate then stands again, with a new session if necessary. If `lead` returns earlier, the leader
  * resigns. Resolves once the candidate has left the election.
  */
-export function runForLeader(
+export async function runForLeader(
   connect: Connect,
   path: string,
   lead: (leadership: Leadership) => Promise<void>,
   options: ElectionOptions = {},
 ): Promise<void> {
-  warnOfMissingAcl(options);
+  const stop = readSignal('runForLeader', options, 'id', 'acl');
   const { id = '', acl } = options;
-  const stop = readSignal('runForLeader', options);
   let currentPrefix = '';
   const onJoin = (prefix: string): void => void (currentPrefix = prefix);
   const queue: Queue = { path, kind: 'latch-', data: id, acl, signal: stop, onJoin };

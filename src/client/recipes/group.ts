@@ -2,7 +2,6 @@
 
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { warnOfMissingAcl } from '../unknownOptions.ts';
 import { childPath, createWithParents, type ZnodeOptions } from './parents.ts';
 import { nullOn, readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
@@ -28,8 +27,7 @@ export async function joinGroup(
     throw new TypeError('a member\'s id must be a non-empty string without "/"');
   }
   const znode = childPath(path, id);
-  warnOfMissingAcl(options);
-  const signal = readSignal('joinGroup', options);
+  const signal = readSignal('joinGroup', options, 'data', 'acl');
   await keepSession(connect, signal, async (zk) => {
     const create = () => createWithParents(zk, znode, CreateMode.EPHEMERAL, options);
     for (;;) {

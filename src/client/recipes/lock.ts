@@ -1,6 +1,5 @@
 /** A fair, exclusive lock that can be shared with Curator's `InterProcessMutex`. */
 
-import { warnOfMissingAcl } from '../unknownOptions.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import type { ZnodeOptions } from './parents.ts';
 import { type Lease, takeTurn } from './queue.ts';
@@ -16,14 +15,13 @@ export interface LockOptions extends ZnodeOptions {
  * Waits for the lock at `path`, calls `work`, and releases the lock when that settles. Returns the result of `work`.
  * Rejects with `SessionExpired` if the session ends during the wait. The lock is not reentrant.
  */
-export function withLock<T>(
+export async function withLock<T>(
   zk: ZooKeeper,
   path: string,
   work: (lease: Lease) => T | Promise<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  warnOfMissingAcl(options);
-  const { data, acl } = { ...options };
-  const signal = readSignal('withLock', options);
+  const signal = readSignal('withLock', options, 'data', 'acl');
+  const { data, acl } = options;
   return takeTurn(zk, { path, kind: 'lock-', data, acl, signal }, work);
 }

@@ -61,7 +61,7 @@ export async function takeTurn<T>(
 
 /** The contenders' paths, first in line first. */
 export async function listContenders(zk: ZooKeeper, queue: Queue): Promise<string[]> {
-  const { children } = await retry(() => zk.getChildren(queue.path), queue);
+  const { children } = await retry(() => zk.getChildren(queue.path), { signal: queue.signal });
   const numberOf = (name: string): string => name.split(queue.kind).at(-1) ?? name;
   return [...children]
     .sort((a, b) => (numberOf(a) < numberOf(b) ? -1 : 1))
@@ -101,11 +101,11 @@ async function waitForTurn(
     const ahead = contenders[contenders.indexOf(znode) - 1];
     if (ahead === undefined) break;
     // That one may give up before its turn, so the queue is read again afterwards.
-    await waitForDeletion(zk, ahead, queue);
+    await waitForDeletion(zk, ahead, { signal: queue.signal });
   }
   // This read also covers a znode that was missing from the list.
   const revoke = (): void => lease.abort(new Error(`${znode} was deleted or changed`));
-  const { stat } = await retry(() => zk.getData(znode, revoke), queue);
+  const { stat } = await retry(() => zk.getData(znode, revoke), { signal: queue.signal });
   // The znode's number would not do: it starts again at 0 when the parent is deleted and recreated.
   return stat.czxid;
 }

@@ -1,22 +1,33 @@
 /** Repeats an operation that a lost connection interrupted, and classifies errors for the other recipes. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { warnOnce } from '../unknownOptions.ts';
+import { describeMissingAcl, describeUnknownOption } from '../unknownOptions.ts';
 
 /** The options of a recipe that can be cancelled. */
 export interface AbortOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * The signal in a recipe's options. Warns about a limit in any other form, which would leave the recipe waiting for
- * ever. Other fields get no warning, because a `Lease` is a valid set of options.
- */
-export function readSignal(recipe: string, options: AbortOptions): AbortSignal | undefined {
-  const isLimit = (name: string): boolean => fieldOf(options, name) !== undefined;
-  if (typeof options === 'number' || ['timeout', 'timeoutMs', 'aborted'].some(isLimit))
-    warnOnce(`${recipe} ignores that limit. Pass { signal: AbortSignal.timeout(5000) } instead.`);
-  return options?.signal;
+/** A `Lease` or a `Leadership` is a valid set of options. */
+const LEASE_FIELDS = ['path', 'token', 'zk'];
+
+/** Checks a recipe's options, and returns their signal. `names` are its other options. @throws TypeError */
+export function readSignal(
+  recipe: string,
+  options: AbortOptions & { readonly acl?: unknown },
+  ...names: readonly string[]
+): AbortSignal | undefined {
+  const advice = 'To limit a wait, pass { signal: AbortSignal.timeout(5000) }';
+  if (typeof options !== 'object' || options === null || 'aborted' in options)
+    throw new TypeError(`the options of ${recipe} must be an object. ${advice}`);
+  const own = Object.entries(options).filter(
+    ([name]) => !('token' in options && LEASE_FIELDS.includes(name)),
+  );
+  const unknown = describeUnknownOption(recipe, Object.fromEntries(own), [...names, 'signal']);
+  if (unknown !== null) throw new TypeError(`${unknown}. ${advice}`);
+  const missingAcl = describeMissingAcl(options);
+  if (missingAcl !== null) throw new TypeError(missingAcl);
+  return options.signal;
 }
 
 /**

@@ -3,7 +3,7 @@
  * reach.
  */
 
-import { warnOfUnknownOptions } from '../../client/unknownOptions.ts';
+import { checkKnownOptions } from '../../client/unknownOptions.ts';
 import { CLIENT_OPTION_NAMES, type ClientOptions } from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
@@ -38,7 +38,7 @@ export class ZooKeeper extends Client {
    */
   constructor(tab: TabWindow, options: TabClientOptions) {
     const { origin } = checked(tab, options);
-    warnOfUnknownOptions<ConnectToTabOptions>('the client', options, {
+    checkKnownOptions<ConnectToTabOptions>('the client', options, {
       ...CLIENT_OPTION_NAMES,
       origin: true,
       connectTimeoutMs: true,

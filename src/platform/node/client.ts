@@ -11,7 +11,7 @@ import { reportToConsole } from '../../client/listeners.ts';
 import { rebalance } from '../../client/rebalance.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
-import { warnOfUnknownOptions } from '../../client/unknownOptions.ts';
+import { checkKnownOptions } from '../../client/unknownOptions.ts';
 import { CHANGE_SERVERS, ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { ResolvingNetwork } from './resolvingNetwork.ts';
@@ -50,7 +50,7 @@ export class ZooKeeper extends Client {
       );
     }
     const { tls = false, sasl }: NodeClientOptions = checkedOptions(options);
-    warnOfUnknownOptions<ConnectOptions>('the client', options, {
+    checkKnownOptions<ConnectOptions>('the client', options, {
       ...CLIENT_OPTION_NAMES,
       tls: true,
       sasl: true,

@@ -30,7 +30,7 @@ export async function describeEphemerals(
     sids.filter((sid) => roleOf(room, sid) === role),
   );
   if (server === undefined) return 'Ephemeral znodes: unknown, because no server serves';
-  const heading = `Ephemeral znodes on server ${server}:`;
+  const heading = `Ephemeral znodes on server ${server} when the test failed:`;
   const all = await within(DUMP_TIMEOUT_MS, dump(server).then(parseDump));
   if (all instanceof Error) return `${heading} unknown (${all.message})`;
   if (all.length === 0) return `${heading} none`;

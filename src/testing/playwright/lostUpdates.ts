@@ -4,8 +4,10 @@
  */
 
 import type { Stat } from '../../core/wire/dataRecords.ts';
+import type { Zxid } from '../../core/wire/ids.ts';
+import type { LostUpdate } from '../shared/lastWrites.ts';
 
-const MAX_LISTED_COUNT = 10;
+const MAX_LISTED_COUNT = 5;
 /** Of reads, and of znodes. Beyond this, the oldest is forgotten. */
 const MAX_KEPT_COUNT = 10_000;
 
@@ -29,8 +31,7 @@ export class LostUpdates {
   readonly #reads = new Map<string, Read>();
   /** By path and `czxid`, so that a znode that is created again counts as another. */
   readonly #znodes = new Map<string, Znode>();
-  #lines: readonly string[] = [];
-  #count = 0;
+  #last: readonly LostUpdate[] = [];
 
   /** `client` is a unique name. `stat` is null if the znode does not exist. */
   read(client: string, path: string, stat: Version | null): void {
@@ -53,13 +54,18 @@ export class LostUpdates {
   }
 
   /** `unguarded` is the client's read, unless the write had a version. `stat` is the result. */
-  set(client: string, path: string, stat: Version, unguarded: Read | undefined): void {
+  set(
+    client: string,
+    path: string,
+    stat: Version & Pick<Stat, 'mzxid'>,
+    unguarded: Read | undefined,
+  ): void {
     // This drops a read whose reply came while the write was on its way.
     this.takeRead(client, path);
     this.#saw(path, stat);
     const replaced = stat.version - 1;
     if (unguarded?.czxid === stat.czxid && unguarded.version < replaced)
-      this.#add(unguarded, `overwrote version ${replaced}`);
+      this.#add(unguarded, stat.mzxid, `overwrote version ${replaced}`);
   }
 
   /** The reply has no stat, so only the versions that the test's clients have seen can show what was deleted. */
@@ -70,12 +76,9 @@ export class LostUpdates {
     this.#saw(unguarded.path, unguarded);
   }
 
-  /** The lines for a report, or none. */
-  describe(): readonly string[] {
-    if (this.#count === 0) return [];
-    const { length } = this.#lines;
-    const note = this.#count > length ? ` (the last ${length} of ${this.#count})` : '';
-    return [`Possible lost updates${note}:`, ...this.#lines];
+  /** The latest ones, oldest first. */
+  get last(): readonly LostUpdate[] {
+    return this.#last;
   }
 
   /** The reply to another client's write can come after the reply to the deletion that followed it. */
@@ -85,14 +88,13 @@ export class LostUpdates {
     const version = Math.max(stat.version, known?.version ?? stat.version);
     const deletedAfter = known?.deletedAfter;
     const isLost = deletedAfter !== undefined && deletedAfter.version < version;
-    if (isLost) this.#add(deletedAfter, `deleted version ${version} or later`);
+    if (isLost) this.#add(deletedAfter, null, `deleted version ${version} or later`);
     keep(this.#znodes, key, isLost ? { version } : { version, deletedAfter });
   }
 
-  #add({ client, path, version }: Read, effect: string): void {
-    const line = `  ${path}: ${client} read version ${version}, then ${effect} without passing a version`;
-    this.#lines = [...this.#lines, line].slice(-MAX_LISTED_COUNT);
-    this.#count++;
+  #add({ client, path, czxid, version }: Read, zxid: Zxid | null, effect: string): void {
+    const text = `${client} read version ${version}, then ${effect} without passing a version`;
+    this.#last = [...this.#last, { path, czxid, zxid, text }].slice(-MAX_LISTED_COUNT);
   }
 }
 

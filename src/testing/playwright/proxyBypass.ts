@@ -3,7 +3,7 @@
  * another machine cannot reach the app. Overriding the option `proxy` is not enough, because `test.use` replaces that.
  */
 
-import type { Browser, BrowserContextOptions } from '@playwright/test';
+import type { Browser, BrowserContextOptions, BrowserType } from '@playwright/test';
 
 /** Chromium's rule that sends loopback requests to the proxy. */
 const PROXY_LOOPBACK = '<-loopback>';
@@ -22,33 +22,64 @@ const wouldProxyLoopback = (rules: readonly string[]): boolean =>
   !process.env['PLAYWRIGHT_DISABLE_FORCED_CHROMIUM_PROXIED_LOOPBACK'] &&
   !rules.some((rule) => LOOPBACK_RULES.includes(rule));
 
+type Proxy = BrowserContextOptions['proxy'];
+
 export class ProxyBypass {
-  /** The running test's proxy, from its context options or its launch options. */
-  proxy: BrowserContextOptions['proxy'];
+  /** The option `proxy` of the running test or hook. */
+  proxy: Proxy;
   /** The app's `host:port`, once it is served. */
   host: string | undefined;
 
   /** Returns the options for a new context. A proxy among them takes precedence, as in Playwright. */
   complete<Options extends Pick<BrowserContextOptions, 'proxy'>>(
     options: Options,
+    launchProxy: Proxy,
     launchesChromium = false,
   ): Options {
-    const proxy = 'proxy' in options ? options.proxy : this.proxy;
+    const proxy = ('proxy' in options ? options.proxy : this.proxy) ?? launchProxy;
     if (proxy === undefined || this.host === undefined) return options;
     const own =
       proxy.bypass
         ?.split(',')
         .map((rule) => rule.trim())
-        .filter((rule) => rule !== '') ?? [];
+        .filter((rule) => rule !== '' && rule !== this.host) ?? [];
     // At a launch, Playwright would add this rule last, where it overrides ours.
     const first = launchesChromium && wouldProxyLoopback(own) ? [PROXY_LOOPBACK] : [];
     return { ...options, proxy: { ...proxy, bypass: [...first, ...own, this.host].join(',') } };
   }
 
   /** Completes the options of the browser's new contexts. Returns a function that undoes it. */
-  applyTo(browser: Browser): () => void {
-    const { newContext } = browser;
-    browser.newContext = (options = {}) => newContext.call(browser, this.complete(options));
-    return () => void Object.assign(browser, { newContext });
+  applyTo(browser: Browser, launchProxy: Proxy): () => void {
+    // The private one creates the context that VS Code's "Show browser" reuses.
+    const originals = ['newContext', '_newContextForReuse'].flatMap((name) => {
+      const create: unknown = Reflect.get(browser, name);
+      if (typeof create !== 'function') return [];
+      Reflect.set(browser, name, (options = {}) =>
+        create.call(browser, this.complete(options, launchProxy)),
+      );
+      return [[name, create]];
+    });
+    return () => void Object.assign(browser, Object.fromEntries(originals));
+  }
+
+  /** Does the same for every browser that is launched. `defaultProxy` is that of `launchOptions`. */
+  applyToLaunches(type: BrowserType, defaultProxy: Proxy): () => void {
+    const { launch, launchPersistentContext } = type;
+    type.launch = async (options) => {
+      const browser = await launch.call(type, options);
+      this.applyTo(browser, { proxy: defaultProxy, ...options }.proxy);
+      return browser;
+    };
+    type.launchPersistentContext = (folder, options = {}) =>
+      launchPersistentContext.call(
+        type,
+        folder,
+        this.complete(
+          options,
+          'proxy' in options ? undefined : defaultProxy,
+          type.name() === 'chromium',
+        ),
+      );
+    return () => void Object.assign(type, { launch, launchPersistentContext });
   }
 }

@@ -20,18 +20,21 @@ export async function keepRealTime(context: BrowserContext, url: string): Promis
   await added;
 }
 
+interface InstalledClock {
+  readonly controller: { uninstall(): void };
+}
+
 /**
- * Runs in every page. Playwright replaces the globals, and then stores the originals in `__pwClock`. That can happen
- * before or after this script. The clock stays installed, but the app no longer uses it.
+ * Runs in every page. Playwright replaces the globals, and then stores its clock in the private `__pwClock`. That can
+ * happen before or after this script. Its list of the originals differs between versions, but `uninstall` does not.
  */
 function undoFakeClock(app: string): void {
   if (app !== location.origin + location.pathname) return;
   const signalTimeout = AbortSignal.timeout;
-  let clock: { readonly builtins?: object } | undefined = Reflect.get(globalThis, '__pwClock');
+  let clock: InstalledClock | undefined = Reflect.get(globalThis, '__pwClock');
   const restore = (): void => {
     if (clock === undefined) return;
-    for (const [name, original] of Object.entries(clock.builtins ?? {}))
-      if (original !== undefined) Reflect.set(globalThis, name, original);
+    clock.controller.uninstall();
     AbortSignal.timeout = signalTimeout;
   };
   restore();

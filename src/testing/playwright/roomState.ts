@@ -27,6 +27,8 @@ export interface RoomState {
   /** A leader drops a learner whose acknowledgements take longer. */
   readonly syncLimitMs: number;
   readonly clientNames?: ClientNames;
+  /** The servers whose tabs are in a context that the test has taken offline. */
+  readonly offline?: readonly number[];
 }
 
 export interface Quorum {
@@ -205,6 +207,9 @@ export function describeFaults(
   return [...new Set(lines)];
 }
 
+export const describeOffline = (servers: readonly number[]): string =>
+  `the tabs have lost the room server (server ${servers.join(', ')}), because of setOffline(true). A test's clients reach the tabs through it`;
+
 export function describeRoom(room: RoomState): string {
   const servers = [
     ...room.tabs.map(({ sid, epoch, zxid, stopped }) => {
@@ -217,5 +222,7 @@ export function describeRoom(room: RoomState): string {
     lines.map((line) => `\n  ${line}`).join('') || ' none';
   const lacksQuorum = room.tabs.length > 0 && isComplete(room) && findQuorum(room) === null;
   const verdict = lacksQuorum ? 'No leader has a quorum, so writes cannot succeed.\n' : '';
-  return `Servers:${list(servers)}\n${verdict}Faults in force:${list(describeFaults(room.faults, room.clientNames))}`;
+  const { offline = [] } = room;
+  const outage = offline.length === 0 ? '' : `Offline: ${describeOffline(offline)}.\n`;
+  return `Servers:${list(servers)}\n${outage}${verdict}Faults in force:${list(describeFaults(room.faults, room.clientNames))}`;
 }

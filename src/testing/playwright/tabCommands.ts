@@ -59,10 +59,10 @@ function mayAllowWipeLater(room: RoomState, { isWipe = false, servers }: Needs):
 
 /** Returns the page's errors, so that a rejection always means that the page has gone. */
 async function runInPage(command: Command): Promise<Outcome> {
-  const { tabkeeper } = globalThis;
-  if (tabkeeper === undefined) return 'unsent';
+  const { tabkeeper, tabkeeperTestPage } = globalThis;
+  if (tabkeeper === undefined || tabkeeperTestPage === undefined) return 'unsent';
   try {
-    if ('line' in command) await tabkeeper.fault(command.line, command.durationMs);
+    if ('line' in command) await tabkeeperTestPage.fault(command.line, command.durationMs);
     else await tabkeeper.setSlowMotion(command.isSlowMotion);
     return 'done';
   } catch (error) {

@@ -10,14 +10,14 @@ import { checkOptionNames } from './arguments.ts';
 import { readTimeoutMs, type Until, type WaitOptions } from './waits.ts';
 
 export interface Failpoint {
-  /** Resolves once the server has crashed at the step, even if that was earlier. */
+  /** Resolves once the server has crashed at the step, or the request or reply was lost, even if that was earlier. */
   reached(options?: WaitOptions): Promise<void>;
-  /** Lets the server pass the step. Does nothing once it was reached. */
+  /** Cancels it. Does nothing once it was reached. */
   disarm(): Promise<void>;
 }
 
 export interface FailpointOptions {
-  /** For a write's step: only a write to this znode or below it counts (default: any write). */
+  /** For a write's step or a loss: only a write to this znode or below it counts (default: any write). */
   readonly path?: string;
 }
 

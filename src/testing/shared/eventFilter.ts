@@ -1,11 +1,10 @@
 /**
  * Checks a filter of fields against the codecs of the events, and matches events with it. A filter that no event can
- * pass is refused or gets a warning, because a test that expects no event would pass by accident.
+ * pass is refused, because a test that expects no event would pass by accident.
  */
 
 import { inspect } from 'node:util';
 import { isPlainObject } from '../../client/waitOptions.ts';
-import { warnOnce } from '../../client/unknownOptions.ts';
 import type { ProbeTopic } from '../../core/ports/probe.ts';
 import {
   epochField,
@@ -95,7 +94,7 @@ export class FilterReader {
           this.#highestServer,
         );
         if (reason !== null)
-          warnOnce(`no event can match ${name}: ${formatValue(wanted)} (${reason}).`);
+          throw new ArgumentError(`no event can match ${name}: ${formatValue(wanted)} (${reason})`);
         return [[[name], wanted] as const];
       }
       const inner = this.#readFields(value, objects, name);

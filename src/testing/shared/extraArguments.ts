@@ -1,7 +1,7 @@
-/** Warns about arguments that a fault method ignores, as in `freeze(1, 5000)`. Released programs may pass them, so nothing throws. */
+/** Refuses arguments that a fault method would ignore, as in `freeze(1, 5000)`. */
 
-import { inspect } from 'node:util';
-import { warnOnce } from '../../client/unknownOptions.ts';
+import { inspect, types } from 'node:util';
+import { ArgumentError } from './arguments.ts';
 
 /** The number of parameters of each fault method that both ensembles have. */
 export const FAULT_PARAMETER_COUNTS = {
@@ -23,6 +23,8 @@ export const FAULT_PARAMETER_COUNTS = {
   holdClient: 1,
   slowClient: 2,
   releaseClient: 1,
+  loseReply: 1,
+  loseRequest: 1,
   heal: 0,
   promote: 1,
   demote: 1,
@@ -36,7 +38,7 @@ function findOwner(prototype: object, name: string): object {
 }
 
 /** Wraps these methods of a class. Rest parameters would do too, but the compiler would then accept the mistake. */
-export function warnOfExtraArguments<Name extends string>(
+export function refuseExtraArguments<Name extends string>(
   prototype: NoInfer<Record<Name, (...args: never[]) => unknown>>,
   counts: Readonly<Record<Name, number>>,
 ): void {
@@ -45,12 +47,12 @@ export function warnOfExtraArguments<Name extends string>(
     function value(this: unknown, ...args: never[]): unknown {
       const extra = args.findIndex((arg, index) => index >= count && arg !== undefined);
       // `servers.map(ensemble.kill, ensemble)` passes an index and the array.
-      if (extra !== -1 && !Array.isArray(args[2])) {
-        warnOnce(
-          `${name}() ignores argument ${extra + 1}, ${inspect(args[extra], { depth: 0 })}. It takes ${count || 'none'}.`,
-        );
-      }
-      return method.apply(this, args);
+      if (extra === -1 || Array.isArray(args[2])) return method.apply(this, args);
+      const error = new ArgumentError(
+        `${name}() takes ${describeCount(count)}, but argument ${extra + 1} is ${inspect(args[extra], { depth: 0 })}`,
+      );
+      if (types.isAsyncFunction(method)) return Promise.reject(error);
+      throw error;
     }
     Object.defineProperty(findOwner(prototype, name), name, {
       value,
@@ -59,3 +61,6 @@ export function warnOfExtraArguments<Name extends string>(
     });
   }
 }
+
+const describeCount = (count: number): string =>
+  count === 1 ? '1 argument' : `${count || 'no'} arguments`;

@@ -1,7 +1,4 @@
-/**
- * Finds filter values that have the right type but that no event can have, such as the path `jobs`. Released versions
- * accept them, so they get a warning instead of an error.
- */
+/** Finds filter values that have the right type but that no event can have, such as the path `jobs`. */
 
 import { describeInvalidPath } from '../../core/tree/paths.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';

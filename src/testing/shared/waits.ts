@@ -1,6 +1,6 @@
 /** What the waits of both ensembles share: their options, and errors that point at the test's line. */
 
-import { toDelayMs } from '../../client/waitOptions.ts';
+import { isPlainObject, toDelayMs } from '../../client/waitOptions.ts';
 import { checkOptionNames, wrongArgument } from './arguments.ts';
 
 export interface WaitOptions {
@@ -24,6 +24,8 @@ export type Until = <T>(wait: Wait, find: () => T | null) => Promise<T>;
 export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export function readTimeoutMs(options: WaitOptions = {}): number | undefined {
+  if (!isPlainObject(options))
+    throw wrongArgument('the options', 'an object such as { timeout: 5000 }', options);
   checkOptionNames(options, ['timeout']);
   const { timeout } = options;
   if (timeout === undefined) return undefined;

@@ -18,7 +18,6 @@ for (const [title, run] of Object.entries(CASES)) {
   test(title, { tag: '@gate' }, async ({ openEnsemble }) => {
     const ensemble = await openEnsemble({
       shared: true,
-      autoHeal: false,
       ui: false,
       topics: TOPICS,
     });
@@ -33,6 +32,7 @@ for (const [title, run] of Object.entries(CASES)) {
         ensemble.waitForEvent(name as never, filter, options),
       clearEvents: () => ensemble.clearEvents(),
       failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
+      lose: (method, options) => ensemble[method](options),
     });
   });
 }
@@ -40,7 +40,7 @@ for (const [title, run] of Object.entries(CASES)) {
 test('a server’s status includes the write that it has just acknowledged', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble({ shared: true, autoHeal: false, ui: false, topics: TOPICS });
+  const ensemble = await openEnsemble({ shared: true, ui: false, topics: TOPICS });
   for (const server of ensemble.servers) {
     const zk = await ensemble.connect({ server });
     for (let count = 0; count < 5; count++) {
@@ -51,7 +51,7 @@ test('a server’s status includes the write that it has just acknowledged', asy
 });
 
 test('every wait takes a timeout', async ({ openEnsemble, page }) => {
-  const ensemble = await openEnsemble({ shared: true, autoHeal: false, ui: false, topics: TOPICS });
+  const ensemble = await openEnsemble({ shared: true, ui: false, topics: TOPICS });
   // The index that `map` passes must not become a timeout.
   await Promise.all(ensemble.tabs.map(serving));
   for (const server of [1, 2]) await ensemble.kill(server);

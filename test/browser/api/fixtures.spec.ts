@@ -16,7 +16,7 @@ import { built } from '../harness/built.ts';
 
 test.use({ tabkeeperApp: built('app') });
 
-const SHARED = { shared: true, autoHeal: false, ui: false };
+const SHARED = { shared: true, ui: false };
 const BRIEFLY = { timeout: 100 };
 
 async function transportsOf({ tabs }: TabEnsemble): Promise<readonly unknown[]> {
@@ -156,13 +156,25 @@ test('a follower behind a link slower than syncLimit is skipped', async ({ openE
   expect((await ensemble.followers()).map((tab) => ensemble.id(tab))).toEqual([ensemble.id(other)]);
 });
 
-test('faults that end with the last tab are reported', async ({ openEnsemble }, testInfo) => {
-  const ensemble = await openEnsemble({ servers: 1, ui: false });
-  await ensemble.disk(1, 'slow');
-  await ensemble.restart(await ensemble.closeTab(1));
-  expect(testInfo.annotations).toMatchObject([
-    { description: expect.stringContaining('every tab was closed: server 1 has a slow disk') },
-  ]);
+test('a fault lasts until it is healed, unless the test asks for autoHeal', async ({
+  openEnsemble,
+}) => {
+  const minutesLeft = async (options: { autoHeal?: true }): Promise<unknown> => {
+    const ensemble = await openEnsemble({ servers: 1, ui: false, ...options });
+    await ensemble.disk(1, 'slow');
+    const faults = await ensemble.tab(1).evaluate(async () => {
+      await globalThis.tabkeeper?.fault('clock 1 +5');
+      return globalThis.tabkeeper?.faults();
+    });
+    // A fault that was healed is not missed after the last tab.
+    await ensemble.tab(1).evaluate(() => globalThis.tabkeeper?.fault('heal'));
+    await ensemble.restart(await ensemble.closeTab(1));
+    return Object.fromEntries(
+      faults?.map(({ part, leftMs }) => [part, Math.ceil(leftMs / 60_000)]) ?? [],
+    );
+  };
+  expect(await minutesLeft({})).toEqual({ disk: 60, clock: 60 });
+  expect(await minutesLeft({ autoHeal: true })).toEqual({ disk: 1, clock: 60 });
 });
 
 test('a failed toHaveZnode lists who wrote the znode, and names a held client', async ({
@@ -175,12 +187,12 @@ test('a failed toHaveZnode lists who wrote the znode, and names a held client', 
   await alice.setData('/counter', '1');
   await ensemble.holdClient(alice.sessionId);
   const writes = [
-    'create, version 0, by alice',
-    'setData, version 1, by client 2',
-    'setData, version 2, by alice',
-  ].map((text) => `\\n  0x\\w+  ${text}, session 0x\\w+`);
+    'create /counter, version 0 \\(alice',
+    'setData /counter, version 1 \\(client 2',
+    'setData /counter, version 2 \\(alice',
+  ].map((text) => `\\n +[\\d.]+ s  ${text}, session 0x\\w+\\)`);
   await expect(expect(ensemble).toHaveZnode('/counter', '2', BRIEFLY)).rejects.toThrow(
-    new RegExp(`Writes to /counter:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`),
+    new RegExp(`Last writes:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`),
   );
 });
 

@@ -96,9 +96,69 @@ for (const [name, proxied] of Object.entries(PROXIED)) {
       await (await TabEnsemble.open(profile, tabkeeperUrl, options)).close();
       expect(await (await (await profile.newPage()).goto(siteUrl))?.text()).toBe('the proxy');
       await profile.close();
+
+      const browser = await playwright.chromium.launch();
+      await (await TabEnsemble.open(await browser.newContext(), tabkeeperUrl, options)).close();
+      await browser.close();
     },
   );
+
+  proxied.describe(`with ${name} in beforeAll`, () => {
+    let text: string | undefined;
+    proxied.beforeAll(async ({ browser, tabkeeperUrl }) => {
+      const page = await browser.newPage();
+      text = await (await page.goto(tabkeeperUrl))?.text();
+      await page.close();
+    });
+    proxied('Tabkeeper’s address bypasses the proxy', () => expect(text).toContain('Tabkeeper'));
+  });
 }
+
+PROXIED['the option proxy'].extend({ reuseContext: [true, { scope: 'worker' }] })(
+  'Tabkeeper’s address bypasses the proxy in a reused context',
+  async ({ openEnsemble }) => {
+    await expect(await openEnsemble({ servers: 1, ui: false })).toHaveLeader();
+  },
+);
+
+withSites(
+  'a proxy that cannot be bypassed is named at once',
+  async ({ playwright, launchOptions, proxyUrl, tabkeeperUrl }) => {
+    const proxyArgs = [`--proxy-server=${proxyUrl}`, '--proxy-bypass-list=<-loopback>'];
+    const browser = await playwright.chromium.launch({
+      args: [...(launchOptions.args ?? []), ...proxyArgs],
+    });
+    await expect(TabEnsemble.open(await browser.newContext(), tabkeeperUrl, 1)).rejects.toThrow(
+      /A proxy keeps the tab from Tabkeeper .* bypass: '127.0.0.1'/,
+    );
+    await browser.close();
+  },
+);
+
+test('after setOffline, a client’s error says that the tabs have lost the room server', async ({
+  context,
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble({ servers: 1, ui: false });
+  const zk = await ensemble.connect();
+  await context.setOffline(true);
+  await expect.poll(() => zk.state, { timeout: 30_000 }).not.toBe('connected');
+  await expect(zk.create('/a')).rejects.toThrow(
+    /^ConnectionLoss for \/a: the tabs have lost the room server/,
+  );
+});
+
+test.describe('with ensembleOptions', () => {
+  test.use({
+    ensembleOptions: { servers: 3, ui: false, settings: { maxSessionTimeoutMs: 6_000 } },
+  });
+
+  test('a call’s options win, and settings are merged by name', async ({ openEnsemble }) => {
+    const ensemble = await openEnsemble({ servers: 1, settings: { snapCount: 50 } });
+    expect(ensemble.servers).toEqual([1]);
+    expect((await ensemble.connect()).sessionTimeoutMs).toBe(6_000);
+  });
+});
 
 test('a browser without WebRTC is not waited for, and the warning says why', async ({
   context,

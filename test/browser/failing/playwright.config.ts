@@ -14,7 +14,9 @@ export default defineConfig<object, TabkeeperWorkerFixtures>({
   projects: [{}],
   testDir: '.',
   testMatch: [
+    'blindRetry.mjs',
     'heldLock.ts',
+    'lostFault.ts',
     'lostQuorum.ts',
     'lostSession.ts',
     'lostUpdate.ts',

@@ -2,7 +2,7 @@
 
 import { expect, test } from '../../../src/testing/playwright/fixtures.ts';
 
-const SHARED = { shared: true, autoHeal: false, ui: false };
+const SHARED = { shared: true, ui: false };
 
 test('passes', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble(SHARED);

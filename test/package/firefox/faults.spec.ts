@@ -3,7 +3,7 @@
 import { expect, sees, test } from 'tabkeeper/playwright';
 
 test('a partition over WebRTC replaces the leader', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ autoHeal: false, ui: false, transport: 'webrtc' });
+  const ensemble = await openEnsemble({ ui: false, transport: 'webrtc' });
   const former = await ensemble.leader();
   await ensemble.partition([former]);
   await expect(former).toHaveRole('looking');
@@ -14,7 +14,7 @@ test('a partition over WebRTC replaces the leader', async ({ openEnsemble }) => 
 
 test('a crashed tab says no goodbye, and keeps its data', async ({ openEnsemble, page }) => {
   await page.clock.setFixedTime('2024-02-02T10:00:00Z');
-  const ensemble = await openEnsemble({ autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ ui: false });
   await (await ensemble.connect()).create('/greeting', 'hello');
   const crashed = await ensemble.crash();
   await sees(await ensemble.leader(), crashed, 'crashed');

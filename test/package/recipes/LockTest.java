@@ -68,12 +68,10 @@ public class LockTest {
   public void aBlindRetryQueuesAJobTwice() throws Exception {
     try (ZooKeeper client = connect(new CountDownLatch(1))) {
       client.create("/jobs", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-      // The leader crashes when a quorum has logged the write, and before it replies.
-      String armed = send("POST", "/servers/leader/failpoint/beforeCommit?path=/jobs");
+      // The write is applied, but the connection breaks in place of its reply.
+      String armed = send("POST", "/loseReply?path=/jobs");
       assertThrows(ConnectionLossException.class, () -> queueJob(client));
       send("GET", field(armed, "failpoint"));
-      send("POST", "/servers/" + field(armed, "server") + "/start");
-      send("GET", "/serving");
 
       queueJob(client); // The mistake: it does not look first.
       assertEquals(2, client.getChildren("/jobs", false).size());

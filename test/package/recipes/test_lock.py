@@ -95,14 +95,16 @@ def test_writes_go_on_while_the_leader_is_frozen(ensemble, connect):
 def test_a_blind_retry_queues_a_job_twice(ensemble, connect):
     client = connect()
     client.ensure_path("/jobs")
-    # The leader crashes when a quorum has logged the write, and before it replies.
-    armed = ensemble.post("/servers/leader/failpoint/beforeCommit?path=/jobs")
-    with pytest.raises(ConnectionLoss):
-        client.create("/jobs/job-", sequence=True)
-    ensemble.get(armed["failpoint"])
-    ensemble.get("/serving")
-
+    # The write is applied, but the connection breaks in place of its reply.
+    armed = ensemble.post("/loseReply?path=/jobs")
     client.retry(client.create, "/jobs/job-", sequence=True)  # The mistake: it does not look first.
+    ensemble.get(armed["failpoint"])
     assert len(client.get_children("/jobs")) == 2
-    ensemble.post(f"/servers/{armed['server']}/start")
-    ensemble.get("/serving")
+
+
+def test_a_write_whose_request_is_lost_is_not_applied(ensemble, connect):
+    client = connect()
+    ensemble.post("/loseRequest?path=/order")
+    with pytest.raises(ConnectionLoss):
+        client.create("/order")
+    assert client.retry(client.exists, "/order") is None

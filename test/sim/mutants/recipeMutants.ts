@@ -29,13 +29,13 @@ export const RECIPE_MUTANTS: readonly RecipeMutant[] = [
     ['contenders are sorted by their whole name', 'numberOf(a) < numberOf(b)', 'a < b'],
     [
       'every contender watches the holder',
-      'await waitForDeletion(zk, ahead, queue);',
-      'await waitForDeletion(zk, contenders[0], queue);',
+      'await waitForDeletion(zk, ahead, { signal: queue.signal });',
+      'await waitForDeletion(zk, contenders[0], { signal: queue.signal });',
     ],
     [
       'the queue is not read again after a wait',
-      'await waitForDeletion(zk, ahead, queue);',
-      'await waitForDeletion(zk, ahead, queue); break;',
+      'await waitForDeletion(zk, ahead, { signal: queue.signal });',
+      'await waitForDeletion(zk, ahead, { signal: queue.signal }); break;',
     ],
     [
       'a deleted contender does not join again',

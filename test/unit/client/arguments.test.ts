@@ -76,7 +76,7 @@ test.each<[string, (zk: ZooKeeper) => unknown]>([
         .commit(),
   ],
   ['watch must be', (zk) => zk.getData('/a', untyped({ watch: true }))],
-  ['watch must be', (zk) => zk.addWatch('/a', undefined, untyped(false))],
+  ['watch must be', (zk) => zk.addWatch('/a', 0, untyped(false))],
   ['mode must be', (zk) => zk.addWatch('/a', untyped('PERSISTENT_RECURSIVE'))],
   ['type must be', (zk) => zk.removeWatches('/a', untyped('Any'))],
   ['listener must be', (zk) => zk.on('state', untyped(undefined))],

@@ -115,13 +115,6 @@ describe('the options of a create', () => {
     }
   });
 
-  it('may have fields of the caller’s own beside them', () => {
-    const own: object = { ttl: 5_000, ephemeral: false, owner: 'al' };
-    expect(Op.create('/n', null, own)).toMatchObject({ type: OpCode.create, flags: 0 });
-    const wrapped = { mode: CreateMode.EPHEMERAL_SEQUENTIAL, ephemeral: true };
-    expect(Op.create('/n', null, wrapped)).toMatchObject({ flags: 3 });
-  });
-
   const refused: [why: string, options: object, message: string][] = [
     ['a TTL that is missing', { mode: 5 }, 'ttlMs is missing'],
     ['a TTL of nothing', { ttlMs: 0 }, 'ttlMs is 0; it takes whole milliseconds from 1 to 1099511'],
@@ -129,11 +122,7 @@ describe('the options of a create', () => {
     ['a TTL too long', { ttlMs: 2 ** 40 }, 'ttlMs is 1099511627776'],
     ['an invalid mode', { mode: 7 }, '7 is not a valid mode; CreateMode has PERSISTENT, EPHEMERAL'],
     ['a mode by its name', { mode: 'EPHEMERAL' }, 'as a string; use CreateMode.EPHEMERAL'],
-    [
-      'an ephemeral node without its mode',
-      { ephemeral: true },
-      'ephemeral: true is not a valid mode; Cre',
-    ],
+    ['an ephemeral node without its mode', { ephemeral: true }, 'create has no option "ephemeral"'],
     ['a list in their place', OPEN_ACL_UNSAFE, 'must be an object, such as { mode, acl, ttlMs }'],
   ];
   for (const [why, options, message] of refused) {

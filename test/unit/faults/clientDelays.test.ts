@@ -138,6 +138,17 @@ describe.each([
     expect(ends.map(({ receivedBytes }) => receivedBytes)).toEqual([3, 3, 3, 3]);
   });
 
+  it.each([1_000, Infinity])('a cut drops the replies that wait for %d ms', async (delayMs) => {
+    const { client, server } = await openSession();
+    delay(delayMs);
+    server.connection?.write(new Uint8Array(3));
+    await elapse(100);
+    faults.apply({ ...HEALTHY, cutOff: [SESSION] });
+    transport.connections.cutOffChanged();
+    await elapse(2_000);
+    expect(client).toMatchObject({ receivedBytes: 0, isClosed: true });
+  });
+
   it('a slow client gets the delay in each direction', async () => {
     const { client, server } = await openSession();
     delay(1_000);

@@ -45,7 +45,7 @@ test('the history and the film name each session of a recipe, and no other', asy
     await ensemble.expire(id);
   }
   const sessions = [ids[0], `${ids[1]} "$& billing"`, `${ids[2]} "$& billing (2)"`];
-  const history = serversByEnsemble.get(ensemble)?.film.describeHistory();
+  const history = serversByEnsemble.get(ensemble)?.film.describe();
   const film = await narrateFilm(ensemble);
   for (const session of sessions) {
     expect(history).toContain(`expire ${session}\n`);

@@ -228,10 +228,6 @@ describe('a test ensemble', { timeout: LIMIT_MS }, () => {
   it('rejects invalid arguments, and names the valid ones', async () => {
     await expect(Ensemble.start({ servers: 0 })).rejects.toThrow('a whole number from 1 to 99');
     await expect(Ensemble.start({ observers: 1 })).rejects.toThrow('servers: 2 or more');
-    const settings: object = { tickTime: 200 };
-    const warned = new Promise<Error>((resolve) => void process.once('warning', resolve));
-    await start({ settings });
-    expect((await warned).message).toContain('"tickTime"; try tickTimeMs');
     const ensemble = await start({});
     for (const verb of ['kill', 'restart', 'wipe'] as const) {
       await expect(ensemble[verb](4)).rejects.toThrow('there is no server 4; there are 1');

@@ -9,6 +9,9 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Film, readFilm } from '../../../src/events/film/film.ts';
 import { Ensemble, type RunningTest } from '../../../src/testing/ensemble.ts';
 import { EnsembleFilm } from '../../../src/testing/ensembleFilm.ts';
+import { ArmedLosses } from '../../../src/testing/shared/armedLosses.ts';
+import type { TapWorld } from '../../../src/testing/shared/clientTap.ts';
+import { ReplyLog } from '../../../src/testing/shared/replyLog.ts';
 import { filmCommand } from '../../../src/platform/node/filmCommand.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
@@ -73,7 +76,7 @@ test.each([
 });
 
 test('a film has at most 10 MB, and keeps the newest events', async () => {
-  const film = new EnsembleFilm(3, true);
+  const film = new EnsembleFilm(3, true, noTaps());
   const lastMs = 60_000;
   for (let timeMs = 0; timeMs <= lastMs; timeMs++) {
     const data = randomBytes(256);
@@ -91,7 +94,7 @@ test('a film has at most 10 MB, and keeps the newest events', async () => {
 });
 
 test('a film drops its oldest rare events if they alone exceed 10 MB', async () => {
-  const film = new EnsembleFilm(3, false);
+  const film = new EnsembleFilm(3, false, noTaps());
   for (let count = 0; count < 7_200; count++) film.note(randomBytes(1_500).toString('base64'));
   film.note('the newest');
   const file = join(folder, 'a.film.gz');
@@ -139,3 +142,8 @@ test.each([
 test('starting an ensemble fails if its test option is not a test’s context, and the error says what to do', async () => {
   await expect(Ensemble.start({ test: {} })).rejects.toThrow('ensemble.saveFilm(file)');
 });
+
+function noTaps(): TapWorld {
+  const losses = new ArmedLosses({ until: () => expect.unreachable(), lost: () => {} });
+  return { losses, replies: new ReplyLog() };
+}

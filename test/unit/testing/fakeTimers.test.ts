@@ -22,7 +22,7 @@ test.each<[string, () => unknown]>([
   const ensemble = await Ensemble.start({ servers: 3 });
   const zk = await ensemble.connect();
   const events: string[] = [];
-  await zk.addWatch('/a', undefined, ({ name }) => events.push(name));
+  await zk.addWatch('/a', 0, ({ name }) => events.push(name));
   await Promise.all([zk.create('/a', 'one'), zk.setData('/a', 'two')]);
 
   await ensemble.kill(await ensemble.leader());

@@ -1,15 +1,9 @@
-/** A plausible mistake in a test gets a warning, and the call behaves as it did in earlier releases. */
+/** A plausible mistake in a test is an error that names it, before anything is written. */
 
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import * as recipes from '../../../src/client/recipes/recipes.ts';
+import { ErrorCode, Op } from '../../../src/platform/node/client.ts';
 import { Ensemble, type EnsembleOptions } from '../../../src/testing/ensemble.ts';
-
-let warnings: string[];
-beforeEach(() => {
-  warnings = [];
-  vi.spyOn(console, 'warn').mockImplementation((text: string) => void warnings.push(text));
-});
-afterEach(() => void vi.restoreAllMocks());
 
 async function start(options: EnsembleOptions = {}): Promise<Ensemble> {
   const ensemble = await Ensemble.start({
@@ -21,15 +15,17 @@ async function start(options: EnsembleOptions = {}): Promise<Ensemble> {
   return ensemble;
 }
 
-test('an undefined mode warns once, and a missing mode does not', async () => {
+test.each([
+  [{ mode: undefined }, /undefined is not a valid mode.*EPHEMERAL/],
+  [{ mode: null }, /null is not a valid mode/],
+  [{ acl: undefined }, /acl is undefined.*CREATOR_ALL_ACL/],
+  [{ acls: [] }, /no option "acls"; its options are mode, acl, ttlMs/],
+  [{ ttl: 1_000 }, /no option "ttl"/],
+])('a create with %o writes nothing', async (options, message) => {
   const zk = await (await start({ servers: 1 })).connect();
-  await zk.create('/plain', '', {});
-  expect(warnings).toEqual([]);
-  for (const path of ['/a', '/b']) {
-    const { stat } = await zk.create2(path, '', { mode: undefined } as never);
-    expect(stat.ephemeralOwner).toBe(0n);
-  }
-  expect(warnings).toEqual([expect.stringMatching(/mode is undefined.*EPHEMERAL/)]);
+  await expect(zk.create('/a', '', options as never)).rejects.toThrow(message);
+  expect(() => Op.create('/a', '', options as never)).toThrow(message);
+  expect(await zk.create('/a', '', { ttlMs: undefined } as never)).toBe('/a');
 });
 
 test('every wait takes a timeout', async () => {
@@ -43,15 +39,14 @@ test('every wait takes a timeout', async () => {
   );
 });
 
-test('a wait warns about a timeout that it cannot use', async () => {
+test('a wait refuses a timeout that it cannot use, but not an undefined one', async () => {
   const ensemble = await start();
-  for (const options of [{ timeoutMs: 5 }, 5, { timeout: '5s' }]) {
-    expect(ensemble.servers).toContain(await ensemble.leader(options as never));
-    expect(warnings.splice(0)).toEqual([expect.stringMatching(/leader ignores .*timeout/)]);
-  }
+  for (const options of [{ timeoutMs: 5 }, 5, { timeout: '5s' }, AbortSignal.abort()])
+    await expect(ensemble.leader(options as never)).rejects.toThrow(/must be|timeout/);
+  expect(ensemble.servers).toContain(await ensemble.leader({ timeout: undefined } as never));
 });
 
-test('a filter warns about a value that no event can have, and matches nothing', async () => {
+test('a filter refuses a value that no event can have', async () => {
   const ensemble = await start();
   await (await ensemble.connect()).create('/jobs');
   for (const [name, filter, text] of [
@@ -65,13 +60,12 @@ test('a filter warns about a value that no event can have, and matches nothing',
     ['zab.syncChosen', { proposalCount: -1 }, 'never negative'],
     ['request.replied', { errorCode: 101 }, 'no such code'],
   ] as const) {
-    expect(ensemble.events(name, filter as never)).toEqual([]);
-    expect(warnings.splice(0)).toEqual([expect.stringContaining(text)]);
+    expect(() => ensemble.events(name, filter as never)).toThrow(text);
   }
 });
 
 test.each([{ servers: 1 }, { servers: 3, observers: 1 }])(
-  'no value of a real event gets a warning: %o',
+  'no value of a real event is refused: %o',
   async (options) => {
     const ensemble = await start(options);
     const zk = await ensemble.connect();
@@ -83,38 +77,24 @@ test.each([{ servers: 1 }, { servers: 3, observers: 1 }])(
     await ensemble.waitForQuorum();
     for (const event of ensemble.events())
       expect(ensemble.events(event.name, event)).toContain(event);
-    expect(warnings).toEqual([]);
   },
 );
 
 test('a filter can name a server that may be added later', async () => {
   const ensemble = await start({ settings: { reconfigEnabled: true } });
   expect(ensemble.events('peer.state', { server: 5 })).toEqual([]);
-  expect(warnings).toEqual([]);
 });
 
-test('a misspelt constant of a watch warns, and an omitted one does not', async () => {
+test('a misspelt constant of a watch is refused, and an omitted one is not', async () => {
   const zk = await (await start({ servers: 1 })).connect();
+  await expect(zk.addWatch('/', undefined as never, () => {})).rejects.toThrow(
+    /mode must be .*PERSISTENT_RECURSIVE/,
+  );
   await zk.addWatch('/');
+  await expect(zk.removeWatches('/', undefined as never)).rejects.toThrow(
+    /type must be .*Children/,
+  );
   await zk.removeWatches('/');
-  expect(warnings).toEqual([]);
-  await zk.addWatch('/', undefined, () => {});
-  await zk.removeWatches('/', undefined);
-  expect(warnings).toEqual([
-    expect.stringMatching(/mode is undefined.*PERSISTENT_RECURSIVE/),
-    expect.stringMatching(/type is undefined.*Children/),
-  ]);
-});
-
-test('a null mode and an undefined ACL warn, and give a persistent znode that is open to all', async () => {
-  const zk = await (await start({ servers: 1 })).connect();
-  const { stat } = await zk.create2('/a', '', { mode: null, acl: undefined } as never);
-  expect(stat.ephemeralOwner).toBe(0n);
-  expect((await zk.getACL('/a')).acl).toMatchObject([{ perms: 31, id: { id: 'anyone' } }]);
-  expect(warnings).toEqual([
-    expect.stringMatching(/mode is null/),
-    expect.stringMatching(/acl is undefined.*CREATOR_ALL_ACL/),
-  ]);
 });
 
 test('connected() takes a timeout, after which the client keeps trying', async () => {
@@ -127,18 +107,18 @@ test('connected() takes a timeout, after which the client keeps trying', async (
   const waits = [0, Infinity].map((timeout) => zk.connected({ timeout }));
   await ensemble.restart(1);
   await Promise.all(waits);
-  expect(warnings).toEqual([]);
-  await zk.connected({ timeoutMs: 5 } as never);
-  expect(warnings).toEqual([expect.stringMatching(/connected ignores .*timeoutMs/)]);
+  await expect(zk.connected({ timeoutMs: 5 } as never)).rejects.toMatchObject({
+    code: ErrorCode.BadArguments,
+    message: expect.stringContaining('no option "timeoutMs"'),
+  });
 });
 
-test('a recipe warns about a limit that it ignores, and not about a signal or a lease', async () => {
+test('a recipe refuses a limit that it would ignore, and takes a lease as options', async () => {
   const ensemble = await start({ servers: 1 });
   const zk = await ensemble.connect();
   await zk.create('/n');
   const signal = AbortSignal.abort();
   await recipes.withLock(zk, '/lock', (lease) => recipes.increment(zk, '/n', 1, lease), {});
-  expect(warnings).toEqual([]);
   const connect = () => ensemble.connect();
   const stopped = { signal, timeout: 5 } as never;
   const calls = {
@@ -153,20 +133,16 @@ test('a recipe warns about a limit that it ignores, and not about a signal or a 
     watchTree: () => recipes.watchTree(connect, '/n', () => {}, stopped),
   };
   for (const [name, call] of Object.entries(calls)) {
-    await call();
-    expect(warnings.splice(0)).toEqual([expect.stringMatching(`${name} .*AbortSignal.timeout`)]);
+    await expect(call()).rejects.toThrow(new RegExp(`${name} .*AbortSignal.timeout`));
   }
 });
 
 test.each(['withLock', 'runForLeader', 'joinGroup'] as const)(
-  '%s warns about an undefined ACL',
+  '%s refuses an undefined or misspelt ACL',
   async (name) => {
-    // Each warning is given once per copy of the module.
-    vi.resetModules();
-    const recipe = (await import('../../../src/client/recipes/recipes.ts'))[name];
-    const options = { acl: undefined, signal: AbortSignal.abort() };
-    await Promise.allSettled([recipe(null as never, '/a', 'id' as never, options)]);
-    expect(warnings).toEqual([expect.stringContaining('acl is undefined')]);
+    const call = (options: object) => recipes[name](null as never, '/a', 'id' as never, options);
+    await expect(call({ acl: undefined })).rejects.toThrow('acl is undefined');
+    await expect(call({ acls: [] })).rejects.toThrow('no option "acls"');
   },
 );
 

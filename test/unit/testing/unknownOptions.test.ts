@@ -1,36 +1,41 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 
-test('each unknown option is named in one warning, and the call still works', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const ensemble = await Ensemble.start({ servers: 2, sever: 3 } as never);
-  onTestFinished(() => ensemble.close());
-  const zk = await ensemble.connect({ server: 1, sesionTimeout: 1 } as never);
-  for (const path of ['/a', '/b'])
-    expect(await zk.create(path, '', { sequencial: true } as never)).toBe(path);
-  ensemble.release(1, 2, { oneway: true } as never);
-  const named = warn.mock.calls.map(([text]) => /"(.*)"/.exec(String(text))?.[1]);
-  expect(named).toEqual(['sever', 'sesionTimeout', 'sequencial', 'oneway']);
+test.each([
+  [{ server: 3 }, /no option "server"; its options are servers,/],
+  [3, /must be an object such as { servers: 3 }, not 3/],
+  [{ settings: { tickTime: 5 } }, /unknown server setting "tickTime"; try tickTimeMs/],
+  [{ topics: ['packets'] }, /topics must be a list such as/],
+])('an ensemble does not start with %o', async (options, message) => {
+  await expect(Ensemble.start(options as never)).rejects.toThrow(message);
 });
 
-test('a fault method warns of each argument that it ignores', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+test('a client with an unknown option opens no session', async () => {
+  const ensemble = await Ensemble.start();
+  onTestFinished(() => ensemble.close());
+  const message = /no option "ssl"; its options are .*tls/;
+  await expect(connect(ensemble.connectString, { ssl: true } as never)).rejects.toThrow(message);
+  await expect(ensemble.connect({ ssl: true } as never)).rejects.toThrow(message);
+  await expect(ensemble.connect(1 as never)).rejects.toThrow('such as { server: 2 }');
+  expect(ensemble.sessions.size).toBe(0);
+});
+
+test('a fault method refuses an argument that it would ignore, and does nothing', async () => {
   const ensemble = await Ensemble.start({ servers: 2 });
   onTestFinished(() => ensemble.close());
   // @ts-expect-error -- it has no options
-  ensemble.freeze(1, { durationMs: 5 });
-  expect(ensemble.status(1).frozen).toBe(true);
-  [1].forEach(ensemble.thaw.bind(ensemble));
+  expect(() => ensemble.freeze(1, { durationMs: 5 })).toThrow(
+    'freeze() takes 1 argument, but argument 2 is { durationMs: 5 }',
+  );
   // @ts-expect-error -- only a room's faults have a duration
-  await ensemble.fault('heal', 500);
-  ensemble.release(1, 2, true as never);
-  expect(warn.mock.calls.flat()).toEqual([
-    'Tabkeeper: freeze() ignores argument 2, { durationMs: 5 }. It takes 1.',
-    'Tabkeeper: fault() ignores argument 2, 500. It takes 1.',
-    'Tabkeeper: a link fault ignores true; it takes options such as { oneWay: true }.',
-  ]);
+  await expect(ensemble.fault('freeze 1', 500)).rejects.toThrow('argument 2 is 500');
+  expect(ensemble.status(1).frozen).toBe(false);
+  expect(() => ensemble.hold(1, 2, true as never)).toThrow('an object with oneWay, not true');
+  expect(() => ensemble.hold(1, 2, { oneway: true } as never)).toThrow("oneWay, not 'oneway'");
+  await expect(ensemble.addServer({ observe: true } as never)).rejects.toThrow("not 'observe'");
+  await Promise.all(ensemble.servers.map(ensemble.kill, ensemble));
+  expect(ensemble.status(2).running).toBe(false);
 });
 
 test('a delay that is given as text is applied', async () => {

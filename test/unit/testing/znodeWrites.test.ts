@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { describeWrites } from '../../../src/testing/playwright/znodeWrites.ts';
+import { describeLastWrites } from '../../../src/testing/shared/lastWrites.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 
 const INCOMPLETE = 'incomplete, because not every transaction was recorded';
@@ -23,14 +23,18 @@ async function recorded() {
     });
   const [alice, bob] = [connect(1), connect(3)];
   const run = <T>(request: Promise<T>): Promise<T> => simulation.settle(request);
-  /** The lines without their zxids. `keeps` selects the records that were not lost. */
+  /** The heading and the lines of /a, without their times. `keeps` selects the records that were not lost. */
   const describe = async (keeps = (_: ProbeRecord): boolean => true): Promise<string[]> => {
     await run(alice.sync('/'));
     const stat = await run(alice.exists('/a'));
-    const text = describeWrites('/a', records.filter(keeps), stat, (id) =>
-      id === alice.sessionId ? 'alice' : 'bob',
-    );
-    return text.split(/\n {2}0x\w+ {2}/);
+    const [heading = '', ...lines] = describeLastWrites({
+      records: records.filter(keeps),
+      startMs: 0,
+      replies: { answered: [], isTrimmed: false, unanswered: [] },
+      focus: { path: '/a', stat },
+      describeOwner: (id) => (id === alice.sessionId ? 'alice' : 'bob'),
+    }).split(/\n +[\d.]+ s {2}/);
+    return [heading, ...lines.filter((line) => line.includes('/a'))];
   };
   return { ensemble, alice, bob, run, describe };
 }
@@ -52,11 +56,11 @@ test('names the client, the operation and the version of each write, but no refu
   await run(bob.transaction().check('/a', 3).commit());
   await run(bob.setData('/a', '4'));
   expect(await describe()).toEqual([
-    'Writes to /a:',
-    'create, version 0, by alice',
-    'setData, version 1, by bob',
-    'multi, version 3, by alice',
-    'setData, version 4, by bob',
+    'Last writes:',
+    'create /a, version 0 (alice)',
+    'setData /a, version 1 (bob)',
+    'multi /other, /a, version 3 (alice)',
+    'setData /a, version 4 (bob)',
   ]);
 });
 
@@ -66,27 +70,27 @@ test('lists only the last ten', async () => {
   for (let count = 0; count < 12; count++) await run(alice.setData('/a', ''));
   const lines = await describe();
   expect(lines.slice(0, 2)).toEqual([
-    'Writes to /a (the last 10):',
-    'setData, version 3, by alice',
+    'Last writes (some earlier ones are left out):',
+    'setData /a, version 3 (alice)',
   ]);
   expect(lines).toHaveLength(11);
 });
 
 test('shows what deleted a znode, and says if it was never written', async () => {
   const { alice, bob, run, describe } = await recorded();
-  expect(await describe()).toEqual(['Writes to /a: none']);
+  expect(await describe()).toEqual(['Last writes (none to /a): none']);
   await run(alice.create('/a'));
   await run(alice.setData('/a', ''));
   await run(alice.delete('/a'));
   await run(bob.create('/a', '', { mode: CreateMode.EPHEMERAL }));
   await run(bob.close());
   expect(await describe()).toEqual([
-    'Writes to /a:',
-    'create, version 0, by alice',
-    'setData, version 1, by alice',
-    'delete by alice',
-    'create, version 0, by bob',
-    'closeSession by bob',
+    'Last writes:',
+    'create /a, version 0 (alice)',
+    'setData /a, version 1 (alice)',
+    'delete /a (alice)',
+    'create /a, version 0 (bob)',
+    'the session ended, which deleted /a (bob)',
   ]);
 });
 
@@ -98,16 +102,16 @@ test('says if writes are missing, and gives only the versions that are certain',
   const lost = [zxids[1], zxids[3]].map((zxid = 0n) => without(zxid));
   const keeps = (record: ProbeRecord): boolean => lost.every((each) => each(record));
   expect(await describe(keeps)).toEqual([
-    `Writes to /a (${INCOMPLETE}):`,
-    'create, version 0, by alice',
-    'setData, version 1, by alice',
-    'setData by alice',
-    'setData, version 5, by alice',
-    'setData, version 6, by alice',
+    `Last writes (${INCOMPLETE}):`,
+    'create /a, version 0 (alice)',
+    'setData /a, version 1 (alice)',
+    'setData /a (alice)',
+    'setData /a, version 5 (alice)',
+    'setData /a, version 6 (alice)',
   ]);
   await run(alice.delete('/a'));
   expect((await describe(keeps))[0]).toContain(INCOMPLETE);
-  expect(await describe(() => false)).toEqual([`Writes to /a (${INCOMPLETE}): none`]);
+  expect(await describe(() => false)).toEqual([`Last writes (${INCOMPLETE}): none`]);
 });
 
 test('is complete if only writes to other znodes are missing', async () => {
@@ -115,7 +119,7 @@ test('is complete if only writes to other znodes are missing', async () => {
   await run(alice.create('/a'));
   const { mzxid } = await run(alice.setData('/', ''));
   await run(alice.setData('/a', ''));
-  expect((await describe(without(mzxid)))[0]).toBe('Writes to /a:');
+  expect((await describe(without(mzxid)))[0]).toBe('Last writes:');
 });
 
 test('leaves out a write that only the old leader logged, and keeps those whose commit was not recorded', async () => {
@@ -133,8 +137,8 @@ test('leaves out a write that only the old leader logged, and keeps those whose 
   await ensemble.untilServing();
   await run(alice.setData('/a', ''));
   expect(await describe(({ sid, event }) => sid !== 3n || event.type !== 'committed')).toEqual([
-    'Writes to /a:',
-    'create, version 0, by bob',
-    'setData, version 1, by alice',
+    'Last writes:',
+    'create /a, version 0 (bob)',
+    'setData /a, version 1 (alice)',
   ]);
 });

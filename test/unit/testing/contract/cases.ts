@@ -27,6 +27,7 @@ export interface Subject {
   waitForEvent(name: string, filter?: Fields, options?: { timeout: number }): Promise<Fields>;
   clearEvents(): Maybe<void>;
   failpoint(server: number, step: string, options?: Fields): Promise<Armed>;
+  lose(method: 'loseReply' | 'loseRequest', options?: Fields): Promise<Armed>;
 }
 
 const BRIEFLY = { timeout: 200 };
@@ -172,6 +173,51 @@ export const CASES: Readonly<Record<string, (subject: Subject) => Promise<void>>
     await failpoint.disarm();
     await failpoint.reached();
     assert.ok(!(await subject.followers()).includes(server));
+  },
+
+  'a lost reply follows a write that was applied, once, also for a later session': async (
+    subject,
+  ) => {
+    const lost = await subject.lose('loseReply', { path: '/replied/n-' });
+    const zk = await subject.connect();
+    const create = (): Promise<string> => zk.create('/replied/n-', '', { mode: 2 });
+    await assert.rejects(create(), { code: ErrorCode.NoNode });
+    await zk.create('/replied');
+    await assert.rejects(zk.multi([Op.create('/replied/n-'), Op.check('/replied', 7)]), {
+      code: ErrorCode.BadVersion,
+    });
+    await assert.rejects(lost.reached(BRIEFLY), /Only a successful write/);
+    const [before, struck, after] = [
+      zk.setData('/replied', ''),
+      create(),
+      zk.create('/replied/later'),
+    ];
+    await Promise.all([before, assert.rejects(struck, LOST), assert.rejects(after, LOST)]);
+    await lost.reached();
+    await create();
+    assert.deepEqual((await zk.getChildren('/replied')).children.toSorted(), [
+      'n-0000000000',
+      'n-0000000001',
+    ]);
+  },
+
+  'a lost request reaches no server, once': async (subject) => {
+    const zk = await subject.connect();
+    const lost = await subject.lose('loseRequest', { path: '/requested' });
+    const [before, struck] = [zk.create('/unrelated'), zk.create('/requested')];
+    await Promise.all([before, assert.rejects(struck, LOST)]);
+    await lost.reached();
+    assert.equal(await zk.create('/requested'), '/requested');
+  },
+
+  'a loss that is disarmed or wrong never happens': async (subject) => {
+    await assert.rejects(subject.lose('loseReply', { paht: '/a' }), /one of path/);
+    await assert.rejects(subject.lose('loseRequest', { path: 'a' }), /must start with \//);
+    const lost = await subject.lose('loseReply');
+    const waiting = assert.rejects(lost.reached(), /was disarmed/);
+    await lost.disarm();
+    await waiting;
+    await (await subject.connect()).create('/kept');
   },
 
   'a wrong failpoint is refused': async (subject) => {

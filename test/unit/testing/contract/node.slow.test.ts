@@ -3,7 +3,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { serveFaults } from '../../../../src/cli/faultServer.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
-import { CASES, type Subject, TOPICS } from './cases.ts';
+import { type Armed, CASES, type Subject, TOPICS } from './cases.ts';
 
 async function start(topics: typeof TOPICS | readonly []): Promise<Ensemble> {
   const ensemble = await Ensemble.start({ servers: 3, topics });
@@ -23,6 +23,7 @@ async function inProcess(): Promise<Subject> {
     waitForEvent: (name, filter, options) => ensemble.waitForEvent(name as never, filter, options),
     clearEvents: () => ensemble.clearEvents(),
     failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
+    lose: (method, options) => ensemble[method](options),
   };
 }
 
@@ -51,6 +52,13 @@ async function startHttp() {
 async function overHttp(): Promise<Subject> {
   const { ensemble, ask } = await startHttp();
   await ask('PUT', '/topics', {}, TOPICS.join(' '));
+  const arm = async (path: string, options?: object): Promise<Armed> => {
+    const { failpoint } = await ask('POST', path, options);
+    return {
+      reached: (wait) => ask('GET', failpoint, wait),
+      disarm: () => ask('DELETE', failpoint),
+    };
+  };
   return {
     leader: async () => (await ask('GET', '/serving')).leader,
     followers: async () =>
@@ -64,13 +72,8 @@ async function overHttp(): Promise<Subject> {
     waitForEvent: (name, filter, options) =>
       ask('GET', `/events/${name}/first`, { ...filter, ...options }),
     clearEvents: () => ask('DELETE', '/events'),
-    failpoint: async (server, step, options) => {
-      const { failpoint } = await ask('POST', `/servers/${server}/failpoint/${step}`, options);
-      return {
-        reached: (wait) => ask('GET', failpoint, wait),
-        disarm: () => ask('DELETE', failpoint),
-      };
-    },
+    failpoint: (server, step, options) => arm(`/servers/${server}/failpoint/${step}`, options),
+    lose: (method, options) => arm(`/${method}`, options),
   };
 }
 

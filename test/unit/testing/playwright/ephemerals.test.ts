@@ -40,7 +40,7 @@ const dumpOf =
 test('the holder of a lock comes first, whatever its name', async () => {
   const text = await list(dumpOf(['/w/a b', '/l/a-0000000001'], ['/l/z-0000000000']));
   expect(text.split('\n')).toEqual([
-    'Ephemeral znodes on server 2:',
+    'Ephemeral znodes on server 2 when the test failed:',
     '  /l/z-0000000000 (owner 2)',
     '  /l/a-0000000001 (owner 1)',
     '  /w/a b (owner 1)',
@@ -55,7 +55,9 @@ test('20 znodes are listed, and the others counted', async () => {
 test('a leader that has been replaced is not asked', async () => {
   const next = { leader: 3, epoch: 2 };
   const tabs = [tab(1, next), tab(2), tab(3, { ...next, state: 'LEADING' })];
-  expect(await list(dumpOf(), tabs)).toBe('Ephemeral znodes on server 3: none');
+  expect(await list(dumpOf(), tabs)).toBe(
+    'Ephemeral znodes on server 3 when the test failed: none',
+  );
 });
 
 test('without a serving server, the znodes are unknown', async () => {
@@ -73,5 +75,7 @@ test('a silent server delays the report by 2 s', async () => {
   const print = vi.fn();
   void list(() => new Promise(() => {})).then(print);
   await vi.advanceTimersByTimeAsync(2_000);
-  expect(print).toHaveBeenCalledWith('Ephemeral znodes on server 2: unknown (no answer in time)');
+  expect(print).toHaveBeenCalledWith(
+    'Ephemeral znodes on server 2 when the test failed: unknown (no answer in time)',
+  );
 });

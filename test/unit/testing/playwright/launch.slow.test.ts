@@ -9,7 +9,6 @@ import { firefox } from '@playwright/test';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveCommand } from '../../../../scripts/setup/programs.mjs';
 import { completeConnection, completeLaunches } from '../../../../src/testing/playwright/launch.ts';
-import { ProxyBypass } from '../../../../src/testing/playwright/proxyBypass.ts';
 
 const FIXTURES = new URL('../../../../src/testing/playwright/fixtures.ts', import.meta.url);
 
@@ -86,7 +85,7 @@ test('an earlier Playwright sends the server its launch options in a header, whi
 
 test('Firefox gets the preferences for WebRTC over loopback, beside the project’s own', () => {
   const launchOptions = { firefoxUserPrefs: { own: 1, 'permissions.default.microphone': 2 } };
-  completeLaunches(firefox, launchOptions, 'moz-firefox', new ProxyBypass())();
+  completeLaunches(firefox, launchOptions, 'moz-firefox')();
   expect(launchOptions).toEqual({
     firefoxUserPrefs: {
       own: 1,

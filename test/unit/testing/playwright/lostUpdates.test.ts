@@ -8,10 +8,8 @@ import { LostUpdates } from '../../../../src/testing/playwright/lostUpdates.ts';
 import { watchUpdates } from '../../../../src/testing/playwright/watchUpdates.ts';
 
 const PATH = '/stock';
-const OVERWROTE =
-  '  /stock: till read version 0, then overwrote version 1 without passing a version';
-const DELETED =
-  '  /stock: till read version 0, then deleted version 1 or later without passing a version';
+const OVERWROTE = 'till read version 0, then overwrote version 1 without passing a version';
+const DELETED = 'till read version 0, then deleted version 1 or later without passing a version';
 
 type Act = (till: ZooKeeper, shop: ZooKeeper) => Promise<unknown>;
 
@@ -22,7 +20,7 @@ beforeEach(async () => {
   await ensemble.untilServing();
 });
 
-/** The hints after these steps, without their heading. */
+/** The hints after these steps. */
 async function hintsAfter(...steps: readonly Act[]): Promise<readonly string[]> {
   const updates = new LostUpdates();
   const connect = (name: string): ZooKeeper => {
@@ -38,7 +36,7 @@ async function hintsAfter(...steps: readonly Act[]): Promise<readonly string[]> 
   await ensemble.simulation.settle(Promise.all([till.connected(), shop.connected()]));
   await ensemble.simulation.settle(shop.create(PATH));
   for (const step of steps) await ensemble.simulation.settle(step(till, shop));
-  return updates.describe().slice(1);
+  return updates.last.map(({ text }) => text);
 }
 
 const read: Act = (till) => till.getData(PATH);
@@ -103,15 +101,15 @@ test.each<[string, readonly Act[]]>([
   expect(await hintsAfter(...steps)).toEqual([]);
 });
 
-const at = (version: number) => ({ czxid: zxid(5n), version });
+const at = (version: number) => ({ czxid: zxid(5n), mzxid: zxid(9n), version });
 
 test('a deletion is reported once, even if the reply to the lost write comes later', () => {
   const updates = new LostUpdates();
   updates.deleted({ client: 'till', path: PATH, ...at(0) });
-  expect(updates.describe()).toEqual([]);
+  expect(updates.last).toEqual([]);
   updates.set('shop', PATH, at(1), undefined);
   updates.read('shop', PATH, at(1));
-  expect(updates.describe()).toEqual(['Possible lost updates:', DELETED]);
+  expect(updates.last).toEqual([{ path: PATH, czxid: 5n, zxid: null, text: DELETED }]);
 });
 
 test('only the last hints and reads are kept', () => {
@@ -119,6 +117,11 @@ test('only the last hints and reads are kept', () => {
   for (let count = 0; count <= 10_000; count++) updates.read('till', `/${count}`, at(0));
   for (let count = 0; count <= 10_000; count++)
     updates.set('till', `/${count}`, at(2), updates.takeRead('till', `/${count}`));
-  expect(updates.describe()).toHaveLength(11);
-  expect(updates.describe()[0]).toBe('Possible lost updates (the last 10 of 10000):');
+  expect(updates.last.map(({ path }) => path)).toEqual([
+    '/9996',
+    '/9997',
+    '/9998',
+    '/9999',
+    '/10000',
+  ]);
 });
