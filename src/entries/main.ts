@@ -7,6 +7,8 @@ import { describeLinkFlaw } from '../room/membership/invites/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
 import '../ui/app.css';
 import { startPage } from '../ui/base/shell/startPage.ts';
+import { onStorageDamage } from '../platform/browser/disk/storageHealth.ts';
+import { markRoomsDeleted } from '../ui/base/util/deletedRooms.ts';
 import { watchStorage } from '../ui/base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from '../ui/base/util/pageUrl.ts';
 import { loadPart } from '../ui/base/util/loadPart.ts';
@@ -85,6 +87,8 @@ async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<vo
     },
   });
 }
+
+onStorageDamage('deleted', markRoomsDeleted);
 
 startPage((target) => {
   // A key in the path would be sent to the host with each reload. The fragment is never sent.

@@ -23,6 +23,7 @@ import { keepLinkStored, readOwnLink, storeSecret } from './pages/room/ownLink.t
 import { parseSeatLink } from './pages/room/seatLink.ts';
 import { isServerFrame, reportToParent } from './pages/room/serverFrames.svelte.ts';
 import { markRoomOpen } from './base/util/openRooms.ts';
+import { storageDamage } from './pages/room/storageDamage.svelte.ts';
 import { viewsLoader } from './pages/room/viewsLoader.ts';
 import { type AddressState, readAddressState, showAddress } from './base/util/roomAddress.ts';
 import { mayKeepData, tryToKeep } from './base/util/siteData.ts';
@@ -108,7 +109,17 @@ async function askAndJoin(
     await new Promise<void>((onjoin) => (state.page = { kind: 'invited', onjoin }));
     state.page = page;
   }
-  return join(link, isNewRoom, makeWorker, (wait) => (state.page = { kind: 'waiting', ...wait }));
+  let check: Promise<void> | undefined;
+  // Only once storage has proved to work. A waiting page needs the result first, or it would give the wrong advice.
+  const checkStorage = (): Promise<void> =>
+    (check ??= storageDamage.check(link).catch(reportError));
+  let hasJoined = false;
+  const joined = await join(link, isNewRoom, makeWorker, (wait) => {
+    void checkStorage().then(() => hasJoined || (state.page = { kind: 'waiting', ...wait }));
+  });
+  hasJoined = true;
+  if (joined.kind === 'room' && !isNewRoom) void checkStorage();
+  return joined;
 }
 
 /** A frame renders nothing. Its parent page shows the server like any other. */

@@ -12,7 +12,7 @@ import { IndexedDbDisk } from '../../src/platform/browser/disk/indexedDbDisk.ts'
 import { StoredDirectory } from '../../src/platform/browser/disk/storedDirectory.ts';
 import { groupFilesByServer, type NamedBytes } from '../../src/inspect/data/dataFiles.ts';
 import { toApacheLayout } from '../../src/inspect/data/directoryFiles.ts';
-import { filesToWrite, prepareRestore } from '../../src/inspect/data/restorePlan.ts';
+import { prepareRestore } from '../../src/inspect/data/restorePlan.ts';
 import { unzip, zip } from '../../src/inspect/data/zipArchive.ts';
 import type { Clock } from '../../src/core/ports/clock.ts';
 import { expectCleanLogs } from './frame/apacheLog.ts';
@@ -60,15 +60,10 @@ const CONVERSIONS = {
     );
     const [set] = groupFilesByServer([...unzip(archive)]);
     if (set === undefined) throw new Error('the zip is empty');
-    const prepared = await prepareRestore(set, null, clock);
+    const prepared = await prepareRestore(set, clock);
     expect(prepared.plan.refusal).toBeNull();
     const stored = await asStored('restored', [{ path: 'log.1', bytes: new Uint8Array(10) }]);
-    await stored.replace(
-      filesToWrite(prepared, null),
-      META.diskId,
-      'restore',
-      new AbortController().signal,
-    );
+    await stored.replace(prepared.files, META.diskId, 'restore');
     return toApacheLayout(await stored.read(), sid);
   },
 } as const;

@@ -35,7 +35,7 @@ export async function seedRoom(
     const diskId = newId(random);
     await browserDisks(room).create(sid, { diskId, history: history.id, trustEmpty: false });
     const directory = new StoredDirectory(diskDatabaseName(room, sid));
-    await directory.replace(files, diskId, newId(random), new AbortController().signal);
+    await directory.replace(files, diskId, newId(random));
     record = acceptDisk(
       bindDisk(record, sid, { diskId, generation: 1, epoch: FOUNDING_EPOCH }),
       sid,

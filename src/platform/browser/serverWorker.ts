@@ -28,6 +28,8 @@ import type {
 } from './worker/workerMessages.ts';
 
 export class ServerWorker implements MemberServer {
+  /** Whether the browser has failed to read a stored value since the last start. */
+  hasUnreadableData = false;
   readonly clock: Clock;
   /** Resolves with a message for the user if the Worker cannot be loaded, or has an uncaught error. */
   readonly broken: Promise<string>;
@@ -74,6 +76,7 @@ export class ServerWorker implements MemberServer {
 
   start(options: ServerStartOptions): void {
     this.#breakdown = null;
+    this.hasUnreadableData = false;
     void this.#reportFailure(this.#remote.start(options));
   }
 
@@ -184,6 +187,9 @@ export class ServerWorker implements MemberServer {
         return this.#handler?.events(message.records, message.missedCount);
       case 'reconfigured':
         return this.#handler?.reconfigured(message.config);
+      case 'unreadable':
+        this.hasUnreadableData = true;
+        return;
       case 'storage':
         return reportStorageHealth('worker', message.health);
       case 'timer':

@@ -2,7 +2,6 @@
 
 import type { SeatedMember } from '../../room/member/seatedMember.ts';
 import type { DirectoryAdmin, SnapshotAnswer } from '../../room/membership/admin.ts';
-import { getRoomRight, mayDeleteData } from '../../room/membership/invites/roomLink.ts';
 import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
 import { newId } from '../../room/membership/signalling/signalling.ts';
 import { watchForDeletion } from './deletionWatch.ts';
@@ -21,7 +20,6 @@ import type { ServerStartOptions } from './worker/workerMessages.ts';
 
 export class TabDirectory implements DirectoryAdmin {
   readonly databaseName: string;
-  readonly diskId: string;
   readonly #seat: ClaimedSeat;
   readonly #member: SeatedMember;
   readonly #worker: ServerWorker;
@@ -35,7 +33,6 @@ export class TabDirectory implements DirectoryAdmin {
 
   constructor(seat: ClaimedSeat, member: SeatedMember, worker: ServerWorker) {
     this.databaseName = diskDatabaseName(member.parts.link.room, seat.sid);
-    this.diskId = seat.diskId;
     this.#seat = seat;
     this.#member = member;
     this.#worker = worker;
@@ -44,6 +41,11 @@ export class TabDirectory implements DirectoryAdmin {
   /** Whether the browser has deleted it since the last start. */
   get isDeleted(): boolean {
     return this.#isDeleted;
+  }
+
+  /** Whether the server has stopped because the browser cannot read a part of it. */
+  get isUnreadable(): boolean {
+    return this.#worker.hasUnreadableData && this.#member.run.hasFailed;
   }
 
   /** Whether no other tab has opened it since the last start. */
@@ -97,16 +99,10 @@ export class TabDirectory implements DirectoryAdmin {
     this.#member.run.start();
   }
 
-  async whileStopped(work: (owner: string) => Promise<void>, thenStart: boolean): Promise<void> {
-    if (!mayDeleteData(getRoomRight(this.#member.parts.link))) {
-      throw new Error('This tab’s link does not let it restore data.');
-    }
-    await this.#member.replaceFiles(() => work(this.#addOwner()), thenStart);
-  }
-
   /** See `SeatPlatform.wipe`. */
   async wipe(): Promise<void> {
-    const { databaseName, diskId } = this;
+    const { databaseName } = this;
+    const { diskId } = this.#seat;
     const owner = this.#addOwner();
     await createDurableStore(databaseName)('readwrite', (records) => {
       const meta = records.get(META_KEY);
@@ -117,12 +113,7 @@ export class TabDirectory implements DirectoryAdmin {
       };
       return completed(records.transaction);
     });
-    await new StoredDirectory(databaseName).replace(
-      [],
-      diskId,
-      owner,
-      new AbortController().signal,
-    );
+    await new StoredDirectory(databaseName).replace([], diskId, owner);
   }
 
   #addOwner(): string {

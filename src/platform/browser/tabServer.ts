@@ -94,6 +94,7 @@ export class TabServer implements Admin {
 
   status(): TabServerStatus {
     const status = this.member.status();
+    if (this.directory.isUnreadable) return { ...status, hasUnreadableData: true };
     if (!this.directory.isDeleted || this.running || this.newerData !== null) return status;
     return { ...status, stopped: convertStorageError('', new DeletedError()).message };
   }

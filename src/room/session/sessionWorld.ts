@@ -44,8 +44,6 @@ export interface SessionMemory extends RoomMemory {
   readonly knowsAnotherKey: boolean;
   /** This browser or data directory had data of the room before this tab joined. */
   readonly knewRoom: boolean;
-  /** The reason why all stored data was deleted while this tab joined; null if it was not. */
-  readonly lossReason: string | null;
 }
 
 /** Tracks which seats are taken in this browser or process, and which of its tabs are alive. */

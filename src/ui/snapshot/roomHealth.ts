@@ -114,6 +114,8 @@ export type RoomHealth =
       readonly quorum?: RoomHealth;
       /** If this server's data was deleted: whether the voters of other browsers can still form a quorum. */
       readonly deletedData: 'recoverable' | 'lost' | null;
+      /** If the browser cannot read this server's data: whether the other voters can still form a quorum. */
+      readonly unreadableData?: 'recoverable' | 'lost';
     };
 
 interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
@@ -173,11 +175,13 @@ function assessRoom(status: TabServerStatus, room: Room, circumstances: Circumst
       ? { kind: 'serving', ...shortage }
       : (shortage?.quorum ?? assessElection(members));
   const isDeleted = members.some(({ isSelf, disk }) => isSelf && disk === 'elsewhere');
-  const isRecoverable = voters.filter(survivesDeletion).length >= majorityOf(voters.length);
+  const outlookWith = (hasData: (voter: Member) => boolean): 'recoverable' | 'lost' =>
+    voters.filter(hasData).length >= majorityOf(voters.length) ? 'recoverable' : 'lost';
   return {
     kind: 'stopped',
     reason: status.stopped ?? '',
-    deletedData: isDeleted ? (isRecoverable ? 'recoverable' : 'lost') : null,
+    deletedData: isDeleted ? outlookWith(survivesDeletion) : null,
+    ...(status.hasUnreadableData === true && { unreadableData: outlookWith(isOtherWithData) }),
     ...(hasFullDisk(room, status.sid) && { isDiskFull: true }),
     ...(halt !== null && { halt, ...shortage }),
   };
@@ -392,6 +396,8 @@ const isStalled = ({ presence, state, disk }: Member): boolean =>
 const isAvailable = ({ presence, disk }: Member): boolean =>
   presence !== 'here' && presence !== 'silent' && (disk === 'here' || disk === 'none');
 
+const isOtherWithData = ({ isSelf, zxid }: Member): boolean => !isSelf && zxid !== SUSPECT_ZXID;
+
 /** Clearing site data deletes every disk of this browser, including those whose servers have not noticed yet. */
-const survivesDeletion = ({ isSelf, disk, zxid }: Member): boolean =>
-  !isSelf && disk !== 'here' && zxid !== SUSPECT_ZXID;
+const survivesDeletion = (member: Member): boolean =>
+  isOtherWithData(member) && member.disk !== 'here';

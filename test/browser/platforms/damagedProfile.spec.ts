@@ -1,44 +1,124 @@
-/**
- * Chromium deletes all databases in a damaged profile. The page must not mistake that for a new
- * room.
- */
+/** Browsers lose single databases and files. The page names the cause, and offers only what helps. */
 
-import { chromium } from '@playwright/test';
-import { open, readdir } from 'node:fs/promises';
+import { type BrowserContext, chromium, type Page } from '@playwright/test';
+import { open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { newLink } from '../../../src/testing/playwright/tabs.ts';
 import { read, write } from '../harness/ensemble.ts';
-import { openTab, serving } from '../harness/room.ts';
-import { expect, test } from '../harness/servers.ts';
+import { openTab, openWithoutViews, seated, serving, status } from '../harness/room.ts';
+import { checkView } from '../harness/screens.ts';
+import { expect, test as base } from '../harness/servers.ts';
 
-test('a page reports that the browser has deleted its databases', async ({
+interface Profile {
+  /** Has the files of its IndexedDB. */
+  readonly folder: string;
+  /** The room's address. It has three voters, and the znode `/kept`. */
+  readonly url: string;
+  launch(): Promise<BrowserContext>;
+}
+
+const LARGE_BYTES = 200_000;
+
+/** A browser that has run a room, and is closed. */
+const test = base.extend<{ profile: Profile }>({
+  profile: async ({ appUrl, launchOptions }, use, testInfo) => {
+    const root = testInfo.outputPath('profile');
+    let context = await chromium.launchPersistentContext(root, launchOptions);
+    const first = await openTab(context, `${appUrl}#new`);
+    await seated(first);
+    const url = first.url();
+    const tabs = [
+      first,
+      await openWithoutViews(context, url),
+      await openWithoutViews(context, url),
+    ];
+    for (const tab of tabs) await serving(tab);
+    await first.evaluate(async (length) => {
+      // Random, or Chromium would compress it, and need no file for it.
+      const value = Uint8Array.from({ length }, () => Math.random() * 256);
+      await tabkeeper?.client.create('/large', value);
+    }, LARGE_BYTES);
+    await write(first, '/kept', 'yes');
+    for (const tab of tabs) expect(await read(tab, '/kept')).toBe('yes');
+    await context.close();
+    await use({
+      folder: join(root, 'Default/IndexedDB'),
+      url,
+      launch: async () => (context = await chromium.launchPersistentContext(root, launchOptions)),
+    });
+    await context.close();
+  },
+});
+
+const damage = (page: Page) => page.getByTestId('storage-damaged');
+
+async function listFiles(folder: string): Promise<readonly string[]> {
+  const paths = (await readdir(folder, { recursive: true })).map((name) => join(folder, name));
+  const stats = await Promise.all(paths.map((path) => stat(path)));
+  return paths.filter((_, index) => stats[index]?.isFile());
+}
+
+test('a room says that the browser has deleted its databases, also if the front page found out', async ({
   appUrl,
-  launchOptions,
-}, testInfo) => {
-  const profile = testInfo.outputPath('profile');
-  const link = appUrl + newLink(1);
-  const before = await chromium.launchPersistentContext(profile, launchOptions);
-  const page = await openTab(before, link);
-  await serving(page);
-  await write(page, '/kept', 'x');
-  await before.close();
-
-  const databases = join(profile, 'Default/IndexedDB');
-  const [folder = ''] = (await readdir(databases)).filter((name) => name.endsWith('.leveldb'));
-  const [manifest = ''] = (await readdir(join(databases, folder))).filter((name) =>
-    name.startsWith('MANIFEST'),
-  );
-  const file = await open(join(databases, folder, manifest), 'r+');
+  profile,
+}) => {
+  const manifest = (await listFiles(profile.folder)).find((path) => path.includes('MANIFEST'));
+  const file = await open(manifest ?? '', 'r+');
   await file.write(Buffer.from('garbage'), 0, 7, 8);
   await file.close();
 
-  const after = await chromium.launchPersistentContext(profile, launchOptions);
-  const again = await openTab(after, link);
-  await serving(again);
-  expect(await read(again, '/kept')).toBeNull();
-  await again.getByTestId('tab-events').click();
-  await expect(
-    again.getByTestId('reason').filter({ hasText: 'and deleted them' }).first(),
-  ).toContainText('the data of this browser’s servers is lost');
-  await after.close();
+  const page = await openTab(await profile.launch(), appUrl);
+  await expect.poll(() => page.evaluate(async () => (await indexedDB.databases()).length)).toBe(1);
+  await page.goto('about:blank');
+  await page.goto(profile.url);
+  await expect(damage(page)).toContainText(
+    'found its storage damaged, and deleted this room’s data',
+  );
+  await expect(page.getByTestId('unknown-room')).toHaveCount(0);
+  await page.reload();
+  await expect(damage(page)).toHaveAttribute('data-kind', 'deleted');
+});
+
+test('intact disks whose record is lost open as a new room, and do not vote in the old one @gate', async ({
+  appUrl,
+  profile,
+}) => {
+  const page = await openTab(await profile.launch(), `${appUrl}icon.svg`);
+  await page.evaluate(
+    () => new Promise((resolve) => (indexedDB.deleteDatabase('tabkeeper').onsuccess = resolve)),
+  );
+  await page.goto(profile.url);
+  await expect(page.getByTestId('waiting')).toContainText('has lost its record of this room');
+  await expect(page.getByTestId('unknown-room')).toHaveCount(0);
+  await checkView(page, 'lost-record');
+
+  await page.getByTestId('open-stranded-data').click();
+  await serving(page);
+  expect(page.url()).not.toBe(profile.url);
+  expect(await read(page, '/kept')).toBe('yes');
+  await expect(page.getByTestId('tree')).toBeVisible();
+  await expect(damage(page)).toHaveCount(0);
+});
+
+test('a server that has lost the file of a large value offers only a wipe, and then rejoins', async ({
+  profile,
+}) => {
+  await rm((await listFiles(profile.folder)).find((path) => path.includes('.blob')) ?? '');
+  const context = await profile.launch();
+  const tabs: Page[] = [];
+  while (tabs.length < 3) {
+    tabs.push(await openTab(context, profile.url));
+    await seated(tabs.at(-1) as Page);
+  }
+  const findStopped = async () =>
+    (await Promise.all(tabs.map(status))).findIndex(({ stopped }) => stopped !== null);
+  await expect.poll(findStopped).not.toBe(-1);
+  const page = tabs[await findStopped()] as Page;
+  await page.bringToFront();
+
+  const notice = page.getByRole('alert').filter({ hasText: 'has lost a file' });
+  await expect(notice).toBeVisible();
+  await expect(notice.getByRole('button', { name: /Start it again|Reload/ })).toHaveCount(0);
+  await notice.getByRole('button', { name: 'Wipe it and rejoin' }).click();
+  await serving(page);
+  await expect(async () => expect(await read(page, '/kept')).toBe('yes')).toPass();
 });

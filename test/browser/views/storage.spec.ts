@@ -12,7 +12,7 @@ import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { openRoom, openSingleServer, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { openInLab } from '../harness/lab.ts';
-import { serving } from '../harness/room.ts';
+import { openWithoutViews, serving } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
@@ -55,11 +55,11 @@ async function planRestore(page: Page, file: Upload | string): Promise<void> {
   await page.getByTestId('restore-files').setInputFiles(file);
 }
 
-/** Confirms the restore plan and waits until the server is serving again. */
+/** Opens the planned files as a new room, and waits until its server serves. */
 async function confirmRestore(page: Page): Promise<void> {
-  await page.getByTestId('restore-apply').click();
-  await expect(page.getByRole('dialog')).toHaveCount(0);
-  await expect(page.getByTestId('storage-outcome')).toContainText('Restored the data directory');
+  const loaded = page.waitForEvent('load');
+  await page.getByTestId('restore-new-room').click();
+  await loaded;
   await ready(page);
 }
 
@@ -101,23 +101,6 @@ test.describe('in a room of three', () => {
     await page.keyboard.press('Escape');
   });
 
-  test('the page says that the leader will undo a restore in an ensemble, and the server returns as a follower', async () => {
-    const { pages } = room();
-    const page = pages[0] as Page;
-    await write(page, '/before', 'x');
-    await openStorage(page);
-    const archive = await downloadZip(page);
-    await write(page, '/after', 'y');
-    await planRestore(page, upload('old.zip', archive));
-    const effect = page.getByTestId('restore-effect');
-    await expect(effect).toHaveAttribute('data-kind', 'overwritten');
-    await expect(effect).toContainText('The leader will bring this server up to date');
-    await expect(effect).toContainText('To roll back the whole ensemble');
-    await confirmRestore(page);
-    await expect.poll(() => read(page, '/after')).toBe('y');
-    await ready(...pages);
-  });
-
   test('the lab opens with the data of a room', async () => {
     const { pages } = room();
     const [page] = pages as [Page];
@@ -145,36 +128,7 @@ test.describe('on a single server', () => {
     return page;
   });
 
-  test('a user can leave a restored server stopped, and start it manually', async () => {
-    const page = server();
-    const archive = await downloadZip(page);
-    await planRestore(page, upload('home.zip', archive));
-    await page.getByTestId('restore-start').uncheck();
-    await page.getByTestId('restore-apply').click();
-    await expect(page.getByTestId('storage-outcome')).toContainText(
-      'stays stopped until you start it',
-    );
-    await page.getByTestId('start-server').click();
-    await serving(page);
-    expect(await read(page, '/kept')).toBe('yes');
-  });
-
-  test('a user can restore from the same file twice', async () => {
-    const page = server();
-    // Use a file on disk: the browser recognises the same path and then fires no change event.
-    const file = test.info().outputPath('home.zip');
-    writeFileSync(file, await downloadZip(page));
-    await planRestore(page, file);
-    await confirmRestore(page);
-    await write(page, '/after', 'lost');
-    await planRestore(page, file);
-    await expect(page.getByTestId('restore-plan')).toBeVisible();
-    await confirmRestore(page);
-    await expect.poll(() => read(page, '/after')).toBeNull();
-    expect(await read(page, '/kept')).toBe('yes');
-  });
-
-  test('the storage view restores everything that the inspector opens, such as nested zips or compressed snapshots', async () => {
+  test('Restore accepts everything that the inspector opens, such as nested zips or compressed snapshots', async () => {
     const page = server();
     await selectAction(page, 'take-snapshot');
     await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
@@ -184,8 +138,8 @@ test.describe('on a single server', () => {
     expect(packed.filter(([path]) => String(path).endsWith('.gz'))).not.toHaveLength(0);
     const inner = zipSync(Object.fromEntries(packed));
     await planRestore(page, upload('outer.zip', zipSync({ 'server-1.zip': inner })));
-    await confirmRestore(page);
-    expect(await read(page, '/kept')).toBe('yes');
+    await expect(page.getByTestId('restore-plan')).toContainText(/The backup has \d+ znodes/);
+    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   });
 
   test('the storage view rejects corrupt, malicious and unrelated files with a message, and changes nothing', async () => {
@@ -203,7 +157,7 @@ test.describe('on a single server', () => {
       'Damaged files cannot be restored',
     );
     await expect(page.getByTestId('findings')).toContainText(/log\.\w+.*Damaged at byte \d+/s);
-    await expect(page.getByTestId('restore-apply')).toHaveCount(0);
+    await expect(page.getByTestId('restore-new-room')).toHaveCount(0);
 
     const chooser = page.getByTestId('restore-files');
     await chooser.setInputFiles(upload('path.zip', zipSync({ '../log.1': new Uint8Array(4) })));
@@ -217,7 +171,7 @@ test.describe('on a single server', () => {
   });
 });
 
-test('the downloaded zip is a complete data directory, and restoring it brings back the old tree @gate', async ({
+test('the downloaded zip is a complete data directory, and each restore of it keeps the room before @gate', async ({
   context,
   appUrl,
 }) => {
@@ -235,20 +189,27 @@ test('the downloaded zip is a complete data directory, and restoring it brings b
   expect(inspection.report.findings).toEqual([]);
   expect(inspection.nodeAt(inspection.report.lastZxid, '/kept')).not.toBeNull();
 
-  await write(page, '/later', 'lost');
-  await planRestore(page, upload('home.zip', archive));
-  // The page learns of a new zxid a moment after the write.
-  const loss = `to ${inspection.report.lastZxid}: every write since is lost.`;
-  await expect(page.getByTestId('restore-effect')).toContainText(loss);
-  await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
-  await confirmRestore(page);
-  expect(await read(page, '/kept')).toBe('yes');
-  expect(await read(page, '/later')).toBeNull();
-
-  await page.getByTestId('undo-restore').click();
-  await expect(page.getByRole('dialog')).toContainText('Undo the restore');
-  await confirmRestore(page);
-  expect(await read(page, '/later')).toBe('lost');
+  // A file on disk, because the browser fires no change event for the same path twice.
+  const file = test.info().outputPath('home.zip');
+  writeFileSync(file, archive);
+  const rooms: string[] = [];
+  for (const value of ['first', 'second']) {
+    await write(page, '/later', value);
+    rooms.push(page.url());
+    await openStorage(page);
+    await planRestore(page, file);
+    await expect(page.getByTestId('restore-plan')).toContainText(inspection.report.lastZxid);
+    await checkView(page, 'restore-dialog', { part: '[role=dialog]' });
+    await confirmRestore(page);
+    expect([await read(page, '/kept'), await read(page, '/later')]).toEqual(['yes', null]);
+  }
+  const values = [];
+  for (const url of rooms) {
+    const old = await openWithoutViews(context, url);
+    await serving(old);
+    values.push(await read(old, '/later'));
+  }
+  expect(values).toEqual(['first', 'second']);
 });
 
 test('a backup opens as a new room, and the old room keeps its later writes', async ({
@@ -263,11 +224,7 @@ test('a backup opens as a new room, and the old room keeps its later writes', as
   await write(page, '/after', 'y');
   const oldLink = page.url();
   await planRestore(page, upload('old.zip', archive));
-  await expect(page.getByTestId('restore-effect')).toContainText('will lose their later writes');
-  await page.getByTestId('restore-new-room').click();
-  await expect(page.getByRole('dialog')).toHaveCount(0);
-  await serving(page);
-  await ready(page);
+  await confirmRestore(page);
   expect(page.url()).not.toBe(oldLink);
   expect(await read(page, '/before')).toBe('x');
   expect(await read(page, '/after')).toBeNull();
@@ -275,7 +232,7 @@ test('a backup opens as a new room, and the old room keeps its later writes', as
   expect(await read(other, '/after')).toBe('y');
 });
 
-test('a room keeps its voters when it restores another room’s reconfigured data, and can change them later', async ({
+test('another room’s reconfigured backup opens with this room’s number of voters, which can change later', async ({
   context,
   appUrl,
 }) => {
@@ -295,7 +252,9 @@ test('a room keeps its voters when it restores another room’s reconfigured dat
   expect(await read(page, '/theirs')).toBe('yes');
   expect(await read(page, '/zookeeper/config')).toContain('tab-2:2888:3888:observer');
   expect(await serving(page)).toMatchObject({ servers: [1] });
-  const joiner = await room.addServer();
-  expect(await serving(joiner)).toMatchObject({ servers: [1, 2] });
+  const joiner = await openWithoutViews(context, page.url());
+  await serving(joiner);
+  await page.evaluate(() => tabkeeper?.fault('promote 2'));
+  await expect.poll(() => serving(joiner)).toMatchObject({ servers: [1, 2] });
   expect(await read(joiner, '/theirs')).toBe('yes');
 });

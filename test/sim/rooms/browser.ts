@@ -80,7 +80,6 @@ export class SimBrowser implements Machine {
       record: this.record,
       knowsAnotherKey: false,
       knewRoom: false,
-      lossReason: null,
       update: async (change: (record: RoomRecord) => RoomRecord) =>
         (memory.record = await this.transaction(clock, () => this.#store(change(this.record)))),
     };

@@ -11,9 +11,10 @@
 import { promisifyRequest, type UseStore } from 'idb-keyval';
 import type { DiskMeta } from '../../../room/membership/seats/seatDisks.ts';
 import type { Segment } from './diskFile.ts';
-import { isConnectionLost, needsReload } from './storageErrors.ts';
+import { isConnectionLost, isUnreadable, needsReload } from './storageErrors.ts';
 import {
   isStorageAbandoned,
+  reportStorageDamage,
   reportStorageHealth,
   trackTransaction,
   watchWait,
@@ -35,16 +36,12 @@ export const otherDatabaseName = (databaseName: string, sid: number): string =>
 /**
  * A store for idb-keyval whose write transactions are durable when they complete. A browser may drop the connection of
  * a background tab (Safari does). The database is then reopened and the callback runs again, so it must be idempotent.
- * `lost` is called with the reason if the browser has deleted the data.
  */
-export function createDurableStore(
-  databaseName: string,
-  lost: (reason: string) => void = () => undefined,
-): UseStore {
+export function createDurableStore(databaseName: string): UseStore {
   let database: Promise<IDBDatabase> | null = null;
   const connect = (): Promise<IDBDatabase> => {
     if (database !== null) return database;
-    const opening = openDatabase(databaseName, lost, () => forget(opening));
+    const opening = openDatabase(databaseName, () => forget(opening));
     database = opening;
     // The caller gets the error; the next use tries again.
     opening.catch(() => forget(opening));
@@ -73,6 +70,7 @@ export function createDurableStore(
   return (mode, callback) =>
     watchWait(databaseName, useWithRetry(mode, callback)).catch((error: unknown) => {
       if (needsReload(error)) reportStorageHealth('own', 'lost');
+      if (isUnreadable(error)) reportStorageDamage('unreadable');
       throw error;
     });
 }
@@ -80,16 +78,12 @@ export function createDurableStore(
 /** A page that was left gets no more answers, as if it had been closed. */
 const untilReload = (): Promise<never> => new Promise(() => {});
 
-async function openDatabase(
-  name: string,
-  lost: (reason: string) => void,
-  closed: () => void,
-): Promise<IDBDatabase> {
+async function openDatabase(name: string, closed: () => void): Promise<IDBDatabase> {
   const request = indexedDB.open(name);
   request.onupgradeneeded = (event) => {
     request.result.createObjectStore(STORE);
-    const reason = dataLossOf(event);
-    if (reason !== null) lost(reason);
+    // Chromium tells the first page that reopens a database. Other browsers report nothing.
+    if ('dataLoss' in event && event.dataLoss === 'total') reportStorageDamage('deleted');
   };
   const opened = await promisifyRequest(request);
   // The database is being deleted. Close it, so that the next use reopens it and finds it empty.
@@ -109,15 +103,6 @@ export function completed(transaction: IDBTransaction): Promise<void> {
     transaction.onabort = () => reject(transaction.error);
   });
 }
-
-/**
- * Chromium deletes all databases of a site if it finds them corrupt, and reports that to the first page that reopens
- * one. Other browsers report nothing.
- */
-const dataLossOf = (event: IDBVersionChangeEvent): string | null =>
-  'dataLoss' in event && event.dataLoss === 'total' && 'dataLossMessage' in event
-    ? String(event.dataLossMessage)
-    : null;
 
 /** The `owner` that last opened the directory, which is the only one allowed to write. */
 export function readDiskOwner(databaseName: string): Promise<unknown> {

@@ -22,13 +22,12 @@ export class StoredRoomMemory implements SessionMemory {
   readonly #keyMark: string;
   #record: RoomRecord;
   #knowsAnotherKey = false;
-  #lossReason: string | null = null;
   #knewRoom = false;
   /** Accepts further changes until its transaction has read the record. */
   #batch: Batch | null = null;
 
   private constructor(room: string, servers: number, keyMark: string) {
-    this.#store = createDurableStore(ROOMS_DATABASE, (reason) => (this.#lossReason = reason));
+    this.#store = createDurableStore(ROOMS_DATABASE);
     this.#room = room;
     this.#servers = servers;
     this.#keyMark = keyMark;
@@ -53,10 +52,6 @@ export class StoredRoomMemory implements SessionMemory {
 
   get knewRoom(): boolean {
     return this.#knewRoom;
-  }
-
-  get lossReason(): string | null {
-    return this.#lossReason;
   }
 
   /**

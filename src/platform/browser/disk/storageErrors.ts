@@ -37,6 +37,12 @@ export function explainStorageError(error: unknown): StorageFailure {
         'The browser has lost the connection to its storage. To continue with the stored data, reload the page once its address can be reached.',
     };
   }
+  if (isUnreadable(error)) {
+    return {
+      isFull: false,
+      message: 'The browser has lost a file with a part of this server’s data.',
+    };
+  }
   const failed = `The browser's storage failed: ${name} ${message}`.trim();
   // Chromium reports only `UnknownError` if the disk is too full to open a database.
   return name === 'UnknownError'
@@ -59,6 +65,10 @@ export function isConnectionLost(error: unknown): boolean {
   if (name === 'InvalidStateError' || name === 'AbortError') return true;
   return name === 'UnknownError' && LOST.test(message);
 }
+
+/** Chromium keeps each large value in a file of its own, which a disk cleaner may remove. Retrying never helps. */
+export const isUnreadable = (error: unknown): boolean =>
+  namedError(error).name === 'NotReadableError';
 
 /** WebKit's error once its storage process has gone. */
 export const needsReload = (error: unknown): boolean =>

@@ -29,6 +29,21 @@ export function reportStorageHealth(scope: Scope, now: StorageHealth): void {
   listener?.(health.own === 'answering' || health.worker === 'lost' ? health.worker : health.own);
 }
 
+/**
+ * `deleted`: the browser found the site's databases damaged, and has deleted them all. `unreadable`: it has lost the
+ * file of a large value.
+ */
+type StorageDamage = 'deleted' | 'unreadable';
+
+const damageListeners = new Map<StorageDamage, () => void>();
+
+/** Sets the only listener for that kind of damage. */
+export function onStorageDamage(damage: StorageDamage, found: () => void): void {
+  damageListeners.set(damage, found);
+}
+
+export const reportStorageDamage = (damage: StorageDamage): void => damageListeners.get(damage)?.();
+
 function reportWaits(): void {
   reportStorageHealth(
     'own',

@@ -13,7 +13,7 @@ import type { ServerFault } from '../../../room/member/memberPlatform.ts';
 import { PipeMux } from '../../../room/transport/pipeMux.ts';
 import { IndexedDbDisk } from '../disk/indexedDbDisk.ts';
 import { explainStorageError } from '../disk/storageErrors.ts';
-import { onStorageHealth } from '../disk/storageHealth.ts';
+import { onStorageDamage, onStorageHealth } from '../disk/storageHealth.ts';
 import type { ServerTestOptions } from './serverTestOptions.ts';
 import { TestProbe } from './testProbe.ts';
 import type {
@@ -47,6 +47,7 @@ export function serveOnPorts({ control, pipes }: WorkerPorts): void {
     }
   });
   onStorageHealth((health) => notify({ kind: 'storage', health }));
+  onStorageDamage('unreadable', () => notify({ kind: 'unreadable' }));
   expose(new WorkerHost(clock, pipes, notify), control);
 }
 

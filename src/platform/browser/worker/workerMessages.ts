@@ -78,6 +78,7 @@ export type WorkerNotification =
     }
   | { readonly kind: 'reconfigured'; readonly config: ConfigView }
   | { readonly kind: 'timer'; readonly timerId: number }
+  | { readonly kind: 'unreadable' }
   | { readonly kind: 'storage'; readonly health: StorageHealth }
   /** Sent twice a second, unless the server is frozen. */
   | { readonly kind: 'tick' };

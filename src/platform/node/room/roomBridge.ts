@@ -137,7 +137,6 @@ export class RoomBridge implements RoomServers {
 class InMemoryRecord implements SessionMemory {
   readonly knowsAnotherKey = false;
   readonly knewRoom = false;
-  readonly lossReason = null;
   record: RoomRecord;
 
   constructor(servers: number) {

@@ -1,6 +1,7 @@
 <!-- The one notice below a room's diagram: the most serious problem, if there is any. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { errorMessage } from '../../../core/base/errors.ts';
   import { watchWebRtcRefusal } from '../../../platform/browser/net/webRtcRefusal.ts';
   import Notice from '../../base/design/Notice.svelte';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
@@ -13,6 +14,8 @@
   import OtherCopyNotice from './OtherCopyNotice.svelte';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
+  import { storageDamage } from './storageDamage.svelte.ts';
+  import StorageDamageNotice from './StorageDamageNotice.svelte';
 
   interface Props {
     room: RoomState;
@@ -25,12 +28,14 @@
   let dismissedChange: string | null = $state(null);
   let webRtcRefusal: string | null = $state(null);
   let areTimersLate = $state(false);
+  let wipeError: string | null = $state(null);
 
   const trouble = $derived(room.advice?.trouble);
-  const host = watchHost(() => trouble?.action === 'start');
+  const host = watchHost(() => trouble?.action === 'startOrReload');
   /** The user may be looking for data that is stored under another origin. */
   const isUnknownRoom = $derived(
     isFirstVisit &&
+      !storageDamage.wasFound &&
       room.advice !== null &&
       room.health.kind === 'lostQuorum' &&
       room.members.every(({ isSelf, presence }) => isSelf || presence === 'absent'),
@@ -42,6 +47,11 @@
     room.health.kind === 'electing' && room.health.waitsFor?.kind === 'link',
   );
   const observerText = $derived(describeObserver(room.snapshot, room.server));
+
+  function wipe(): void {
+    wipeError = null;
+    room.server.wipeAndRejoin().catch((error: unknown) => (wipeError = errorMessage(error)));
+  }
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
   onMount(() => watchLateTimers(document, (areLate) => (areTimersLate = areLate)));
@@ -60,6 +70,8 @@
   </Notice>
 {:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
   <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
+{:else if storageDamage.found !== null}
+  <StorageDamageNotice damage={storageDamage.found} ondismiss={() => storageDamage.dismiss()} />
 {:else if areTimersLate && room.health.kind !== 'stopped' && lacksLeaderWithoutFault(room.snapshot)}
   <Notice tone="danger" data-testid="too-busy">
     <strong>This computer is too busy.</strong> Close other programs or tabs, so that the servers
@@ -70,10 +82,15 @@
 {:else if trouble !== undefined}
   <Notice tone="danger">
     {trouble.text}
+    {#if wipeError !== null}<strong>{wipeError}</strong>{/if}
     {#snippet actions()}
-      {#if trouble.action === 'start'}
+      {#if trouble.action === 'wipe'}
+        <button class="small" onclick={wipe}>Wipe it and rejoin</button>
+      {:else if trouble.action === 'start' || trouble.action === 'startOrReload'}
         <button class="small" onclick={() => room.server.start()}>Start it again</button>
-        {#if host.state !== null && host.state !== 'unreachable'}
+        {#if
+          trouble.action === 'startOrReload' && host.state !== null && host.state !== 'unreachable'
+        }
           <button class="small" onclick={() => location.reload()}>Reload</button>
         {/if}
       {:else}

@@ -14,7 +14,7 @@ export function prefetchRoomCode(readConnection: () => unknown): void {
     if (hasStarted || import.meta.env.DEV) return;
     hasStarted = true;
     // Nothing is missing yet. A part that fails to load later says so itself.
-    setTimeout(() => fetchOnce().catch(() => (hasStarted = false)), DELAY_MS);
+    setTimeout(() => void fetchOnce().catch(() => (hasStarted = false)), DELAY_MS);
   });
 }
 

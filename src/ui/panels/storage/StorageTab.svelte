@@ -26,7 +26,7 @@
 <div class="grow">
   <Lazy name="the Storage panel" load={() => import('./StorageView.svelte')}>
     {#snippet children({ default: StorageView })}
-      <StorageView {server} {status} {members} {isActive} {onhistory} />
+      <StorageView {server} {status} {isActive} {onhistory} />
     {/snippet}
   </Lazy>
 </div>

@@ -9,7 +9,7 @@
   import History from '@lucide/svelte/icons/history';
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { onDestroy, untrack } from 'svelte';
-  import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
+  import type { Admin, TabServerStatus } from '../../../room/membership/admin.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
   import Menu from '../../base/design/Menu.svelte';
@@ -27,18 +27,17 @@
   interface Props {
     server: Admin;
     status: TabServerStatus;
-    members: readonly Member[];
     isActive: boolean;
     onhistory: (start?: HistoryStart) => void;
   }
 
-  const { server, status, members, isActive, onhistory }: Props = $props();
+  const { server, status, isActive, onhistory }: Props = $props();
 
   const ICONS = { log: ScrollText, snapshot: Camera, epoch: Hash, other: File };
 
   // svelte-ignore state_referenced_locally (the page's server never changes)
   const storage = new StorageState(server, makeStorageWorker);
-  let dialog: 'restore' | 'undo' | 'lab' | null = $state(null);
+  let dialog: 'restore' | 'lab' | null = $state(null);
 
   /** The files have every value, also those that an ACL hides from a viewer. */
   const mayReadFiles = $derived(server.right !== 'watch');
@@ -76,10 +75,6 @@
   onDestroy(() => storage.close());
 </script>
 
-{#snippet undo()}
-  <button class="small" onclick={() => (dialog = 'undo')} data-testid="undo-restore">Undo…</button>
-{/snippet}
-
 {#snippet start()}
   <button class="small" onclick={() => server.directory.start()} data-testid="start-server">
     Start the server
@@ -102,11 +97,6 @@
     {#if storage.message !== null}
       <Notice data-testid="storage-outcome" ondismiss={() => (storage.message = null)}>
         {storage.message}
-      </Notice>
-    {/if}
-    {#if storage.replacedFiles !== null}
-      <Notice actions={undo}>
-        The files from before the restore are kept until this tab closes.
       </Notice>
     {/if}
     {#if status.stopped !== null}<Notice actions={start}>This server is stopped.</Notice>{/if}
@@ -163,13 +153,7 @@
 {#if dialog === 'lab'}
   <TryInLabDialog copy={() => storage.copyForLab()} onclose={() => (dialog = null)} />
 {:else if dialog !== null}
-  <RestoreDialog
-    {storage}
-    {status}
-    {members}
-    undoFiles={dialog === 'undo' ? storage.replacedFiles : null}
-    onclose={() => (dialog = null)}
-  />
+  <RestoreDialog {storage} onclose={() => (dialog = null)} />
 {/if}
 
 <style>

@@ -8,6 +8,7 @@ import {
   formatRoomLink,
   type RoomLink,
   type RoomRight,
+  type VoterCount,
 } from '../../../room/membership/invites/roomLink.ts';
 import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
 import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
@@ -18,23 +19,36 @@ import { formatOwnAddress } from '../../base/util/roomAddress.ts';
 import { saveFrames } from '../../base/util/savedFrames.ts';
 import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
-/** `seed` stores the new room's data. @throws Error with a message for the user */
-export async function openSeededRoom(
+/** Stores the new room's data. */
+export type Seed = (link: RoomLink, settings: AdmissionSetting) => Promise<void>;
+
+interface Choices {
+  readonly isDoorClosed: boolean;
+  readonly viewersCannotEdit: boolean;
+}
+
+/** Opens a new room with the size and the host's choices of `oldRoom`. @throws Error with a message for the user */
+export const openRoomLike = (
   oldRoom: OldRoom & { readonly right: RoomRight },
-  {
-    isDoorClosed: isClosed,
-    viewersCannotEdit,
-  }: { readonly isDoorClosed: boolean; readonly viewersCannotEdit: boolean },
-  seed: (link: RoomLink, settings: AdmissionSetting) => Promise<void>,
+  { isDoorClosed, viewersCannotEdit }: Choices,
+  seed: Seed,
+): Promise<void> =>
+  openSeededRoom(
+    chooseNewRoomSize(oldRoom),
+    // In a room without rights, no host has chosen to let viewers edit.
+    { isDoorClosed, viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded' },
+    seed,
+  );
+
+/** @throws Error with a message for the user */
+export async function openSeededRoom(
+  servers: VoterCount,
+  { isDoorClosed: isClosed, viewersCannotEdit }: Choices,
+  seed: Seed,
 ): Promise<void> {
-  const servers = chooseNewRoomSize(oldRoom);
   const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));
   assert(link.secret !== null, 'a new room has a control secret');
-  // In a room without rights, no host has chosen to let viewers edit.
-  const choices = {
-    isClosed,
-    viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded',
-  };
+  const choices = { isClosed, viewersCannotEdit };
   await seed(link, signFirstSettings(new ControlKey(link.secret.seed), choices));
   // The new page runs the rest of the quorum in frames, so that the data shows without another step.
   const framed = voterSids(majorityOf(servers)).slice(1);

@@ -1,9 +1,9 @@
-/** One restore: unpacks and checks the files in a Worker, then opens them as a new room or replaces the server's directory. */
+/** One restore: unpacks and checks the files in a Worker, then opens them as a new room. */
 
 import { proxy } from 'comlink';
 import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
 import type { RestorePlan } from '../../../inspect/data/restorePlan.ts';
-import { openSeededRoom } from './openSeededRoom.ts';
+import { openRoomLike } from './openSeededRoom.ts';
 import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
 import { WorkState } from '../../base/scheduling/work.svelte.ts';
 import { problemOf } from '../../views/znodes/problemText.ts';
@@ -18,16 +18,15 @@ export class RestoreState {
   readonly work = new WorkState();
   readonly #storage: StorageState;
   #worker: OwnWorker<StorageWorker> | null = null;
-  #isReplacing = false;
 
   constructor(storage: StorageState) {
     this.#storage = storage;
   }
 
-  /** Cancels any work. A Worker that is replacing files keeps running until it has rolled back. */
+  /** Cancels any work. */
   close(): void {
     this.work.cancel();
-    if (!this.#isReplacing) this.#worker?.end();
+    this.#worker?.end();
     this.#worker = null;
     this.folders = [];
     this.plan = null;
@@ -61,43 +60,16 @@ export class RestoreState {
     const { server } = this.#storage;
     await this.#attempt(worker, () =>
       this.work.run('Opening a new room', null, async ({ signal }) =>
-        openSeededRoom(server, await server.control(), (link, settings) =>
+        openRoomLike(server, await server.control(), (link, settings) =>
           worker.answer(worker.remote.restoreToNewRoom(link, settings), signal),
         ),
       ),
     );
   }
 
-  /** Stops the server and replaces its files. Resolves to whether they were replaced. */
-  async apply(shouldStart: boolean): Promise<boolean> {
-    const worker = this.#worker;
-    if (worker === null) return false;
-    const { directory } = this.#storage.server;
-    const replaced: (readonly NamedBytes[])[] = [];
-    this.#isReplacing = true;
-    await this.#attempt(worker, () =>
-      this.work.run('Replacing the files', null, ({ signal, progress }) =>
-        directory.whileStopped(async (owner) => {
-          signal.throwIfAborted();
-          // Terminating the Worker would leave it no chance to roll back.
-          signal.addEventListener('abort', () => void worker.remote.cancel());
-          const { databaseName, diskId } = directory;
-          const restoring = worker.remote.restore(databaseName, diskId, owner, proxy(progress));
-          replaced.push(await worker.answer(restoring));
-        }, shouldStart),
-      ),
-    );
-    this.#isReplacing = false;
-    if (worker !== this.#worker) worker.end();
-    const [files] = replaced;
-    if (files !== undefined) this.#storage.recordRestore(files, shouldStart);
-    return files !== undefined;
-  }
-
   async #makePlan(worker: OwnWorker<StorageWorker>, index: number): Promise<void> {
-    const acceptedEpoch = this.#storage.listing?.acceptedEpoch ?? null;
     this.plan = await this.work.run('Checking the files', null, ({ signal }) =>
-      worker.answer(worker.remote.plan(index, acceptedEpoch), signal),
+      worker.answer(worker.remote.plan(index), signal),
     );
   }
 

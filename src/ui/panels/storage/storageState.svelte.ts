@@ -3,7 +3,7 @@
 import { proxy } from 'comlink';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { zxidToString } from '../../../core/wire/ids.ts';
-import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
+import { type BackupContents, MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
 import { otherDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
 import type { StoredListing } from '../../../platform/browser/disk/storedDirectory.ts';
 import type { Admin } from '../../../room/membership/admin.ts';
@@ -16,9 +16,17 @@ import { sizeText } from '../../base/util/sizeText.ts';
 import { committedZxid } from './committedZxid.ts';
 import type { LabFile } from './labFile.ts';
 import type { StorageWorker } from './storageWorker.ts';
+import { sumBytes } from './storedFiles.ts';
 
 /** A copy for the lab fails if a server purges the files it needs in the meantime. */
 const MAX_COPY_ATTEMPTS = 3;
+
+const LIMIT_TEXT = `Restore’s limit of ${sizeText(MAX_RESTORE_BYTES)}`;
+const CONTENTS_TEXTS: Readonly<Record<BackupContents, string>> = {
+  everything: '',
+  newest: `It has only the newest snapshot and the transactions after it, because all files would exceed ${LIMIT_TEXT}.`,
+  tooLarge: `Restore will refuse it: even the newest snapshot and the transactions after it exceed ${LIMIT_TEXT}.`,
+};
 
 export class StorageState {
   listing: StoredListing | null = $state.raw(null);
@@ -28,8 +36,6 @@ export class StorageState {
   /** The result of the last action. */
   message: string | null = $state(null);
   error: string | null = $state(null);
-  /** The files from before the last restore, which allow undoing it. */
-  replacedFiles: readonly NamedBytes[] | null = $state.raw(null);
   readonly work = new WorkState();
   readonly server: Admin;
   readonly makeWorker: () => Worker;
@@ -69,12 +75,16 @@ export class StorageState {
     await this.#run('Creating a zip', async ({ signal, progress }) => {
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
       try {
+        const { files } = await worker.answer(worker.remote.list(databaseName), signal);
+        // Otherwise the newest snapshot may be from before the whole log.
+        if (sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
+          await this.server.directory.takeSnapshot();
         const zipping = worker.remote.zip(databaseName, Number(sid), proxy(progress));
-        const blob = await worker.answer(zipping, signal);
+        const { blob, contents } = await worker.answer(zipping, signal);
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
         await this.server.directory.downloaded?.();
-        return `Saved ${name} (${sizeText(blob.size)}). Unzip it to get a dataDir for Apache ZooKeeper.`;
+        return `Saved ${name} (${sizeText(blob.size)}). Unzip it to get a dataDir for Apache ZooKeeper. ${CONTENTS_TEXTS[contents]}`.trim();
       } finally {
         worker.end();
       }
@@ -105,15 +115,6 @@ export class StorageState {
       worker.end();
     }
     throw new Error('A server is synchronizing with the leader. Try again in a moment.');
-  }
-
-  recordRestore(replacedFiles: readonly NamedBytes[], isStarting: boolean): void {
-    this.replacedFiles = replacedFiles;
-    this.error = null;
-    this.message = isStarting
-      ? 'Restored the data directory and restarted the server.'
-      : 'Restored the data directory. The server stays stopped until you start it.';
-    void this.#refresh();
   }
 
   async #refresh(): Promise<void> {

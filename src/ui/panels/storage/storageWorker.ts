@@ -1,4 +1,4 @@
-/** The Storage tab's Worker. It lists, zips, copies and restores data directories off the page's and the server's threads. */
+/** The Storage tab's Worker. It lists, zips and copies data directories off the page's and the server's threads. */
 
 import { expose } from 'comlink';
 import {
@@ -14,10 +14,14 @@ import {
   groupFilesByServer,
   type NamedBytes,
 } from '../../../inspect/data/dataFiles.ts';
+import {
+  type BackupContents,
+  MAX_RESTORE_BYTES,
+  readBackup,
+} from '../../../inspect/data/backupFiles.ts';
 import { toApacheLayout } from '../../../inspect/data/directoryFiles.ts';
 import { LEGACY_FORMAT_MESSAGE } from '../../../inspect/data/firstFormat.ts';
 import {
-  filesToWrite,
   type PreparedRestore,
   prepareRestore,
   type RestorePlan,
@@ -28,33 +32,35 @@ import {
   copyRunningServers,
   type RunningDirectory,
 } from '../../../inspect/runs/copyRunningServers.ts';
-import { type Epoch, epoch, type Zxid } from '../../../core/wire/ids.ts';
+import type { Zxid } from '../../../core/wire/ids.ts';
 import { type LabFile, toLabFile } from './labFile.ts';
 import { inflateNatively } from './inflateNatively.ts';
-
-/** Largest unpacked directory. A restore needs about twice this memory. */
-const MAX_DIRECTORY_BYTES = 512 * 1024 * 1024;
 
 type CountProgress = (doneCount: number, totalCount: number) => void;
 
 export class StorageWorker {
   #sets: readonly FileSet[] = [];
   #prepared: PreparedRestore | null = null;
-  #abort = new AbortController();
 
   list(databaseName: string): Promise<StoredListing> {
     return new StoredDirectory(databaseName).list();
   }
 
   /** Zips the directory in the layout that Apache ZooKeeper expects. */
-  async zip(databaseName: string, sid: number, progress: CountProgress): Promise<Blob> {
-    const read = await new StoredDirectory(databaseName).read((done, total) =>
-      progress(done, 2 * total),
+  async zip(
+    databaseName: string,
+    sid: number,
+    progress: CountProgress,
+  ): Promise<{ readonly blob: Blob; readonly contents: BackupContents }> {
+    const backup = await readBackup(
+      new StoredDirectory(databaseName),
+      MAX_RESTORE_BYTES,
+      (done, total) => progress(done, 2 * total),
     );
-    const files = toApacheLayout(read, sid);
+    const files = toApacheLayout(backup.files, sid);
     const totalBytes = files.reduce((sum, { bytes }) => sum + bytes.length, 0);
     const pieces = zip(files, (done) => progress(totalBytes + done, 2 * totalBytes));
-    return new Blob([...pieces], { type: 'application/zip' });
+    return { blob: new Blob([...pieces], { type: 'application/zip' }), contents: backup.contents };
   }
 
   /** See {@link copyRunningServers}. */
@@ -78,13 +84,13 @@ export class StorageWorker {
   async unpack(files: readonly NamedBytes[], progress: CountProgress): Promise<readonly string[]> {
     this.#prepared = null;
     this.#sets = groupFilesByServer(
-      await unpackDirectory(files, MAX_DIRECTORY_BYTES, inflateNatively, progress),
+      await unpackDirectory(files, MAX_RESTORE_BYTES, inflateNatively, progress),
     );
     return this.#sets.map(({ folder }) => folder);
   }
 
-  /** Checks what restoring these files would do. `acceptedEpoch` is the server's own; null if it has none. */
-  async plan(index: number, acceptedEpoch: string | null): Promise<RestorePlan> {
+  /** Checks what restoring these files would do. */
+  async plan(index: number): Promise<RestorePlan> {
     const set = this.#sets[index];
     if (set === undefined || (set.logs.length === 0 && set.snapshots.length === 0)) {
       const [old] = set?.old ?? [];
@@ -93,27 +99,9 @@ export class StorageWorker {
         'Found no log.* and no snapshot.* file. Choose a zip of a data directory, or the files in its version-2 folder.',
       );
     }
-    const prepared = await prepareRestore(set, epochOrNull(acceptedEpoch), new WorkerClock());
+    const prepared = await prepareRestore(set, new WorkerClock());
     this.#prepared = prepared.plan.refusal === null ? prepared : null;
     return prepared.plan;
-  }
-
-  /** Replaces the directory's files by the planned ones. Resolves with the replaced files. */
-  async restore(
-    databaseName: string,
-    diskId: string,
-    owner: string,
-    progress: CountProgress,
-  ): Promise<readonly NamedBytes[]> {
-    const prepared = this.#prepared;
-    if (prepared === null) throw new Error('There is nothing to restore.');
-    this.#abort = new AbortController();
-    const directory = new StoredDirectory(databaseName);
-    const before = await directory.read();
-    const { acceptedEpoch } = await directory.list();
-    const files = filesToWrite(prepared, epochOrNull(acceptedEpoch));
-    await directory.replace(files, diskId, owner, this.#abort.signal, progress);
-    return before;
   }
 
   /**
@@ -130,28 +118,20 @@ export class StorageWorker {
     for (const name of databaseNames) {
       const [set] = groupFilesByServer(await new StoredDirectory(name).read());
       if (set === undefined) continue;
-      const prepared = await prepareRestore(set, null, new WorkerClock());
+      const prepared = await prepareRestore(set, new WorkerClock());
       refusal ??= prepared.plan.refusal;
       if ((prepared.plan.started?.zxid ?? 0n) > (newest?.plan.started?.zxid ?? 0n))
         newest = prepared;
     }
     if (newest === null) throw new Error(refusal ?? 'This browser has no data of the room.');
-    await seedRoom(link, filesToWrite(newest, null), settings);
+    await seedRoom(link, newest.files, settings);
   }
 
   /** Starts the room `link` with the planned files. */
   async restoreToNewRoom(link: RoomLink, settings: AdmissionSetting): Promise<void> {
     if (this.#prepared === null) throw new Error('There is nothing to restore.');
-    await seedRoom(link, filesToWrite(this.#prepared, null), settings);
-  }
-
-  /** Cancels a running restore and rolls it back. */
-  cancel(): void {
-    this.#abort.abort();
+    await seedRoom(link, this.#prepared.files, settings);
   }
 }
-
-const epochOrNull = (text: string | null): Epoch | null =>
-  text === null ? null : epoch(BigInt(text));
 
 expose(new StorageWorker());

@@ -13,7 +13,11 @@ import { describeOutcome } from './outcomeCaption.ts';
 export interface Advice extends Caption {
   /** Only for a stopped server or lost data. Shown in a notice below the headline. */
   readonly trouble?:
-    | { readonly text: string; readonly action: 'start' | 'newRoom' | 'continue' }
+    | {
+        readonly text: string;
+        /** `startOrReload` is for a failure that a reload may end. After a deletion, a reload would lose the seat. */
+        readonly action: 'start' | 'startOrReload' | 'wipe' | 'newRoom' | 'continue';
+      }
     | undefined;
 }
 
@@ -293,10 +297,23 @@ function describeMissingQuorum(
 function describeStop({
   reason,
   deletedData,
+  unreadableData,
 }: Health<'stopped'>): NonNullable<HealthMessage['trouble']> {
+  if (unreadableData === 'recoverable') {
+    return {
+      text: 'The browser has lost a file with a part of this server’s data. If you wipe the server, it copies the data from the leader, and cannot vote until then.',
+      action: 'wipe',
+    };
+  }
+  if (unreadableData === 'lost') {
+    return {
+      text: 'The browser has lost a file with a part of this server’s data, and too few other servers have a copy. If you have a backup, restore it in Storage.',
+      action: 'newRoom',
+    };
+  }
   switch (deletedData) {
     case null:
-      return { text: reason, action: 'start' };
+      return { text: reason, action: 'startOrReload' };
     case 'recoverable':
       return {
         text: 'The browser has deleted this server’s data. If you start it again, it copies the data from the leader, and cannot vote until then.',

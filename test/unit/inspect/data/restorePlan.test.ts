@@ -7,14 +7,10 @@ import {
   selectStartupFiles,
   withoutPadding,
 } from '../../../../src/inspect/data/directoryFiles.ts';
-import {
-  filesToWrite,
-  type PreparedRestore,
-  prepareRestore,
-} from '../../../../src/inspect/data/restorePlan.ts';
+import { type PreparedRestore, prepareRestore } from '../../../../src/inspect/data/restorePlan.ts';
 import { Inspection } from '../../../../src/inspect/data/inspection.ts';
 import type { Clock } from '../../../../src/core/ports/clock.ts';
-import { type Epoch, epoch, zxidToString } from '../../../../src/core/wire/ids.ts';
+import { zxidToString } from '../../../../src/core/wire/ids.ts';
 import {
   filesOf,
   type GoldenDirectory,
@@ -36,24 +32,16 @@ const cut = selected('trunc-only/before/version-2');
 const namedFiles = (directory: GoldenDirectory): NamedBytes[] =>
   [...filesOf(directory)].map(([path, bytes]) => ({ path, bytes }));
 
-function prepare(
-  files: readonly NamedBytes[],
-  promised: Epoch | null = null,
-): Promise<PreparedRestore> {
+function prepare(files: readonly NamedBytes[]): Promise<PreparedRestore> {
   const [set] = groupFilesByServer(files);
   if (set === undefined) throw new Error('no files');
-  return prepareRestore(set, promised, clock);
+  return prepareRestore(set, clock);
 }
 
 const changed = (name: RegExp, change: (bytes: Uint8Array) => Uint8Array): NamedBytes[] =>
   namedFiles(cut).map((file) =>
     name.test(file.path) ? { ...file, bytes: change(file.bytes.slice()) } : file,
   );
-
-const acceptedEpochIn = (files: readonly NamedBytes[]): string[] =>
-  files
-    .filter(({ path }) => path === 'acceptedEpoch')
-    .map(({ bytes }) => new TextDecoder().decode(bytes));
 
 describe('a directory that Apache ZooKeeper wrote', () => {
   test.each(goldenDirectories())(
@@ -64,7 +52,6 @@ describe('a directory that Apache ZooKeeper wrote', () => {
       expect(plan.refusal).toBeNull();
       expect(plan.started).not.toBeNull();
       expect(zxidToString(plan.started?.zxid ?? (0n as never))).toBe(plan.report.lastZxid);
-      expect(plan.started?.acceptedEpoch).toBeGreaterThanOrEqual(plan.started?.currentEpoch ?? 0n);
     },
   );
 
@@ -76,30 +63,6 @@ describe('a directory that Apache ZooKeeper wrote', () => {
       expect.arrayContaining(['myid', 'version-2/acceptedEpoch', 'version-2/currentEpoch']),
     );
     expect(layout.map(({ path }) => path)).not.toContain('version-2/holiday.jpg');
-  });
-});
-
-describe('the server’s acceptedEpoch', () => {
-  test('survives a restore of older files', async () => {
-    const prepared = await prepare(namedFiles(cut), epoch(77));
-    expect(prepared.plan.keepsPromise).toBe(true);
-    expect(prepared.plan.started?.acceptedEpoch).toBe(77n);
-    expect(acceptedEpochIn(filesToWrite(prepared, epoch(77)))).toEqual(['77']);
-  });
-
-  test('survives even if it was raised after the plan was made', async () => {
-    const prepared = await prepare(namedFiles(cut), epoch(77));
-    expect(acceptedEpochIn(filesToWrite(prepared, epoch(78)))).toEqual(['78']);
-  });
-
-  test('is replaced by a newer one from the files', async () => {
-    const prepared = await prepare(namedFiles(cut), epoch(0));
-    const { keepsPromise, started } = prepared.plan;
-    expect(keepsPromise).toBe(false);
-    expect(started?.acceptedEpoch).toBeGreaterThan(0n);
-    expect(acceptedEpochIn(filesToWrite(prepared, epoch(0)))).toEqual([
-      String(started?.acceptedEpoch),
-    ]);
   });
 });
 

@@ -15,7 +15,6 @@ import { answer, append, readAll } from './diskCalls.ts';
 import { PrivateFiles } from './privateFiles.ts';
 
 const META = { diskId: 'a'.repeat(32), trustEmpty: true };
-const NEVER = new AbortController().signal;
 const files = new PrivateFiles();
 let count = 0;
 
@@ -125,7 +124,7 @@ describe('a journal', () => {
     files.remove(fileName);
     await expect(open(databaseName)).rejects.toThrow('newest writes of this server are missing');
     const stored = new StoredDirectory(databaseName);
-    await stored.replace(await stored.read(), META.diskId, 'restore', NEVER);
+    await stored.replace(await stored.read(), META.diskId, 'restore');
     expect(await readAll(await open(databaseName), 'log.1')).toEqual(LOG.slice(0, 100));
   });
 
@@ -142,7 +141,7 @@ describe('a journal that a tab of an earlier release still uses', () => {
     let nowMs = 0;
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 6_000));
     await expect(open(databaseName)).rejects.toThrow('Another tab still uses');
-    const restoring = new StoredDirectory(databaseName).replace([], META.diskId, 'restore', NEVER);
+    const restoring = new StoredDirectory(databaseName).replace([], META.diskId, 'restore');
     await expect(restoring).rejects.toThrow('Another tab still uses');
     access.close();
     await expectWriteIntact(databaseName);
@@ -184,7 +183,7 @@ describe('a journal that cannot be read', () => {
         await expect(IndexedDbDisk.open(databaseName, META, 'next')).rejects.toThrow(failure);
         const stored = new StoredDirectory(databaseName);
         await expect(stored.read()).rejects.toThrow(failure);
-        await expect(stored.replace([], META.diskId, 'restore', NEVER)).rejects.toThrow(failure);
+        await expect(stored.replace([], META.diskId, 'restore')).rejects.toThrow(failure);
       } finally {
         files.failure = null;
       }

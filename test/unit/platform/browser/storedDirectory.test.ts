@@ -8,7 +8,6 @@ import type { NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
 import type { DiskResult, DiskCallback } from '../../../../src/core/ports/disk.ts';
 
 const META = { diskId: 'a'.repeat(32), trustEmpty: true };
-const NEVER = new AbortController().signal;
 let count = 0;
 
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
@@ -128,7 +127,7 @@ describe('replacing a directory', () => {
 
   test('leaves only the new files, and a server opens them', async () => {
     const { name, stored } = await withOldFiles();
-    await stored.replace(NEW, META.diskId, 'restore', NEVER);
+    await stored.replace(NEW, META.diskId, 'restore');
     const disk = await IndexedDbDisk.open(name, META, 'next life');
     const listed = await answered((done: DiskCallback<readonly unknown[]>) => disk.list(done));
     expect(listed).toEqual({
@@ -145,7 +144,7 @@ describe('replacing a directory', () => {
 
   test('stops the old server from writing', async () => {
     const { disk, stored } = await withOldFiles();
-    await stored.replace(NEW, META.diskId, 'restore', NEVER);
+    await stored.replace(NEW, META.diskId, 'restore');
     disk.append('log.1', bytesOf('late'));
     const flushed = await answered<void>((done) => disk.flush(done));
     expect(flushed).toMatchObject({ ok: false, error: { kind: 'fenced' } });
@@ -156,7 +155,6 @@ describe('replacing a directory', () => {
     const before = textsOf(await stored.read());
     // The owner's mark, an empty file, three records of the log and one of the snapshot.
     for (let at = 0; at < 6; at++) {
-      const cancelled = new AbortController();
       const original = IDBObjectStore.prototype.put;
       let puts = 0;
       const put = vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(function (
@@ -164,11 +162,11 @@ describe('replacing a directory', () => {
         ...record
       ) {
         const request = original.apply(this, record);
-        if (puts++ === at) cancelled.abort();
+        if (puts++ === at) this.transaction.abort();
         return request;
       });
-      const replacing = stored.replace(NEW, META.diskId, 'restore', cancelled.signal);
-      await expect(replacing).rejects.toThrow('Cancelled. Nothing was changed.');
+      const replacing = stored.replace(NEW, META.diskId, 'restore');
+      await expect(replacing).rejects.toThrow('Nothing was changed.');
       put.mockRestore();
       expect(puts).toBe(at + 1);
       expect(textsOf(await stored.read())).toEqual(before);
@@ -178,7 +176,7 @@ describe('replacing a directory', () => {
   test('refuses a directory that now belongs to another server', async () => {
     const { stored } = await withOldFiles();
     const before = textsOf(await stored.read());
-    await expect(stored.replace(NEW, 'b'.repeat(32), 'restore', NEVER)).rejects.toThrow(
+    await expect(stored.replace(NEW, 'b'.repeat(32), 'restore')).rejects.toThrow(
       'belongs to another server now. Nothing was changed.',
     );
     expect(textsOf(await stored.read())).toEqual(before);
@@ -192,7 +190,7 @@ describe('replacing a directory', () => {
     ) {
       throw new DOMException('full', 'QuotaExceededError');
     });
-    await expect(stored.replace(NEW, META.diskId, 'restore', NEVER)).rejects.toThrow(
+    await expect(stored.replace(NEW, META.diskId, 'restore')).rejects.toThrow(
       'Nothing was changed.',
     );
     put.mockRestore();

@@ -235,7 +235,6 @@ export class TestServer {
         memory: Object.assign(Object.create(memory), {
           knowsAnotherKey: false,
           knewRoom: false,
-          lossReason: null,
         }),
         locks: {
           areReal: true,

@@ -1,0 +1,54 @@
+<!-- Says what the browser has lost of this room's stored data, and offers what is left of it as a new room. -->
+<script lang="ts">
+  import { errorMessage } from '../../../core/base/errors.ts';
+  import Notice from '../../base/design/Notice.svelte';
+  import { loadForAction } from '../../base/util/loadPart.ts';
+  import type { Damage } from './storageDamage.svelte.ts';
+
+  interface Props {
+    damage: Damage;
+    ondismiss?: () => void;
+  }
+
+  const { damage, ondismiss }: Props = $props();
+
+  let isCopying = $state(false);
+  let error: string | null = $state(null);
+
+  async function copy(sids: readonly number[]): Promise<void> {
+    isCopying = true;
+    try {
+      const { openStrandedDisks } = await loadForAction(
+        'the storage tools',
+        () => import('./continueInNewRoom.ts'),
+      );
+      await openStrandedDisks(damage.link, sids);
+    } catch (caught) {
+      error = errorMessage(caught);
+      isCopying = false;
+    }
+  }
+</script>
+
+<Notice tone="danger" isOpen {ondismiss} data-testid="storage-damaged" data-kind={damage.kind}>
+  {#if damage.kind === 'lostRecord'}
+    <strong>The browser has lost its record of this room.</strong>
+    Its servers’ data is intact, but cannot vote in this room without that record.
+  {:else}
+    <strong>The browser found its storage damaged, and deleted this room’s data.</strong>
+    Only other browsers of the room, or a backup, still have it.
+  {/if}
+  {#if error !== null}<strong>{error}</strong>{/if}
+  {#snippet actions()}
+    {#if damage.kind === 'lostRecord'}
+      <button
+        class="small primary"
+        disabled={isCopying}
+        onclick={() => copy(damage.sids)}
+        data-testid="open-stranded-data"
+      >
+        Open the data as a new room
+      </button>
+    {/if}
+  {/snippet}
+</Notice>

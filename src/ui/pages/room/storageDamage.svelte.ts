@@ -1,0 +1,34 @@
+/** What the browser has lost of this room's stored data, as found when the page joins. */
+
+import { listStrandedDisks } from '../../../platform/browser/disk/strandedDisks.ts';
+import { getRoomRight, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
+import { forgetRoomDeletion, wasRoomDeleted } from '../../base/util/deletedRooms.ts';
+
+export type Damage =
+  /** The room's record is gone, but these servers' disks are intact. */
+  | { readonly kind: 'lostRecord'; readonly link: RoomLink; readonly sids: readonly number[] }
+  | { readonly kind: 'deleted'; readonly link: RoomLink };
+
+class StorageDamage {
+  /** Null if there is none, or the user has dismissed it. */
+  found: Damage | null = $state.raw(null);
+  /** Also after it was dismissed. Another address is then not the reason for missing data. */
+  wasFound = $state(false);
+
+  async check(link: RoomLink): Promise<void> {
+    // A viewer has no vote to lose, and gets the data again from the leader.
+    if (getRoomRight(link) === 'watch') return;
+    const sids = await listStrandedDisks(link.room, link.servers);
+    if (sids.length > 0) this.found = { kind: 'lostRecord', link, sids };
+    else if (wasRoomDeleted(link.room)) this.found = { kind: 'deleted', link };
+    this.wasFound = this.found !== null;
+  }
+
+  dismiss(): void {
+    if (this.found !== null) forgetRoomDeletion(this.found.link.room);
+    this.found = null;
+  }
+}
+
+/** A page has one room. */
+export const storageDamage = new StorageDamage();
