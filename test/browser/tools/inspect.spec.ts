@@ -87,6 +87,7 @@ test('the inspector asks which server to open when a zip has two', async ({ page
   );
   await inspect(page, appUrl, [upload('ensemble.zip', zipSync(entries))]);
   await page.getByRole('button', { name: 'server.2' }).click();
+  await page.getByTestId('tab-files').click();
   await expect(page.getByTestId('files')).toContainText('server.2');
 });
 

@@ -27,6 +27,12 @@ async function clickHistory(page: Page): Promise<void> {
   await page.getByTestId('open-history').click();
 }
 
+async function expectRange(page: Page, text: string): Promise<void> {
+  await page.getByTestId('tab-past-log').click();
+  await expect(page.getByTestId('history-range')).toContainText(text);
+  await page.getByTestId('tab-past-data').click();
+}
+
 /** Opens the history, which starts at the latest committed transaction. */
 async function openHistory(page: Page): Promise<void> {
   await page.bringToFront();
@@ -177,10 +183,8 @@ test.describe('with two znodes', () => {
     await scrub.focus();
     await page.keyboard.press('Home');
     await expect(sentence(page)).toContainText('Before the first transaction');
-    await expect(page.getByTestId('history-range')).toContainText(
-      'the ensemble’s first transaction',
-    );
-    await page.keyboard.press('End');
+    await expectRange(page, 'the ensemble’s first transaction');
+    await scrub.press('End');
     await expect(page.getByTestId('history-position')).toHaveText(/^(\d+) of \1$/);
     await expect(scrub).toHaveAttribute('aria-valuetext', /^Transaction (\d+) of \1, zxid 0x/);
     await expect(znode(page, 'first')).not.toHaveCount(0);
@@ -194,6 +198,7 @@ test.describe('with two znodes', () => {
 
   test('the History button of a znode opens its changes, and keeps it selected', async () => {
     const page = server();
+    await page.getByTestId('tab-data').click();
     await page.getByTestId('tree').getByTestId('znode').filter({ hasText: 'first' }).click();
     await page.getByRole('button', { name: 'History', exact: true }).first().click();
     await expect(sentence(page)).toContainText('created /first');
@@ -207,9 +212,7 @@ test.describe('with two znodes', () => {
     await page.getByTestId('take-snapshot').click();
     await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
     await openHistory(page);
-    await expect(page.getByTestId('history-range')).toContainText(
-      'the ensemble’s first transaction',
-    );
+    await expectRange(page, 'the ensemble’s first transaction');
     await page.getByTestId('history-scrub').fill('0');
     await expect(znode(page, 'first')).toHaveCount(0);
   });
@@ -221,7 +224,7 @@ test('a stopped server still shows its history', async ({ context, appUrl }) => 
   await openHistory(page);
   await page.evaluate(() => globalThis.tabkeeper?.stop());
   await expect(page.getByTestId('history-stopped')).toBeVisible();
-  await expect(page.getByTestId('history-range')).toContainText('has no leader');
+  await expectRange(page, 'has no leader');
   await expectAccessible(page, VIEW);
   await page.getByTestId('history-scrub').fill('0');
   await expect(znode(page, 'kept')).toHaveCount(0);
