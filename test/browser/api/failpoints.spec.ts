@@ -77,7 +77,7 @@ test('settings reach reopened and reloaded tabs, but no link, and a failpoint ne
     expect((await ensemble.connect({ sessionTimeoutMs: asked })).sessionTimeoutMs).toBe(granted);
   }
 
-  const viewerLink = formatRoomLink({ ...link.link, secret: null });
+  const viewerLink = `${formatRoomLink({ ...link.link, secret: null })}&observer`;
   const viewer = await seated(await openTab(context, new URL(viewerLink, ensemble.url).href));
   await expect(ensemble.failpoint(viewer, 'afterElection')).rejects.toThrow(
     'needs the control right',

@@ -27,8 +27,8 @@ export function unpackLastRelease(): Release {
   }
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'), 'junction');
   return {
-    appFolder: join(folder, 'dist/app'),
-    program: join(folder, 'dist/node/tabkeeper.js'),
+    appFolder: join(folder, 'dist', 'app'),
+    program: join(folder, 'dist', 'node', 'tabkeeper.js'),
     scratch: mkdtempSync(join(folder, 'scratch-')),
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };

@@ -42,10 +42,6 @@ const names = (text: string): string[] =>
 const firstColumn = (text: string): string =>
   [...text.matchAll(/^\| ([^|]*`[^|]*)\|/gm)].map((found) => found[1]).join(' ');
 
-/** The names that the table of aliases lists for these owners, such as `Ensemble.` or ` in a status`. */
-const aliases = (pattern: RegExp): string[] =>
-  matches(page.slice(page.indexOf('| Alias ')), pattern);
-
 /** What the first block of signatures in the section declares. */
 const declared = (text: string): string[] =>
   [...(/```ts\n([\s\S]*?)```/.exec(text)?.[1] ?? '').matchAll(/^(?:static )?(\w+)(?=[(:])/gm)].map(
@@ -85,30 +81,19 @@ const optionsOf = (file: string): string[] =>
     matches(body, /^ {2}readonly (\w+)/gm),
   );
 
-/** Keys of localStorage, such as `tabkeeper.theme`, with `<room>` for a room's name. */
+/** The keys in the source files that write to Web Storage, such as `tabkeeper.theme`, with `<room>` for a room's name. */
 function storedKeys(): string[] {
   const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' });
-  const sources = files.filter((file) => /\.(ts|svelte)$/.test(file)).map(sourceOf);
-  const valueOf = (name: string, source: string): string => {
-    const definition = new RegExp(`\\b${name} = ['\`](.*)['\`];`);
-    const [, value] =
-      definition.exec(source) ??
-      definition.exec(sources.find((one) => definition.test(one)) ?? '') ??
-      [];
-    if (value === undefined) throw new Error(`the value of ${name} is not found`);
-    return value
-      .replace(/\$\{([A-Z_]+)\}/, (_, part: string) => valueOf(part, source))
-      .replace(/\$\{(\w+)\}/, '<$1>');
-  };
-  const keys = sources.flatMap((source) =>
-    matches(source, /(?<!function )tryToKeep\((?:this\.#)?(\w+)/g)
-      // A function that takes the key as a parameter stores each of its file's keys.
-      .flatMap((name) =>
-        source.includes(`(${name}: string`) ? matches(source, /const (\w+_KEY) =/g) : [name],
-      )
-      .map((name) => valueOf(name, source)),
-  );
-  return [...new Set(keys)];
+  return files
+    .filter((file) => /\.(ts|svelte)$/.test(file))
+    .map(sourceOf)
+    .filter((source) =>
+      /\b(tryToKeep|storedJson|storedText|StoredSet|StoredDraft)\(|Storage\.setItem|class RunStore/.test(
+        source,
+      ),
+    )
+    .flatMap((source) => matches(source, /['`](tabkeeper[./][^'`]*[^'`/])['`]/g))
+    .map((key) => key.replace(/\$\{(?:\w+\.)?(\w+)\}/, '<$1>'));
 }
 
 const unused = (): never => {
@@ -167,10 +152,7 @@ describe('the page on the API', () => {
 
   test('lists the fields of status() and members()', () => {
     const { status, members } = automation();
-    const [ofStatus, ofMember] = [
-      [...fieldsOf('AutomationStatus'), ...aliases(/^\| `(\w+)` in a status/gm)],
-      [...fieldsOf('AutomationMember'), ...aliases(/^\| `(\w+)` in [^|]*a member/gm)],
-    ];
+    const [ofStatus, ofMember] = [fieldsOf('AutomationStatus'), fieldsOf('AutomationMember')];
     expect(ofStatus.sort()).toEqual(Object.keys(status()).sort());
     expect(ofMember.sort()).toEqual(Object.keys(members()[0] ?? {}).sort());
   });
@@ -185,10 +167,7 @@ describe('the page on the API', () => {
     const client = new Set(declared(section('## The client')));
     const members = new Set([...membersOf(ZooKeeper), ...membersOf(NodeZooKeeper)]);
     expect([...client].sort()).toEqual([...members].sort());
-    const ensemble = [
-      ...declared(section('## `tabkeeper/testing`')),
-      ...aliases(/^\| `Ensemble\.(\w+)/gm),
-    ];
+    const ensemble = [...declared(section('## `tabkeeper/testing`'))];
     expect(ensemble.sort()).toEqual(membersOf(Ensemble).sort());
     const tabs = declared(section('## `tabkeeper/playwright`'));
     expect(tabs.sort()).toEqual(
@@ -225,9 +204,9 @@ describe('the page on the API', () => {
     expect(codes(asked).sort()).toEqual([...more].sort());
   });
 
-  test('lists every key that the pages store in localStorage', () => {
-    const [, row = ''] = /^\| `localStorage` .*?\|.*?\|(.*)\|$/m.exec(page) ?? [];
-    expect(codes(row).sort()).toEqual(storedKeys().sort());
+  test('lists every key that the pages store in Web Storage', () => {
+    const listed = codes(section('## Web Storage')).filter((code) => code.startsWith('tabkeeper'));
+    expect(new Set(listed)).toEqual(new Set(storedKeys()));
   });
 
   test('names only test ids that exist in the pages', () => {
@@ -240,9 +219,14 @@ describe('the page on the API', () => {
     const roleIds = matches(sourceOf('ui/panels/invite/inviteRoles.ts'), /^ +id: '(\w+)'/gm).map(
       (role) => `invite-${role}`,
     );
+    const tabIds = matches(
+      sourceOf('ui/pages/room/RoomWorkspace.svelte'),
+      /\bid: '(\w+)',\s+label/g,
+    );
     // A component may receive the id for its element, or have it as a default.
     const isThere = (id: string): boolean =>
       new RegExp(`testid(="| = '|'?: ')${id}["']`).test(sources) ||
+      (sources.includes('testid="tab-{id}"') && tabIds.some((tab) => id === `tab-${tab}`)) ||
       (sources.includes('testid="invite-{id}"') && roleIds.includes(id));
     expect(ids.length).toBeGreaterThan(30);
     expect(ids.filter((id) => !isThere(id))).toEqual([]);

@@ -58,7 +58,7 @@ test('sees and linked fail at once for a server id that is out of range', async 
   const page = pageWith(failing(ErrorCode.NoNode));
   const members = [1, 2, 3].map((sid) => ({ sid, presence: 'here', link: null }));
   const status = { sid: 1, servers: [1, 2, 3] };
-  vi.stubGlobal('tabkeeper', { members: () => members, status: () => status });
+  vi.stubGlobal('tabkeeper', { members: () => members, status: () => status, link: newLink(3) });
   const answer = 'no server 36: voters are 1 to 3, observers 4 to 35';
   await expect(sees(page, 36, 'here')).rejects.toThrow(answer);
   await expect(linked(page, 36, 'webrtc')).rejects.toThrow(answer);
