@@ -10,20 +10,35 @@
   import SearchResults from './SearchResults.svelte';
 
   let hash = $state(location.hash);
-  let query = $state('');
+  let query = $state(readQuery());
   let results = $state<{ focusFirst: () => void }>();
 
   const { page: name, heading } = $derived(parseDocsHash(hash));
   const page = $derived(PAGES.get(name));
   const titleOf = (other: string): string => PAGES.get(other)?.title ?? other;
 
+  /** The search that this entry of the browser's history showed when the user chose a hit. */
+  function readQuery(): string {
+    const { search }: { search?: unknown } = Object(history.state);
+    return typeof search === 'string' ? search : '';
+  }
+
   function closeSearch(): void {
+    query = '';
+    history.replaceState(null, '');
+  }
+
+  function onchoose(href: string): void {
+    history.replaceState({ search: query }, '');
+    if (href !== location.href) return;
+    // A link to the open section adds no entry by itself.
+    history.pushState(null, '');
     query = '';
   }
 
-  function onhashchange(): void {
+  function onnavigate(): void {
     hash = location.hash;
-    closeSearch();
+    query = readQuery();
   }
 
   function onkeydown(event: KeyboardEvent): void {
@@ -35,7 +50,7 @@
   }
 </script>
 
-<svelte:window {onhashchange} />
+<svelte:window onpopstate={onnavigate} />
 <svelte:head>
   <title>{page?.title ?? 'Docs'} · Tabkeeper</title>
 </svelte:head>
@@ -93,7 +108,7 @@
       {/if}
     </nav>
     {#if query.trim() !== ''}
-      <SearchResults bind:this={results} {query} onchoose={closeSearch} />
+      <SearchResults bind:this={results} {query} {onchoose} />
     {:else if page === undefined}
       <EmptyState title="Page not found">The manual has no page called “{name}”.</EmptyState>
     {:else}

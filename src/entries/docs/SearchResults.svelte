@@ -12,7 +12,7 @@
 
   interface Props {
     query: string;
-    onchoose: () => void;
+    onchoose: (href: string) => void;
   }
 
   const { query, onchoose }: Props = $props();
@@ -38,7 +38,7 @@
       <ol bind:this={list}>
         {#each hits as { href, pageTitle, heading, excerpt } (href)}
           <li>
-            <a {href} onclick={onchoose}>
+            <a {href} onclick={({ currentTarget }) => onchoose(currentTarget.href)}>
               {heading === '' ? pageTitle : `${pageTitle} › ${heading}`}
             </a>
             <p>{excerpt.before} <strong>{excerpt.match}</strong> {excerpt.after}</p>

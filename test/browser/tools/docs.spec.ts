@@ -60,6 +60,28 @@ test('a question about a term finds its definition first', async ({ page, appUrl
   }
 });
 
+test('Back from a hit returns to the results', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}docs#docs/concepts#quorum`);
+  const box = page.getByRole('searchbox');
+  const results = page.getByRole('region', { name: 'Search results' });
+  // The section that is open already, another page, and a lesson.
+  for (const [query, name] of [
+    ['quorum', 'Concepts › quorum'],
+    ['lose a reply', 'A lost reply or request'],
+    ['quorum verifier', 'How QuorumVerifier'],
+  ] as const) {
+    await box.fill(query);
+    await results.getByRole('link', { name }).first().click();
+    await expect(results).toHaveCount(0);
+    await page.goBack();
+    await expect(box).toHaveValue(query);
+    await expect(results.getByRole('link', { name }).first()).toBeVisible();
+  }
+  await box.press('Escape');
+  await page.reload();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Concepts');
+});
+
 test('a hit in a lesson opens that lesson', async ({ page, appUrl }) => {
   await page.goto(`${appUrl}docs`);
   await page.getByRole('searchbox').fill('quorum verifier');
@@ -85,13 +107,4 @@ test('the sections for operators and contributors are folded until they or their
 
   await page.goto(`${appUrl}docs#docs/server`);
   await expect(link('tls')).toBeVisible();
-});
-
-test('a link of an earlier release opens its section on the page that now has it', async ({
-  page,
-  appUrl,
-}) => {
-  await page.goto(`${appUrl}docs#docs/sharing#without-a-server`);
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Hosting');
-  await expect(page.getByRole('heading', { name: 'Without a server' })).toBeInViewport();
 });

@@ -35,6 +35,16 @@ it.each([
   expect(findLinks(query)[0]).toContain(`learn.html#lesson=${id}`);
 });
 
+it.each([
+  ['how do I back up my data', /backup-and-restore|back-up/],
+  ['remove a server', /reconfiguration#.*remove/],
+  ['why does a refused write get a zxid', /refused-write/],
+  ['how long until a hung leader is noticed', /hung-leader/],
+  ['lose a reply', /a-lost-reply-or-request/],
+])('answers "%s" in the first three hits', (query, answer) => {
+  expect(findLinks(query).slice(0, 3).join(' ')).toMatch(answer);
+});
+
 it('finds a Java name by its words', () => {
   expect(findLinks('quorum verifier').slice(0, 2)).toEqual([
     '#docs/concepts#quorum',
