@@ -5,7 +5,9 @@ import { expect, type Locator, type Page } from '@playwright/test';
 export const leader = (page: Page): Locator =>
   page.locator('[data-testid=member][data-state=LEADING]');
 
-/** The script's commands up to the moment shown. */
+export const showScript = (page: Page): Promise<void> => page.getByTestId('tab-script').click();
+
+/** The script's commands up to the moment shown. Call `showScript` first. */
 export const executed = (page: Page): Locator =>
   page.getByTestId('run').locator('li:not(.later) code');
 

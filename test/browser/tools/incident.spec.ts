@@ -84,6 +84,7 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   await expect(healthy.getByTestId('cause')).toHaveCount(0);
 
   await uploadFolder(page, DATA);
+  await page.getByTestId('tab-files').click();
   await page.getByTestId('open-data').click();
   await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.');
 });
@@ -98,9 +99,12 @@ test('a user can correct which server a log is from and its clock, and cancel a 
   const cause = finding.getByTestId('cause').first();
   await expect(cause).toContainText('server 1');
   const [log] = readdirSync(join(INCIDENT_LOGS, 'slow-disk'));
+  await page.getByTestId('tab-files').click();
   await page.getByLabel(`Server id of ${log}`, { exact: true }).fill('7');
   await page.keyboard.press('Tab');
+  await page.getByTestId('tab-diagnosis').click();
   await expect(cause).toContainText('server 7');
+  await page.getByTestId('tab-files').click();
   const clock = page.getByLabel('Server 7: seconds to add to its clock');
   await clock.fill('3600');
   await page.keyboard.press('Tab');

@@ -1,7 +1,14 @@
 /** The lab: watching an election, injecting faults, writing, moving through time, and keeping the run. */
 
 import type { Locator, Page } from '@playwright/test';
-import { executed, isolateLeader, leader, openServing, showOpenDialog } from '../harness/lab.ts';
+import {
+  executed,
+  isolateLeader,
+  leader,
+  openServing,
+  showOpenDialog,
+  showScript,
+} from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const member = (page: Page, sid: number): Locator =>
@@ -18,6 +25,7 @@ test('the lab opens with an election; a user crashes the leader, and steps back 
   await expect(leader(page)).toHaveAttribute('data-sid', '3');
   await page.getByTestId('crash-leader').click();
   await expect(member(page, 3)).toHaveAttribute('data-presence', 'crashed');
+  await showScript(page);
   await expect(executed(page)).toHaveText(['start 1 2 3', 'crash 3']);
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
 
@@ -92,6 +100,7 @@ for (const sequence of COMMAND_SEQUENCES) {
   const commands = sequence.map(({ command }) => command);
   test(`manual commands: ${commands.join(', ')}`, async ({ page, appUrl }) => {
     await openServing(page, appUrl);
+    await showScript(page);
     for (const [index, { choose, shows }] of sequence.entries()) {
       await choose(page);
       await expect(executed(page)).toHaveText(['start 1 2 3', ...commands.slice(0, index + 1)]);
@@ -110,6 +119,7 @@ for (const sequence of COMMAND_SEQUENCES) {
 test('buttons partition the network and heal it', async ({ page, appUrl }) => {
   await openServing(page, appUrl);
   await isolateLeader(page);
+  await showScript(page);
   await expect(executed(page)).toHaveText(['start 1 2 3', 'partition 3 | 1 2']);
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
   // Until the new leader serves, server 3 could still win again.
@@ -144,6 +154,7 @@ test('a line drawn across the cluster view by mouse or touch partitions the netw
   }
   await expect(page.getByTestId('cut-sides')).toContainText('server 3');
   await page.mouse.up();
+  await showScript(page);
   await expect(executed(page).last()).toHaveText(/^partition (3 \| 1 2|1 2 \| 3)$/);
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await page.getByTestId('heal').click();
@@ -194,8 +205,9 @@ test('a user moves through time and injects a fault using only the keyboard', as
   await expect(page.getByTestId('fault-crash')).toBeFocused();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
-  await expect(executed(page).last()).toHaveText('freeze 1');
   await expect(menu).toBeFocused();
+  await showScript(page);
+  await expect(executed(page).last()).toHaveText('freeze 1');
 });
 
 test('playback speed ranges from 1/10,000 to 1,000 times real time', async ({ page, appUrl }) => {
@@ -265,6 +277,7 @@ test('a run survives a reload, and can be brought back after a new one replaced 
   await page.getByTestId('play').click();
   const time = (await page.getByTestId('time').textContent()) ?? '';
   const expectRun = async (tab: Page): Promise<void> => {
+    await showScript(tab);
     await expect(executed(tab)).toHaveText(['start 1 2 3', 'crash 3']);
     await expect(tab.getByTestId('time')).toHaveText(time);
   };

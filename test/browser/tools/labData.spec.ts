@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { openInLab, showOpenDialog } from '../harness/lab.ts';
+import { openInLab, showOpenDialog, showScript } from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const APACHE_DATA = 'test/golden/disk/trunc-only/before/version-2';
@@ -30,6 +30,7 @@ test('the lab’s servers start from an Apache ZooKeeper data directory or from 
   await other.goto(`${appUrl}lab`);
   await showOpenDialog(other);
   await other.getByTestId('run-file').setInputFiles(file);
+  await showScript(other);
   await expect(other.getByTestId('run')).toContainText('start 2 3');
   await expect(other.getByTestId('crash-leader')).toBeVisible();
 });

@@ -1,7 +1,7 @@
 /** Changing the members from the lab's menus. */
 
 import type { Locator, Page } from '@playwright/test';
-import { executed, leader, openServing } from '../harness/lab.ts';
+import { executed, leader, openServing, showScript } from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 
 const member = (page: Page, sid: number): Locator =>
@@ -28,6 +28,7 @@ test('a user adds and demotes a server, reloads, and goes back to before the cha
 
   await page.reload();
   await expect(member(page, 4)).toHaveAttribute('data-state', 'OBSERVING');
+  await showScript(page);
   await expect(executed(page)).toHaveText(['start 1 2 3', 'add 4', 'demote 4']);
 
   await page.getByTestId('run').getByText('start 1 2 3').click();

@@ -1,7 +1,7 @@
 /** The narrated replay in the lab and on the front page. */
 
 import type { Locator, Page } from '@playwright/test';
-import { executed, openServing } from '../harness/lab.ts';
+import { executed, openServing, showScript } from '../harness/lab.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -26,6 +26,7 @@ test('the lab’s replay fits every screen, and returns to where the run was', a
   await checkView(page, 'replay');
   await page.getByTestId('back-to-live').click();
   await expect(page.getByTestId('time')).toHaveText(time);
+  await showScript(page);
   await expect(executed(page)).toHaveText(['start 1 2 3', 'crash 3']);
 });
 

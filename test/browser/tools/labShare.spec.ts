@@ -4,7 +4,14 @@ import type { Page } from '@playwright/test';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { compressForLink } from '../../../src/extras/lab/packedText.ts';
-import { executed, leader, openServing, pasteRun, showOpenDialog } from '../harness/lab.ts';
+import {
+  executed,
+  leader,
+  openServing,
+  pasteRun,
+  showOpenDialog,
+  showScript,
+} from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 
 /** The text of the cluster diagram and the caption, which identifies the moment shown. */
@@ -56,9 +63,11 @@ test('a link shows only its own run, and a reload keeps what was added to it', a
   const text = 'tabkeeper run 1\nensemble 5 seed=3\n@0 start 1 2 3 4 5';
   await page.goto(`${appUrl}lab#run=${await compressForLink(text)}`);
   await page.getByTestId('crash-leader').click();
+  await showScript(page);
   await expect(executed(page)).toHaveCount(2);
   expect(await page.evaluate('serverCounts')).toEqual([0, 5]);
   await page.reload();
+  await showScript(page);
   await expect(executed(page)).toHaveText(['start 1 2 3 4 5', /^crash/]);
 });
 
@@ -114,6 +123,7 @@ test('the lab offers a file when a run is too long for a link', async ({ page, a
     '@300 client Alice 1',
     ...writes,
   );
+  await showScript(page);
   await expect(page.getByTestId('run')).toContainText('client Alice 1');
   await page.getByTestId('share-run').click();
   await expect(page.getByTestId('too-long')).toContainText('Send it as a file');

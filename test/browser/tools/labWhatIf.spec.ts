@@ -1,6 +1,6 @@
 /** "What if?" in the built lab. */
 
-import { isolateLeader, leader, openServing, pasteRun } from '../harness/lab.ts';
+import { isolateLeader, leader, openServing, pasteRun, showScript } from '../harness/lab.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('100 runs show the next leader after a leader crash or a power failure', async ({
@@ -24,6 +24,7 @@ test('a chart shows when a write became safe, and its slider moves through the w
   await page.goto(`${appUrl}lab`);
   const write = ['@0 start 1 2 3', '@300 client Alice 3', '@410 create Alice /hello 42'];
   await pasteRun(page, 'tabkeeper run 1', 'ensemble 3', ...write);
+  await showScript(page);
   await page.getByTestId('run').getByText('create Alice').click();
   await page.getByTestId('what-if').click();
   const chart = page.getByTestId('durability');
@@ -40,6 +41,7 @@ test('a user who changes the past can return to the first run and see how both e
   await openServing(page, appUrl);
   await page.getByTestId('crash-leader').click();
   await expect(leader(page)).toHaveAttribute('data-sid', '2');
+  await showScript(page);
   const run = page.getByTestId('run');
   await run.getByText('crash 3').click();
   await page.keyboard.press('Shift+ArrowLeft');
@@ -52,6 +54,7 @@ test('a user who changes the past can return to the first run and see how both e
   await expect(branches).toHaveCount(2);
   await expect(branches.first()).toContainText('Server 2 leads');
   await branches.first().click();
+  await showScript(page);
   await expect(run).toContainText('crash 3');
   await expect(run).not.toContainText('partition');
 });
