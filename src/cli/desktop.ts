@@ -1,7 +1,9 @@
 /** What `npm start` does differently depending on where it runs: on a desktop, in a container, in WSL or in GitHub Codespaces. */
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import open from 'open';
+import { errorMessage } from '../core/base/errors.ts';
 import type { Isolation } from '../room/membership/signalling/sharingMessages.ts';
 
 /** Docker's and Podman's. */
@@ -32,27 +34,18 @@ export function findCodespaceUrl(env: NodeJS.ProcessEnv, port: number): string |
   return name && domain ? `https://${name}-${port}.${domain}/` : null;
 }
 
-/** The command that opens the URL that is appended to it. Null if nobody would see the browser, or a text browser would take the terminal. */
-export function findUrlOpener(
-  env: NodeJS.ProcessEnv,
-  platform: NodeJS.Platform,
-): readonly [program: string, ...args: string[]] | null {
-  if (env['CI'] || env['SSH_CONNECTION']) return null;
-  if (platform === 'darwin') return ['open'];
-  // `explorer.exe` opens a folder if the URL contains `=`, and `start` needs a shell.
-  if (platform === 'win32' || env['WSL_DISTRO_NAME'])
-    return ['rundll32.exe', 'url.dll,FileProtocolHandler'];
-  return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? ['xdg-open'] : null;
+/** False if nobody would see the browser, or a text browser would take the terminal. */
+export function hasDesktop(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): boolean {
+  if (env['CI'] || env['SSH_CONNECTION']) return false;
+  if (platform === 'darwin' || platform === 'win32') return true;
+  return Boolean(env['WSL_DISTRO_NAME'] || env['DISPLAY'] || env['WAYLAND_DISPLAY']);
 }
 
 /** Opens the browser if the command runs in an interactive terminal. Scripts that run `tabkeeper` get no window. */
 export function openBrowserIfInteractive(url: string): void {
   const { env, platform, stdin, stdout } = process;
-  const opener = findUrlOpener(env, platform);
-  if (opener === null || !stdout.isTTY || !stdin.isTTY) return;
-  const [program, ...args] = opener;
-  // Detached, so that Ctrl+C does not close the browser and its rooms.
-  spawn(program, [...args, url], { stdio: 'ignore', detached: true })
-    .on('error', ({ message }) => console.log(`Could not open the browser (${message}).`))
-    .unref();
+  if (!hasDesktop(env, platform) || !stdout.isTTY || !stdin.isTTY) return;
+  open(url).catch((error: unknown) =>
+    console.log(`Could not open the browser (${errorMessage(error)}).`),
+  );
 }

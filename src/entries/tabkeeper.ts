@@ -92,7 +92,7 @@ async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Prom
     host: allInterfaces ? ALL_INTERFACES : LOOPBACK_ADDRESS,
     port: requestedPort,
     nextIfTaken: requestedPort !== 0,
-    certificate: https ? selfSignedCertificate(['localhost', ...hosts], Date.now()) : null,
+    certificate: https ? await selfSignedCertificate(['localhost', ...hosts], Date.now()) : null,
     embedders,
     relayLimits: hosting.limits,
     streamLimits: hosting.streamLimits,

@@ -61,7 +61,7 @@ test('a user can choose the same file again, and an import names an unsupported 
     'app.txt',
     Uint8Array.from('/app=city=Z\xfcrich', (each) => each.charCodeAt(0)),
   );
-  await expect.element(problem).toHaveTextContent(/Windows-1252.*“Zürich”/);
+  await expect.element(problem).toHaveTextContent('Save it as UTF-8');
   const field = page.getByTestId('import-file').element() as HTMLInputElement;
   expect(field.files).toHaveLength(0);
   await choose('app.txt', '/app=city=Zürich');

@@ -8,12 +8,13 @@ import { unzipSync, zipSync } from 'fflate';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { unzip } from '../../src/inspect/unzip.ts';
 import { IndexedDbDisk } from '../../src/platform/browser/disk/indexedDbDisk.ts';
 import { StoredDirectory } from '../../src/platform/browser/disk/storedDirectory.ts';
 import { groupFilesByServer, type NamedBytes } from '../../src/inspect/data/dataFiles.ts';
 import { toApacheLayout } from '../../src/inspect/data/directoryFiles.ts';
 import { prepareRestore } from '../../src/inspect/data/restorePlan.ts';
-import { unzip, zip } from '../../src/inspect/data/zipArchive.ts';
+import { zip } from '../../src/inspect/data/zipArchive.ts';
 import type { Clock } from '../../src/core/ports/clock.ts';
 import { expectCleanLogs } from './frame/apacheLog.ts';
 import { newClient, withClient } from './frame/client.ts';
@@ -58,7 +59,7 @@ const CONVERSIONS = {
       Object.fromEntries(files.map(({ path, bytes }) => [`data/version-2/${path}`, bytes])),
       { level: 1 },
     );
-    const [set] = groupFilesByServer([...unzip(archive)]);
+    const [set] = groupFilesByServer(await unzip(archive));
     if (set === undefined) throw new Error('the zip is empty');
     const prepared = await prepareRestore(set, clock);
     expect(prepared.plan.refusal).toBeNull();

@@ -77,7 +77,7 @@ async function prepareTalk(stage: Stage) {
     host.run('ip', 'link', 'set', device, 'addrgenmode', 'none');
     host.run('ip', 'link', 'set', device, 'up');
   }
-  const { key, cert } = selfSignedCertificate([SPEAKER], Date.now());
+  const { key, cert } = await selfSignedCertificate([SPEAKER], Date.now());
   writeFileSync(join(folder, 'proxy.key'), key);
   writeFileSync(join(folder, 'proxy.crt'), cert);
   const env = ['env', '-i', `NODE_EXTRA_CA_CERTS=${join(folder, 'proxy.crt')}`];

@@ -60,7 +60,7 @@ async function startNginx(port: number): Promise<ChildProcess> {
     server
       .replace('http://127.0.0.1:8081/', 'http://rooms/')
       .replace('location / ', 'location /whiteboard/ ');
-  const { key, cert } = selfSignedCertificate(['127.0.0.1'], Date.now());
+  const { key, cert } = await selfSignedCertificate(['127.0.0.1'], Date.now());
   mkdirSync(join(folder, 'logs'));
   writeFileSync(join(folder, 'rooms.key'), key);
   writeFileSync(join(folder, 'rooms.crt'), cert);

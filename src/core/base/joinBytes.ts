@@ -1,4 +1,4 @@
-/** Copies the parts into one new array. */
+/** Copies the parts into one new array. `concatBytes` takes them as arguments, which limits their number. */
 export function joinBytes(
   parts: readonly Uint8Array[],
   allocate: (length: number) => Uint8Array = (length) => new Uint8Array(length),

@@ -8,7 +8,7 @@ import { errorMessage } from '../base/errors.ts';
 import { CRC32_START, crc32Array, crc32Finish } from '../tree/crc32.ts';
 
 /** Deflate expands data by a factor of at most about 1000, so one step produces at most 17 MB. */
-export const INFLATE_STEP_BYTES = 16 * 1024;
+const INFLATE_STEP_BYTES = 16 * 1024;
 /** A member ends with the CRC-32 and the size of its content. */
 const TRAILER_BYTES = 8;
 

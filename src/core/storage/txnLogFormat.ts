@@ -4,6 +4,7 @@
  * length, as in preallocated space, marks the end of the log.
  */
 
+import { concatBytes } from '@noble/hashes/utils.js';
 import { zxid, zxidToString, type Zxid } from '../wire/ids.ts';
 import type { JuteWriter } from '../wire/jute.ts';
 import { Adler32, adler32 } from './adler32.ts';
@@ -89,7 +90,7 @@ export class TxnLogParser {
     const left = this.#bytes.subarray(this.#next);
     this.#base += this.#next;
     this.#next = 0;
-    this.#bytes = left.length === 0 ? bytes : concatenated(left, bytes);
+    this.#bytes = left.length === 0 ? bytes : concatBytes(left, bytes);
     this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, this.#bytes.byteLength);
   }
 
@@ -306,13 +307,6 @@ export class TxnLogParser {
 
 export const describeRecord = (file: string, record: LogRecord): string =>
   `transaction ${zxidToString(record.zxid)} at byte ${record.offset} of ${file}`;
-
-function concatenated(left: Uint8Array, right: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(left.length + right.length);
-  bytes.set(left);
-  bytes.set(right, left.length);
-  return bytes;
-}
 
 /** Compares aligned words, because a log can end in 64 MiB of zeros. */
 function isZero(bytes: Uint8Array, from: number): boolean {

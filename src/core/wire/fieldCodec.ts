@@ -3,6 +3,7 @@
  * records are all described with these, because their JSON may come from an untrusted page or file. Pure.
  */
 
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import {
   type Epoch,
   epoch,
@@ -195,17 +196,12 @@ export function maybe<Value>(field: Field<Value>): Field<Value | undefined> {
 }
 
 export const bytes: Field<Uint8Array> = {
-  write: (value) =>
-    Array.from(value.subarray(0, MAX_ENCODED_PAYLOAD_BYTES), (byte) =>
-      byte.toString(16).padStart(2, '0'),
-    ).join(''),
+  write: (value) => bytesToHex(value.subarray(0, MAX_ENCODED_PAYLOAD_BYTES)),
   read: (json) => {
     if (typeof json !== 'string' || json.length > 2 * MAX_ENCODED_PAYLOAD_BYTES)
       expected(`at most ${MAX_ENCODED_PAYLOAD_BYTES} bytes`);
     if (json.length % 2 !== 0 || !/^[0-9a-f]*$/.test(json)) expected('bytes in hex');
-    return Uint8Array.from({ length: json.length / 2 }, (_, at) =>
-      Number.parseInt(json.slice(2 * at, 2 * at + 2), 16),
-    );
+    return hexToBytes(json);
   },
 };
 

@@ -37,22 +37,8 @@ export function encodeInto(text: string, target: Uint8Array, offset: number): nu
   return at;
 }
 
-/** Encodes `text` as standard UTF-8, like Java's `String.getBytes`. Only jute's strings are CESU-8. */
-export function encodeUtf8(text: string): Uint8Array {
-  const target = new Uint8Array(maxEncodedBytes(text.length));
-  let at = 0;
-  // Every second part is one character outside the BMP.
-  for (const [index, part] of text.split(/([\ud800-\udbff][\udc00-\udfff])/).entries()) {
-    if (index % 2 === 0) {
-      at = encodeInto(part, target, at);
-      continue;
-    }
-    const point = part.codePointAt(0) ?? 0;
-    target[at++] = 0xf0 | (point >> 18);
-    for (const shift of [12, 6, 0]) target[at++] = 0x80 | ((point >> shift) & 0x3f);
-  }
-  return target.slice(0, at);
-}
+/** Standard UTF-8, like Java's `String.getBytes`. Only jute's strings are CESU-8. */
+export { utf8ToBytes as encodeUtf8 } from '@noble/hashes/utils.js';
 
 /**
  * Decodes `bytes` from `start` to `end`. Invalid UTF-8 becomes U+FFFD, as in Java; it never throws.

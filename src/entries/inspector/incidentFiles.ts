@@ -1,6 +1,6 @@
 /** Recognises files that belong to an incident, such as server logs, as opposed to a data directory alone. */
 
-import { listZip } from '../../inspect/data/zipArchive.ts';
+import { listZip } from '../../inspect/unzip.ts';
 import { looksLikeLog } from '../../extras/diagnose/fileScan.ts';
 import type { FoundFile } from '../../ui/base/util/droppedFiles.ts';
 
@@ -31,7 +31,7 @@ const isSame = (one: FoundFile, other: FoundFile): boolean =>
 async function isServerLog({ path, file }: FoundFile): Promise<boolean> {
   try {
     if (!ARCHIVE.test(path)) return await looksLikeLog({ path, content: file });
-    return listZip(new Uint8Array(await file.arrayBuffer())).some((name) => LOG_NAME.test(name));
+    return (await listZip(file)).some((name) => LOG_NAME.test(name));
   } catch {
     // The view that reads the whole file reports the error.
     return false;

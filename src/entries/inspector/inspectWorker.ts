@@ -15,12 +15,11 @@ import {
   TreeHistory,
 } from '../../inspect/data/treeHistory.ts';
 import type { TxnRow } from '../../inspect/data/txnRow.ts';
-import { selectStartupFiles } from '../../inspect/data/directoryFiles.ts';
-import { MAX_HELD_BYTES, unpackDirectory } from '../../inspect/data/unpackedFiles.ts';
+import { MAX_HELD_BYTES, selectStartupFiles } from '../../inspect/data/directoryFiles.ts';
+import { unpackDirectory } from '../../inspect/unpackedFiles.ts';
 import { toFileEntries } from '../../inspect/runs/truncateDataDirectory.ts';
 import { importDirectories } from '../../inspect/runs/importedEnsemble.ts';
 import { checkDataSize } from '../../inspect/runs/importData.ts';
-import { inflateNatively } from '../../ui/panels/storage/inflateNatively.ts';
 import { type LabFile, toLabFile } from '../../ui/panels/storage/labFile.ts';
 
 /** The steps of opening a directory. Each takes about as long as the others. */
@@ -45,7 +44,7 @@ export class InspectWorker {
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
   async unpack(files: readonly NamedBytes[]): Promise<readonly string[]> {
     this.#opened = null;
-    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_HELD_BYTES, inflateNatively));
+    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_HELD_BYTES));
     return this.#sets.map(({ folder }) => folder);
   }
 

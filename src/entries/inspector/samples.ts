@@ -1,5 +1,6 @@
 /** The samples on the Inspect page. `scripts/build/samples.mjs` records their files from simulated runs. */
 
+import { fromBase64 } from '../../room/membership/invites/encoding.ts';
 import type { FoundFile } from '../../ui/base/util/droppedFiles.ts';
 import { loadForAction } from '../../ui/base/util/loadPart.ts';
 
@@ -39,12 +40,7 @@ export const SAMPLE_DIRECTORY: Sample = {
       'the sample',
       () => import('./samples/dataDirectory.json'),
     );
-    return Object.entries(files).map(([path, base64]) =>
-      toFile(
-        path,
-        Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)),
-      ),
-    );
+    return Object.entries(files).map(([path, base64]) => toFile(path, fromBase64(base64)));
   },
 };
 

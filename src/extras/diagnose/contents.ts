@@ -1,10 +1,9 @@
 /** Unpacks the input files without holding large ones in memory, and sets the size limits. */
 
 import { errorMessage } from '../../core/base/errors.ts';
-import { joinChunks } from '../../core/storage/gzipReader.ts';
 import { chunksOf, gunzip, GzipError, isGzip } from '../../inspect/gunzip.ts';
 import { isLog } from '../../inspect/data/directoryFiles.ts';
-import { openZip, ZIP_LIMITS, type ZippedFile } from '../../inspect/data/zipArchive.ts';
+import { openZip, readZipped, ZIP_LIMITS, type ZippedFile } from '../../inspect/unzip.ts';
 
 /** Maximum unpacked size of all files together. Reading that much takes a few minutes. */
 export const MAX_READ_BYTES = 4 * 1024 ** 3;
@@ -122,7 +121,11 @@ async function entriesOf({ path, content }: InputFile): Promise<readonly InputFi
   const archive = new Uint8Array(await content.arrayBuffer());
   try {
     // Entries are streamed, and the caller limits their total size.
-    const entries = openZip(archive, { ...ZIP_LIMITS, entryBytes: Infinity, totalBytes: Infinity });
+    const entries = await openZip(archive, {
+      ...ZIP_LIMITS,
+      entryBytes: Infinity,
+      totalBytes: Infinity,
+    });
     return entries.map((entry) => ({
       path: `${path}/${entry.path}`,
       content: zippedRange(path, entry, 0, entry.sizeBytes),
@@ -138,10 +141,10 @@ const unpackError = (path: string, cause: unknown): Error =>
 /** A range of a file in a zip, which is unpacked each time it is read. */
 function zippedRange(zipPath: string, file: ZippedFile, from: number, to: number): ByteSource {
   const size = Math.max(0, to - from);
-  function* read(): Generator<Uint8Array, void> {
+  async function* read(): AsyncGenerator<Uint8Array, void> {
     let at = 0;
     try {
-      for (const chunk of file.chunks()) {
+      for await (const chunk of file.chunks()) {
         const part = chunk.subarray(Math.max(0, from - at), to - at);
         if (part.length > 0) yield part;
         at += chunk.length;
@@ -152,20 +155,26 @@ function zippedRange(zipPath: string, file: ZippedFile, from: number, to: number
       throw unpackError(zipPath, error);
     }
   }
+  function stream(): ReadableStream<Uint8Array> {
+    const chunks = read();
+    return new ReadableStream(
+      {
+        async pull(controller) {
+          const next = await chunks.next();
+          if (next.done === true) controller.close();
+          else controller.enqueue(next.value);
+        },
+        cancel: async () => void (await chunks.return()),
+      },
+      { highWaterMark: 0 },
+    );
+  }
   return {
     size,
     slice: (start, end = size) =>
       zippedRange(zipPath, file, from + start, Math.min(to, from + end)),
-    arrayBuffer: () => Promise.resolve(joinChunks(read(), size).buffer),
-    stream() {
-      const chunks = read();
-      const pull = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
-        const next = chunks.next();
-        if (next.done === true) controller.close();
-        else controller.enqueue(next.value);
-      };
-      return new ReadableStream({ pull }, { highWaterMark: 0 });
-    },
+    arrayBuffer: async () => (await readZipped({ sizeBytes: size, chunks: read })).buffer,
+    stream,
   };
 }
 

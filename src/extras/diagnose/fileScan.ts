@@ -1,5 +1,6 @@
 /** Scans one file and determines its type: a server log, a GC log, a `zoo.cfg` and so on. */
 
+import { decoderFor } from '../../inspect/textDecoder.ts';
 import { ConfigError } from '../../core/config/configError.ts';
 import {
   streamContent,
@@ -9,7 +10,7 @@ import {
   tooLargeError,
 } from './contents.ts';
 import { GzipError } from '../../inspect/gunzip.ts';
-import { detectTextEncoding, LineSplitter } from './lineSplitter.ts';
+import { LineSplitter } from './lineSplitter.ts';
 import { LogReader, type LogSource } from './logReader.ts';
 import { type SupportFile, identifyDataFile, parseSupportFile } from './supportFiles.ts';
 import type { LoggedId } from './textLayout.ts';
@@ -41,7 +42,8 @@ const CARRIAGE_RETURN = 13;
 const SAMPLE_BYTES = 64 * 1024;
 /** Enough for every magic number below. */
 const MAGIC_BYTES = 512;
-const UNKNOWN_LAYOUT = 'It looks like a log, but its layout is not supported, so it was not read.';
+const UNKNOWN_LAYOUT =
+  'It looks like a log, but its layout or encoding is not supported, so it was not read.';
 /** The magic numbers of unsupported archive formats. */
 const OTHER_ARCHIVES: readonly (readonly [format: string, offset: number, magic: string])[] = [
   ['tar', 257, 'ustar'],
@@ -66,7 +68,7 @@ export async function scanFile(
   }
   const reader = new LogReader();
   const checkpoints: Checkpoint[] = [];
-  const canResume = !content.isGzip && detectTextEncoding(start) === 'utf-8';
+  const canResume = !content.isGzip && decoderFor(start).encoding === 'utf-8';
   let sizeBytes = 0;
   let problem: string | null = null;
   try {
@@ -97,7 +99,7 @@ export async function scanFile(
   const pauses = reader.collectorPauses;
   if (pauses !== null) return { ...scanned, parsed: { kind: 'collector', pauses } };
   const head = await readHead(content, HEAD_BYTES);
-  const text = new TextDecoder(detectTextEncoding(head)).decode(head);
+  const text = decoderFor(head).decode(head);
   try {
     const parsed = parseSupportFile(text);
     const isLog = parsed.kind === 'other' && resemblesLog(text);
@@ -179,8 +181,10 @@ async function* intactChunks(
   }
 }
 
+/** Also in UTF-16 without a byte order mark, which has a zero beside each character. */
 const resemblesLog = (text: string): boolean =>
   text
+    .replaceAll('\0', '')
     .split('\n')
     .some((line) => /\d:\d\d:\d\d/.test(line) && /\b(?:INFO|WARN|ERROR)\b/i.test(line));
 

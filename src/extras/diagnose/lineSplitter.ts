@@ -1,5 +1,8 @@
 /** Splits a stream of byte chunks into numbered lines at LF, CRLF or CR. Pure. */
 
+import { concatBytes } from '@noble/hashes/utils.js';
+import { decoderFor } from '../../inspect/textDecoder.ts';
+
 /**
  * Longer lines are truncated. The limit is large enough for a JSON line with a long stack trace.
  */
@@ -11,16 +14,6 @@ const LEADING_ZEROS = /^\0+/;
 
 /** Receives each line with its 1-based number. */
 export type OnLine = (text: string, number: number) => void;
-
-/**
- * Detects the encoding from the first two bytes. PowerShell writes `docker logs > file` in UTF-16,
- * which is recognized by its byte order mark or by a zero byte.
- */
-export function detectTextEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
-}
 
 export class LineSplitter {
   readonly #onLine: OnLine;
@@ -47,11 +40,8 @@ export class LineSplitter {
       this.#read(this.#decoder.decode(bytes, { stream: true }));
       return;
     }
-    const first = new Uint8Array(this.#first.length + bytes.length);
-    first.set(this.#first);
-    first.set(bytes, this.#first.length);
-    this.#first = first;
-    if (first.length >= MARK_BYTES) this.#startDecoding();
+    this.#first = concatBytes(this.#first, bytes);
+    if (this.#first.length >= MARK_BYTES) this.#startDecoding();
   }
 
   end(): void {
@@ -62,7 +52,7 @@ export class LineSplitter {
   }
 
   #startDecoding(): void {
-    this.#decoder = new TextDecoder(detectTextEncoding(this.#first));
+    this.#decoder = decoderFor(this.#first);
     this.#read(this.#decoder.decode(this.#first, { stream: true }));
     this.#first = new Uint8Array(0);
   }

@@ -1,5 +1,6 @@
 /** Replaces the global timers, clocks and random sources for the duration of a run. */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import type { SimRandom } from '../../platform/sim/simRandom.ts';
 import {
   type Callback,
@@ -87,6 +88,5 @@ function virtualDate(now: () => number): DateConstructor {
 
 /** A version 4 UUID. */
 function formatUuid(bytes: Uint8Array): string {
-  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
+  return bytesToHex(bytes).replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
 }

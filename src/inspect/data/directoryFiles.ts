@@ -79,3 +79,6 @@ export function lengthWithoutZeros(bytes: Uint8Array): number {
 }
 
 const nameOf = ({ name }: { readonly name: string }): string => name;
+
+/** Maximum total size of a directory's files in memory. It leaves room in a tab for the indexes built from them. */
+export const MAX_HELD_BYTES = 2 * 1024 * 1024 * 1024;

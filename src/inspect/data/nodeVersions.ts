@@ -5,6 +5,7 @@
  * transaction is referenced there rather than copied.
  */
 
+import { equalBytes } from '@noble/ciphers/utils.js';
 import { NO_DATA } from '../../core/tree/dataNode.ts';
 import { ephemeralTypeOf } from '../../core/tree/ephemeralType.ts';
 import type { ACL, Stat } from '../../core/wire/dataRecords.ts';
@@ -236,7 +237,7 @@ const isViewOfPayload = ({ data, payload }: DataSource): boolean => data.buffer 
 
 export function isSameData(before: Uint8Array | null, after: Uint8Array | null): boolean {
   if (before === null || after === null || before === after) return before === after;
-  return before.length === after.length && before.every((byte, at) => byte === after[at]);
+  return equalBytes(before, after);
 }
 
 const CHUNK_BYTES = 1024 * 1024;

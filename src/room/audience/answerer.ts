@@ -3,10 +3,10 @@
  * persistent znode that only its author can change and only the speaker's pages can read.
  */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import { deriveSecret } from '../membership/invites/derive.ts';
-import { toHex } from '../membership/invites/encoding.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
@@ -129,8 +129,8 @@ export class Answerer {
   }
 
   async #put(question: PollQuestion, text: string): Promise<WriteResult> {
-    const name = toHex(deriveSecret(this.#secret, `answer ${question.id}`, 16));
-    const credential = `${name}:${toHex(deriveSecret(this.#secret, `sign ${question.id}`, 16))}`;
+    const name = bytesToHex(deriveSecret(this.#secret, `answer ${question.id}`, 16));
+    const credential = `${name}:${bytesToHex(deriveSecret(this.#secret, `sign ${question.id}`, 16))}`;
     const path = `${answersPath(question)}/${name}`;
     const acl = answerAcl(generateDigest(credential), question.reader);
     try {

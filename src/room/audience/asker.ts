@@ -3,11 +3,11 @@
  * voting link runs an `Asker`, so the results remain available after the tab that asked is closed.
  */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
 import { deriveSecret } from '../membership/invites/derive.ts';
-import { toHex } from '../membership/invites/encoding.ts';
 import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import { newId } from '../membership/signalling/signalling.ts';
 import { votingSecret } from '../membership/invites/votingRight.ts';
@@ -79,7 +79,7 @@ export class Asker {
     this.#clock = clock;
     this.#random = random;
     this.#changed = changed;
-    this.#credential = `speaker:${toHex(deriveSecret(votingSecret(secret).seed, 'hall', 16))}`;
+    this.#credential = `speaker:${bytesToHex(deriveSecret(votingSecret(secret).seed, 'hall', 16))}`;
     this.#reader = generateDigest(this.#credential);
     this.#authenticated = zk.addAuth('digest', this.#credential);
     this.#stopListening = zk.on('state', (state) => {

@@ -3,6 +3,7 @@
  * holds many records, one per pipe operation.
  */
 
+import { concatBytes } from '@noble/hashes/utils.js';
 import type { Port } from '../../core/ports/network.ts';
 import { utf8 } from '../membership/invites/derive.ts';
 import { MAX_PIPE_MESSAGE_BYTES } from './pipe.ts';
@@ -24,11 +25,7 @@ const RECORD_HEADER_BYTES = 9;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export function encodeFrame(frame: OtherFrame): Uint8Array {
-  const content = contentOf(frame);
-  const bytes = new Uint8Array(1 + content.length);
-  bytes[0] = KINDS.indexOf(frame.kind);
-  bytes.set(content, 1);
-  return bytes;
+  return concatBytes(Uint8Array.of(KINDS.indexOf(frame.kind)), contentOf(frame));
 }
 
 type OtherFrame = Exclude<RelayFrame, { kind: 'pipes' }>;

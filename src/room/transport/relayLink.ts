@@ -7,9 +7,9 @@
  * proof that it has the room's key.
  */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { Queue } from '../../core/base/queue.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { toHex } from '../membership/invites/encoding.ts';
 import { FrameCipher } from '../membership/signalling/frameCipher.ts';
 import { FramedLink } from './framedLink.ts';
 import type { PeerLink, PeerLinkHandler } from './peerLink.ts';
@@ -151,7 +151,7 @@ export class RelayLink extends FramedLink implements PeerLink {
       return;
     }
     const { id, key } = this.#secrets;
-    const salts = [toHex(this.#salt), toHex(bytes.subarray(1))];
+    const salts = [bytesToHex(this.#salt), bytesToHex(bytes.subarray(1))];
     if (!this.#opens) salts.reverse();
     const cipherOf = (opener: boolean): FrameCipher =>
       new FrameCipher(key, `relay ${id} ${salts.join(' ')} ${opener ? 'first' : 'second'}`);

@@ -2,7 +2,7 @@
 
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
-import { unzip } from '../../../src/inspect/data/zipArchive.ts';
+import { unzip } from '../../../src/inspect/unzip.ts';
 import {
   leaderLeaves,
   openAtFollower,
@@ -298,7 +298,7 @@ test.describe('after a leader has lost its followers', () => {
     const downloading = leader.waitForEvent('download');
     await leader.getByTestId('download-zip').click();
     const archive = new Uint8Array(readFileSync(await (await downloading).path()));
-    expect([...unzip(archive)].length).toBeGreaterThan(3);
+    expect((await unzip(archive)).length).toBeGreaterThan(3);
   });
 });
 

@@ -6,9 +6,9 @@
 import type { Page } from '@playwright/test';
 import { gzipSync, zipSync } from 'fflate';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { unzip } from '../../../src/inspect/unzip.ts';
 import { groupFilesByServer } from '../../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../../src/inspect/data/inspection.ts';
-import { unzip } from '../../../src/inspect/data/zipArchive.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { openRoom, openSingleServer, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { openInLab } from '../harness/lab.ts';
@@ -132,7 +132,7 @@ test.describe('on a single server', () => {
     const page = server();
     await selectAction(page, 'take-snapshot');
     await expect(page.getByTestId('storage-outcome')).toContainText('Wrote snapshot.');
-    const packed = [...unzip(await downloadZip(page))].map(({ path, bytes }) =>
+    const packed = (await unzip(await downloadZip(page))).map(({ path, bytes }) =>
       path.includes('snapshot.') ? [`${path}.gz`, gzipSync(bytes)] : [path, bytes],
     );
     expect(packed.filter(([path]) => String(path).endsWith('.gz'))).not.toHaveLength(0);
@@ -144,7 +144,7 @@ test.describe('on a single server', () => {
 
   test('the storage view rejects corrupt, malicious and unrelated files with a message, and changes nothing', async () => {
     const page = server();
-    const files = [...unzip(await downloadZip(page))];
+    const files = await unzip(await downloadZip(page));
     const damaged = Object.fromEntries(
       files.map(({ path, bytes }) => {
         const changed = bytes.slice();
@@ -179,7 +179,7 @@ test('the downloaded zip is a complete data directory, and each restore of it ke
   await write(page, '/kept', 'yes');
   await openStorage(page);
   const archive = await downloadZip(page);
-  const files = [...unzip(archive)];
+  const files = await unzip(archive);
   expect(files.map(({ path }) => path)).toEqual(
     expect.arrayContaining(['myid', 'version-2/acceptedEpoch', 'version-2/snapshot.0']),
   );

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { readCommand } from '../../../src/cli/commandLine.ts';
-import { findCodespaceUrl, findIsolation, findUrlOpener } from '../../../src/cli/desktop.ts';
+import { findCodespaceUrl, findIsolation, hasDesktop } from '../../../src/cli/desktop.ts';
 import { readInvitation } from '../../../src/platform/node/room/invitation.ts';
 
 it.each([
@@ -41,22 +41,14 @@ it('a codespace’s address comes from its variables', () => {
 });
 
 it('a browser opens only on a desktop, and not with --no-open', () => {
-  expect(findUrlOpener({ DISPLAY: ':0' }, 'linux')).toEqual(['xdg-open']);
-  expect(findUrlOpener({}, 'linux')).toBeNull();
-  expect(findUrlOpener({ SSH_CONNECTION: 'yes' }, 'darwin')).toBeNull();
+  expect(hasDesktop({ DISPLAY: ':0' }, 'linux')).toBe(true);
+  expect(hasDesktop({ WSL_DISTRO_NAME: 'Debian' }, 'linux')).toBe(true);
+  expect(hasDesktop({}, 'win32')).toBe(true);
+  expect(hasDesktop({}, 'linux')).toBe(false);
+  expect(hasDesktop({ SSH_CONNECTION: 'yes' }, 'darwin')).toBe(false);
   expect(readCommand([], undefined)).toMatchObject({ mayOpenBrowser: true });
   expect(readCommand(['--no-open'], undefined)).toMatchObject({ mayOpenBrowser: false });
 });
-
-it.each([
-  [{}, 'win32'],
-  [{ WSL_DISTRO_NAME: 'Debian', DISPLAY: ':0' }, 'linux'],
-] as const)(
-  'with %j on %s, a URL goes neither to explorer.exe, which misreads "=", nor to a shell',
-  (env, platform) => {
-    expect(findUrlOpener(env, platform)).toEqual(['rundll32.exe', 'url.dll,FileProtocolHandler']);
-  },
-);
 
 it.each([
   [{}, '', '', undefined],

@@ -478,7 +478,7 @@ describe('the signalling relay', () => {
 
 describe('https', () => {
   it('uses a self-signed certificate for the requested names', async () => {
-    const certificate = selfSignedCertificate(['localhost', '127.0.0.1'], Date.now());
+    const certificate = await selfSignedCertificate(['localhost', '127.0.0.1'], Date.now());
     const parsed = new X509Certificate(certificate.cert);
     expect(parsed.subjectAltName).toBe('DNS:localhost, IP Address:127.0.0.1');
     expect(parsed.verify(parsed.publicKey)).toBe(true);

@@ -1,10 +1,9 @@
 /** Replaces the `randombytes` package, which simple-peer uses only to generate hexadecimal ids. */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
+
 const randomBytes = (countBytes: number) => ({
-  toString: (): string =>
-    [...crypto.getRandomValues(new Uint8Array(countBytes))]
-      .map((byte) => byte.toString(16).padStart(2, '0'))
-      .join(''),
+  toString: (): string => bytesToHex(crypto.getRandomValues(new Uint8Array(countBytes))),
 });
 
 export { randomBytes as 'module.exports' };

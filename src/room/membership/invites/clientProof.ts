@@ -1,7 +1,7 @@
 /** How a member without a seat, such as a bridge, proves to a server that its invite link has `vote`. Pure. */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { deriveSecret } from './derive.ts';
-import { toHex } from './encoding.ts';
 import type { TabId } from '../signalling/messages.ts';
 import { type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 import { votingSecret } from './votingRight.ts';
@@ -10,4 +10,4 @@ import { votingSecret } from './votingRight.ts';
 export const clientProof = (secret: RoomSecret | null, client: TabId): string | undefined =>
   secret === null
     ? undefined
-    : toHex(deriveSecret(votingSecret(secret).seed, `client ${client}`, SECRET_BYTES));
+    : bytesToHex(deriveSecret(votingSecret(secret).seed, `client ${client}`, SECRET_BYTES));

@@ -3,8 +3,8 @@
  * without that secret cannot verify proofs, so it trusts the voters it meets. Pure.
  */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { deriveSecret } from './derive.ts';
-import { toHex } from './encoding.ts';
 import type { Seat, TabId } from '../signalling/messages.ts';
 import { getRoomRight, type RoomLink, type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 
@@ -24,7 +24,7 @@ export class VotingRight {
   /** Returns the proof that `tab` may vote in that seat. Undefined if we have no voting secret. */
   proofFor(tab: TabId, seat: Seat): string | undefined {
     if (this.#secret === null || seat.kind === 'none') return undefined;
-    return toHex(
+    return bytesToHex(
       deriveSecret(this.#secret.seed, `seat ${seat.sid} ${seat.diskId} ${tab}`, SECRET_BYTES),
     );
   }

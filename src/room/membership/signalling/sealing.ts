@@ -3,10 +3,10 @@
  * cannot read, change or forge messages, or move them to another room. Works without `crypto.subtle`. Pure.
  */
 
+import { bytesToHex, concatBytes } from '@noble/hashes/utils.js';
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import type { Random } from '../../../core/ports/random.ts';
 import { deriveSecret, utf8 } from '../invites/derive.ts';
-import { toHex } from '../invites/encoding.ts';
 
 const VERSION = 1;
 const NONCE_BYTES = 24;
@@ -25,18 +25,14 @@ export class Sealer {
     this.#random = random;
     this.#key = deriveSecret(linkKey, `seal ${room}`, 32);
     this.#context = utf8(`tabkeeper/1 room ${room}`);
-    this.relayName = toHex(deriveSecret(linkKey, `relay ${room}`, 16));
+    this.relayName = bytesToHex(deriveSecret(linkKey, `relay ${room}`, 16));
   }
 
   /** Encrypts the text. The result is the version (1 byte), the nonce (24 bytes), the ciphertext and the tag. */
   seal(text: string): Uint8Array {
     const nonce = this.#random.bytes(NONCE_BYTES);
     const sealed = xchacha20poly1305(this.#key, nonce, this.#context).encrypt(utf8(text));
-    const message = new Uint8Array(1 + NONCE_BYTES + sealed.length);
-    message[0] = VERSION;
-    message.set(nonce, 1);
-    message.set(sealed, 1 + NONCE_BYTES);
-    return message;
+    return concatBytes(Uint8Array.of(VERSION), nonce, sealed);
   }
 
   /** Decrypts a message. Returns null if it was not encrypted with this room's key, or is corrupt or too large. */

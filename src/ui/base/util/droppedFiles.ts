@@ -8,10 +8,10 @@ import type { NamedBytes } from '../../../inspect/data/dataFiles.ts';
 import {
   isLog,
   lengthWithoutZeros,
+  MAX_HELD_BYTES,
   SMALLEST_LOG_BYTES,
 } from '../../../inspect/data/directoryFiles.ts';
 import { isSystemFile } from '../../../inspect/data/systemFiles.ts';
-import { MAX_HELD_BYTES } from '../../../inspect/data/unpackedFiles.ts';
 import { sizeText } from './sizeText.ts';
 
 /** Bytes read at a time. Browsers refuse much more than 2 GiB, with an error that blames permissions. */

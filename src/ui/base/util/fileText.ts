@@ -1,14 +1,12 @@
-/** Reads the text of a chosen file, which can be in any Unicode encoding. Refuses all others. */
+/** Reads the text of a chosen file, which must be UTF-8, or UTF-16 with a byte order mark. */
 
+import { decoderFor } from '../../../inspect/textDecoder.ts';
 import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/gunzip.ts';
 import { sizeText } from './sizeText.ts';
 
 /** The longest text that Chromium can hold. */
 export const MAX_TEXT_BYTES = 2 ** 29 - 24;
-const UTF_16_MARKS = { 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] } as const;
-const UNKNOWN_CHARACTER = '\ufffd';
-/** Bytes that an error shows before and after the first one that is not UTF-8. */
-const CONTEXT_BYTES = 20;
+const NOT_UTF_8 = 'The file is not UTF-8 text. Save it as UTF-8 and choose it again.';
 
 /** Decompresses gzip, up to `maxBytes`. @throws Error if the file is not Unicode text */
 export async function fileText(bytes: Uint8Array, maxBytes = MAX_TEXT_BYTES): Promise<string> {
@@ -27,43 +25,11 @@ async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Arr
 }
 
 function decodeUnicode(bytes: Uint8Array): string {
-  const wide = utf16Of(bytes);
-  const text = tryDecode(bytes, wide ?? 'utf-8');
-  if (text !== null) return text;
-  throw new Error(
-    wide === null ? describeEncoding(bytes) : 'The file starts as UTF-16 but is not valid UTF-16.',
-  );
-}
-
-/** Null if the bytes are not text in this encoding. */
-function tryDecode(bytes: Uint8Array, encoding: string): string | null {
+  // No format starts with a zero byte, but UTF-16 without a mark does, and it can be valid UTF-8.
+  if (bytes.subarray(0, 2).includes(0)) throw new Error(NOT_UTF_8);
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (error) {
-    if (error instanceof TypeError) return null;
-    throw error;
+    return decoderFor(bytes, { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw cause instanceof TypeError ? new Error(NOT_UTF_8, { cause }) : cause;
   }
-}
-
-/**
- * Recognizes UTF-16 by its byte order mark, or by a 0 beside the first byte if the text starts with an ASCII character.
- */
-function utf16Of([first, second]: Uint8Array): keyof typeof UTF_16_MARKS | null {
-  const starts = (mark: readonly number[]): boolean => first === mark[0] && second === mark[1];
-  if (starts(UTF_16_MARKS['utf-16le']) || (first !== 0 && second === 0)) return 'utf-16le';
-  if (starts(UTF_16_MARKS['utf-16be']) || (first === 0 && second !== 0)) return 'utf-16be';
-  return null;
-}
-
-/** Shows the first word that is not UTF-8 as Windows-1252, so that the user can see whether that is the encoding. */
-function describeEncoding(bytes: Uint8Array): string {
-  const readable = new TextDecoder('utf-8').decode(bytes).split(UNKNOWN_CHARACTER, 1)[0] ?? '';
-  const at = new TextEncoder().encode(readable).length;
-  const windows = new TextDecoder('windows-1252');
-  const before = windows.decode(bytes.subarray(Math.max(0, at - CONTEXT_BYTES), at));
-  const after = windows.decode(bytes.subarray(at, at + CONTEXT_BYTES));
-  const word =
-    (/[\p{L}\p{N}]*$/u.exec(before)?.[0] ?? '') + (/^.[\p{L}\p{N}]*/su.exec(after)?.[0] ?? '');
-  const line = readable.split('\n').length;
-  return `The file is not UTF-8 but probably Windows-1252, in which line ${line} has “${word}”. Save it as UTF-8 and choose it again.`;
 }

@@ -1,7 +1,8 @@
 /** The data formats of zkCli's `get -b`, `get -x` and `set -b`. */
 
+import { fromBase64, toBase64 } from '../../../room/membership/invites/encoding.ts';
+import { spacedHex } from '../../views/znodes/contentViews.ts';
 import { decodeUtf8, encodeUtf8 } from '../../../core/wire/utf8.ts';
-import { base64Of, bytesOfBase64 } from '../data/subtree/subtreeFile.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 
 const ROW_BYTES = 16;
@@ -12,12 +13,12 @@ const RULE = `+--------+${'-'.repeat(HEX_WIDTH)}+${'-'.repeat(ROW_BYTES)}+`;
 export function dataLines(data: Uint8Array | null, { options }: Arguments): readonly string[] {
   const bytes = data ?? encodeUtf8('null');
   if (options.has('x')) return hexDump(bytes);
-  return [options.has('b') ? base64Of(bytes) : decodeUtf8(bytes)];
+  return [options.has('b') ? toBase64(bytes) : decodeUtf8(bytes)];
 }
 
 export function parseBase64(text: string): Uint8Array {
   try {
-    return bytesOfBase64(text);
+    return fromBase64(text);
   } catch {
     throw new CommandError('-b needs data in base64');
   }
@@ -28,9 +29,9 @@ function hexDump(bytes: Uint8Array): readonly string[] {
   if (bytes.length === 0) return [''];
   const columns = Array.from({ length: ROW_BYTES }, (_, column) => `  ${column.toString(16)}`);
   const rows = Array.from({ length: Math.ceil(bytes.length / ROW_BYTES) }, (_, index) => {
-    const row = [...bytes.subarray(index * ROW_BYTES, (index + 1) * ROW_BYTES)];
+    const row = bytes.subarray(index * ROW_BYTES, (index + 1) * ROW_BYTES);
     const offset = (index * ROW_BYTES).toString(16).padStart(8, '0');
-    const hex = row.map((byte) => ` ${byte.toString(16).padStart(2, '0')}`).join('');
+    const hex = ` ${spacedHex(row)}`;
     const text = String.fromCharCode(...row).replace(/[^ -~]/g, '.');
     return `|${offset}|${hex.padEnd(HEX_WIDTH)}|${text.padEnd(ROW_BYTES)}|`;
   });

@@ -1,5 +1,6 @@
 /** Compares the data of two znodes line by line, as JSON, text or hex. Pure. */
 
+import { equalBytes } from '@noble/ciphers/utils.js';
 import { diffArrays } from 'diff/lib/diff/array.js';
 import { hexOf, printableOf, readableTextOf, textOf } from '../../views/znodes/contentViews.ts';
 import { prettyPrint } from '../../views/znodes/editorText.ts';
@@ -49,7 +50,7 @@ export function dataDiff(before: Uint8Array | null, after: Uint8Array | null): D
 export function isSameAfter({ before, after }: Sides, offset: number): boolean {
   const left = (before?.data ?? NO_BYTES).subarray(offset);
   const right = (after?.data ?? NO_BYTES).subarray(offset);
-  return left.length === right.length && left.every((byte, at) => byte === right[at]);
+  return equalBytes(left, right);
 }
 
 interface Sides {

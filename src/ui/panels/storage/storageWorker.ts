@@ -26,7 +26,7 @@ import {
   prepareRestore,
   type RestorePlan,
 } from '../../../inspect/data/restorePlan.ts';
-import { unpackDirectory } from '../../../inspect/data/unpackedFiles.ts';
+import { unpackDirectory } from '../../../inspect/unpackedFiles.ts';
 import { zip } from '../../../inspect/data/zipArchive.ts';
 import {
   copyRunningServers,
@@ -34,7 +34,6 @@ import {
 } from '../../../inspect/runs/copyRunningServers.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { type LabFile, toLabFile } from './labFile.ts';
-import { inflateNatively } from './inflateNatively.ts';
 
 type CountProgress = (doneCount: number, totalCount: number) => void;
 
@@ -83,9 +82,7 @@ export class StorageWorker {
   /** Returns the folder of each server found. @throws Error if a file cannot be unpacked */
   async unpack(files: readonly NamedBytes[], progress: CountProgress): Promise<readonly string[]> {
     this.#prepared = null;
-    this.#sets = groupFilesByServer(
-      await unpackDirectory(files, MAX_RESTORE_BYTES, inflateNatively, progress),
-    );
+    this.#sets = groupFilesByServer(await unpackDirectory(files, MAX_RESTORE_BYTES, progress));
     return this.#sets.map(({ folder }) => folder);
   }
 

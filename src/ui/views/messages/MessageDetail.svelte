@@ -1,6 +1,7 @@
 <!-- The selected row of the message sequence: what it means, then its real name, then its fields and bytes. -->
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
+  import { spacedHex } from '../znodes/contentViews.ts';
   import {
     describeMarkRow,
     explainMessage,
@@ -28,10 +29,7 @@
   const record = $derived(row.type === 'mark' ? row.record : (row.sent ?? row.received));
 
   function formatHex(bytes: Uint8Array, start: number, end: number): string {
-    const shown = Array.from(
-      bytes.subarray(start, Math.min(end, start + MAX_SHOWN_BYTES)),
-      (byte) => byte.toString(16).padStart(2, '0'),
-    ).join(' ');
+    const shown = spacedHex(bytes.subarray(start, Math.min(end, start + MAX_SHOWN_BYTES)));
     return end - start > MAX_SHOWN_BYTES ? `${shown} …` : shown;
   }
 

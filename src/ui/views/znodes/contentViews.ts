@@ -3,6 +3,7 @@
  * exact bytes.
  */
 
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { sizeText } from '../../base/util/sizeText.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/gunzip.ts';
@@ -109,12 +110,14 @@ async function sourceOf(view: ContentView, typed: string, before: Uint8Array): P
     : fromEditorText(typed, text);
 }
 
+/** `de ad be ef` */
+export const spacedHex = (bytes: Uint8Array): string => bytesToHex(bytes).replace(/..\B/g, '$& ');
+
 /** `de ad be ef`, with 16 bytes on each line. */
 export function hexOf(data: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < data.length; at += HEX_BYTES_PER_LINE) {
-    const line = [...data.subarray(at, at + HEX_BYTES_PER_LINE)];
-    lines.push(line.map((byte) => byte.toString(16).padStart(2, '0')).join(' '));
+    lines.push(spacedHex(data.subarray(at, at + HEX_BYTES_PER_LINE)));
   }
   return lines.join('\n');
 }
@@ -131,9 +134,7 @@ const HEX_PROBLEM = 'Enter pairs of hex digits (0-9, a-f). Whitespace is ignored
 function bytesOfHex(text: string): Uint8Array | null {
   const digits = text.replace(/\s+/g, '');
   if (digits.length % 2 !== 0 || !/^[0-9a-f]*$/i.test(digits)) return null;
-  return Uint8Array.from({ length: digits.length / 2 }, (_, index) =>
-    parseInt(digits.slice(2 * index, 2 * index + 2), 16),
-  );
+  return hexToBytes(digits);
 }
 
 function jsonProblem(text: string): string | null {

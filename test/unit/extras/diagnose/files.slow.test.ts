@@ -60,7 +60,6 @@ test.each<[string, (text: string) => Buffer]>([
   ['UTF-16LE', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['lines that end in CR', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
   ['UTF-16BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['UTF-16 without a byte order mark', (text) => Buffer.from(text, 'utf16le')],
 ])('a log and a zoo.cfg in %s give the same result', async (_, encode) => {
   const config = [1, 2, 3, 4, 5].map((id) => `server.${id}=zk${id}:2888:3888\n`).join('');
   const plain = await read(file('zk.log', LOG), file('zoo.cfg', config));
@@ -70,6 +69,14 @@ test.each<[string, (text: string) => Buffer]>([
   );
   expect(encoded.voterCount).toBe(5);
   expect(encoded.film).toEqual(plain.film);
+});
+
+test('a log in UTF-16 without a byte order mark is reported as not read', async () => {
+  const { files } = await read(
+    file('a.log', LOG),
+    file('b.log', bytes(Buffer.from(LOG, 'utf16le'))),
+  );
+  expect(files[1]?.problem).toContain('encoding is not supported');
 });
 
 test('the zeros that rotation by truncation leaves do not hide the first line', async () => {
@@ -84,7 +91,7 @@ test('a log line stored in a znode does not make a snapshot a log', async () => 
 
 test.each([
   ['logs.tar.gz', bytes(gzipSync(`${'zk.log'.padEnd(257, '\0')}ustar\n${LOG}`)), /tar. Unpack it/],
-  ['odd.log', '<event at="3/4/26 1:00:00" level="ERROR"/>', /layout is not supported/],
+  ['odd.log', '<event at="3/4/26 1:00:00" level="ERROR"/>', /layout or encoding is not supported/],
   ['zk.log.1.bz2', 'BZh91AY&SY', /bzip2. Unpack it/],
 ])('%s is reported as unread, and the outcome is no all-clear', async (path, content, problem) => {
   const { files, finding } = await read(file('zk.log', LOG), file(path, content));
@@ -185,7 +192,8 @@ test('a zip with backslashes is read, and shows any line of a long log', async (
 });
 
 test('zips are refused by the size that they declare together, also within a zip', async () => {
-  const zip = Buffer.from(zipSync({ 'zk.log': Buffer.from(LOG) }));
+  // Long enough that reading its first bytes does not reveal the false size.
+  const zip = Buffer.from(zipSync({ 'zk.log': Buffer.from(LOG.padEnd(1_000_000, '\n')) }));
   zip.writeUInt32LE(3 * 1024 ** 3, zip.lastIndexOf('PK\x01\x02') + 24);
   const nested = zipSync({ 'a.zip': zip, 'b.zip': zip }).slice();
   await expect(read(file('a.zip', bytes(zip)), file('b.zip', bytes(zip)))).rejects.toThrow(

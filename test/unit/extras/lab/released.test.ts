@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
+import { readRunFile } from '../../../../src/inspect/readRunFile.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import type { Run } from '../../../../src/inspect/runs/run.ts';
 import { playScenes } from '../../../../src/extras/lab/scenes/scenes.ts';
@@ -27,8 +27,8 @@ test('a run in format 1 keeps its write on the servers that survive its faults',
   expect(dataAtTheEnd(run, '/hello')).toEqual({ sids: [1, 2, 3, 4], data: Array(4).fill('42') });
 });
 
-test('a run in format 2 starts with its data, and copies it to the server that had none', () => {
-  const { text, disks } = readRunFile(new Uint8Array(read('run.zip')));
+test('a run in format 2 starts with its data, and copies it to the server that had none', async () => {
+  const { text, disks } = await readRunFile(new Uint8Array(read('run.zip')));
   const { run } = parseSharedRun(text, disks);
   expect(dataAtTheEnd(run, '/app')).toEqual({ sids: [1, 2, 3], data: Array(3).fill('version 29') });
 });

@@ -1,6 +1,7 @@
 /** Loads the data of a real ensemble into the lab. Its directories were copied one after another while clients wrote. */
 
 import { describe, expect, test } from 'vitest';
+import { readRunFile } from '../../../../src/inspect/readRunFile.ts';
 import { groupFilesByServer, type NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
 import {
   lastZxid,
@@ -9,7 +10,6 @@ import {
   toFileEntries,
 } from '../../../../src/inspect/runs/truncateDataDirectory.ts';
 import { copyRunningServers } from '../../../../src/inspect/runs/copyRunningServers.ts';
-import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
 import { type ServerFiles, importData } from '../../../../src/inspect/runs/importData.ts';
 import { importDirectories } from '../../../../src/inspect/runs/importedEnsemble.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
@@ -45,8 +45,8 @@ function copiesWhileWriting(): Copies {
   return { committed, servers };
 }
 
-function runOf(pieces: readonly Uint8Array<ArrayBuffer>[]): Run {
-  const { text, disks } = readRunFile(new Uint8Array(Buffer.concat(pieces)));
+async function runOf(pieces: readonly Uint8Array<ArrayBuffer>[]): Promise<Run> {
+  const { text, disks } = await readRunFile(new Uint8Array(Buffer.concat(pieces)));
   return parseRun(text, disks);
 }
 
@@ -63,12 +63,12 @@ const endOf = (run: Run, server: number): Zxid =>
 describe('copies of a running ensemble’s data', () => {
   const { committed, servers } = copiesWhileWriting();
 
-  test('start all servers at the last transaction committed before the first copy', () => {
+  test('start all servers at the last transaction committed before the first copy', async () => {
     const ends = servers.map(({ files }) => lastZxid(files));
     expect(new Set(ends).size).toBe(3);
     const taken = importData(servers, 3, committed);
     expect(taken).toMatchObject({ sids: [1, 2, 3], missing: [] });
-    const run = runOf(taken?.pieces ?? []);
+    const run = await runOf(taken?.pieces ?? []);
     expect([1, 2, 3].map((server) => endOf(run, server))).toEqual([
       committed,
       committed,
@@ -79,10 +79,10 @@ describe('copies of a running ensemble’s data', () => {
     expect(ensemble.memory(1)?.getNode('/hello')).not.toBeNull();
   });
 
-  test('may lack a server, which starts empty and gets its data from the others', () => {
+  test('may lack a server, which starts empty and gets its data from the others', async () => {
     const taken = importData(servers.slice(0, 1), 3, committed);
     expect(taken).toMatchObject({ sids: [1], missing: [2, 3] });
-    const run = runOf(taken?.pieces ?? []);
+    const run = await runOf(taken?.pieces ?? []);
     expect(run.commands.map(({ command }) => command)).toEqual(['start 1', 'start 2 3']);
     const { ensemble } = played(run).world;
     expect(ensemble.memory(3)?.getNode('/hello')).not.toBeNull();
@@ -113,7 +113,7 @@ describe('copies of a running ensemble’s data', () => {
       read: async (names: readonly string[]) => files.filter(({ path }) => names.includes(path)),
     }));
     const copyEnds = async (reported: Zxid) => {
-      const run = runOf((await copyRunningServers(directories, 3, reported))?.pieces ?? []);
+      const run = await runOf((await copyRunningServers(directories, 3, reported))?.pieces ?? []);
       return [1, 2, 3].map((server) => endOf(run, server));
     };
     const [first, second, third] = servers.map(({ files }) => lastZxid(files));
@@ -123,12 +123,12 @@ describe('copies of a running ensemble’s data', () => {
 
   test.for([1, 2, 3])(
     'that are dropped on Inspect keep the writes that only server %i has',
-    (ahead) => {
+    async (ahead) => {
       const [oldest = [], , newest = []] = servers.map(({ files }) => files);
       const sets = [1, 2, 3].flatMap((each) =>
         groupFilesByServer(each === ahead ? newest : oldest),
       );
-      const run = runOf(importDirectories(sets).pieces);
+      const run = await runOf(importDirectories(sets).pieces);
       expect(endOf(run, ahead)).toBe(lastZxid(newest));
       expect(Number(servingLeader(played(run).world.ensemble))).toBe(ahead);
     },
@@ -142,13 +142,13 @@ describe('copies of a running ensemble’s data', () => {
   });
 });
 
-test('servers start from a directory that Apache ZooKeeper wrote', () => {
+test('servers start from a directory that Apache ZooKeeper wrote', async () => {
   const files = [...filesOf(selected('trunc-only/before/version-2'))].map(([path, bytes]) => ({
     path,
     bytes,
   }));
   const taken = importData([{ sid: 1, files }], 3, MAX_ZXID);
-  const { ensemble } = played(runOf(taken?.pieces ?? [])).world;
+  const { ensemble } = played(await runOf(taken?.pieces ?? [])).world;
   expect(ensemble.memory(3)?.nodeCount).toBe(ensemble.memory(1)?.nodeCount);
   expect(ensemble.memory(3)?.nodeCount).toBeGreaterThan(5);
 });
@@ -176,14 +176,14 @@ describe('the lab refuses with a reason', () => {
     );
   });
 
-  test('a file without data, a truncated zip and a zip from another program', () => {
+  test('a file without data, a truncated zip and a zip from another program', async () => {
     expect(() => importData([{ sid: 1, files: [] }], 1, committed)).toThrow('no data yet');
     const whole = Buffer.concat([...(importData(servers, 3, committed)?.pieces ?? [])]);
-    expect(() => readRunFile(new Uint8Array(whole.subarray(0, 5_000)))).toThrow(
+    await expect(readRunFile(new Uint8Array(whole.subarray(0, 5_000)))).rejects.toThrow(
       /^This file cannot be opened\. .* Ask for a new copy\.$/,
     );
     const emptyZip = new Uint8Array(22);
     emptyZip.set([0x50, 0x4b, 5, 6]);
-    expect(() => readRunFile(emptyZip)).toThrow('not a lab run');
+    await expect(readRunFile(emptyZip)).rejects.toThrow('not a lab run');
   });
 });

@@ -5,12 +5,12 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { readRunFile } from '../../../../src/inspect/readRunFile.ts';
 import { groupFilesByServer, type FileSet } from '../../../../src/inspect/data/dataFiles.ts';
 import {
   identifyEnsemble,
   importDirectories,
 } from '../../../../src/inspect/runs/importedEnsemble.ts';
-import { readRunFile } from '../../../../src/inspect/runs/runFile.ts';
 import { lastZxid } from '../../../../src/inspect/runs/truncateDataDirectory.ts';
 import { sessionId } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
@@ -87,7 +87,7 @@ test('ordinary writes since the snapshots leave the voters known', () => {
   expect(identifyEnsemble(withLater(OpCode.setData)).isMembershipUnknown).toBe(false);
 });
 
-test('a transaction that only one of three known voters has is kept', () => {
+test('a transaction that only one of three known voters has is kept', async () => {
   const sets = [...withLater(OpCode.setData).slice(0, 1), ...dropped([1, 3])];
   const { pieces, ...notes } = importDirectories(sets);
   expect(notes).toMatchObject({
@@ -95,6 +95,6 @@ test('a transaction that only one of three known voters has is kept', () => {
     isMembershipUnknown: false,
     mayHaveUncommitted: true,
   });
-  const [first = []] = readRunFile(new Uint8Array(Buffer.concat(pieces))).disks.values();
+  const [first = []] = (await readRunFile(new Uint8Array(Buffer.concat(pieces)))).disks.values();
   expect(lastZxid([...first].map(([path, bytes]) => ({ path, bytes })))).toBe(z(99, 1));
 });

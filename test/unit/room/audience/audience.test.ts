@@ -1,5 +1,6 @@
 /** A speaker and phones on real servers in virtual time: who may answer, read and change something. */
 
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { describe, expect, it, vi } from 'vitest';
 import { Op, ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { Answerer, type GivenAnswer } from '../../../../src/room/audience/answerer.ts';
@@ -12,7 +13,6 @@ import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { Perms } from '../../../../src/core/wire/dataRecords.ts';
 import { deriveSecret } from '../../../../src/room/membership/invites/derive.ts';
-import { toHex } from '../../../../src/room/membership/invites/encoding.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { testRandom } from '../membership/testWorld.ts';
 
@@ -340,7 +340,7 @@ describe('a poll that was stored with ephemeral answers in a container', () => {
     await hall.settle(speaker.ask(COLOURS));
     await hall.until(() => speaker.question !== null);
     const question = speaker.question ?? expect.fail();
-    const name = toHex(deriveSecret(testRandom(1).bytes(16), `answer ${question.id}`, 16));
+    const name = bytesToHex(deriveSecret(testRandom(1).bytes(16), `answer ${question.id}`, 16));
     const path = `${answersPath(question)}/${name}`;
     const [old] = await hall.client();
     await hall.settle(old.create(path, '1', { mode: CreateMode.EPHEMERAL }));

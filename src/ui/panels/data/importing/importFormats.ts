@@ -1,10 +1,10 @@
 /** Parses the files that can be imported: exports of Tabkeeper, ZooNavigator and zkui. */
 
+import { fromBase64 } from '../../../../room/membership/invites/encoding.ts';
 import { childPath } from '../../../../core/tree/paths.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../../core/wire/dataRecords.ts';
 import { fileText } from '../../../base/util/fileText.ts';
 import {
-  bytesOfBase64,
   checkPath,
   objectOf,
   parseJson,
@@ -110,7 +110,7 @@ function parseZnode(znode: Readonly<Record<string, unknown>>): SubtreeZnode {
 
 function dataOf(data: unknown, path: string): Uint8Array {
   try {
-    return bytesOfBase64(stringOf(data, `data of ${path}`));
+    return fromBase64(stringOf(data, `data of ${path}`));
   } catch (error) {
     throw new Error(`The data of ${path} is not base64.`, { cause: error });
   }

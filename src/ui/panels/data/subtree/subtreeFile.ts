@@ -1,5 +1,7 @@
 /** A subtree in memory, and the JSON file it is exported to. */
 
+import { equalBytes } from '@noble/ciphers/utils.js';
+import { fromBase64, toBase64 } from '../../../../room/membership/invites/encoding.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import { childPath, parentPath, describeInvalidPath } from '../../../../core/tree/paths.ts';
 import { aclText } from '../../../../inspect/data/aclText.ts';
@@ -29,8 +31,6 @@ export interface Subtree {
 }
 
 const FORMAT = 'tabkeeper-subtree-1';
-/** JavaScript limits the number of arguments in a call. */
-const BYTES_PER_CALL = 8 * 1024;
 
 /** Writes the format of `JSON.stringify` znode by znode, since a single call would block the page for seconds. */
 export async function formatSubtree({ root, znodes }: Subtree, work: LongWork): Promise<Blob> {
@@ -117,15 +117,7 @@ function byPath(left: string, right: string): number {
 function contentOf(data: Uint8Array | null): Record<string, string | null> {
   if (data === null) return { text: null };
   const text = textOf(data);
-  return text === null ? { base64: base64Of(data) } : { text };
-}
-
-export function base64Of(data: Uint8Array): string {
-  let characters = '';
-  for (let at = 0; at < data.length; at += BYTES_PER_CALL) {
-    characters += String.fromCharCode(...data.subarray(at, at + BYTES_PER_CALL));
-  }
-  return btoa(characters);
+  return text === null ? { base64: toBase64(data) } : { text };
 }
 
 /** Parsed ACLs by their text in the file. Most znodes share a few lists, so each is parsed only once. */
@@ -161,14 +153,11 @@ function parseData(znode: Readonly<Record<string, unknown>>, path: string): Uint
   if (znode['text'] === null) return null;
   if (typeof znode['text'] === 'string') return new TextEncoder().encode(znode['text']);
   try {
-    return bytesOfBase64(stringOf(znode['base64'], `data of ${path}`));
+    return fromBase64(stringOf(znode['base64'], `data of ${path}`));
   } catch (error) {
     throw new Error(`${path} has neither text nor base64 for its data.`, { cause: error });
   }
 }
-
-export const bytesOfBase64 = (text: string): Uint8Array =>
-  Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 
 export function parseJson(text: string): unknown {
   try {
@@ -193,5 +182,5 @@ export function stringOf(value: unknown, what: string): string {
 
 export function sameBytes(left: Uint8Array | null, right: Uint8Array | null): boolean {
   if (left === null || right === null) return left === right;
-  return left.length === right.length && left.every((byte, index) => byte === right[index]);
+  return equalBytes(left, right);
 }

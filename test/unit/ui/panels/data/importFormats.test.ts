@@ -36,15 +36,13 @@ const exported = await (
   await formatSubtree({ root: '/app', znodes: [root, city] }, unwatched)
 ).text();
 
-test('Import reads UTF-8 and UTF-16, with or without a byte order mark, and gzipped', async () => {
+test('Import reads UTF-8 and UTF-16 with a byte order mark, also gzipped', async () => {
   const files = [
     utf8(exported),
     utf8(`\ufeff${exported}`),
     utf8(exported.replaceAll('\n', '\r\n')),
     utf16(`\ufeff${exported}`, false),
     utf16(`\ufeff${exported}`, true),
-    utf16(exported, false),
-    utf16(exported, true),
     new Uint8Array(gzipSync(exported)),
   ];
   for (const file of files) {
@@ -52,12 +50,10 @@ test('Import reads UTF-8 and UTF-16, with or without a byte order mark, and gzip
   }
 });
 
-test('Import rejects another encoding by name, and quotes a word that shows it', async () => {
+test('Import rejects other encodings, and says how to save the file', async () => {
   const windows = Uint8Array.from(exported, (character) => character.charCodeAt(0));
-  const line = exported.split('\n').findIndex((each) => each.includes('Zürich')) + 1;
-  await expect(parseImport(windows)).rejects.toThrow(
-    `The file is not UTF-8 but probably Windows-1252, in which line ${line} has “Zürich”. Save it as UTF-8`,
-  );
+  for (const file of [windows, utf16('/a=b=c', false), utf16('/a=b=c', true)])
+    await expect(parseImport(file)).rejects.toThrow('is not UTF-8 text. Save it as UTF-8');
 });
 
 test('a small file that decompresses to a huge text is rejected during decompression', async () => {

@@ -1,6 +1,8 @@
 /** Converts runs to text, links and files, and back. A Worker writes and checks the text, since both replay the run. */
 
-import { readRunFile, type RunFile } from '../../../../../inspect/runs/runFile.ts';
+import { decoderFor } from '../../../../../inspect/textDecoder.ts';
+import { readRunFile } from '../../../../../inspect/readRunFile.ts';
+import type { RunFile } from '../../../../../inspect/runs/runFile.ts';
 import { compressForLink, decompressFromLink, extractEncodedRun } from '../../../packedText.ts';
 import type { RunPosition } from '../../../playback.ts';
 import { MAX_RUN_FILE_BYTES, MAX_RUN_LENGTH } from '../../../../../inspect/runs/runLimits.ts';
@@ -14,8 +16,7 @@ import { askOnce } from '../askOnce.ts';
 export const LONGEST_LINK_LENGTH = 8 * 1024;
 const FILE_IN_LINK = /[#&]file=([^&]*)/;
 const ZIP_SIGNATURE = 'PK';
-/** A UTF-16 byte order mark decodes as U+FFFD. */
-const FORMAT_LINE = /^[ \t\u00a0\ufffd]*tabkeeper\s+(run|lesson)\b/m;
+const FORMAT_LINE = /^[ \t\u00a0]*tabkeeper\s+(run|lesson)\b/m;
 
 export const runAsText = (run: Run, position: RunPosition): Promise<string> =>
   askOnce((tasks) => tasks.formatSharedRun(run, position));
@@ -42,14 +43,14 @@ export async function runFromFile(file: Blob): Promise<SharedRun> {
   }
   const bytes = new Uint8Array(await file.arrayBuffer());
   if (!isZip) return runFromText(await fileText(bytes, maxBytes));
-  const { text, disks } = readRunFile(bytes);
+  const { text, disks } = await readRunFile(bytes);
   return runFromText(text, disks);
 }
 
 /** Tells a run from a lesson. Comments of any length may precede the line that names the format. */
 export async function isRunFile(file: Blob): Promise<boolean> {
-  // In UTF-16, every ASCII character has a zero byte.
-  const start = (await file.slice(0, MAX_RUN_LENGTH).text()).replaceAll('\0', '');
+  const bytes = new Uint8Array(await file.slice(0, MAX_RUN_LENGTH).arrayBuffer());
+  const start = decoderFor(bytes).decode(bytes);
   return start.startsWith(ZIP_SIGNATURE) || FORMAT_LINE.exec(start)?.[1] === 'run';
 }
 

@@ -1,25 +1,13 @@
 /**
  * Unpacks dropped files: zips, nested zips and gzipped snapshots. Enforces a limit on the total
- * unpacked size. Pure.
+ * unpacked size.
  */
 
-import { errorMessage } from '../../core/base/errors.ts';
-import { GzipReader, joinChunks } from '../../core/storage/gzipReader.ts';
-import type { NamedBytes } from './dataFiles.ts';
-import { isLog, lengthWithoutZeros, withoutPadding } from './directoryFiles.ts';
-import {
-  type Inflater,
-  openZip,
-  ZIP_LIMITS,
-  type ZipLimits,
-  type ZippedFile,
-} from './zipArchive.ts';
-
-/**
- * Maximum total size of a directory's files in memory. It leaves room in a tab for the indexes
- * built from them.
- */
-export const MAX_HELD_BYTES = 2 * 1024 * 1024 * 1024;
+import { errorMessage } from '../core/base/errors.ts';
+import { GzipReader, joinChunks } from '../core/storage/gzipReader.ts';
+import type { NamedBytes } from './data/dataFiles.ts';
+import { isLog, lengthWithoutZeros, withoutPadding } from './data/directoryFiles.ts';
+import { openZip, readZipped, ZIP_LIMITS, type ZipLimits } from './unzip.ts';
 
 const ZIP = /\.zip$/i;
 const GZIP = /^(.*\bsnapshot\.[0-9a-f]+)\.gz$/i;
@@ -29,8 +17,10 @@ const SHORTEST_GZIP_BYTES = 18;
 /** Maximum nesting depth of zips. Some archives contain themselves. */
 const MAX_DEPTH = 3;
 
-interface MeasuredFile extends Pick<ZippedFile, 'path' | 'sizeBytes'> {
-  readonly preview?: (inflater: Inflater) => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+interface MeasuredFile {
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly chunks?: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
 interface Unpacking {
@@ -47,15 +37,15 @@ interface Unpacking {
  * Unpacks all archives. If a file cannot be unpacked or is too large, throws a user-facing error
  * that names it.
  */
-export function unpackFiles(
+export async function unpackFiles(
   files: readonly NamedBytes[],
   { limits = ZIP_LIMITS, keep = (file) => file, measure, progress }: Unpacking = {},
-): NamedBytes[] {
+): Promise<NamedBytes[]> {
   const unpacker = new Unpacker(limits, keep, measure);
   const totalBytes = files.reduce((sum, { bytes }) => sum + bytes.length, 0);
   let doneBytes = 0;
   for (const file of files) {
-    unpacker.take(file, 1);
+    await unpacker.take(file, 1);
     doneBytes += file.bytes.length;
     progress?.(doneBytes, totalBytes);
   }
@@ -69,7 +59,6 @@ export function unpackFiles(
 export async function unpackDirectory(
   files: readonly NamedBytes[],
   maxBytes: number,
-  inflater: Inflater,
   progress?: Unpacking['progress'],
 ): Promise<readonly NamedBytes[]> {
   const check = (sizeBytes: number): void => {
@@ -78,7 +67,7 @@ export async function unpackDirectory(
   };
   const logs: MeasuredFile[] = [];
   let knownBytes = 0;
-  unpackFiles(files, {
+  await unpackFiles(files, {
     measure: (file) => {
       if (isLog(file.path)) logs.push(file);
       else check((knownBytes += file.sizeBytes));
@@ -89,7 +78,7 @@ export async function unpackDirectory(
   for (const log of logs) {
     if (knownBytes + unknownBytes <= maxBytes) break;
     unknownBytes -= log.sizeBytes;
-    check((knownBytes += await measureWithoutPadding(log, inflater)));
+    check((knownBytes += await measureWithoutPadding(log)));
   }
   const keep = ({ path, bytes, sizeBytes = bytes.length }: NamedBytes): NamedBytes => ({
     path,
@@ -99,18 +88,13 @@ export async function unpackDirectory(
   return unpackFiles(files, progress === undefined ? { keep } : { keep, progress });
 }
 
-async function measureWithoutPadding(
-  { sizeBytes, preview }: MeasuredFile,
-  inflater: Inflater,
-): Promise<number> {
-  if (preview === undefined) return sizeBytes;
+async function measureWithoutPadding({ sizeBytes, chunks }: MeasuredFile): Promise<number> {
+  if (chunks === undefined) return sizeBytes;
   let [doneBytes, usedBytes] = [0, 0];
-  for await (const chunk of preview(inflater)) {
+  for await (const chunk of chunks()) {
     const length = lengthWithoutZeros(chunk);
     if (length > 0) usedBytes = doneBytes + length;
     doneBytes += chunk.length;
-    // Unpacking refuses a file that is longer than it declares.
-    if (doneBytes > sizeBytes) return sizeBytes;
   }
   return usedBytes;
 }
@@ -133,18 +117,18 @@ class Unpacker {
   }
 
   /** Adds a file, unpacking it if necessary. `depth` is its nesting level, starting at 1. */
-  take(file: NamedBytes, depth: number): void {
+  async take(file: NamedBytes, depth: number): Promise<void> {
     const snapshot = GZIP.exec(file.path)?.[1];
     if (snapshot !== undefined) {
-      const bytes = this.#guarded(file, () => this.#gunzip(file));
+      const bytes = await this.#guarded(file, () => this.#gunzip(file));
       this.found.push(this.#keep({ path: snapshot, bytes }));
     } else if (ZIP.test(file.path)) {
-      this.#guarded(file, () => this.#unzip(file, depth));
+      await this.#guarded(file, () => this.#unzip(file, depth));
     } else {
       this.#measure?.({
         path: file.path,
         sizeBytes: file.bytes.length,
-        preview: () => [file.bytes],
+        chunks: () => [file.bytes],
       });
       this.found.push(this.#keep(file));
     }
@@ -154,16 +138,16 @@ class Unpacker {
     return this.#limits.totalBytes - this.#unpackedBytes;
   }
 
-  #unzip({ bytes }: NamedBytes, depth: number): void {
+  async #unzip({ bytes }: NamedBytes, depth: number): Promise<void> {
     if (depth > MAX_DEPTH) throw new Error('It lies in too many other zips.');
-    for (const { path, sizeBytes, chunks, preview } of openZip(bytes, {
+    for (const file of await openZip(bytes, {
       ...this.#limits,
       totalBytes: this.#leftBytes,
     })) {
+      const { path, sizeBytes } = file;
       this.#unpackedBytes += sizeBytes;
-      if (this.#measure !== undefined && !ZIP.test(path) && !GZIP.test(path))
-        this.#measure({ path, sizeBytes, preview });
-      else this.take({ path, bytes: joinChunks(chunks(), sizeBytes) }, depth + 1);
+      if (this.#measure !== undefined && !ZIP.test(path) && !GZIP.test(path)) this.#measure(file);
+      else await this.take({ path, bytes: await readZipped(file) }, depth + 1);
     }
   }
 
@@ -180,9 +164,12 @@ class Unpacker {
     return new Uint8Array(0);
   }
 
-  #guarded<Result>({ path }: NamedBytes, unpack: () => Result): Result {
+  async #guarded<Result>(
+    { path }: NamedBytes,
+    unpack: () => Result | Promise<Result>,
+  ): Promise<Result> {
     try {
-      return unpack();
+      return await unpack();
     } catch (error) {
       if (error instanceof UnpackError) throw error;
       const why = errorMessage(error);

@@ -2,10 +2,8 @@
 
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
-import type { NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
-import { unzip, zip, ZIP_LIMITS, type ZipLimits } from '../../../../src/inspect/data/zipArchive.ts';
-
-const read = (archive: Uint8Array, limits?: ZipLimits): NamedBytes[] => [...unzip(archive, limits)];
+import { ZIP_LIMITS, unzip } from '../../../src/inspect/unzip.ts';
+import { zip } from '../../../src/inspect/data/zipArchive.ts';
 
 function joined(pieces: readonly Uint8Array[]): Uint8Array {
   return new Uint8Array(Buffer.concat(pieces));
@@ -27,7 +25,7 @@ function changedEntry(archive: Uint8Array, offset: number, value: number): Uint8
 }
 
 describe('an archive that Tabkeeper writes', () => {
-  test('can be read back, byte for byte', () => {
+  test('can be read back, byte for byte', async () => {
     const files = [
       { path: 'myid', bytes: strToU8('3\n') },
       { path: 'version-2/log.100000001', bytes: noise(3_000_000) },
@@ -35,7 +33,7 @@ describe('an archive that Tabkeeper writes', () => {
     ];
     const steps: number[] = [];
     const archive = joined(zip(files, (doneBytes) => steps.push(doneBytes)));
-    const found = read(archive);
+    const found = await unzip(archive);
     expect(found.map(({ path }) => path)).toEqual(files.map(({ path }) => path));
     for (const [index, { bytes }] of found.entries()) {
       expect(Buffer.compare(bytes, files[index]?.bytes ?? bytes.subarray(1))).toBe(0);
@@ -46,14 +44,14 @@ describe('an archive that Tabkeeper writes', () => {
 });
 
 describe('an archive from another program', () => {
-  test('is read whether its files are deflated or stored, skipping folders', () => {
+  test('is read whether its files are deflated or stored, skipping folders', async () => {
     const bytes = noise(1_000);
     const archive = zipSync({
       'a/': new Uint8Array(),
       'a/one': [bytes, { level: 0 }],
       'a/two': [bytes, { level: 9 }],
     });
-    expect(read(archive)).toEqual([
+    expect(await unzip(archive)).toEqual([
       { path: 'a/one', bytes },
       { path: 'a/two', bytes },
     ]);
@@ -66,53 +64,59 @@ describe('an archive from another program', () => {
     ['C:/boot.ini', 'outside of the archive'],
     ['..\\b', 'outside of the archive'],
     ['a\0b', 'not a valid file name'],
-  ])('with a file named %j is rejected with a reason', (path, words) => {
-    expect(() => read(zipSync({ [path]: noise(10) }))).toThrow(words);
+  ])('with a file named %j is rejected with a reason', async (path, words) => {
+    await expect(unzip(zipSync({ [path]: noise(10) }))).rejects.toThrow(words);
   });
 
-  test('is rejected if it is truncated or not a zip', () => {
+  test('is rejected if it is truncated or not a zip', async () => {
     const archive = zipSync({ one: noise(100) });
-    expect(() => read(noise(500))).toThrow('not a zip archive');
-    expect(() => read(new Uint8Array())).toThrow('not a zip archive');
-    expect(() => read(archive.subarray(0, archive.length - 30))).toThrow('not a zip archive');
+    await expect(unzip(noise(500))).rejects.toThrow('not a zip archive');
+    await expect(unzip(new Uint8Array())).rejects.toThrow('not a zip archive');
+    await expect(unzip(archive.subarray(0, archive.length - 30))).rejects.toThrow(
+      'not a zip archive',
+    );
   });
 
-  test('is rejected if a file is corrupt, naming the file', () => {
+  test('is rejected if a file is corrupt, naming the file', async () => {
     const archive = zipSync({ 'version-2/log.1': [noise(5_000), { level: 0 }] });
     archive[2_000] = (archive[2_000] ?? 0) ^ 1;
-    expect(() => read(archive)).toThrow('“version-2/log.1” is damaged in the zip: its checksum');
+    await expect(unzip(archive)).rejects.toThrow(
+      '“version-2/log.1” is damaged in the zip: its checksum',
+    );
   });
 
-  test('is rejected before unpacking if it would be too large', () => {
+  test('is rejected before unpacking if it would be too large', async () => {
     const archive = zipSync({ bomb: new Uint8Array(1_000_000) });
-    expect(() => read(archive, { ...ZIP_LIMITS, entryBytes: 999_999 })).toThrow('1000000 bytes');
+    await expect(unzip(archive, { ...ZIP_LIMITS, entryBytes: 999_999 })).rejects.toThrow(
+      '1000000 bytes',
+    );
     const two = zipSync({ a: new Uint8Array(600), b: new Uint8Array(600) });
-    expect(() => read(two, { ...ZIP_LIMITS, totalBytes: 1_000 })).toThrow('1200 bytes');
-    expect(() => read(two, { ...ZIP_LIMITS, entryCount: 1 })).toThrow('2 files');
+    await expect(unzip(two, { ...ZIP_LIMITS, totalBytes: 1_000 })).rejects.toThrow('1200 bytes');
+    await expect(unzip(two, { ...ZIP_LIMITS, entryCount: 1 })).rejects.toThrow('more than 1 files');
   });
 
-  test('is rejected if it declares wrong sizes, and never unpacks to more than declared', () => {
+  test('is rejected if it declares wrong sizes, and never unpacks to more than declared', async () => {
     const archive = zipSync({ bomb: new Uint8Array(1_000_000) });
     const small = changedEntry(archive, 24, 1_000);
-    expect(() => read(small)).toThrow('“bomb” is damaged in the zip');
+    await expect(unzip(small)).rejects.toThrow('“bomb” is damaged in the zip');
     const large = changedEntry(archive, 24, 2_000_000);
-    expect(() => read(large)).toThrow('“bomb” is damaged in the zip');
+    await expect(unzip(large)).rejects.toThrow('“bomb” is damaged in the zip');
     const packed = changedEntry(archive, 20, 0xffff_fff0);
-    expect(() => read(packed)).toThrow('overlap');
+    await expect(unzip(packed)).rejects.toThrow('overlap');
   });
 
-  test('is rejected if its entries overlap', () => {
+  test('is rejected if its entries overlap', async () => {
     const archive = zipSync({ a: [noise(10_000), { level: 0 }], b: new Uint8Array(10) });
-    expect(() => read(changedEntry(archive, 20, 10_000))).toThrow('overlap');
+    await expect(unzip(changedEntry(archive, 20, 10_000))).rejects.toThrow('overlap');
   });
 
-  test('fails only with a clear error on arbitrary bytes', () => {
+  test('fails only with a clear error on arbitrary bytes', async () => {
     const archive = zipSync({ 'version-2/log.1': noise(300), 'version-2/snapshot.0': noise(300) });
     for (let at = 0; at < archive.length; at++) {
       const changed = archive.slice();
       changed[at] = (changed[at] ?? 0) ^ (1 << (at % 8));
       try {
-        read(changed);
+        await unzip(changed);
       } catch (error) {
         expect(error).toMatchObject({ name: 'ZipError' });
       }
