@@ -34,6 +34,8 @@ const LAYERS = {
     'quorum',
     'admin',
   ],
+  'src/events': ['recording', 'model', 'narration'],
+  'src/events/narration': ['words', 'sentences', 'replay'],
   'src/inspect': ['data', 'runs'],
   'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
@@ -152,6 +154,7 @@ module.exports = {
         ],
       },
     ),
+    // This tool cannot see names behind an entry file, so oxlint.json keeps the same files from importing `Timeline`.
     forbid(
       'what describes the cluster reads only its snapshot',
       {
@@ -167,7 +170,6 @@ module.exports = {
         path: [
           '^src/(platform|room/member|ui/state)/',
           '^src/room/membership/admin\\.ts$',
-          '^src/events/timeline/timeline\\.ts$',
           '^src/ui/snapshot/roomReports\\.ts$',
         ],
       },

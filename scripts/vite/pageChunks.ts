@@ -32,11 +32,30 @@ const LARGE_PAGES = ['demo', 'labPage', 'learnPage', 'codePage', 'inspector', 'f
 const isEntry = (id: string, files: readonly string[]): boolean =>
   files.some((file) => id.endsWith(`/src/${file}`));
 
+type Graph = Pick<Rolldown.PluginContext, 'getModuleInfo'>;
+
+const FLOOR_ENTRY = /\/src\/events\/\w+\/index\.ts$/;
+const FLOOR_IMPORT = /import\s*\{([^}]*)\}\s*from\s*["'][^"']*\/events\/\w+\/index\.ts["']/g;
+
+/** The entry file of a floor of `src/events` only passes names on. So a page uses a module only if it imports one of its names. */
+function listImporters(id: string, graph: Graph): string[] {
+  const { importers = [], exports = [] } = graph.getModuleInfo(id) ?? {};
+  const importsName = (user: string): boolean =>
+    [...(graph.getModuleInfo(user)?.code ?? '').matchAll(FLOOR_IMPORT)].some(([, names = '']) =>
+      names.split(/\W+/).some((name) => exports.includes(name)),
+    );
+  return importers.flatMap((importer) =>
+    FLOOR_ENTRY.test(importer)
+      ? (graph.getModuleInfo(importer)?.importers.filter(importsName) ?? [])
+      : importer,
+  );
+}
+
 /** The pages that import the module statically, directly or not. */
-function pagesUsing(id: string, graph: Pick<Rolldown.PluginContext, 'getModuleInfo'>): string[] {
+function pagesUsing(id: string, graph: Graph): string[] {
   const importers = new Set([id]);
   for (const module of importers) {
-    for (const importer of graph.getModuleInfo(module)?.importers ?? []) importers.add(importer);
+    for (const importer of listImporters(module, graph)) importers.add(importer);
   }
   return Object.entries(ENTRIES)
     .filter(([, files]) => [...importers].some((importer) => isEntry(importer, files)))

@@ -4,8 +4,9 @@
  */
 
 import { unreachable } from '../core/base/assert.ts';
-import { majorityOf } from '../events/membership.ts';
-import { counted, votesForNobody } from '../events/text/sentence.ts';
+import { majorityOf } from '../events/recording/index.ts';
+import { counted } from '../events/narration/index.ts';
+import { votesForNobody } from '../events/model/index.ts';
 import type {
   ConfigView,
   ElectionEvent,

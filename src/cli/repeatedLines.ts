@@ -3,7 +3,7 @@
  * would write thousands a minute, and the line with the reason would be lost among them.
  */
 
-import { counted } from '../events/text/sentence.ts';
+import { counted } from '../events/narration/index.ts';
 import type { Clock } from '../core/ports/clock.ts';
 import type { LogMessage } from './logMessages.ts';
 

@@ -1,8 +1,8 @@
 /** Reads the state of a test ensemble: each server's status, who can reach whom, and who leads. */
 
 import { epoch as asEpoch, sid as sidOf, zxid as asZxid, zxidToString } from '../core/wire/ids.ts';
-import { canCommit, type QuorumRules } from '../events/committingLeader.ts';
-import { majorityOf } from '../events/membership.ts';
+import { canCommit, type QuorumRules } from '../events/model/index.ts';
+import { majorityOf } from '../events/recording/index.ts';
 import { type FaultState, getLinkDelayMs, getProcessState } from '../faults/faultState.ts';
 import type { EnsembleMembers } from './ensembleMembers.ts';
 import type { ServerStatus } from './serverStatus.ts';

@@ -1,7 +1,7 @@
 /** The Code page's state, with a stand-in for the sandbox: drafts, solved exercises and the replay of an account. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { formatFilmHeader, formatFilmNote } from '../../src/events/film/film.ts';
+import { formatFilmHeader, formatFilmNote } from '../../src/events/recording/film/film.ts';
 import { type Exercise, EXERCISES } from '../../src/extras/simulate/exercises/exercises.ts';
 import {
   CodeSession,

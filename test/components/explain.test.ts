@@ -11,6 +11,7 @@ import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
 import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
+import { wordExplanation } from '../../src/events/narration/sentences/explanationText.ts';
 
 const headline = page.getByTestId('why-now');
 const whyButton = page.getByRole('button', { name: 'Why?' });
@@ -185,7 +186,7 @@ test('a page can replace the headline and its “Why?”', async () => {
 test('the list shows every event, newest last', async () => {
   const { cluster } = await showEvents();
   expect(rows().map((row) => row.querySelector('span')?.textContent)).toEqual(
-    cluster.explanations.map(({ sentence }) => sentence),
+    cluster.explanations.map((why) => wordExplanation(why).sentence),
   );
 });
 

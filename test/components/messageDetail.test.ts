@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { Timeline } from '../../src/events/timeline/timeline.ts';
-import { Membership } from '../../src/events/membership.ts';
+import { Timeline } from '../../src/events/model/timeline/timeline.ts';
+import { Membership } from '../../src/events/recording/membership.ts';
 import MessageDetail from '../../src/ui/views/messages/MessageDetail.svelte';
 import { show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';

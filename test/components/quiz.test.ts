@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { Membership } from '../../src/events/membership.ts';
+import { Membership } from '../../src/events/recording/membership.ts';
 import { sid } from '../../src/core/wire/ids.ts';
 import Quiz from '../../src/ui/views/explain/Quiz.svelte';
 import { quizSetting } from '../../src/ui/views/explain/quizSetting.svelte.ts';

@@ -5,7 +5,7 @@ import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { ZooKeeper } from '../../src/client/zooKeeper.ts';
 import { sid } from '../../src/core/wire/ids.ts';
-import { Membership } from '../../src/events/membership.ts';
+import { Membership } from '../../src/events/recording/membership.ts';
 import { SimEnsemble } from '../../src/platform/sim/ensemble.ts';
 import { SERVER_TOPICS } from '../../src/platform/sim/simWorld.ts';
 import ReplayOffers from '../../src/ui/views/headline/ReplayOffers.svelte';

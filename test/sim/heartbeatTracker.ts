@@ -4,7 +4,7 @@
  */
 
 import type { PacketEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
-import { classifyMessageEvent } from '../../src/events/timeline/messages.ts';
+import { classifyMessageEvent } from '../../src/events/model/timeline/messages.ts';
 import type { SessionId, Sid } from '../../src/core/wire/ids.ts';
 import { PacketType } from '../../src/core/wire/quorumPackets.ts';
 import type { SimEnsemble } from '../../src/platform/sim/ensemble.ts';

@@ -1,7 +1,7 @@
 /** Formats probe records as lines of a transcript or trace. */
 
-import { narrate } from '../../src/events/text/narrator.ts';
-import { votesForNobody } from '../../src/events/text/sentence.ts';
+import { narrate } from '../../src/events/narration/sentences/narrator.ts';
+import { votesForNobody } from '../../src/events/model/elections/ballotBox.ts';
 import type { ElectionEvent, PacketEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { type Sid, zxidToString } from '../../src/core/wire/ids.ts';
 import {
@@ -14,6 +14,7 @@ import {
 import { opName } from '../../src/core/wire/opCodes.ts';
 import { PacketType, packetTypeName } from '../../src/core/wire/quorumPackets.ts';
 import { type Txn, decodeTxn } from '../../src/core/wire/txns.ts';
+import { weigh } from '../../src/events/model/timeline/weights.ts';
 
 /** Optional kinds of lines. Role changes and their reasons are always shown. */
 export type Shown = 'packets' | 'votes' | 'details';
@@ -29,7 +30,7 @@ export function recordText(record: ProbeRecord, shown: ReadonlySet<Shown>): stri
   }
   if (event.topic === 'election' && event.type === 'notificationReceived') return null;
   const sentence = narrate(record);
-  if (sentence === null || (sentence.weight === 'detail' && !shown.has('details'))) return null;
+  if (sentence === null || (weigh(record) === 'detail' && !shown.has('details'))) return null;
   return `${sid}: ${sentence.text}`;
 }
 

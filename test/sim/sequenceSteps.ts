@@ -1,9 +1,11 @@
 /** Turns a trace into the steps of a sequence diagram: messages between servers, and notes. */
 
-import { classifyMessageEvent, messageName } from '../../src/events/timeline/messages.ts';
-import { narrate } from '../../src/events/text/narrator.ts';
+import { classifyMessageEvent } from '../../src/events/model/timeline/messages.ts';
+import { messageName } from '../../src/events/narration/sentences/messageLabels.ts';
+import { narrate } from '../../src/events/narration/sentences/narrator.ts';
 import { zxidToString } from '../../src/core/wire/ids.ts';
 import type { TraceEntry } from './runTrace.ts';
+import { weigh } from '../../src/events/model/timeline/weights.ts';
 
 export type Step = { readonly timeMs: number; readonly text: string } & (
   | {
@@ -53,7 +55,7 @@ function stepOf(entry: TraceEntry, receipts: Map<string, number>): Step | null {
     if (message !== undefined) return message;
   }
   const sentence = narrate(record);
-  if (sentence === null || sentence.weight === 'detail') return null;
+  if (sentence === null || weigh(record) === 'detail') return null;
   return { kind: 'remark', timeMs, at: Number(record.sid), text: sentence.text };
 }
 

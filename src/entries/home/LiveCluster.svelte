@@ -6,7 +6,7 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { onMount, type Snippet } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { findElectionSpans, findJoinSpans } from '../../events/timeline/elections.ts';
+  import { findElectionSpans, findJoinSpans } from '../../events/model/index.ts';
   import IconButton from '../../ui/base/design/IconButton.svelte';
   import LoadError from '../../ui/base/design/LoadError.svelte';
   import Headline from '../../ui/views/headline/Headline.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { zxidFromString } from '../../core/wire/ids.ts';
-  import { pathText } from '../../events/text/pathText.ts';
+  import { pathText } from '../../events/narration/index.ts';
   import type { InspectionReport } from '../../inspect/data/inspection.ts';
   import type { TxnRow } from '../../inspect/data/txnRow.ts';
   import Zxid from '../../ui/base/design/Zxid.svelte';

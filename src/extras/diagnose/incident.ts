@@ -3,7 +3,7 @@
  * servers. Times are milliseconds since 1970 on a common clock, unless a comment says otherwise.
  */
 
-import type { Batch } from '../../events/timeline/timeline.ts';
+import type { Batch } from '../../events/model/index.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 
 export interface Incident {

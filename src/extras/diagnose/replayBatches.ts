@@ -3,7 +3,7 @@
  * omitted. Pure.
  */
 
-import { Membership } from '../../events/membership.ts';
+import { Membership } from '../../events/recording/index.ts';
 import { type MemberHistory, membershipAt } from './causes/memberHistory.ts';
 import { toLineLocation } from './causes/mergedLog.ts';
 import type { ConfigView, LogImportance, ProbeEvent, VoteView } from '../../core/ports/probe.ts';

@@ -9,7 +9,7 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { copyPacketPayload } from '../../events/ownBytes.ts';
+import { copyPacketPayload } from '../../events/recording/index.ts';
 import { type RawSegmentEvent, decodeSegment } from './clientSegments.ts';
 import type {
   LabChangeRecord,

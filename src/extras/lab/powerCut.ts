@@ -1,7 +1,7 @@
 /** Restarts some servers after all have lost power. The result depends only on their files. */
 
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
-import { majorityOf } from '../../events/membership.ts';
+import { majorityOf } from '../../events/recording/index.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import { LabWorld, NO_LISTENER } from './labWorld.ts';
 import type { Disks } from '../../inspect/runs/run.ts';

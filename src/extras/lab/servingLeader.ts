@@ -3,7 +3,7 @@
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import { isQuorum } from '../../platform/sim/quorums.ts';
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
-import { canCommit, type RunningServer } from '../../events/committingLeader.ts';
+import { canCommit, type RunningServer } from '../../events/model/index.ts';
 
 export function servingLeader(ensemble: SimEnsemble): Sid | null {
   return ensemble.sids.find((sid) => leadsQuorum(ensemble, sid)) ?? null;

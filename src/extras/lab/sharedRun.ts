@@ -7,7 +7,7 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { CRC32_START, crc32Finish, crc32Text } from '../../core/tree/crc32.ts';
-import { recordToJson } from '../../events/eventCodec.ts';
+import { recordToJson } from '../../events/recording/index.ts';
 import { formatRun } from '../../inspect/runs/formatRun.ts';
 import type { Disks, Run } from '../../inspect/runs/run.ts';
 import { type RunPosition, Playback } from './playback.ts';

@@ -1,7 +1,7 @@
 /** Injects the faults of one schedule when their moments come. A fault that cannot apply then is skipped. */
 
 import type { Fault } from '../../core/ports/command.ts';
-import { serverListTitle } from '../../events/text/sentence.ts';
+import { serverListTitle } from '../../events/narration/index.ts';
 import { formatFault } from '../../faults/fault.ts';
 import type { Actor } from './actor.ts';
 import { LaggingConnection } from './commitLag.ts';

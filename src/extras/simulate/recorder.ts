@@ -3,7 +3,7 @@
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { DataTree } from '../../core/tree/dataTree.ts';
 import { sessionId, sid, zxid } from '../../core/wire/ids.ts';
-import { FilmRecorder } from '../../events/film/filmRecorder.ts';
+import { FilmRecorder } from '../../events/recording/index.ts';
 import { labelOf, nameOfError } from './callText.ts';
 import { formatData, shorten } from './formatValue.ts';
 import type { AccountStep, Recording, SourceLine, Wait, ZnodeChange } from './results.ts';

@@ -1,7 +1,7 @@
 /** Classifies and describes the change to one znode between two moments. */
 
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
-import { pathText } from '../../events/text/pathText.ts';
+import { pathText } from '../../events/narration/index.ts';
 import { aclText } from './aclText.ts';
 import { formatCount } from '../../core/base/formatCount.ts';
 import { nodeKind, type NodeState } from './nodeReport.ts';

@@ -1,14 +1,12 @@
 /** Describes a transaction in a sentence, using only information from the log. */
 
-import { sessionEndText } from '../../events/state/sessionEnd.ts';
+import { pathText, serverList, sessionEndText } from '../../events/narration/index.ts';
 import { errorName } from '../../core/wire/errorCodes.ts';
 import { sidOfSession } from '../../core/wire/ids.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { OpCode, Xid } from '../../core/wire/opCodes.ts';
 import { findTxnError, type SubTxn, type TxnLogEntry } from '../../core/wire/txns.ts';
-import { pathText } from '../../events/text/pathText.ts';
-import { serverList } from '../../events/text/sentence.ts';
-import { unlessTruncated } from '../../events/txns/requestFacts.ts';
+import { unlessTruncated } from '../../events/recording/index.ts';
 import { formatCount } from '../../core/base/formatCount.ts';
 import { changeKind, changeText } from './nodeChange.ts';
 import type { NodeState } from './nodeReport.ts';

@@ -1,6 +1,6 @@
 /** Stores a new room in this browser that starts with the given data and settings. */
 
-import { majorityOf } from '../../events/membership.ts';
+import { majorityOf } from '../../events/recording/index.ts';
 import {
   acceptDisk,
   type AdmissionSetting,

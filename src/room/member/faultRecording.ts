@@ -1,7 +1,7 @@
 /** Adds a room's faults to this member's events, and the timeouts of its links to members that have gone quiet. */
 
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
-import { findHalt } from '../../events/state/recordedFaults.ts';
+import { findHalt } from '../../events/recording/index.ts';
 import { FaultEvents } from '../control/faultEvents.ts';
 import { listActiveFaults } from '../control/faultText.ts';
 import type { EventFeed } from '../session/eventReceiver.ts';

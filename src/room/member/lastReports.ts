@@ -7,8 +7,8 @@ import type { LastRole } from '../../core/ports/probe.ts';
 import type { LogEnd } from '../../core/ports/serverStatus.ts';
 import { listOf, maybe, readOrNull, shape, whole } from '../../core/wire/fieldCodec.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
-import { departureField, lastRoleField, logEndField } from '../../events/statusCodec.ts';
-import { isTxnZxid, maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
+import { departureField, lastRoleField, logEndField } from '../../events/recording/index.ts';
+import { isTxnZxid, maxZxid, NO_ZXID } from '../../events/model/index.ts';
 import type { EventBatch, Member } from '../membership/admin.ts';
 import { deviceField } from '../membership/devices.ts';
 

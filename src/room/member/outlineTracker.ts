@@ -6,7 +6,7 @@ import type { ReportedStatus } from '../../core/ports/serverStatus.ts';
 import { summarizeRecentTxns } from '../../core/quorum/leader/recentTxns.ts';
 import type { CommittedProposal, ZKDatabase } from '../../core/storage/zkDatabase.ts';
 import { type Epoch, makeZxid, type Zxid } from '../../core/wire/ids.ts';
-import { MAX_CONNECTION_COUNT, MAX_RANGE_COUNT } from '../../events/outlineCodec.ts';
+import { MAX_CONNECTION_COUNT, MAX_RANGE_COUNT } from '../../events/recording/index.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 
 type Database = Pick<

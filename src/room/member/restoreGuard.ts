@@ -6,7 +6,7 @@
 import type { Clock } from '../../core/ports/clock.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { epochOf, zxid as zxidOf, type Zxid, zxidToString } from '../../core/wire/ids.ts';
-import { Membership } from '../../events/membership.ts';
+import { Membership } from '../../events/recording/index.ts';
 import type { Roster } from '../membership/seats/roster.ts';
 import { currentReport } from '../membership/seats/rosterView.ts';
 import { isSeated } from '../membership/signalling/messages.ts';

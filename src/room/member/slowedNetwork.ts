@@ -15,7 +15,7 @@ import type {
 } from '../../core/ports/network.ts';
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/slowMotion.ts';
+import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/recording/index.ts';
 
 /** A connection with more than this in its queue delivers the oldest data early, as during a large snapshot. */
 const MAX_QUEUED_BYTES = 8 * 1024 * 1024;

@@ -5,7 +5,7 @@
 
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
-import { isHeartbeat, isRare, EventSampler } from '../../events/thinning.ts';
+import { EventSampler, isHeartbeat, isRare } from '../../events/recording/index.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import { readEventClock } from './eventClock.ts';
 

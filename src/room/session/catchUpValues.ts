@@ -6,7 +6,7 @@
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { withoutValues } from '../../events/past/withoutValues.ts';
+import { withoutValues } from '../../events/recording/index.ts';
 
 const CATCH_UP_STARTS: ReadonlySet<number> = new Set([
   PacketType.DIFF,

@@ -1,6 +1,6 @@
 /** Encodes events as JSON for other tabs, and splits them into messages that fit the size limit. */
 
-import { recordToJson } from '../../events/eventCodec.ts';
+import { recordToJson } from '../../events/recording/index.ts';
 import { InvalidJsonError } from '../../core/wire/fieldCodec.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { MAX_EVENTS_LENGTH } from '../transport/peerLink.ts';

@@ -5,8 +5,8 @@
 
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
-import { isRare } from '../../events/thinning.ts';
-import { isMessage } from '../../events/timeline/messages.ts';
+import { isRare } from '../../events/recording/index.ts';
+import { isMessage } from '../../events/model/index.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 
 /** `later` events travel with the next batch or keep-alive, and so wake no tab by themselves. */

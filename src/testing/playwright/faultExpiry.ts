@@ -1,6 +1,6 @@
 /** Reports a fault that ends although the test has not asked for that: it runs out, or the last tab that knew it closes. */
 
-import type { ClientNames } from '../../events/text/clientNames.ts';
+import type { ClientNames } from '../../events/recording/index.ts';
 import type { AutomationFault } from '../../platform/browser/automationContract.ts';
 import { describeFaults, stopsServer } from './roomState.ts';
 

@@ -5,7 +5,7 @@
 
 import type { Fault } from '../../core/ports/command.ts';
 import { sessionIdToString } from '../../core/wire/ids.ts';
-import { majorityOf } from '../../events/membership.ts';
+import { majorityOf } from '../../events/recording/index.ts';
 import { FaultError, readFault } from '../../faults/fault.ts';
 import { readMembershipCommand } from '../../faults/membershipCommand.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';

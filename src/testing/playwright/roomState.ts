@@ -1,8 +1,7 @@
 /** What a room's tabs report at one moment, and what follows from it: who can reach whom, and who leads. Pure. */
 
-import { canCommit } from '../../events/committingLeader.ts';
-import { majorityOf } from '../../events/membership.ts';
-import type { ClientNames } from '../../events/text/clientNames.ts';
+import { canCommit } from '../../events/model/index.ts';
+import { type ClientNames, majorityOf } from '../../events/recording/index.ts';
 import type {
   AutomationFault,
   AutomationMember,

@@ -2,9 +2,8 @@
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { sid as sidOf } from '../../core/wire/ids.ts';
-import { formatFilmRecord } from '../../events/film/film.ts';
-import { isCrashOf } from '../../events/film/filmOpening.ts';
-import { FilmRecorder } from '../../events/film/filmRecorder.ts';
+import { FilmRecorder, formatFilmRecord } from '../../events/recording/index.ts';
+import { isCrashOf } from '../../events/narration/index.ts';
 import { SessionLabels } from '../shared/sessionLabels.ts';
 import { TestHistory } from '../shared/testHistory.ts';
 

@@ -1,7 +1,7 @@
 /** Checks of the arguments that a test can get wrong. Test runners do not check types. */
 
 import { inspect } from 'node:util';
-import { isTopic } from '../../events/eventCodec.ts';
+import { isTopic } from '../../events/recording/index.ts';
 
 /** A mistake in a test's call. Over HTTP it is a bad request. */
 export class ArgumentError extends TypeError {}

@@ -5,7 +5,7 @@ import { isPlainObject } from '../../client/waitOptions.ts';
 import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe.ts';
 import type { Epoch, SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
 import { packetTypeName } from '../../core/wire/quorumPackets.ts';
-import { isTopic } from '../../events/eventCodec.ts';
+import { isTopic } from '../../events/recording/index.ts';
 import { ArgumentError } from './arguments.ts';
 import {
   type Condition,

@@ -20,7 +20,7 @@ import {
 import { longToHex } from '../../core/wire/ids.ts';
 import { SaslStep } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
-import { listEventTypes } from '../../events/eventCodec.ts';
+import { listEventTypes } from '../../events/recording/index.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
 import { ArgumentError, wrongArgument } from './arguments.ts';
 import { explainImpossibleValue } from './impossibleValues.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Zxid } from '../../core/wire/ids.ts';
-import { maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
+import { maxZxid, NO_ZXID } from '../../events/model/index.ts';
 import type { SnapshotServer } from './servers.ts';
 
 const REPORT_DELAY_MS = 2_000;

@@ -5,8 +5,7 @@
 
 import type { ActiveFault } from '../../core/ports/command.ts';
 import { makeZxid, type Zxid } from '../../core/wire/ids.ts';
-import { maxZxid, NO_ZXID } from '../../events/txns/logRuns.ts';
-import type { TxnLogs } from '../../events/txns/txnLogs.ts';
+import { maxZxid, NO_ZXID, type TxnLogs } from '../../events/model/index.ts';
 import { type CommitAges, trackAges } from './commitAges.ts';
 import type { SnapshotServer } from './servers.ts';
 

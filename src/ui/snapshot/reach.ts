@@ -1,7 +1,6 @@
 /** Who can reach whom under the injected faults, and which servers could then elect a leader. Pure. */
 
-import { Membership } from '../../events/membership.ts';
-import { cutsLink } from '../../events/state/recordedFaults.ts';
+import { cutsLink, Membership } from '../../events/recording/index.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
 import type { Member } from '../../room/membership/admin.ts';
 import type { RoomInput } from './roomReports.ts';

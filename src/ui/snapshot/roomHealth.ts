@@ -1,9 +1,8 @@
 /** Whether this tab's server can serve clients and, if not, what would restore a quorum. The room simulator follows this advice. Pure. */
 
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
-import { majorityOf } from '../../events/membership.ts';
+import { cutsLink, findHalt, type Halt, majorityOf } from '../../events/recording/index.ts';
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
-import { cutsLink, findHalt, type Halt } from '../../events/state/recordedFaults.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';

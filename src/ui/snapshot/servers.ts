@@ -1,8 +1,13 @@
 /** The condition of each server at one moment. Pure. */
 
-import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
-import { NEW_STATE, NO_PROGRESS, type ServerFacts } from '../../events/state/serverFacts.ts';
-import { isServing, type ServerView } from '../../events/state/serverViews.ts';
+import {
+  type EnsemblePicture,
+  isServing,
+  NEW_STATE,
+  NO_PROGRESS,
+  type ServerFacts,
+  type ServerView,
+} from '../../events/model/index.ts';
 import type { Reports } from './roomReports.ts';
 
 /** The source of the events: a room's tabs, a simulation, or ZooKeeper's text logs. Only in a simulation is every server visible. */

@@ -1,8 +1,7 @@
 /** Classifies the roles of the voters at one moment: who leads, who follows, and how far an election has come. Pure. */
 
-import { canCommit, type RunningServer } from '../../events/committingLeader.ts';
-import type { Membership } from '../../events/membership.ts';
-import type { EnsemblePicture } from '../../events/state/ensemblePicture.ts';
+import { canCommit, type EnsemblePicture, type RunningServer } from '../../events/model/index.ts';
+import type { Membership } from '../../events/recording/index.ts';
 import { canElect, type Reaches } from './reach.ts';
 import { isMute, type Reports } from './roomReports.ts';
 import { isUp, type Scene, sidsOf, type SnapshotServer as Voter } from './servers.ts';

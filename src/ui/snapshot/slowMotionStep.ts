@@ -3,9 +3,7 @@
  * it lasts long enough to be read. Pure.
  */
 
-import { isCounted } from '../../events/state/ballotBox.ts';
-import { bestFirst } from '../../events/text/candidates.ts';
-import type { SyncChosen } from '../../events/state/serverFacts.ts';
+import { bestFirst, isCounted, type SyncChosen } from '../../events/model/index.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { findFormerLeader } from './handover.ts';
 import { endOf, type SnapshotServer } from './servers.ts';

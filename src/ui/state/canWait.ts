@@ -1,8 +1,8 @@
 /** Tells which events of a live room may be drawn up to a second late, together with the next ones. Pure. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import { isHeartbeat, isRare } from '../../events/thinning.ts';
-import type { Timeline } from '../../events/timeline/timeline.ts';
+import { isHeartbeat, isRare } from '../../events/recording/index.ts';
+import type { Timeline } from '../../events/model/index.ts';
 
 /** `timeline` must have the record already. */
 export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boolean {

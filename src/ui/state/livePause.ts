@@ -5,9 +5,8 @@
 
 import { untrack } from 'svelte';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import { isHeartbeat } from '../../events/thinning.ts';
-import { MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
-import type { Timeline } from '../../events/timeline/timeline.ts';
+import { isHeartbeat } from '../../events/recording/index.ts';
+import { MIN_EVENT_GAP_MS, type Timeline } from '../../events/model/index.ts';
 import type { Playhead } from './playhead.svelte.ts';
 
 export class LivePause {

@@ -1,7 +1,6 @@
 /** The shown moment of a timeline: live, or any past one, paused or played at a chosen speed. */
 
-import { classifyMessageEvent } from '../../events/timeline/messages.ts';
-import type { Timeline } from '../../events/timeline/timeline.ts';
+import { classifyMessageEvent, type Timeline } from '../../events/model/index.ts';
 
 /** A room's speeds, as slowdown factors. At the slowest, even the fastest message can be followed. */
 export const SPEEDS = [1, 10, 50, 200, 1_000, 5_000] as const;

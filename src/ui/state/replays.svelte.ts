@@ -5,11 +5,16 @@ import { SvelteSet } from 'svelte/reactivity';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { Zxid } from '../../core/wire/ids.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
-import { type Entry, MIN_EVENT_GAP_MS } from '../../events/timeline/causalOrder.ts';
-import { findJoinSpans, findLastElection, type JoinSpan } from '../../events/timeline/elections.ts';
-import { isSameEvent } from '../../events/timeline/witness.ts';
-import type { ReplaySubject } from '../../events/replay/replay.ts';
-import { findIndexAtTime } from '../../events/timeline/rows.ts';
+import {
+  type Entry,
+  findIndexAtTime,
+  findJoinSpans,
+  findLastElection,
+  type JoinSpan,
+  MIN_EVENT_GAP_MS,
+} from '../../events/model/index.ts';
+import { isSameEvent } from '../../events/recording/index.ts';
+import type { ReplaySubject } from '../../events/narration/index.ts';
 
 export interface ReplayRequest {
   readonly subject: ReplaySubject;

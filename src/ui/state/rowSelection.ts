@@ -1,8 +1,8 @@
 /** Selecting a message moves the page to its moment, and closing it returns to the moment before. */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
-import { isSameEvent } from '../../events/timeline/witness.ts';
-import type { TimelineRow } from '../../events/timeline/rows.ts';
+import { isSameEvent } from '../../events/recording/index.ts';
+import type { TimelineRow } from '../../events/model/index.ts';
 import type { Playhead } from './playhead.svelte.ts';
 
 interface Page {

@@ -1,7 +1,8 @@
 /** The sessions that ended while this page was open and had ephemeral znodes. */
 
 import { SvelteMap } from 'svelte/reactivity';
-import { type ExpiryCause, ExpiryCauses, sessionEndText } from '../../events/state/sessionEnd.ts';
+import { type ExpiryCause, ExpiryCauses } from '../../events/model/index.ts';
+import { sessionEndText } from '../../events/narration/index.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { EventBatch } from '../../room/membership/admin.ts';
 import { type SessionId, sessionIdToString, sidOfSession } from '../../core/wire/ids.ts';

@@ -1,8 +1,8 @@
 /** A page with only the sequence view, fed any number of generated messages without servers. */
 
 import { mount } from 'svelte';
-import { type Batch, Timeline } from '../../../src/events/timeline/timeline.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { type Batch, Timeline } from '../../../src/events/model/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import MessagesPanel from '../../../src/ui/views/messages/MessagesPanel.svelte';
 import '../../../src/ui/app.css';

@@ -2,8 +2,8 @@
 
 import { flushSync } from 'svelte';
 import { vi } from 'vitest';
-import type { Batch } from '../../../src/events/timeline/timeline.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import type { Batch } from '../../../src/events/model/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import type { Member } from '../../../src/room/membership/admin.ts';
 import { Seats } from '../../../src/ui/pages/room/seats.ts';

@@ -6,7 +6,7 @@
 import { commands } from 'vitest/browser';
 import type { CachedTree } from '../../../src/client/recipes/cache.ts';
 import type { ActiveFault } from '../../../src/core/ports/command.ts';
-import { readFilm } from '../../../src/events/film/film.ts';
+import { readFilm } from '../../../src/events/recording/film/film.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { type DemoSnapshot, readSnapshot } from '../../../src/room/demo/snapshot.ts';
 import type { Member, RoomFault } from '../../../src/room/membership/admin.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { readFilm } from '../../../src/events/film/film.ts';
+import { readFilm } from '../../../src/events/recording/film/film.ts';
 import { reservePorts } from '../frame/ports.ts';
 import { exploreJson, ExploreProcess } from './exploreProcess.ts';
 

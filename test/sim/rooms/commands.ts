@@ -1,6 +1,6 @@
 /** One seed of a room whose two hosts give commands, while signalling fails, clocks differ, and tabs stall and reload. */
 
-import { majorityOf } from '../../../src/events/membership.ts';
+import { majorityOf } from '../../../src/events/recording/membership.ts';
 import { HEALTHY } from '../../../src/faults/serverCondition.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
 import { REPEAT_MS } from '../../../src/room/control/deadlines.ts';

@@ -2,7 +2,7 @@
 
 import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import type { PeerConfig } from '../../../src/core/config/peerConfig.ts';
-import { majorityOf } from '../../../src/events/membership.ts';
+import { majorityOf } from '../../../src/events/recording/membership.ts';
 import { observerSids } from '../../../src/room/membership/seats/seats.ts';
 import { SimTime } from '../../../src/platform/sim/simClock.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';

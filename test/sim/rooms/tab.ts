@@ -22,8 +22,8 @@ import type { RoomSession } from '../../../src/room/session/roomSession.ts';
 import type { RoomHealth } from '../../../src/ui/snapshot/roomHealth.ts';
 import type { RoomInput } from '../../../src/ui/snapshot/roomReports.ts';
 import { buildRoomSnapshot, type RoomSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 

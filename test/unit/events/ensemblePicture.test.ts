@@ -1,8 +1,8 @@
 /** Builds the picture of an ensemble from its servers' events. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
-import { tally } from '../../../src/events/state/serverPicture.ts';
+import { EnsemblePicture } from '../../../src/events/model/servers/ensemblePicture.ts';
+import { tally } from '../../../src/events/model/servers/serverPicture.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';

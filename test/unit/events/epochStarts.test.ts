@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
-import { findCell } from '../../../src/events/txns/logGrid.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { findCell } from '../../../src/events/model/writes/logGrid.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 
 const [FIRST, MISSED, START] = [0x1_0000_0001n, 0x1_0000_0005n, 0x2_0000_0000n];
 

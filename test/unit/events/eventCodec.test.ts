@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { recordFromJson, recordToJson } from '../../../src/events/eventCodec.ts';
+import { recordFromJson, recordToJson } from '../../../src/events/recording/codecs/eventCodec.ts';
 import { InvalidJsonError } from '../../../src/core/wire/fieldCodec.ts';
-import { narrate } from '../../../src/events/text/narrator.ts';
+import { narrate } from '../../../src/events/narration/sentences/narrator.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { wholeStory } from './simulatedStory.ts';

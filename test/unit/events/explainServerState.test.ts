@@ -1,12 +1,15 @@
 /** The answers about one server describe its current role, never an earlier one. */
 
 import { expect, it } from 'vitest';
-import { explainServerState } from '../../../src/events/text/explainServerState.ts';
-import type { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { explainServerState } from '../../../src/events/narration/sentences/explainServerState.ts';
+import type { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { playRun } from './labRun.ts';
+import { wordExplanation } from '../../../src/events/narration/sentences/explanationText.ts';
 
 const answers = (timeline: Timeline, atMs: number, sid: number): readonly string[] =>
-  explainServerState(timeline.reasonsUntil(atMs), sid).map(({ why }) => why.sentence);
+  explainServerState(timeline.reasonsUntil(atMs), sid).map(
+    ({ why }) => wordExplanation(why).sentence,
+  );
 
 it('says why a server leads, also at an earlier moment', () => {
   const run = playRun(['@500 crash 3']);

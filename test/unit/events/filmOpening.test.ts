@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { RoomEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
-import { findOpening } from '../../../src/events/film/filmOpening.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { formatFilmRecord, readFilm } from '../../../src/events/recording/film/film.ts';
+import { findOpening } from '../../../src/events/narration/sentences/filmOpening.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 
 const command = (text: string): RoomEvent => ({ topic: 'room', type: 'deed', command: text });
 const note = { topic: 'room', type: 'note', text: 'A note.', failed: false } as const;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { epoch, sid } from '../../../src/core/wire/ids.ts';
 import type { SeatView } from '../../../src/core/ports/probe.ts';
-import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { EnsemblePicture } from '../../../src/events/model/servers/ensemblePicture.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import { playRun } from './labRun.ts';
 
 it('a leader that is lost before it begins an epoch is not credited with its predecessor’s', () => {

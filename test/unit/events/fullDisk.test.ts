@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { withCauseCode } from '../../../src/events/olderEvents.ts';
-import { narrate } from '../../../src/events/text/narrator.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { withCauseCode } from '../../../src/events/recording/codecs/olderEvents.ts';
+import { narrate } from '../../../src/events/narration/sentences/narrator.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 
 const toRecord = (event: object, at = 0) =>
   ({ sid: sid(1), timeMs: at, wallTimeMs: at, sequence: at + 1, event }) as ProbeRecord;

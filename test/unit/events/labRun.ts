@@ -2,10 +2,10 @@
 
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import { buildSnapshot, type ClusterSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
 import type { Scene } from '../../../src/ui/snapshot/servers.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../src/extras/lab/runText.ts';
 

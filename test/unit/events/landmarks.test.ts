@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { findLandmarks } from '../../../src/events/timeline/landmarks.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { findLandmarks } from '../../../src/events/narration/sentences/landmarks.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 
 const silent = (peer: number): ProbeEvent => ({
   topic: 'room',

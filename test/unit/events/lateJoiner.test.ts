@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { findJoinMs } from '../../../src/events/timeline/joinTime.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
+import { findJoinMs } from '../../../src/events/model/timeline/joinTime.ts';
 
 const recordOf = (server: number, timeMs: number, event: ProbeEvent): ProbeRecord => ({
   sid: sid(server),

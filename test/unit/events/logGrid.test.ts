@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { epoch, makeZxid, sessionId, sid, type Zxid } from '../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
-import { chooseColumns } from '../../../src/events/txns/logColumns.ts';
-import { findCell, type LogColumn, rangeOf } from '../../../src/events/txns/logGrid.ts';
-import { TxnLabels } from '../../../src/events/txns/txnLabels.ts';
-import type { ServerLog } from '../../../src/events/txns/txnLogs.ts';
+import { chooseColumns } from '../../../src/events/model/writes/logColumns.ts';
+import { findCell, type LogColumn, rangeOf } from '../../../src/events/model/writes/logGrid.ts';
+import { TxnLabels } from '../../../src/events/model/writes/txnLabels.ts';
+import type { ServerLog } from '../../../src/events/model/writes/txnLogs.ts';
 
 const nth = (counter: number): Zxid => makeZxid(epoch(1), BigInt(counter));
 
@@ -162,5 +162,8 @@ it('tells two transactions with the same zxid apart by when they were written', 
     const event = { topic: 'txn', type: 'proposed', ...txn } as const;
     labels.read({ sid: sid(1), timeMs, wallTimeMs: timeMs, sequence: 1, event });
   }
-  expect([15, 25].map((atMs) => labels.find(nth(1), atMs)?.action)).toEqual(['create', 'delete']);
+  expect([15, 25].map((atMs) => labels.find(nth(1), atMs)?.op)).toEqual([
+    OpCode.create,
+    OpCode.delete,
+  ]);
 });

@@ -3,9 +3,13 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { formatFilmHeader, readFilm, formatFilmRecord } from '../../../src/events/film/film.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import {
+  formatFilmHeader,
+  formatFilmRecord,
+  readFilm,
+} from '../../../src/events/recording/film/film.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { wholeStory } from './simulatedStory.ts';
 
 const record = (server: number, timeMs: number, event: ProbeEvent): ProbeRecord => ({

@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import {
   describeMarkRow,
   explainMessage,
   formatMessageLabel,
-} from '../../../src/events/text/messageLabels.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+} from '../../../src/events/narration/sentences/messageLabels.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { playRun } from './labRun.ts';
 import { wholeStory } from './simulatedStory.ts';
 

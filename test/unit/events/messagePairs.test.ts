@@ -1,6 +1,6 @@
 import { assert, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { MessagePairs } from '../../../src/events/timeline/messagePairs.ts';
+import { MessagePairs } from '../../../src/events/model/timeline/messagePairs.ts';
 import { readTabFilm } from './replay/tabFilms.ts';
 
 const vote = readTabFilm('survivor').records.find(({ event }) => event.type === 'notificationSent');

@@ -2,11 +2,14 @@
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findElectionSpans } from '../../../src/events/timeline/elections.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { findBurstBoundaries, TimelineScale } from '../../../src/events/timeline/timelineScale.ts';
-import { serverViews, type ServerView } from '../../../src/events/state/serverViews.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { findElectionSpans } from '../../../src/events/model/elections/elections.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import {
+  findBurstBoundaries,
+  TimelineScale,
+} from '../../../src/events/model/timeline/timelineScale.ts';
+import { type ServerView, serverViews } from '../../../src/events/model/servers/serverViews.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { wholeStory } from './simulatedStory.ts';

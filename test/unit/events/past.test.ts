@@ -3,11 +3,11 @@
 import { deflateSync, strToU8 } from 'fflate';
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import type { Sliced } from '../../../src/events/past/past.ts';
-import { TimelinePast } from '../../../src/events/past/timelinePast.ts';
-import { findJoinMs } from '../../../src/events/timeline/joinTime.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import type { Sliced } from '../../../src/events/recording/past/past.ts';
+import { TimelinePast } from '../../../src/events/model/timeline/timelinePast.ts';
+import { findJoinMs } from '../../../src/events/model/timeline/joinTime.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 
 const HANDOVER = { shiftMs: 0, atMs: 100_000 };
 

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { epoch, makeZxid } from '../../../src/core/wire/ids.ts';
-import { QuietSessions } from '../../../src/events/txns/quietSessions.ts';
+import { QuietSessions } from '../../../src/events/model/writes/quietSessions.ts';
 import { playRun } from './labRun.ts';
 
 const ALICE = '@400 client Alice 1';

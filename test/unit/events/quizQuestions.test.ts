@@ -2,15 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 import { Playback } from '../../../src/extras/lab/playback.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import { parseRun } from '../../../src/extras/lab/runText.ts';
 import {
-  type QuizQuestion,
+  buildLiveQuestions,
   buildPlaybackQuestions,
   type QuizInput,
-  buildLiveQuestions,
-} from '../../../src/events/text/quizQuestions.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+  type QuizQuestion,
+} from '../../../src/events/narration/sentences/quizQuestions.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 

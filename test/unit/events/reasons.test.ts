@@ -1,22 +1,30 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Explanation, Explainer } from '../../../src/events/text/reasons.ts';
-import { Membership } from '../../../src/events/membership.ts';
+import { Explainer, type Explanation } from '../../../src/events/model/timeline/explainer.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 import { sessionId, sid } from '../../../src/core/wire/ids.ts';
 import { recorded, wholeStory } from './simulatedStory.ts';
+import {
+  type ExplanationText,
+  wordExplanation,
+} from '../../../src/events/narration/sentences/explanationText.ts';
 
-function explained(records: readonly ProbeRecord[]): Explanation[] {
+type Worded = Explanation & ExplanationText;
+
+function explained(records: readonly ProbeRecord[]): Worded[] {
   const explainer = new Explainer();
-  return records.flatMap((record) => explainer.read(record, Membership.ofCount(3)) ?? []);
+  return records
+    .flatMap((record) => explainer.read(record, Membership.ofCount(3)) ?? [])
+    .map((why) => ({ ...why, ...wordExplanation(why) }));
 }
 
-let run: readonly Explanation[] = [];
+let run: readonly Worded[] = [];
 beforeAll(async () => {
   run = explained(await wholeStory());
 });
 
-const of = (sid: number, start: string): Explanation => {
+const of = (sid: number, start: string): Worded => {
   const found = run.find(({ sentence }) => sentence.startsWith(`Server ${sid} ${start}`));
   if (found === undefined) {
     throw new Error(

@@ -4,13 +4,20 @@ import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
-import { formatFilmHeader, formatFilmRecord, readFilm } from '../../../src/events/film/film.ts';
-import { findLandmarks } from '../../../src/events/timeline/landmarks.ts';
-import { lastZxid } from '../../../src/events/txns/logRuns.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { explainMessage, formatMessageLabel } from '../../../src/events/text/messageLabels.ts';
-import { buildPlaybackQuestions } from '../../../src/events/text/quizQuestions.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
+import {
+  formatFilmHeader,
+  formatFilmRecord,
+  readFilm,
+} from '../../../src/events/recording/film/film.ts';
+import { findLandmarks } from '../../../src/events/narration/sentences/landmarks.ts';
+import { lastZxid } from '../../../src/events/model/writes/logRuns.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import {
+  explainMessage,
+  formatMessageLabel,
+} from '../../../src/events/narration/sentences/messageLabels.ts';
+import { buildPlaybackQuestions } from '../../../src/events/narration/sentences/quizQuestions.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { describeCard } from '../../../src/ui/views/cluster/cardText.ts';
 import {
   observerLines,
@@ -22,6 +29,7 @@ import {
 } from '../platform/sim/traps/reconfigScene.ts';
 import { momentAt, playRun } from './labRun.ts';
 import { recorded } from './simulatedStory.ts';
+import { wordExplanation } from '../../../src/events/narration/sentences/explanationText.ts';
 
 /** Three voters, restarted so that the recording has their election, and servers that follow without a vote. */
 async function startScene(joinerCount = 0) {
@@ -64,7 +72,7 @@ const captionAt = (timeline: Timeline, atMs = Infinity) =>
   describeCluster(momentAt(timeline, atMs), false);
 
 const sentencesOf = (timeline: Timeline): readonly string[] =>
-  timeline.reasonsUntil(Infinity).map(({ sentence }) => sentence);
+  timeline.reasonsUntil(Infinity).map((why) => wordExplanation(why).sentence);
 
 /** Every headline since the first event that matches. */
 function headlinesSince(timeline: Timeline, isStart: (event: ProbeEvent) => boolean): string[] {

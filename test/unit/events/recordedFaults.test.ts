@@ -1,8 +1,8 @@
 /** A recording shows a fault for as long as it lasted. */
 
 import { expect, it } from 'vitest';
-import { Membership } from '../../../src/events/membership.ts';
-import { findFaultSpans } from '../../../src/events/state/recordedFaults.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { findFaultSpans } from '../../../src/events/recording/recordedFaults.ts';
 import { recordRun } from './labRun.ts';
 import { deliver } from './replay/tabFilms.ts';
 

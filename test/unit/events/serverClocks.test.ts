@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { isDeparture } from '../../../src/events/timeline/departures.ts';
-import { ServerClocks } from '../../../src/events/timeline/serverClocks.ts';
+import { isDeparture } from '../../../src/events/model/timeline/departures.ts';
+import { ServerClocks } from '../../../src/events/recording/clocks/serverClocks.ts';
 import { deliver, readTabFilm } from './replay/tabFilms.ts';
 
 function viewOfServer1() {

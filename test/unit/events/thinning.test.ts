@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { zxid } from '../../../src/core/wire/ids.ts';
-import { EventSampler } from '../../../src/events/thinning.ts';
+import { EventSampler } from '../../../src/events/recording/thinning.ts';
 
 it('keeps the first single write after a load', () => {
   const sampler = new EventSampler(200);

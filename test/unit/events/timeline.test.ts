@@ -2,14 +2,15 @@
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import type { MessageRow, TimelineRow } from '../../../src/events/timeline/rows.ts';
-import { type Batch, Timeline } from '../../../src/events/timeline/timeline.ts';
+import { EnsemblePicture } from '../../../src/events/model/servers/ensemblePicture.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import type { MessageRow, TimelineRow } from '../../../src/events/model/timeline/rows.ts';
+import { type Batch, Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { epoch, sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
 import { wholeStory } from './simulatedStory.ts';
+import { wordExplanation } from '../../../src/events/narration/sentences/explanationText.ts';
 
 /** On a machine whose clock is wrong. `replay/sleeps.slow.test.ts` covers machines that sleep. */
 const at = (record: ProbeRecord, timeMs: number) => ({ ...record, timeMs, wallTimeMs: timeMs });
@@ -412,7 +413,7 @@ it('forgets an evicted session expiry, so that the next one carries the explanat
   );
   expect(timeline.span?.fromMs).toBeGreaterThan(1);
   add(timeline, [expiry(101)]);
-  expect(timeline.reasonsUntil(101, Infinity, Infinity).map(({ sentence }) => sentence)).toEqual([
-    expect.stringContaining('101 sessions'),
-  ]);
+  expect(
+    timeline.reasonsUntil(101, Infinity, Infinity).map((why) => wordExplanation(why).sentence),
+  ).toEqual([expect.stringContaining('101 sessions')]);
 });

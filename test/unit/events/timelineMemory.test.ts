@@ -5,11 +5,11 @@ import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
-import { Checkpoints } from '../../../src/events/timeline/checkpoints.ts';
-import { Membership } from '../../../src/events/membership.ts';
-import { Timeline } from '../../../src/events/timeline/timeline.ts';
-import { MAX_LABEL_COUNT, TxnLabels } from '../../../src/events/txns/txnLabels.ts';
-import { MAX_RUN_COUNT, TxnLogs } from '../../../src/events/txns/txnLogs.ts';
+import { Checkpoints } from '../../../src/events/model/timeline/checkpoints.ts';
+import { Membership } from '../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
+import { MAX_LABEL_COUNT, TxnLabels } from '../../../src/events/model/writes/txnLabels.ts';
+import { MAX_RUN_COUNT, TxnLogs } from '../../../src/events/model/writes/txnLogs.ts';
 
 const CAPACITY_COUNT = 100;
 /** The most that any list may hold, as a multiple of the capacity. */

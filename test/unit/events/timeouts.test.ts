@@ -1,7 +1,7 @@
 /** A timeout that the page draws ends when the real one does. */
 
 import { assert, expect, it } from 'vitest';
-import { findLeaderTimeout } from '../../../src/events/state/serverViews.ts';
+import { findLeaderTimeout } from '../../../src/events/model/servers/serverViews.ts';
 import { momentAt, playRun } from './labRun.ts';
 
 it.each(['freeze 3', 'powerOff 3', 'hold 3 > 1'])(

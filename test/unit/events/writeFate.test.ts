@@ -3,14 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { epoch, makeZxid, sessionId, sid } from '../../../src/core/wire/ids.ts';
-import { EnsemblePicture } from '../../../src/events/state/ensemblePicture.ts';
-import { isPageRefusal, isPollPath } from '../../../src/events/txns/pageWrites.ts';
-import { TxnLogs } from '../../../src/events/txns/txnLogs.ts';
-import { findFate } from '../../../src/events/txns/writeFate.ts';
-import { formatFate } from '../../../src/events/txns/writeText.ts';
+import { EnsemblePicture } from '../../../src/events/model/servers/ensemblePicture.ts';
+import { isPageRefusal, isPollPath } from '../../../src/events/model/writes/pageWrites.ts';
+import { TxnLogs } from '../../../src/events/model/writes/txnLogs.ts';
+import { findFate } from '../../../src/events/model/writes/writeFate.ts';
+import { formatFate } from '../../../src/events/narration/words/writeText.ts';
 import * as poll from '../../../src/room/audience/question.ts';
 import * as demo from '../../../src/room/demo/layout.ts';
 import { recordRun } from './labRun.ts';
+import { OpCode } from '../../../src/core/wire/opCodes.ts';
 
 const WRITE = makeZxid(epoch(1), 2n);
 const ALONE = [
@@ -81,7 +82,7 @@ describe('a refused write', () => {
   const inDemo = (path: string) => demo.DEMO_PATH + path;
   const isHidden = (path: string, error: string, isInMulti = false) =>
     isPageRefusal({
-      ...{ action: 'create', path, value: null, session: null, isFailed: true, error },
+      ...{ op: OpCode.create, path, value: null, session: null, isFailed: true, error },
       ...(isInMulti && { isInMulti }),
     });
 

@@ -1,7 +1,7 @@
 /** How zxids are shown. */
 
 import { expect, it } from 'vitest';
-import { formatPaddedZxid, zxidText } from '../../../src/events/text/zxidText.ts';
+import { formatPaddedZxid, zxidText } from '../../../src/events/narration/words/zxidText.ts';
 import { zxid } from '../../../src/core/wire/ids.ts';
 
 it('a zxid is hexadecimal, optionally padded to sixteen digits', () => {

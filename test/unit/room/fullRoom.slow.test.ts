@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
-import { isRare } from '../../../src/events/thinning.ts';
-import { classifyMessageEvent, isMessage } from '../../../src/events/timeline/messages.ts';
+import { isRare } from '../../../src/events/recording/thinning.ts';
+import { classifyMessageEvent, isMessage } from '../../../src/events/model/timeline/messages.ts';
 import { observerSids } from '../../../src/room/membership/seats/seats.ts';
 import type { Traffic } from '../../sim/rooms/network.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
-import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../../src/events/slowMotion.ts';
+import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../../src/events/recording/slowMotion.ts';
 import { SimRoom } from '../../sim/rooms/room.ts';
 import type { SimTab } from '../../sim/rooms/tab.ts';
 

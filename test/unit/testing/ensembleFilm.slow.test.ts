@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type Film, readFilm } from '../../../src/events/film/film.ts';
+import { type Film, readFilm } from '../../../src/events/recording/film/film.ts';
 import { Ensemble, type RunningTest } from '../../../src/testing/ensemble.ts';
 import { EnsembleFilm } from '../../../src/testing/ensembleFilm.ts';
 import { ArmedLosses } from '../../../src/testing/shared/armedLosses.ts';

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
-import { readFilm } from '../../../src/events/film/film.ts';
-import { findOpening } from '../../../src/events/film/filmOpening.ts';
+import { readFilm } from '../../../src/events/recording/film/film.ts';
+import { findOpening } from '../../../src/events/narration/sentences/filmOpening.ts';
 import { CreateMode, ErrorCode } from '../../../src/platform/node/client.ts';
 import {
   Ensemble,

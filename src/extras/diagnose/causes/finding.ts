@@ -1,7 +1,7 @@
 /** Runs every diagnosis, ranks the causes and decides the outcome. Pure. */
 
-import { majorityOf } from '../../../events/membership.ts';
-import { counted } from '../../../events/text/sentence.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
+import { counted } from '../../../events/narration/index.ts';
 import type { Cause, CauseKind, Certainty, Finding, UnexplainedLines } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import {

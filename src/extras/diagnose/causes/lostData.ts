@@ -1,6 +1,6 @@
 /** Compares each server's successive starts, and reports data that went backwards. Pure. */
 
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import { counterOf, epochOf, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
 import type { Cause } from '../incident.ts';
 import { capitalized, createLineClue, formatLaneNames } from './clues.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { Cause, Span } from '../incident.ts';
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType, MemberRole } from '../logEvent.ts';
 import { findLastContacts } from './contacts.ts';

@@ -4,7 +4,7 @@
  */
 
 import { counterOf, type Zxid, zxid } from '../../../core/wire/ids.ts';
-import { Membership } from '../../../events/membership.ts';
+import { Membership } from '../../../events/recording/index.ts';
 import type { MemberRole } from '../logEvent.ts';
 import type { OwnedSupportFile } from '../supportFiles.ts';
 import type { Occurrence } from './mergedLog.ts';

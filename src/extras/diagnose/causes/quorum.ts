@@ -1,6 +1,6 @@
 /** Diagnoses servers that could not reach their peers or found no leader. Pure. */
 
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import { type FailureId, findFailure } from '../failures.ts';
 import type { Cause } from '../incident.ts';
 import type { LogEventType } from '../logEvent.ts';

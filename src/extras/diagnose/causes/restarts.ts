@@ -2,7 +2,7 @@
 
 import { isRefusalRow } from '../failures.ts';
 import type { Cause, Span } from '../incident.ts';
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import type { ServerLane } from '../lanes.ts';
 import {
   capitalized,

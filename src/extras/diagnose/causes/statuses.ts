@@ -1,6 +1,6 @@
 /** Adds evidence and causes from the saved output of `mntr`, `srvr`, `stat` and `cons`. Pure. */
 
-import { counted } from '../../../events/text/sentence.ts';
+import { counted } from '../../../events/narration/index.ts';
 import { FAILURES } from '../failures.ts';
 import type { Cause, CauseKind, Clue, Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';

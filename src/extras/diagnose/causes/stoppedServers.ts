@@ -3,7 +3,7 @@
  * not show that the others were shut down too. Pure.
  */
 
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import { isRefusalRow } from '../failures.ts';
 import type { Cause, CauseKind } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';

@@ -3,7 +3,7 @@
  * crashed leader does not, because any two quorums of one ensemble share a server. Pure.
  */
 
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import type { LogEventType } from '../logEvent.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';

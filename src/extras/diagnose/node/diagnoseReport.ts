@@ -9,7 +9,7 @@ import type {
   LogLineLocation,
   UnexplainedLines,
 } from '../incident.ts';
-import { counted } from '../../../events/text/sentence.ts';
+import { counted } from '../../../events/narration/index.ts';
 
 /** Matches C0 and C1 control characters, which a terminal interprets, and characters that reorder or break a line. */
 const CONTROLS = /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;

@@ -1,7 +1,7 @@
 /** Finds the servers, clients, znodes and log entries that a lesson's text mentions, so that the page can highlight them. */
 
 import { type Zxid, zxid } from '../../../core/wire/ids.ts';
-import type { MessageKind } from '../../../events/timeline/messages.ts';
+import type { MessageKind } from '../../../events/model/index.ts';
 
 export interface Mentions {
   readonly servers: readonly number[];

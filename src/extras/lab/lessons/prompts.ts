@@ -1,6 +1,6 @@
 /** What a lesson says around its own text: the verdict on an answer, and the fault that the reader injects next. */
 
-import { serverList } from '../../../events/text/sentence.ts';
+import { serverList } from '../../../events/narration/index.ts';
 import { parseRecordedCommand } from '../../../faults/command.ts';
 import type { LessonAnswer, LessonStep } from './lesson.ts';
 

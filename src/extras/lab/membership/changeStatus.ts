@@ -1,6 +1,6 @@
 /** How far a membership command has come, and the sentence that says so. Pure. */
 
-import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import { serverList, serverListTitle } from '../../../events/narration/index.ts';
 
 export type ChangeStatus =
   /** No request has been sent yet. `noLeader`, `notSynced` and `noSession` are final. */

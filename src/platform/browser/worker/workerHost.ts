@@ -5,7 +5,7 @@ import type { Timer } from '../../../core/ports/clock.ts';
 import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
 import type { CancelSnapshot, SnapshotRequestResult } from '../../../core/quorum/runningPeer.ts';
-import { copyPacketPayload } from '../../../events/ownBytes.ts';
+import { copyPacketPayload } from '../../../events/recording/index.ts';
 import type { FailpointTarget } from '../../../faults/failpoints.ts';
 import type { ServerCondition } from '../../../faults/serverCondition.ts';
 import { HostedServer } from '../../../room/member/hostedServer.ts';

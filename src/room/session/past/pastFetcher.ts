@@ -1,6 +1,6 @@
 /** Chooses a donor among the older voters' tabs, and fetches the room's past from it once. */
 
-import { MAX_PART_COUNT, MAX_PAST_BYTES } from '../../../events/past/past.ts';
+import { MAX_PART_COUNT, MAX_PAST_BYTES } from '../../../events/recording/index.ts';
 import { fromBase64Url } from '../../membership/invites/encoding.ts';
 import type { TabId } from '../../membership/signalling/messages.ts';
 import {

@@ -1,7 +1,7 @@
 <!-- A zxid in hexadecimal, as in ZooKeeper's logs, with the epoch set apart from the counter. -->
 <script lang="ts">
   import { counterOf, epochOf, type Zxid } from '../../../core/wire/ids.ts';
-  import { zxidText } from '../../../events/text/zxidText.ts';
+  import { zxidText } from '../../../events/narration/index.ts';
   import { epochColor } from './epochColor.ts';
 
   interface Props {

@@ -5,7 +5,7 @@ import Eye from '@lucide/svelte/icons/eye';
 import Search from '@lucide/svelte/icons/search';
 import Star from '@lucide/svelte/icons/star';
 import type { ServerState } from '../../../core/wire/serverStates.ts';
-import type { Halt } from '../../../events/state/recordedFaults.ts';
+import type { Halt } from '../../../events/recording/index.ts';
 import type { Icon } from './icon.ts';
 
 interface Role {

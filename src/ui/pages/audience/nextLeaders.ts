@@ -1,7 +1,7 @@
 /** The candidates for the question of who will lead after the current leader. Pure. */
 
 import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 
 export interface NextLeaders {
   readonly sids: readonly number[];

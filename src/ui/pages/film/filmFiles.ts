@@ -1,6 +1,6 @@
 /** Recognises a film among dropped files, and reads it. */
 
-import { type Film, readFilm } from '../../../events/film/film.ts';
+import { type Film, readFilm } from '../../../events/recording/index.ts';
 import type { FoundFile } from '../../base/util/droppedFiles.ts';
 import { beginningOf } from '../../base/util/packedText.ts';
 import { sizeText } from '../../base/util/sizeText.ts';

@@ -5,7 +5,7 @@
   import type { TabServer } from '../../../platform/browser/tabServer.ts';
   import Notice from '../../base/design/Notice.svelte';
   import DownloadCopy from './DownloadCopy.svelte';
-  import { serverList } from '../../../events/text/sentence.ts';
+  import { serverList } from '../../../events/narration/index.ts';
 
   interface Props {
     server: TabServer;

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import type { MembershipCommand } from '../../../core/ports/command.ts';
-  import { serverList } from '../../../events/text/sentence.ts';
+  import { serverList } from '../../../events/narration/index.ts';
   import { FaultError } from '../../../faults/fault.ts';
   import { formatMembershipCommand } from '../../../faults/membershipCommand.ts';
   import type { VoterChangePreview } from '../../../room/membership/seats/voterChange.ts';

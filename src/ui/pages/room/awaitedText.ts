@@ -1,7 +1,7 @@
 /** Says whom a room without a quorum is waiting for. Pure. */
 
-import { majorityOf } from '../../../events/membership.ts';
-import { serverList } from '../../../events/text/sentence.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
+import { serverList } from '../../../events/narration/index.ts';
 import type { RoomHealth } from '../../snapshot/roomHealth.ts';
 import { spellNumber } from '../../views/headline/healthMessage.ts';
 

@@ -1,7 +1,7 @@
 /** What the tab's title, its icon and the header say about this tab's server. Pure. */
 
 import type { ServerState } from '../../../core/wire/serverStates.ts';
-import { findHalt, type Halt } from '../../../events/state/recordedFaults.ts';
+import { findHalt, type Halt } from '../../../events/recording/index.ts';
 import { listActiveFaults } from '../../../room/control/faultText.ts';
 import type { RoomFacts } from '../../snapshot/clusterSnapshot.ts';
 

@@ -1,8 +1,8 @@
 /** The one piece of advice that the dialog gives before a change of a room's voters. Pure. */
 
 import type { MembershipCommand } from '../../../core/ports/command.ts';
-import { majorityOf } from '../../../events/membership.ts';
-import { counted, serverList } from '../../../events/text/sentence.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
+import { counted, serverList } from '../../../events/narration/index.ts';
 import type { VoterChangePreview } from '../../../room/membership/seats/voterChange.ts';
 import { listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
 import { findSuccessor } from './voterChanges.ts';

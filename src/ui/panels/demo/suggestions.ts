@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../../core/ports/command.ts';
 import { sessionIdToString } from '../../../core/wire/ids.ts';
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import { SESSION_TIMEOUT_MS } from '../../../room/demo/participant.ts';
 import { COLOURS } from './colours.ts';
 import type { Scene } from './story.ts';

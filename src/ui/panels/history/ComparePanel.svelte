@@ -2,7 +2,7 @@
 <script lang="ts">
   import Crosshair from '@lucide/svelte/icons/crosshair';
   import type { Remote } from 'comlink';
-  import { pathText } from '../../../events/text/pathText.ts';
+  import { pathText } from '../../../events/narration/index.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';

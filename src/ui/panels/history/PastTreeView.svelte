@@ -1,7 +1,7 @@
 <!-- The tree at one position of a log, with the selected znode's value and its history. -->
 <script lang="ts">
   import type { Remote } from 'comlink';
-  import { pathText } from '../../../events/text/pathText.ts';
+  import { pathText } from '../../../events/narration/index.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';
   import Notice from '../../base/design/Notice.svelte';

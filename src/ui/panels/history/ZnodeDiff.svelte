@@ -1,6 +1,6 @@
 <!-- A znode at two zxids: a line diff of its data, and its versions and ACL side by side. -->
 <script lang="ts">
-  import { pathText } from '../../../events/text/pathText.ts';
+  import { pathText } from '../../../events/narration/index.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import type { NodeReport } from '../../../inspect/data/nodeReport.ts';
   import type { ZnodeDiff } from '../../../inspect/data/treeHistory.ts';

@@ -1,7 +1,7 @@
 <!-- Every change to one znode, newest first. Selecting a change moves to its transaction. -->
 <script lang="ts">
   import type { Remote } from 'comlink';
-  import { pathText } from '../../../events/text/pathText.ts';
+  import { pathText } from '../../../events/narration/index.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import type { NodeHistory } from '../../../inspect/data/nodeHistory.ts';
   import type { HistoryReport, TreeHistory } from '../../../inspect/data/treeHistory.ts';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Sid } from '../../../core/wire/ids.ts';
-  import { serverList } from '../../../events/text/sentence.ts';
+  import { serverList } from '../../../events/narration/index.ts';
   import Notice from '../../base/design/Notice.svelte';
   import type { SharingState } from './sharingState.svelte.ts';
 

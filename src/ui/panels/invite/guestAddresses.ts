@@ -16,7 +16,7 @@ import type { Member } from '../../../room/membership/admin.ts';
 import type { SharingStatus } from '../../../room/membership/signalling/sharingMessages.ts';
 import { isQuickTunnelHost } from '../../base/util/localNetwork.ts';
 import { mayKeepData, tryToKeep } from '../../base/util/siteData.ts';
-import { serverList } from '../../../events/text/sentence.ts';
+import { serverList } from '../../../events/narration/index.ts';
 
 type Addresses = Pick<SharingStatus, 'publicUrl' | 'lanUrl' | 'tunnel'>;
 type Seat = Pick<Member, 'sid' | 'kind' | 'disk' | 'presence'>;

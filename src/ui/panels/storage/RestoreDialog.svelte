@@ -11,7 +11,7 @@
   import FileReport from './FileReport.svelte';
   import { RestoreState } from './restoreState.svelte.ts';
   import type { StorageState } from './storageState.svelte.ts';
-  import { zxidText } from '../../../events/text/zxidText.ts';
+  import { zxidText } from '../../../events/narration/index.ts';
 
   interface Props {
     storage: StorageState;

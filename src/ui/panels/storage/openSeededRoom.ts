@@ -1,7 +1,7 @@
 /** Opens a new room in this tab that starts with given data, and with this room's settings. The old room keeps its data. */
 
 import { assert } from '../../../core/base/assert.ts';
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { ControlKey, newRoomLink } from '../../../room/membership/invites/control.ts';
 import {

@@ -1,7 +1,7 @@
 <!-- A bar that shrinks while a server with a quorum of votes waits for a better vote. -->
 <script lang="ts">
   import { prefersReducedMotion } from 'svelte/motion';
-  import type { FinalizeWait } from '../../../events/state/serverPicture.ts';
+  import type { FinalizeWait } from '../../../events/model/index.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
 
   interface Props {

@@ -1,7 +1,7 @@
 <!-- The two quorums that a membership change needs, and the ACKs that the leader has from each. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import type { Membership } from '../../../events/membership.ts';
+  import type { Membership } from '../../../events/recording/index.ts';
 
   interface Props {
     old: Membership;

@@ -1,7 +1,7 @@
 <!-- A popover that explains the diagram's gestures, lines and dots. -->
 <script lang="ts">
   import CircleHelp from '@lucide/svelte/icons/circle-question-mark';
-  import type { MessageKind } from '../../../events/timeline/messages.ts';
+  import type { MessageKind } from '../../../events/model/index.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import Popover from '../../base/design/Popover.svelte';
   import LogLegend from '../logs/LogLegend.svelte';

@@ -6,8 +6,8 @@
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../../events/text/messageLabels.ts';
-  import type { MessageRow } from '../../../events/timeline/rows.ts';
+  import { explainMessage } from '../../../events/narration/index.ts';
+  import type { MessageRow } from '../../../events/model/index.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { frameBudget } from '../../base/scheduling/frameBudget.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';

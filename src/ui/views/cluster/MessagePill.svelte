@@ -1,7 +1,7 @@
 <!-- A message: a labelled pill, or a dot that points in its direction. -->
 <script lang="ts">
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { MessageKind } from '../../../events/timeline/messages.ts';
+  import type { MessageKind } from '../../../events/model/index.ts';
   import type { Pill } from './labelLayout.ts';
 
   interface Props extends HTMLAttributes<HTMLSpanElement> {

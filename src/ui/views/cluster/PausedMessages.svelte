@@ -1,8 +1,7 @@
 <!-- The messages between servers, and to and from clients, each where it is at the shown moment. -->
 <script lang="ts">
-  import { explainMessage } from '../../../events/text/messageLabels.ts';
-  import type { MessageRow } from '../../../events/timeline/rows.ts';
-  import { counted } from '../../../events/text/sentence.ts';
+  import { counted, explainMessage } from '../../../events/narration/index.ts';
+  import type { MessageRow } from '../../../events/model/index.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { Box } from './geometry.ts';
   import { type Pill, pillLabels, placePill, type Route, type Space } from './labelLayout.ts';

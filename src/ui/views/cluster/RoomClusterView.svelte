@@ -1,7 +1,7 @@
 <!-- The cluster view of a room, connected to the room's faults and audience. -->
 <script lang="ts">
   import { onMount, type Snippet } from 'svelte';
-  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import type { ServerView } from '../../../events/model/index.ts';
   import { formatFault } from '../../../faults/fault.ts';
   import type { Admin, ControlAdmin } from '../../../room/membership/admin.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';

@@ -2,8 +2,7 @@
 <script lang="ts">
   import Snowflake from '@lucide/svelte/icons/snowflake';
   import type { Snippet } from 'svelte';
-  import type { ServerView } from '../../../events/state/serverViews.ts';
-  import type { Timeout } from '../../../events/state/timeouts.ts';
+  import type { ServerView, Timeout } from '../../../events/model/index.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import { ROLES } from '../../base/design/roles.ts';
   import TimeoutRing from '../../base/design/TimeoutRing.svelte';

@@ -1,9 +1,13 @@
 <!-- Explains a server at the shown moment: a plain summary first, then its numbers and how it got there. -->
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
-  import { explainServerState, type StateAnswer } from '../../../events/text/explainServerState.ts';
+  import {
+    explainServerState,
+    type StateAnswer,
+    wordExplanation,
+  } from '../../../events/narration/index.ts';
   import type { ServerMode } from '../../../core/ports/inside.ts';
-  import { isReadOnly, isServing, type ServerView } from '../../../events/state/serverViews.ts';
+  import { isReadOnly, isServing, type ServerView } from '../../../events/model/index.ts';
   import Dialog from '../../base/design/Dialog.svelte';
   import Lazy from '../../base/design/Lazy.svelte';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
@@ -119,7 +123,7 @@
     >
       <summary>{question}</summary>
       <div class="stack">
-        <p>{why.sentence}</p>
+        <p>{wordExplanation(why).sentence}</p>
         <Evidence reason={why} />
       </div>
     </details>

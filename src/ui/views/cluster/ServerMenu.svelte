@@ -1,6 +1,6 @@
 <!-- A server's menu: the page's own entries, then the faults. Renders nothing if it would be empty. -->
 <script lang="ts">
-  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import type { ServerView } from '../../../events/model/index.ts';
   import Menu from '../../base/design/Menu.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../../events/text/messageLabels.ts';
-  import type { MessageRow } from '../../../events/timeline/rows.ts';
+  import { explainMessage } from '../../../events/narration/index.ts';
+  import type { MessageRow } from '../../../events/model/index.ts';
   import { isUp } from '../../snapshot/servers.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';

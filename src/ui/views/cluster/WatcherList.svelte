@@ -1,7 +1,7 @@
 <!-- Lists the watchers of a room, each with its state and its menu. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { ServerView } from '../../../events/state/serverViews.ts';
+  import type { ServerView } from '../../../events/model/index.ts';
   import Dialog from '../../base/design/Dialog.svelte';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import type { DiagramServer } from './diagram.svelte.ts';

@@ -1,10 +1,10 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
-import { clockOffsetText } from '../../../events/text/sentence.ts';
+import { clockOffsetText } from '../../../events/narration/index.ts';
 import type { ActiveFault } from '../../../faults/faultState.ts';
 import { describeFault } from '../../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
+import type { ServerView } from '../../../events/model/index.ts';
 
 export type Direction = 'open' | 'slow' | 'held';
 

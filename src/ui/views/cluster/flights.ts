@@ -1,7 +1,6 @@
 /** Chooses which live messages are animated and when each starts, and counts the rest. Pure. */
 
-import type { MessageKind } from '../../../events/timeline/messages.ts';
-import type { MessageRow } from '../../../events/timeline/rows.ts';
+import type { MessageKind, MessageRow } from '../../../events/model/index.ts';
 import type { Allowance } from '../../base/scheduling/frameBudget.ts';
 
 /** How long a message is shown. It really takes a fraction of a millisecond. */

@@ -3,8 +3,8 @@
  * dot if none does. Lengths are in rem. Pure.
  */
 
-import { formatMessageLabel } from '../../../events/text/messageLabels.ts';
-import type { MessageRow } from '../../../events/timeline/rows.ts';
+import { formatMessageLabel } from '../../../events/narration/index.ts';
+import type { MessageRow } from '../../../events/model/index.ts';
 import { textWidth } from '../../base/util/textWidth.ts';
 import {
   angleOf,

@@ -1,8 +1,8 @@
 /** What the cluster view says about the membership of a running server. Pure. */
 
-import type { Membership } from '../../../events/membership.ts';
-import { serverList } from '../../../events/text/sentence.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
+import type { Membership } from '../../../events/recording/index.ts';
+import { serverList } from '../../../events/narration/index.ts';
+import type { ServerView } from '../../../events/model/index.ts';
 
 interface MemberTexts {
   /** Replaces the state line, unless it is null. */

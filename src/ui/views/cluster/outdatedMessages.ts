@@ -1,8 +1,7 @@
 /** Live messages are drawn far slower than they travel. This finds those that the cards have overtaken. Pure. */
 
-import { findMessageEvent } from '../../../events/text/messageLabels.ts';
-import type { MessageRow } from '../../../events/timeline/rows.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
+import { findMessageEvent } from '../../../events/narration/index.ts';
+import type { MessageRow, ServerView } from '../../../events/model/index.ts';
 import { counterOf } from '../../../core/wire/ids.ts';
 
 /** True for a vote whose election is decided, a step of a finished sync, and a message whose sender is halted or either of whose ends has left. */

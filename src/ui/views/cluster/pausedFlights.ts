@@ -1,9 +1,12 @@
 /** Finds the messages in flight at a moment of the timeline, and how far each has travelled. Pure. */
 
-import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
-import type { MessageKind } from '../../../events/timeline/messages.ts';
-import type { MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
+import type {
+  EnsemblePicture,
+  MessageKind,
+  MessageRow,
+  Timeline,
+  TimelineRow,
+} from '../../../events/model/index.ts';
 
 export interface PausedFlight {
   readonly row: MessageRow;

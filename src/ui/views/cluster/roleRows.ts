@@ -1,10 +1,8 @@
 /** The rows of a server's details that describe its role. Pure. */
 
 import type { ZabState } from '../../../core/ports/probe.ts';
-import type { RoleFacts } from '../../../events/state/roleFacts.ts';
-import { slowedSuffix } from '../../../events/slowMotion.ts';
-import { serverListTitle } from '../../../events/text/sentence.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
+import type { RoleFacts, ServerView } from '../../../events/model/index.ts';
+import { serverListTitle, slowedSuffix } from '../../../events/narration/index.ts';
 
 export interface RoleRow {
   readonly label: string;

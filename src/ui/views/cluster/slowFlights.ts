@@ -2,14 +2,14 @@
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
-import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../../events/slowMotion.ts';
-import { findMessageEvent, formatMessageLabel } from '../../../events/text/messageLabels.ts';
-import { isRare } from '../../../events/thinning.ts';
+import { isRare, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../../events/recording/index.ts';
+import { findMessageEvent, formatMessageLabel } from '../../../events/narration/index.ts';
 import {
   findIndexAtTime,
   type MessageRow,
+  MIN_EVENT_GAP_MS,
   type TimelineRow,
-} from '../../../events/timeline/rows.ts';
+} from '../../../events/model/index.ts';
 import { angleOf, distanceToSegment, pairsOf, pointAt, splitPath } from './geometry.ts';
 import {
   type MovingPill,
@@ -20,7 +20,6 @@ import {
   type Space,
 } from './labelLayout.ts';
 import type { ServerBox } from './layout.ts';
-import { MIN_EVENT_GAP_MS } from '../../../events/timeline/causalOrder.ts';
 
 /** A pill waits this long at its receiver for the news that it has arrived, and then fades. */
 export const LINGER_MS = 500;

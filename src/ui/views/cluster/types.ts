@@ -1,8 +1,7 @@
 /** What a page can pass to the cluster view. */
 
 import type { Fault } from '../../../core/ports/command.ts';
-import type { ServerView } from '../../../events/state/serverViews.ts';
-import type { Timeout } from '../../../events/state/timeouts.ts';
+import type { ServerView, Timeout } from '../../../events/model/index.ts';
 import type { RoomFault } from '../../../room/membership/admin.ts';
 import type { MenuItem } from '../../base/design/menuItems.ts';
 

@@ -2,8 +2,7 @@
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { Explanation } from '../../../events/text/reasons.ts';
-  import { readDeparture } from '../../../events/timeline/departures.ts';
+  import { type Explanation, readDeparture } from '../../../events/model/index.ts';
   import Evidence from './Evidence.svelte';
 
   interface Props extends Pick<HTMLAttributes<HTMLElement>, 'tabindex' | 'onkeydown' | 'onfocus'> {

@@ -1,10 +1,13 @@
 <!-- The evidence for an event: ZooKeeper's rule, the numbers, the messages that caused it, and the Java class. -->
 <script lang="ts">
   import type { ProbeRecord } from '../../../core/ports/probe.ts';
-  import { isMessage, messageName } from '../../../events/timeline/messages.ts';
-  import type { Explanation } from '../../../events/text/reasons.ts';
-  import { voteText } from '../../../events/text/sentence.ts';
-  import { zxidText } from '../../../events/text/zxidText.ts';
+  import { type Explanation, isMessage } from '../../../events/model/index.ts';
+  import {
+    messageName,
+    voteText,
+    wordExplanation,
+    zxidText,
+  } from '../../../events/narration/index.ts';
   import GlossaryText from '../../base/design/GlossaryText.svelte';
   import { findInsideLesson } from '../inside/insideLessons.ts';
   import LessonLink from '../inside/LessonLink.svelte';
@@ -15,7 +18,8 @@
 
   const { reason }: Props = $props();
 
-  const hasSource = $derived(reason.source !== 'none');
+  const { rule, facts, source } = $derived(wordExplanation(reason));
+  const hasSource = $derived(source !== 'none');
   const lesson = $derived(findInsideLesson(reason.record.event));
 
   function messageText({ event }: ProbeRecord): string {
@@ -26,13 +30,13 @@
   }
 </script>
 
-{#if reason.rule !== '' || reason.facts.length > 0 || hasSource}
+{#if rule !== '' || facts.length > 0 || hasSource}
   <div class="evidence small">
-    {#if reason.rule !== ''}
-      <p><GlossaryText text={reason.rule} /></p>
+    {#if rule !== ''}
+      <p><GlossaryText text={rule} /></p>
     {/if}
     <dl>
-      {#each reason.facts as { label, value } (label)}
+      {#each facts as { label, value } (label)}
         <dt>{label}</dt>
         <dd translate="no">{value}</dd>
       {/each}
@@ -46,7 +50,7 @@
       {/if}
       {#if hasSource}
         <dt>In ZooKeeper</dt>
-        <dd><code translate="no" data-testid="source">{reason.source}</code></dd>
+        <dd><code translate="no" data-testid="source">{source}</code></dd>
       {/if}
       {#if lesson !== null}
         <dt>Lesson</dt>

@@ -1,6 +1,6 @@
 /** Questions that newcomers ask about a cluster, answered with this cluster's numbers. */
 
-import { majorityOf } from '../../../events/membership.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
 
 export interface CommonQuestion {
   readonly question: string;

@@ -1,7 +1,7 @@
 /** Leaves the past out of Events while it is loading. A tab has only fragments of it until then, which can mislead. Pure. */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
+import type { Timeline } from '../../../events/model/index.ts';
 import type { EventGroup } from './groups/eventGroup.ts';
 
 /** `loadingUntilMs` is null if no past is loading. */

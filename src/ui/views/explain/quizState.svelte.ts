@@ -3,17 +3,16 @@
  * playback, and while paused in the middle of a write.
  */
 
-import type { Entry } from '../../../events/timeline/causalOrder.ts';
+import { type Entry, findIndexAtTime, serverViews } from '../../../events/model/index.ts';
 import {
   buildLiveQuestions,
   buildPlaybackQuestions,
+  formatQuorum,
+  formatTally,
   NO_LEADER_CHOICE,
   type QuizQuestion,
-} from '../../../events/text/quizQuestions.ts';
-import { formatQuorum, formatTally } from '../../../events/membership.ts';
-import { findIndexAtTime } from '../../../events/timeline/rows.ts';
-import { serverViews } from '../../../events/state/serverViews.ts';
-import { zxidText } from '../../../events/text/zxidText.ts';
+  zxidText,
+} from '../../../events/narration/index.ts';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 
 /** A question is asked only if playback leaves this much real time before it shows the answer. */

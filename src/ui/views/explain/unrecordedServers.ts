@@ -1,7 +1,6 @@
 /** Finds the servers whose earlier events a tab lacks. That happens if no older tab could pass them on. Pure. */
 
-import type { EnsemblePicture } from '../../../events/state/ensemblePicture.ts';
-import type { Timeline } from '../../../events/timeline/timeline.ts';
+import type { EnsemblePicture, Timeline } from '../../../events/model/index.ts';
 
 /** Those that already had data at their first recorded start, and those with data that this tab has never met. */
 export function findUnrecordedServers(

@@ -1,6 +1,6 @@
 <!-- Compares the candidates of an election side by side, and marks the value that decided it. -->
 <script lang="ts">
-  import type { Comparison, VoteField } from '../../../events/text/candidates.ts';
+  import type { Comparison, VoteField } from '../../../events/model/index.ts';
   import Zxid from '../../base/design/Zxid.svelte';
 
   interface Props {

@@ -6,6 +6,7 @@
   import Popover from '../../base/design/Popover.svelte';
   import CandidateTable from './CandidateTable.svelte';
   import Evidence from '../explain/Evidence.svelte';
+  import { wordExplanation } from '../../../events/narration/index.ts';
 
   interface Props {
     isOpen: boolean;
@@ -42,7 +43,7 @@
         <summary class="muted small">Details</summary>
         {#each caption.reasons as reason (reason.id)}
           <div class="stack reason small">
-            <p>{reason.sentence}</p>
+            <p>{wordExplanation(reason).sentence}</p>
             <Evidence {reason} />
           </div>
         {/each}

@@ -1,7 +1,6 @@
 /** The headline for one moment: its text, the facts that the text asserts, and what "Why?" says about it. */
 
-import type { Comparison } from '../../../events/text/candidates.ts';
-import type { Explanation } from '../../../events/text/reasons.ts';
+import type { Comparison, Explanation } from '../../../events/model/index.ts';
 import type { Phase } from '../../snapshot/phase.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
 

@@ -2,11 +2,15 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import { joinSentences } from '../../../events/text/sentence.ts';
-import { findPrevious, isTxnZxid } from '../../../events/txns/logRuns.ts';
-import type { TxnEffect } from '../../../events/txns/txnLabels.ts';
-import { findFate } from '../../../events/txns/writeFate.ts';
-import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
+import { joinSentences } from '../../../events/narration/index.ts';
+import {
+  findFate,
+  findPrevious,
+  isTxnZxid,
+  methodOf,
+  type SyncChosen,
+  type TxnEffect,
+} from '../../../events/model/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';

@@ -1,6 +1,6 @@
 /** Chooses the headline of every page from one snapshot. Pure. */
 
-import { joinSentences } from '../../../events/text/sentence.ts';
+import { joinSentences } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { describeAction } from './actionCaption.ts';
 import type { Caption, HeadlineMessage } from './caption.ts';

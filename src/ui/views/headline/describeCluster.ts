@@ -1,9 +1,12 @@
 /** Describes the state of a cluster at one moment, whichever event came last. Pure. */
 
-import { formatQuorum, formatTally } from '../../../events/membership.ts';
-import { isReadOnly } from '../../../events/state/serverViews.ts';
-import { compareCandidates } from '../../../events/text/candidates.ts';
-import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import {
+  formatQuorum,
+  formatTally,
+  serverList,
+  serverListTitle,
+} from '../../../events/narration/index.ts';
+import { compareCandidates, isReadOnly } from '../../../events/model/index.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
 import { endOf, sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts';
 import { membershipOf } from '../../snapshot/situation.ts';

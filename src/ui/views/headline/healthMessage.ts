@@ -1,8 +1,8 @@
 /** What the page says while this tab's server cannot serve clients, and what it advises. Pure. */
 
 import type { Sid } from '../../../core/wire/ids.ts';
-import { majorityOf } from '../../../events/membership.ts';
-import { idList, serverList } from '../../../events/text/sentence.ts';
+import { majorityOf } from '../../../events/recording/index.ts';
+import { idList, serverList } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot, RoomFacts } from '../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../snapshot/reach.ts';
 import type { RoomHealth } from '../../snapshot/roomHealth.ts';

@@ -1,9 +1,13 @@
 /** The headline of a cluster whose leader has a quorum. Its second sentence gives the most notable fact. Pure. */
 
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
-import { type Election, victoryText } from '../../../events/text/candidates.ts';
-import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
-import { zxidText } from '../../../events/text/zxidText.ts';
+import type { Election } from '../../../events/model/index.ts';
+import {
+  serverList,
+  serverListTitle,
+  victoryText,
+  zxidText,
+} from '../../../events/narration/index.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
 import { isChangingRole } from '../../snapshot/phase.ts';
 import { sidsOf, type SnapshotServer as Voter } from '../../snapshot/servers.ts';

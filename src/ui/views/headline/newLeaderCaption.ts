@@ -1,10 +1,8 @@
 /** Announces a new epoch in a room: who leads it, what made that possible, and what it has cost. Pure. */
 
 import { epochOf } from '../../../core/wire/ids.ts';
-import type { News } from '../../../events/state/news.ts';
-import type { Election, VoteField } from '../../../events/text/candidates.ts';
-import { joinSentences } from '../../../events/text/sentence.ts';
-import { findFate } from '../../../events/txns/writeFate.ts';
+import { type Election, findFate, type News, type VoteField } from '../../../events/model/index.ts';
+import { joinSentences } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';

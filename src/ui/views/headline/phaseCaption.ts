@@ -1,8 +1,8 @@
 /** What the headline of a live or slowed room says while the room changes: one sentence in the present tense. Pure. */
 
 import { sizeText } from '../../../core/base/sizeText.ts';
-import { compareCandidates } from '../../../events/text/candidates.ts';
-import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
+import { compareCandidates } from '../../../events/model/index.ts';
+import { serverList, serverListTitle } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { findFormerLeader } from '../../snapshot/handover.ts';
 import { endOf } from '../../snapshot/servers.ts';

@@ -1,6 +1,6 @@
 /** The four phases of a slowed election or rejoin. Each keeps its result until the next news. Pure. */
 
-import { methodOf, type SyncChosen } from '../../../events/state/serverFacts.ts';
+import { methodOf, type SyncChosen } from '../../../events/model/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
 import {

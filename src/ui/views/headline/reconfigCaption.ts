@@ -2,10 +2,14 @@
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import type { Caption } from './caption.ts';
-import { formatQuorum, formatTally, type Membership } from '../../../events/membership.ts';
-import type { Explanation } from '../../../events/text/reasons.ts';
-import { serverList, serverListTitle } from '../../../events/text/sentence.ts';
-import { compareMembers } from '../../../events/txns/reconfigs.ts';
+import {
+  formatQuorum,
+  formatTally,
+  serverList,
+  serverListTitle,
+} from '../../../events/narration/index.ts';
+import type { Membership } from '../../../events/recording/index.ts';
+import { compareMembers, type Explanation } from '../../../events/model/index.ts';
 import { type ClusterSnapshot, ignoresMajority } from '../../snapshot/clusterSnapshot.ts';
 import { findFormerLeader } from '../../snapshot/handover.ts';
 import type { SnapshotServer as Voter } from '../../snapshot/servers.ts';

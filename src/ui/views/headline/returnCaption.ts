@@ -1,8 +1,7 @@
 /** What followed the end of a fault or a server's return. Only events since the last fault count. Pure. */
 
-import type { News } from '../../../events/state/news.ts';
-import { listBetterLatecomers } from '../../../events/text/candidates.ts';
-import { joinSentences } from '../../../events/text/sentence.ts';
+import { listBetterLatecomers, type News } from '../../../events/model/index.ts';
+import { joinSentences } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { sidsOf } from '../../snapshot/servers.ts';
 import type { Leading } from '../../snapshot/situation.ts';

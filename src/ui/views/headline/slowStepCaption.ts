@@ -1,9 +1,7 @@
 /** The headline for each step of slow motion: a few words, with the reasons under "Why?". Pure. */
 
-import { describeSync, explainLooking } from '../../../events/replay/stepWords.ts';
-import { isCounted } from '../../../events/state/ballotBox.ts';
-import { compareCandidates } from '../../../events/text/candidates.ts';
-import { methodOf } from '../../../events/state/serverFacts.ts';
+import { describeSync, explainLooking } from '../../../events/narration/index.ts';
+import { compareCandidates, isCounted, methodOf } from '../../../events/model/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
 import { type Caption, reasonsOf } from './caption.ts';

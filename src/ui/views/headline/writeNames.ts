@@ -1,9 +1,8 @@
 /** Names a transaction by what it does, such as "the deletion of /app". Pure. */
 
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import { pathText } from '../../../events/text/pathText.ts';
-import type { TxnEffect, TxnLabel } from '../../../events/txns/txnLabels.ts';
-import { formatTxnLabel } from '../../../events/txns/writeText.ts';
+import { formatTxnLabel, pathText } from '../../../events/narration/index.ts';
+import type { TxnEffect, TxnLabel } from '../../../events/model/index.ts';
 
 /** A longer path would take the headline's space. */
 export const MAX_PATH_LENGTH = 30;

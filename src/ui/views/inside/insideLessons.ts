@@ -1,7 +1,7 @@
 /** The lessons of the chapter "Inside ZAB" that other pages link to. It must not import the course. Pure. */
 
 import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
-import { votesForNobody } from '../../../events/text/sentence.ts';
+import { votesForNobody } from '../../../events/model/index.ts';
 
 /** The titles by lesson id. */
 export const INSIDE_LESSONS = {

@@ -1,7 +1,7 @@
 /** Groups the columns of the transaction log view by epoch, and leaves room for each epoch's bracket. Lengths are in rem. Pure. */
 
 import { epochOf } from '../../../core/wire/ids.ts';
-import { type LogColumn, rangeOf } from '../../../events/txns/logGrid.ts';
+import { type LogColumn, rangeOf } from '../../../events/model/index.ts';
 
 export interface EpochGroup {
   /** Null if it gets no bracket: its column covers several epochs, or it shows no transaction. */

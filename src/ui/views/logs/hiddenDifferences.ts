@@ -1,9 +1,14 @@
 /** Finds the hidden transactions without which rows with different last zxids would look the same. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { findPrevious, lastZxid, maxZxid, NO_ZXID } from '../../../events/txns/logRuns.ts';
-import { hasTxn } from '../../../events/txns/logGrid.ts';
-import type { ServerLog } from '../../../events/txns/txnLogs.ts';
+import {
+  findPrevious,
+  hasTxn,
+  lastZxid,
+  maxZxid,
+  NO_ZXID,
+  type ServerLog,
+} from '../../../events/model/index.ts';
 
 /** Older differences lie in a collapsed column, which only some rows have. */
 const MAX_SEARCH_COUNT = 300;

@@ -1,7 +1,7 @@
 /** Cuts the rows of a live room's logs where `trackEarlyWrites` says. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { lastZxid, sliceRuns } from '../../../events/txns/logRuns.ts';
+import { lastZxid, sliceRuns } from '../../../events/model/index.ts';
 import type { LogRow } from './logRows.ts';
 
 export function holdEarlyWrites(

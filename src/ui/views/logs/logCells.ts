@@ -1,15 +1,27 @@
 /** Describes the cells of the transaction log view: the state on one disk, which is drawn, and the write's fate, which is worded. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { counted } from '../../../events/text/sentence.ts';
-import { zxidText } from '../../../events/text/zxidText.ts';
-import { findLast } from '../../../events/txns/logColumns.ts';
-import { type CellState, type LogCell, rangeOf } from '../../../events/txns/logGrid.ts';
-import { lastZxid, NO_ZXID, sliceRuns } from '../../../events/txns/logRuns.ts';
-import type { TxnLabel } from '../../../events/txns/txnLabels.ts';
-import type { ServerLog } from '../../../events/txns/txnLogs.ts';
-import { type FateEvidence, findFate, type WriteFate } from '../../../events/txns/writeFate.ts';
-import { CAUSE_SENTENCES, formatFate, formatTxnLabel } from '../../../events/txns/writeText.ts';
+import {
+  CAUSE_SENTENCES,
+  counted,
+  formatFate,
+  formatTxnLabel,
+  zxidText,
+} from '../../../events/narration/index.ts';
+import {
+  type CellState,
+  type FateEvidence,
+  findFate,
+  findLast,
+  lastZxid,
+  type LogCell,
+  NO_ZXID,
+  rangeOf,
+  type ServerLog,
+  sliceRuns,
+  type TxnLabel,
+  type WriteFate,
+} from '../../../events/model/index.ts';
 import type { LogLayout, PlacedColumn } from './logLayout.ts';
 import { findRowCell, listLogs, type LogRow } from './logRows.ts';
 import { fitLabel, type LogMark, MARK_TEXTS } from './logText.ts';

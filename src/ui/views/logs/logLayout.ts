@@ -1,9 +1,7 @@
 /** Divides the width of the transaction log view among its columns, the epochs' brackets and the last zxids. Lengths are in rem. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { chooseColumns } from '../../../events/txns/logColumns.ts';
-import type { LogColumn } from '../../../events/txns/logGrid.ts';
-import type { ServerLog } from '../../../events/txns/txnLogs.ts';
+import { chooseColumns, type LogColumn, type ServerLog } from '../../../events/model/index.ts';
 import { type EpochGroup, groupByEpoch, measureGroups } from './epochGroups.ts';
 import type { LabelWidths } from './labelWidths.ts';
 import type { TxnKinds } from './txnKinds.ts';

@@ -1,10 +1,15 @@
 /** Decides which transactions get a column of the logs. Pure. */
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
-import type { TxnKind } from '../../../events/txns/logColumns.ts';
-import { lastZxid, maxZxid, NO_ZXID } from '../../../events/txns/logRuns.ts';
-import { isPageRefusal } from '../../../events/txns/pageWrites.ts';
-import type { TxnLabel, TxnLabels } from '../../../events/txns/txnLabels.ts';
+import {
+  isPageRefusal,
+  lastZxid,
+  maxZxid,
+  NO_ZXID,
+  type TxnKind,
+  type TxnLabel,
+  type TxnLabels,
+} from '../../../events/model/index.ts';
 import { type ClusterSnapshot, isInSync } from '../../snapshot/clusterSnapshot.ts';
 import type { WriteName } from '../../state/clusterState.svelte.ts';
 import { findHiddenDifferences } from './hiddenDifferences.ts';

@@ -7,9 +7,8 @@
     explainMessage,
     findMessageEvent,
     formatMessageLabel,
-  } from '../../../events/text/messageLabels.ts';
-  import type { MessageRow, TimelineRow } from '../../../events/timeline/rows.ts';
-  import type { Timeline } from '../../../events/timeline/timeline.ts';
+  } from '../../../events/narration/index.ts';
+  import type { MessageRow, Timeline, TimelineRow } from '../../../events/model/index.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
   import { parseMessage } from './messageFields.ts';

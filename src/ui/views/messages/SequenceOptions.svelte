@@ -1,6 +1,6 @@
 <!-- The less common filters of the message sequence, and its spacing. -->
 <script lang="ts">
-  import { MESSAGE_KINDS, type MessageKind } from '../../../events/timeline/messages.ts';
+  import { MESSAGE_KINDS, type MessageKind } from '../../../events/model/index.ts';
   import type { SequenceState } from './sequenceState.svelte.ts';
 
   interface Props {

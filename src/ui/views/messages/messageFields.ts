@@ -3,7 +3,7 @@
 import type { ByteField } from '../../../inspect/data/byteFields.ts';
 import { requestFields } from '../../../inspect/data/requestFields.ts';
 import { txnFields } from '../../../inspect/data/txnFields.ts';
-import type { MessageEvent } from '../../../events/timeline/messages.ts';
+import type { MessageEvent } from '../../../events/model/index.ts';
 import type { PacketEvent } from '../../../core/ports/probe.ts';
 import { zxidToString } from '../../../core/wire/ids.ts';
 import { encodeNotification } from '../../../core/wire/electionMessages.ts';

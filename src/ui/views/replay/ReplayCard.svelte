@@ -1,8 +1,9 @@
 <!-- A server in a replay: its role, its round or epoch, its vote and its ballot box. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { majorityOf } from '../../../events/membership.ts';
-  import type { Absence, ReplayServer } from '../../../events/replay/replay.ts';
+  import { majorityOf } from '../../../events/recording/index.ts';
+  import type { Absence } from '../../../events/model/index.ts';
+  import type { ReplayServer } from '../../../events/narration/index.ts';
   import BallotBox from '../cluster/BallotBox.svelte';
   import { type Box, boxStyle } from '../cluster/geometry.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../../events/text/messageLabels.ts';
+  import { explainMessage } from '../../../events/narration/index.ts';
   import { placeClients } from '../cluster/clientLayout.ts';
   import {
     type Box,

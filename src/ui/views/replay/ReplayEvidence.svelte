@@ -1,6 +1,6 @@
 <!-- What a step is based on: the numbers or votes that decided it, the logs, or the rule behind it. -->
 <script lang="ts">
-  import type { VoteField } from '../../../events/replay/replay.ts';
+  import type { VoteField } from '../../../events/narration/index.ts';
   import Zxid from '../../base/design/Zxid.svelte';
   import TransactionLogs from '../logs/TransactionLogs.svelte';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';

@@ -1,7 +1,7 @@
 <!-- The list of a replay's steps with their real times. Past steps keep their explanation; the headline has the current one’s. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import { findProcessors } from '../../../events/replay/stepProcessors.ts';
+  import { findProcessors } from '../../../events/narration/index.ts';
   import Notice from '../../base/design/Notice.svelte';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';
 

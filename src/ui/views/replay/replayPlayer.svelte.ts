@@ -2,9 +2,13 @@
 
 import { untrack } from 'svelte';
 import { prefersReducedMotion } from 'svelte/motion';
-import { briefReplay } from '../../../events/replay/briefReplay.ts';
-import { buildReplay, durationText } from '../../../events/replay/buildReplay.ts';
-import type { Replay, ReplayStep } from '../../../events/replay/replay.ts';
+import {
+  briefReplay,
+  buildReplay,
+  durationText,
+  type Replay,
+  type ReplayStep,
+} from '../../../events/narration/index.ts';
 import { readingMs } from '../../base/util/timeText.ts';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type { ReplayRequest } from '../../state/replays.svelte.ts';

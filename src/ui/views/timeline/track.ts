@@ -1,18 +1,20 @@
 /** Selects what the timeline's track shows. The number of marks is bounded, however long the history is. Pure. */
 
-import { MIN_EVENT_GAP_MS } from '../../../events/timeline/causalOrder.ts';
 import {
+  type Commit,
   type ElectionSpan,
+  findBurstBoundaries,
   findElectionSpans,
+  findIndexAtTime,
+  findJoinMs,
   findJoinSpans,
   type JoinSpan,
-} from '../../../events/timeline/elections.ts';
-import { findLandmarks, type Landmark } from '../../../events/timeline/landmarks.ts';
-import { type FaultSpan, findFaultSpans } from '../../../events/state/recordedFaults.ts';
-import { findIndexAtTime } from '../../../events/timeline/rows.ts';
-import type { Commit, Timeline } from '../../../events/timeline/timeline.ts';
-import { findBurstBoundaries, TimelineScale } from '../../../events/timeline/timelineScale.ts';
-import { findJoinMs } from '../../../events/timeline/joinTime.ts';
+  MIN_EVENT_GAP_MS,
+  type Timeline,
+  TimelineScale,
+} from '../../../events/model/index.ts';
+import { findLandmarks, type Landmark } from '../../../events/narration/index.ts';
+import { type FaultSpan, findFaultSpans } from '../../../events/recording/index.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */
 const MIN_TICK_DISTANCE = 1 / 200;

@@ -1,7 +1,7 @@
 <!-- A znode's path, with its version and size. -->
 <script lang="ts">
   import type { Stat } from '../../../core/wire/dataRecords.ts';
-  import { pathText } from '../../../events/text/pathText.ts';
+  import { pathText } from '../../../events/narration/index.ts';
   import { sizeText } from '../../base/util/sizeText.ts';
 
   interface Props {

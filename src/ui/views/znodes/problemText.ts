@@ -4,7 +4,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { InvitePermissionError } from '../../../platform/browser/openClient.ts';
 import { UnreadableReply } from '../../../client/outstanding.ts';
 import { ErrorCode, hasCode, KeeperError } from '../../../core/wire/errorCodes.ts';
-import { pathText } from '../../../events/text/pathText.ts';
+import { pathText } from '../../../events/narration/index.ts';
 import { isCancelled } from '../../base/scheduling/work.svelte.ts';
 
 /** Resolves with null if `task` succeeds, or else with the error message. */

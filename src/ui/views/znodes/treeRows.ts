@@ -5,7 +5,7 @@
 
 import { nameOf, lowerBound } from './znodeNames.ts';
 import { childPath, parentPath } from '../../../core/tree/paths.ts';
-import type { Timeout } from '../../../events/state/timeouts.ts';
+import type { Timeout } from '../../../events/model/index.ts';
 
 export interface TreeRow {
   readonly path: string;

@@ -4,7 +4,7 @@ import { makePeerConfig } from '../../../../src/core/config/makePeerConfig.ts';
 import { startPeer } from '../../../../src/core/quorum/quorumPeerMain.ts';
 import type { RunningPeer } from '../../../../src/core/quorum/runningPeer.ts';
 import { ScriptedEnsemble } from '../../../sim/scriptedEnsemble.ts';
-import { narrate } from '../../../../src/events/text/narrator.ts';
+import { narrate } from '../../../../src/events/narration/sentences/narrator.ts';
 import { ScriptedClient } from '../../../sim/scriptedClient.ts';
 import { Simulation } from '../../../../src/platform/sim/simWorld.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';

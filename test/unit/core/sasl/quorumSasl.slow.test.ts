@@ -15,7 +15,7 @@ import {
   saslStepName,
 } from '../../../../src/core/wire/quorumAuthPackets.ts';
 import { encodeUtf8 } from '../../../../src/core/wire/utf8.ts';
-import { classifyMessageEvent } from '../../../../src/events/timeline/messages.ts';
+import { classifyMessageEvent } from '../../../../src/events/model/timeline/messages.ts';
 import type { SimEnsembleOptions } from '../../../../src/platform/sim/ensemble.ts';
 import { ScriptedEnsemble } from '../../../sim/scriptedEnsemble.ts';
 

@@ -1,8 +1,8 @@
 /** Records what happens in an ensemble, and reads the recording. */
 
 import { describe, expect, test } from 'vitest';
-import { readFilm } from '../../../../src/events/film/film.ts';
-import { FilmRecorder } from '../../../../src/events/film/filmRecorder.ts';
+import { readFilm } from '../../../../src/events/recording/film/film.ts';
+import { FilmRecorder } from '../../../../src/events/recording/film/filmRecorder.ts';
 import type { ProbeEvent, ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sessionId, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';

@@ -1,9 +1,9 @@
 /** The front page's replays have three steps in plain words. */
 
 import { expect, it } from 'vitest';
-import { briefReplay } from '../../../../src/events/replay/briefReplay.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import type { ReplaySubject } from '../../../../src/events/replay/replay.ts';
+import { briefReplay } from '../../../../src/events/narration/replay/briefReplay.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import type { ReplaySubject } from '../../../../src/events/narration/replay/replay.ts';
 import { playRun } from '../labRun.ts';
 
 const run = playRun(['@400 client Alice 1', '@2000 crash 3', '@5000 start 3']);

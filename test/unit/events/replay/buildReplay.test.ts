@@ -2,13 +2,20 @@
 
 import { describe, expect, it } from 'vitest';
 import { sid as toSid, zxid } from '../../../../src/core/wire/ids.ts';
-import { findElectionSpans, findJoinSpans } from '../../../../src/events/timeline/elections.ts';
-import { findCell } from '../../../../src/events/txns/logGrid.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import type { Replay, ReplayStep, StepKind } from '../../../../src/events/replay/replay.ts';
-import { findProcessors } from '../../../../src/events/replay/stepProcessors.ts';
-import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+} from '../../../../src/events/model/elections/elections.ts';
+import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import type {
+  Replay,
+  ReplayStep,
+  StepKind,
+} from '../../../../src/events/narration/replay/replay.ts';
+import { findProcessors } from '../../../../src/events/narration/replay/stepProcessors.ts';
+import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { playRun, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
 

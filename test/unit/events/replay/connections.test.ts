@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import { CausalCut } from '../../../../src/events/replay/causalCut.ts';
-import type { Entry } from '../../../../src/events/timeline/causalOrder.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { CausalCut } from '../../../../src/events/model/timeline/causalCut.ts';
+import type { Entry } from '../../../../src/events/model/timeline/causalOrder.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { playRun, recordRun } from '../labRun.ts';
 
 const opens =

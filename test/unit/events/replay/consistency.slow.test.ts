@@ -7,15 +7,22 @@ import fc from 'fast-check';
 import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
 import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
-import { findElectionSpans, findJoinSpans } from '../../../../src/events/timeline/elections.ts';
-import { findRun, lastZxid } from '../../../../src/events/txns/logRuns.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { findMessageEvent } from '../../../../src/events/text/messageLabels.ts';
-import { ballotBoxAfter, EMPTY_BOX } from '../../../../src/events/state/ballotBox.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import type { Replay, ReplayStep, ReplaySubject } from '../../../../src/events/replay/replay.ts';
+import {
+  findElectionSpans,
+  findJoinSpans,
+} from '../../../../src/events/model/elections/elections.ts';
+import { findRun, lastZxid } from '../../../../src/events/model/writes/logRuns.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { findMessageEvent } from '../../../../src/events/narration/sentences/messageLabels.ts';
+import { ballotBoxAfter, EMPTY_BOX } from '../../../../src/events/model/elections/ballotBox.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import type {
+  Replay,
+  ReplayStep,
+  ReplaySubject,
+} from '../../../../src/events/narration/replay/replay.ts';
 import type { ClusterSnapshot } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
-import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../../src/extras/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';

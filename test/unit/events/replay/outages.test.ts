@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { findOutages } from '../../../../src/events/replay/outages.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { findOutages } from '../../../../src/events/model/servers/outages.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 
 const peer = sid(2);
 const SILENT: ProbeEvent = { topic: 'room', type: 'presence', peer, state: 'silent' };

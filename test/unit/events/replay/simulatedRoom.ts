@@ -2,9 +2,9 @@
 
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { EnsemblePicture } from '../../../../src/events/state/ensemblePicture.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { EnsemblePicture } from '../../../../src/events/model/servers/ensemblePicture.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { isFault } from '../../../../src/faults/command.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
 import type { Member } from '../../../../src/room/membership/admin.ts';

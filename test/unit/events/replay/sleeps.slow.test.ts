@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import { findElectionSpans } from '../../../../src/events/timeline/elections.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { findElectionSpans } from '../../../../src/events/model/elections/elections.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { sampleSize } from '../../seed.ts';
 import { readTabFilm } from './tabFilms.ts';
 

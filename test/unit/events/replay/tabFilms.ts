@@ -6,8 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
-import { type Film, readFilm } from '../../../../src/events/film/film.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { type Film, readFilm } from '../../../../src/events/recording/film/film.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 
 export const readTabFilm = (name: 'survivor' | 'reopened'): Film =>
   readFilm(

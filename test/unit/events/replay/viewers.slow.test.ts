@@ -4,15 +4,15 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid as toSid } from '../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import { isRare } from '../../../../src/events/thinning.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { isRare } from '../../../../src/events/recording/thinning.ts';
 import {
   findElectionSpans,
   findJoinSpans,
   findLastElection,
-} from '../../../../src/events/timeline/elections.ts';
-import type { Timeline } from '../../../../src/events/timeline/timeline.ts';
+} from '../../../../src/events/model/elections/elections.ts';
+import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { sampleSize } from '../../seed.ts';
 import { recordRun } from '../labRun.ts';
 import { deliver } from './tabFilms.ts';

@@ -4,10 +4,11 @@ import { openAsBlob, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
-import { Membership } from '../../../../src/events/membership.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
 import type { LoggedBatch } from '../../../../src/extras/diagnose/incident.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import sample from '../../../../src/entries/inspector/samples/incident.json' with { type: 'json' };
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 interface Stage {
   readonly timeline: Timeline;
@@ -29,7 +30,9 @@ async function stageOf(recording: string): Promise<Stage> {
 }
 
 const turnsIn = (timeline: Timeline): readonly string[] =>
-  timeline.explained.flatMap(({ why }) => (why?.weight === 'turn' ? why.sentence : []));
+  timeline.explained.flatMap(({ why }) =>
+    why?.weight === 'turn' ? wordExplanation(why).sentence : [],
+  );
 
 test('the replay shows overlapping restarts until a quorum is back', async () => {
   const { timeline } = await stageOf('overlapping-restarts');

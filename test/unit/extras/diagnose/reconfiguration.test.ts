@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { logMessagesFor } from '../../../../src/cli/logMessages.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import type {
   Finding,
   Incident,
@@ -18,6 +18,7 @@ import {
   voterLines,
 } from '../../platform/sim/traps/reconfigScene.ts';
 import { file, read, serverLog, START } from './serverLogs.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 type Lines = readonly string[];
 
@@ -97,7 +98,7 @@ describe('a leader that removes itself and is then stopped', () => {
     expect([...servers.keys()].toSorted()).toEqual([1, 2]);
     expect(timeline.options.membership.voters).toEqual([1, 2, 3]);
     expect([membership.voters, members.standingOf(3)]).toEqual([[1, 2], 'removed']);
-    expect(timeline.reasonsUntil(Infinity).map(({ sentence }) => sentence)).toContain(
+    expect(timeline.reasonsUntil(Infinity).map((why) => wordExplanation(why).sentence)).toContain(
       'Server 1 began following server 2 under the new configuration, without an election.',
     );
   });

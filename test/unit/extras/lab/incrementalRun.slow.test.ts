@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { sid, type Zxid, zxid } from '../../../../src/core/wire/ids.ts';
-import { EventContext } from '../../../../src/events/state/eventContext.ts';
-import { lastZxid } from '../../../../src/events/txns/logRuns.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { EventContext } from '../../../../src/events/model/timeline/eventContext.ts';
+import { lastZxid } from '../../../../src/events/model/writes/logRuns.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { LabHost } from '../../../../src/extras/lab/labHost.ts';
 import type { LabRecord, LabReply, LabRequest } from '../../../../src/extras/lab/labMessages.ts';
 import type { RunPosition } from '../../../../src/extras/lab/playback.ts';

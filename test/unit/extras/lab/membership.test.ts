@@ -13,7 +13,7 @@ import { servingLeader } from '../../../../src/extras/lab/servingLeader.ts';
 import { formatSharedRun, parseSharedRun } from '../../../../src/extras/lab/sharedRun.ts';
 import { measureWriteTimings } from '../../../../src/extras/lab/writeTimings.ts';
 import { readZnodeText } from '../../../../src/extras/lab/znodeText.ts';
-import { serverList } from '../../../../src/events/text/sentence.ts';
+import { serverList } from '../../../../src/events/narration/words/sentence.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 
 const SETTLE_MS = 5_000;

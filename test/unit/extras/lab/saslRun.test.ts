@@ -1,7 +1,8 @@
 /** A lab run with `sasl=on`. */
 
 import { expect, test } from 'vitest';
-import { isMessage, messageName } from '../../../../src/events/timeline/messages.ts';
+import { isMessage } from '../../../../src/events/model/timeline/messages.ts';
+import { messageName } from '../../../../src/events/narration/sentences/messageLabels.ts';
 import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../../src/extras/lab/runText.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
 
 function play(seed: number) {

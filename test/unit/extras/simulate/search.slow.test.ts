@@ -1,7 +1,7 @@
 /** The search finds the classic client bugs, passes their fixes, and explains and replays what it finds. */
 
 import { describe, expect, test } from 'vitest';
-import { readFilm } from '../../../../src/events/film/film.ts';
+import { readFilm } from '../../../../src/events/recording/film/film.ts';
 import type { Program } from '../../../../src/extras/simulate/program.ts';
 import type { Progress } from '../../../../src/extras/simulate/results.ts';
 import { recordRun } from '../../../../src/extras/simulate/search.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { readFilm } from '../../../../src/events/film/film.ts';
+import { readFilm } from '../../../../src/events/recording/film/film.ts';
 import { simulate, SimulationError } from '../../../../src/entries/testing.ts';
 import { counter } from './programs.ts';
 

@@ -1,7 +1,10 @@
 /** Every tab records a room's faults and their ends, from signed commands and from the servers' reports. */
 
 import { expect, it } from 'vitest';
-import { recordFromJson, recordToJson } from '../../../../src/events/eventCodec.ts';
+import {
+  recordFromJson,
+  recordToJson,
+} from '../../../../src/events/recording/codecs/eventCodec.ts';
 import { controlledRoom, type Member } from './controlledRoom.ts';
 
 const listCommands = ({ records }: Member) =>

@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import type { ProbeEvent } from '../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { readFilm } from '../../../../src/events/film/film.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { readFilm } from '../../../../src/events/recording/film/film.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { TabFilm } from '../../../../src/testing/playwright/tabFilm.ts';
 import { describeDeparture } from '../../../../src/ui/views/explain/groups/departureText.ts';
 

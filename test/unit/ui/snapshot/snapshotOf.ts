@@ -2,8 +2,8 @@
 
 import type { ActiveFault } from '../../../../src/core/ports/command.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../src/events/membership.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import type { Member, TabServerStatus } from '../../../../src/room/membership/admin.ts';
 import {
   buildRoomSnapshot,

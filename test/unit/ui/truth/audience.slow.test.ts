@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import { findLastElection } from '../../../../src/events/timeline/elections.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { findLastElection } from '../../../../src/events/model/elections/elections.ts';
 import {
   buildSnapshot,
   type ClusterSnapshot,

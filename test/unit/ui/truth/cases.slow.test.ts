@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { sessionIdToString, sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
-import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
-import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
-import { serverViews } from '../../../../src/events/state/serverViews.ts';
-import { Timeline } from '../../../../src/events/timeline/timeline.ts';
-import { chooseColumns } from '../../../../src/events/txns/logColumns.ts';
-import { findCell } from '../../../../src/events/txns/logGrid.ts';
+import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
+import { findLandmarks } from '../../../../src/events/narration/sentences/landmarks.ts';
+import { serverViews } from '../../../../src/events/model/servers/serverViews.ts';
+import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
+import { chooseColumns } from '../../../../src/events/model/writes/logColumns.ts';
+import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
 import { isSessionCutOff } from '../../../../src/ui/snapshot/clusterSnapshot.ts';

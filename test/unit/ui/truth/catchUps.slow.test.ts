@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { chooseLearner, METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
-import type { SyncMethod } from '../../../../src/events/state/serverFacts.ts';
-import { TxnLabels } from '../../../../src/events/txns/txnLabels.ts';
+import type { SyncMethod } from '../../../../src/events/model/servers/serverFacts.ts';
+import { TxnLabels } from '../../../../src/events/model/writes/txnLabels.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { sampleSize } from '../../seed.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';

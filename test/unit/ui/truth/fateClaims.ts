@@ -3,10 +3,10 @@
 import { errorName } from '../../../../src/core/wire/errorCodes.ts';
 import { epochOf, type Zxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import { describeMarkRow } from '../../../../src/events/text/messageLabels.ts';
-import { findFate } from '../../../../src/events/txns/writeFate.ts';
-import { formatFate } from '../../../../src/events/txns/writeText.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { describeMarkRow } from '../../../../src/events/narration/sentences/messageLabels.ts';
+import { findFate } from '../../../../src/events/model/writes/writeFate.ts';
+import { formatFate } from '../../../../src/events/narration/words/writeText.ts';
 import { LabelWidths } from '../../../../src/ui/views/logs/labelWidths.ts';
 import { describeCells } from '../../../../src/ui/views/logs/logCells.ts';
 import { layOutLogs } from '../../../../src/ui/views/logs/logLayout.ts';

@@ -2,14 +2,15 @@
 
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
-import { isRoomFault } from '../../../../src/events/state/recordedFaults.ts';
-import { MAX_NEWS_DELAY_MS, mayBeLate } from '../../../../src/events/timeline/departures.ts';
-import { witnessOf } from '../../../../src/events/timeline/witness.ts';
+import { isRoomFault } from '../../../../src/events/recording/recordedFaults.ts';
+import { MAX_NEWS_DELAY_MS, mayBeLate } from '../../../../src/events/model/timeline/departures.ts';
+import { witnessOf } from '../../../../src/events/recording/past/witness.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
 import { checkRowClaims } from './rowClaims.ts';
 import type { Screen } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 const MAX_SHIFT_MS = 100;
 const REPORTED_WRITE_COUNT = 16;
@@ -163,7 +164,7 @@ function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
     const earlyMs = -lateMs - (isNews ? MAX_NEWS_DELAY_MS : 0);
     if (Math.max(lateMs, earlyMs) > MAX_SHIFT_MS + room.clockErrorMs) {
       const shift = `${Math.round(Math.abs(lateMs))} ms ${lateMs > 0 ? 'late' : 'early'}`;
-      yield `"${why?.sentence}" is listed ${shift}`;
+      yield `"${why && wordExplanation(why).sentence}" is listed ${shift}`;
       return;
     }
   }

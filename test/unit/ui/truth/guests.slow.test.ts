@@ -1,7 +1,7 @@
 /** Guests come, are promoted, fall asleep and leave for good. */
 
 import { expect, test } from 'vitest';
-import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { describeTolerance } from '../../../../src/ui/pages/room/toleranceText.ts';
 import { listReclaims, listVoterChanges } from '../../../../src/ui/pages/room/voterChanges.ts';

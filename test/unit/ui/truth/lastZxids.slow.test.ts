@@ -1,7 +1,7 @@
 /** The last zxids in the logs of a simulated room, compared with those that its servers would vote with. */
 
 import { expect, test } from 'vitest';
-import { zxidText } from '../../../../src/events/text/zxidText.ts';
+import { zxidText } from '../../../../src/events/narration/words/zxidText.ts';
 import { describeRowEnd } from '../../../../src/ui/views/logs/logRows.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 

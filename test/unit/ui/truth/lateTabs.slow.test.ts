@@ -10,6 +10,7 @@ import { findUntruths } from './findUntruths.ts';
 import { checkLogClaims, readLogClaims } from './logClaims.ts';
 import { openRoom } from './stories.ts';
 import { WatchedRoom } from './watchedRoom.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 function readScreen(room: WatchedRoom, viewer: number) {
   const screen = room.page(viewer).read();
@@ -130,6 +131,7 @@ test('a reopened tab lists each arrival and departure once', async () => {
     room
       .page(viewer)
       .timeline.reasonsUntil(Infinity)
+      .map(wordExplanation)
       .flatMap(({ sentence }) => /^Server (\d) was closed/.exec(sentence)?.[1] ?? []);
   expect(listClosings(1)).toEqual(['2', '3', '2']);
   expect(listClosings(2)).toEqual(['2', '3', '2']);

@@ -1,12 +1,13 @@
 /** Prints what a tab's views say, for the transcripts of explanations. */
 
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
-import { buildReplay } from '../../../../src/events/replay/buildReplay.ts';
-import type { Evidence, Replay } from '../../../../src/events/replay/replay.ts';
-import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import type { Evidence, Replay } from '../../../../src/events/narration/replay/replay.ts';
+import { findLandmarks } from '../../../../src/events/narration/sentences/landmarks.ts';
 import { drawLogs, readViews } from './fateClaims.ts';
 import { readRows } from './rowClaims.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 const PHONE_REM = 21;
 
@@ -50,7 +51,7 @@ export function printScreen(
     ...section('Why?', [
       ...(caption.why === undefined ? [] : [caption.why]),
       ...(candidates.length === 0 ? [] : [`Candidates: ${candidates.join(', ')}`]),
-      ...(caption.reasons ?? []).map(({ sentence }) => `Details: ${sentence}`),
+      ...(caption.reasons ?? []).map((why) => `Details: ${wordExplanation(why).sentence}`),
     ]),
     ...section(
       'Cards',

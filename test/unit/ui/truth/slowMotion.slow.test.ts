@@ -7,7 +7,8 @@ import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
 import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
 import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
-import { findJoinSpans } from '../../../../src/events/timeline/elections.ts';
+import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 /** During the first vote, the changed vote, LEADERINFO and DIFF. */
 const MOMENTS_MS = [900, 2_600, 4_300, 5_300];
@@ -240,7 +241,7 @@ test.each(MOMENTS_MS)(
     const sentences = room
       .page(1)
       .timeline.reasonsUntil(Infinity)
-      .map(({ sentence }) => sentence);
+      .map((why) => wordExplanation(why).sentence);
     expect([...headlines, ...sentences].join('\n')).not.toMatch(/leader, server 5/);
     expect(headlines.join('\n')).toContain('could not join server 5');
   },

@@ -1,6 +1,6 @@
 /** Records the headlines of a page, and checks that a viewer could follow them. */
 
-import { findLandmarks } from '../../../../src/events/timeline/landmarks.ts';
+import { findLandmarks } from '../../../../src/events/narration/sentences/landmarks.ts';
 import type { SimPage } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 

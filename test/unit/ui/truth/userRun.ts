@@ -2,8 +2,8 @@
 
 import { inspect } from 'node:util';
 import { expect } from 'vitest';
-import { findHalt } from '../../../../src/events/state/recordedFaults.ts';
-import type { SyncMethod } from '../../../../src/events/state/serverFacts.ts';
+import { findHalt } from '../../../../src/events/recording/recordedFaults.ts';
+import type { SyncMethod } from '../../../../src/events/model/servers/serverFacts.ts';
 import { checkFateClaims, watchFates } from './fateClaims.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';

@@ -5,7 +5,7 @@ import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { KeeperError } from '../../../../src/core/wire/errorCodes.ts';
 import { sessionIdToString } from '../../../../src/core/wire/ids.ts';
-import { TxnLabels } from '../../../../src/events/txns/txnLabels.ts';
+import { TxnLabels } from '../../../../src/events/model/writes/txnLabels.ts';
 import { drawLogs, readReplay, readViews } from './fateClaims.ts';
 import { readRowTexts } from './rowClaims.ts';
 import { findLastWrite } from './screenText.ts';

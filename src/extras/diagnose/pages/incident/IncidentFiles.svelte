@@ -1,6 +1,6 @@
 <!-- The files of an incident, and what the analyser assumed about their servers and clocks. The user can correct both. -->
 <script lang="ts">
-  import { counted } from '../../../../events/text/sentence.ts';
+  import { counted } from '../../../../events/narration/index.ts';
   import type { Incident, IncidentFile, ServerClock } from '../../incident.ts';
   import Notice from '../../../../ui/base/design/Notice.svelte';
   import WorkBar from '../../../../ui/base/scheduling/WorkBar.svelte';

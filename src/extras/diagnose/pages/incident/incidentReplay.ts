@@ -2,9 +2,8 @@
 
 import type { ProbeRecord, SeatView } from '../../../../core/ports/probe.ts';
 import { sid } from '../../../../core/wire/ids.ts';
-import { Membership } from '../../../../events/membership.ts';
-import type { TimelineRow } from '../../../../events/timeline/rows.ts';
-import type { ServerView } from '../../../../events/state/serverViews.ts';
+import { Membership } from '../../../../events/recording/index.ts';
+import type { ServerView, TimelineRow } from '../../../../events/model/index.ts';
 import type { Cause, Incident, LoggedRecord } from '../../incident.ts';
 import type { PeerLink } from '../../../../ui/views/cluster/types.ts';
 import { ClusterState } from '../../../../ui/state/clusterState.svelte.ts';

@@ -10,7 +10,7 @@ import type {
   LogLineLocation,
   LogExcerpt,
 } from '../../incident.ts';
-import { counted } from '../../../../events/text/sentence.ts';
+import { counted } from '../../../../events/narration/index.ts';
 import { OwnWorker } from '../../../../ui/base/scheduling/ownWorker.ts';
 import { isCancelled, WorkState } from '../../../../ui/base/scheduling/work.svelte.ts';
 import { IncidentReplay } from './incidentReplay.ts';

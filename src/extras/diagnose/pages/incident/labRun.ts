@@ -1,7 +1,7 @@
 /** Builds a lab run that reproduces an incident: the same number of voters, the same leader and the same fault. Pure. */
 
 import type { Cause } from '../../incident.ts';
-import { majorityOf } from '../../../../events/membership.ts';
+import { majorityOf } from '../../../../events/recording/index.ts';
 
 interface EnsembleShape {
   /** The ids of the voters. */

@@ -2,7 +2,7 @@
 
 import type { EnsembleCommand, MembersCommand } from '../../../../core/ports/command.ts';
 import type { SessionId } from '../../../../core/wire/ids.ts';
-import type { Timeout } from '../../../../events/state/timeouts.ts';
+import type { Timeout } from '../../../../events/model/index.ts';
 import { isFault } from '../../../../faults/command.ts';
 import {
   applyFault,

@@ -7,10 +7,9 @@ import { prefersReducedMotion } from 'svelte/motion';
 import { countLeading } from '../../../../core/base/binarySearch.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import { sid } from '../../../../core/wire/ids.ts';
-import { findElectionSpans } from '../../../../events/timeline/elections.ts';
+import { findElectionSpans, type Timeline } from '../../../../events/model/index.ts';
 import { parseRecordedCommand } from '../../../../faults/command.ts';
-import { Membership } from '../../../../events/membership.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import { Membership } from '../../../../events/recording/index.ts';
 import {
   type Branches,
   type BranchView,

@@ -1,8 +1,8 @@
 /** The "Members" submenu of a server in the lab. */
 
 import Network from '@lucide/svelte/icons/network';
-import { Membership } from '../../../../events/membership.ts';
-import type { ServerView } from '../../../../events/state/serverViews.ts';
+import { Membership } from '../../../../events/recording/index.ts';
+import type { ServerView } from '../../../../events/model/index.ts';
 import { MAX_SERVER_ID } from '../../membership/serverIds.ts';
 import type { MenuAction, Submenu } from '../../../../ui/base/design/menuItems.ts';
 

@@ -5,7 +5,7 @@
 
 import { countLeading } from '../../../../core/base/binarySearch.ts';
 import type { ProbeRecord } from '../../../../core/ports/probe.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import type { Timeline } from '../../../../events/model/index.ts';
 import type { LabChangeRecord, LabClientRecord, LabRecord, LabReply } from '../../labMessages.ts';
 import type { RunPosition } from '../../playback.ts';
 import type { ClientViolation } from '../../rules/clientViolation.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import type { PresenceVerb, ProbeRecord, RoomEvent } from '../../../../core/ports/probe.ts';
 import { sid } from '../../../../core/wire/ids.ts';
-import { FilmRecorder } from '../../../../events/film/filmRecorder.ts';
+import { FilmRecorder } from '../../../../events/recording/index.ts';
 import { presenceEvent } from '../../../../faults/presence.ts';
 import { nodeClock } from '../../../../platform/node/nodeClock.ts';
 import { saveFilmText } from '../../../../testing/ensembleFilm.ts';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { Membership } from '../../../../events/membership.ts';
+  import { Membership } from '../../../../events/recording/index.ts';
   import ClusterView from '../../../../ui/views/cluster/ClusterView.svelte';
   import EmptyState from '../../../../ui/base/design/EmptyState.svelte';
   import type { Tab } from '../../../../ui/base/design/tab.ts';

@@ -1,6 +1,6 @@
 <!-- Lists the ephemeral znodes that were deleted with their sessions, and why each session ended. -->
 <script lang="ts">
-  import { pathText } from '../../../../events/text/pathText.ts';
+  import { pathText } from '../../../../events/narration/index.ts';
   import Dialog from '../../../base/design/Dialog.svelte';
   import GlossaryText from '../../../base/design/GlossaryText.svelte';
   import { endingText, type SessionEnding } from '../../../state/sessionEndings.ts';

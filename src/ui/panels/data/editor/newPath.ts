@@ -1,6 +1,6 @@
 /** Works out the path that the user means in the form for a new znode. Pure. */
 
-import { pathText } from '../../../../events/text/pathText.ts';
+import { pathText } from '../../../../events/narration/index.ts';
 
 /** With this suggestion, Enter alone creates the first znode. */
 export const EXAMPLE_PATH = '/hello';

@@ -4,7 +4,7 @@ import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { Perms } from '../../../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../../core/wire/errorCodes.ts';
 import type { Zxid } from '../../../../core/wire/ids.ts';
-import { pathText } from '../../../../events/text/pathText.ts';
+import { pathText } from '../../../../events/narration/index.ts';
 import { inSlices } from '../../../base/scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../../../base/scheduling/longWork.ts';
 import { describeError, isNoAuth } from '../../../views/znodes/problemText.ts';

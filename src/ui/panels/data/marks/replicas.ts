@@ -2,9 +2,8 @@
 
 import type { LogEnd } from '../../../../core/ports/serverStatus.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
-import { serverList, serverListTitle } from '../../../../events/text/sentence.ts';
-import { NO_ZXID } from '../../../../events/txns/logRuns.ts';
-import { lacksTxn } from '../../../../events/txns/txnLogs.ts';
+import { serverList, serverListTitle } from '../../../../events/narration/index.ts';
+import { lacksTxn, NO_ZXID } from '../../../../events/model/index.ts';
 import { isInSync, type RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { isUp, sidsOf } from '../../../snapshot/servers.ts';
 

@@ -3,7 +3,7 @@
   import BellRing from '@lucide/svelte/icons/bell-ring';
   import Eye from '@lucide/svelte/icons/eye';
   import X from '@lucide/svelte/icons/x';
-  import { pathText } from '../../../../events/text/pathText.ts';
+  import { pathText } from '../../../../events/narration/index.ts';
   import IconButton from '../../../base/design/IconButton.svelte';
   import { timeOfDay } from '../../../base/util/timeText.ts';
   import type { OneShotWatches } from '../state/oneShotWatches.svelte.ts';

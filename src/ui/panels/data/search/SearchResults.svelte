@@ -1,6 +1,6 @@
 <!-- The znodes that match the search, above the tree. -->
 <script lang="ts">
-  import { pathText } from '../../../../events/text/pathText.ts';
+  import { pathText } from '../../../../events/narration/index.ts';
   import ErrorText from '../../../base/design/ErrorText.svelte';
   import WorkBar from '../../../base/scheduling/WorkBar.svelte';
   import type { SearchResult, ZnodeSearch } from './znodeSearch.svelte.ts';

@@ -4,7 +4,7 @@ import type { CreateOptions, ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { describeInvalidPath } from '../../../../core/tree/paths.ts';
 import { CreateMode, isSequential } from '../../../../core/wire/createModes.ts';
 import { ErrorCode, hasCode } from '../../../../core/wire/errorCodes.ts';
-import { pathText } from '../../../../events/text/pathText.ts';
+import { pathText } from '../../../../events/narration/index.ts';
 import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
 import { describeError, isConnectionLoss, isNoAuth } from '../../../views/znodes/problemText.ts';
 import { ancestorsOf } from '../../../views/znodes/znodeNames.ts';

@@ -1,12 +1,13 @@
 /** The row of a tab that has closed or crashed: whether its server led, and whether a quorum remained. Pure. */
 
 import { SUSPECT_ZXID } from '../../../../core/wire/ids.ts';
-import { formatQuorum, formatTally } from '../../../../events/membership.ts';
-import type { Heading } from '../../../../events/text/sentence.ts';
-import type { Entry } from '../../../../events/timeline/causalOrder.ts';
-import { readDeparture } from '../../../../events/timeline/departures.ts';
-import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
+import { formatQuorum, formatTally, type Heading } from '../../../../events/narration/index.ts';
+import {
+  type Entry,
+  findJoinMs,
+  readDeparture,
+  type Timeline,
+} from '../../../../events/model/index.ts';
 import type { ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../../snapshot/reach.ts';
 import { isMute } from '../../../snapshot/roomReports.ts';

@@ -1,11 +1,13 @@
 /** One row of a room's Events tab: a thing that happened, with the events that it consists of. Pure. */
 
 import type { ProbeRecord } from '../../../../core/ports/probe.ts';
-import type { ReplaySubject } from '../../../../events/replay/replay.ts';
-import type { Explanation } from '../../../../events/text/reasons.ts';
-import type { Heading } from '../../../../events/text/sentence.ts';
-import type { Entry } from '../../../../events/timeline/causalOrder.ts';
-import { readDeparture } from '../../../../events/timeline/departures.ts';
+import {
+  type ExplanationText,
+  type Heading,
+  type ReplaySubject,
+  wordExplanation,
+} from '../../../../events/narration/index.ts';
+import { type Entry, type Explanation, readDeparture } from '../../../../events/model/index.ts';
 import type { MessageScope } from '../../../state/messageScope.ts';
 
 /** A text, and the other views that can show what it describes. */
@@ -83,10 +85,10 @@ export function summarize(
 }
 
 export const toLines = (entries: readonly Explained[]): readonly EventLine[] =>
-  entries.slice(-MAX_LINE_COUNT).map(({ why }) => ({ text: why.sentence }));
+  entries.slice(-MAX_LINE_COUNT).map(({ why }) => ({ text: wordExplanation(why).sentence }));
 
 export const headingOf = ({
   sentence,
   heading,
-}: Pick<Explanation, 'sentence' | 'heading'>): Heading =>
+}: Pick<ExplanationText, 'sentence' | 'heading'>): Heading =>
   heading ?? { text: sentence.replace(/\.$/, ''), detail: '' };

@@ -1,14 +1,23 @@
 /** Turns a room's events into one row for each thing that happened. Pure. */
 
 import type { Zxid } from '../../../../core/wire/ids.ts';
-import { zxidText } from '../../../../events/text/zxidText.ts';
-import { describeMarkRow } from '../../../../events/text/messageLabels.ts';
-import { counted, type Heading, idList, serverList } from '../../../../events/text/sentence.ts';
-import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
-import { findLandmarks } from '../../../../events/timeline/landmarks.ts';
-import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
-import { witnessOf } from '../../../../events/timeline/witness.ts';
+import {
+  counted,
+  describeMarkRow,
+  findLandmarks,
+  type Heading,
+  idList,
+  serverList,
+  wordExplanation,
+  zxidText,
+} from '../../../../events/narration/index.ts';
+import {
+  type Entry,
+  findIndexAtTime,
+  MIN_EVENT_GAP_MS,
+  type Timeline,
+} from '../../../../events/model/index.ts';
+import { witnessOf } from '../../../../events/recording/index.ts';
 import {
   type EventGroup,
   type EventLine,
@@ -111,10 +120,11 @@ function describeDetour({ labels }: Timeline, version: Zxid): readonly EventLine
 /** The event's heading. A fault for a worker of the demo gets that worker's name in place of its session id. */
 function nameClient({ record, why }: Explained, { clientNames }: Names): Heading {
   const { event } = record;
-  if (event.type !== 'deed' || !event.parsed || !('client' in event.parsed)) return headingOf(why);
+  if (event.type !== 'deed' || !event.parsed || !('client' in event.parsed))
+    return headingOf(wordExplanation(why));
   const client = clientNames.get(event.parsed.client) ?? event.parsed.client;
   const named = { ...record, event: { ...event, parsed: { ...event.parsed, client } } };
-  return headingOf({ sentence: describeMarkRow(named)?.text ?? why.sentence });
+  return headingOf({ sentence: describeMarkRow(named)?.text ?? wordExplanation(why).sentence });
 }
 
 /** One row for the watchers that came or left between two of `others`. */

@@ -1,10 +1,12 @@
 /** The cluster just before an event, as the diagram shows it. Rows take the leader and the quorum from here. Pure. */
 
-import type { Entry } from '../../../../events/timeline/causalOrder.ts';
-import { findJoinMs } from '../../../../events/timeline/joinTime.ts';
-import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
-import { witnessOf } from '../../../../events/timeline/witness.ts';
+import {
+  type Entry,
+  findIndexAtTime,
+  findJoinMs,
+  type Timeline,
+} from '../../../../events/model/index.ts';
+import { witnessOf } from '../../../../events/recording/index.ts';
 import { buildSnapshot, type ClusterSnapshot } from '../../../snapshot/clusterSnapshot.ts';
 import { sceneOf } from '../../../snapshot/servers.ts';
 

@@ -3,19 +3,20 @@
 import { countLeading } from '../../../../core/base/binarySearch.ts';
 import type { ProbeEvent } from '../../../../core/ports/probe.ts';
 import { type Epoch, epochOf } from '../../../../core/wire/ids.ts';
-import { type Entry, MIN_EVENT_GAP_MS } from '../../../../events/timeline/causalOrder.ts';
-import { readDeparture } from '../../../../events/timeline/departures.ts';
 import {
   type ElectionSpan,
+  type Entry,
   findElections,
   findElectionSpans,
+  findIndexAtTime,
   findJoinSpans,
   type JoinSpan,
+  MIN_EVENT_GAP_MS,
   NOTICE_SPREAD_MS,
+  readDeparture,
   startsLooking,
-} from '../../../../events/timeline/elections.ts';
-import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
-import type { Timeline } from '../../../../events/timeline/timeline.ts';
+  type Timeline,
+} from '../../../../events/model/index.ts';
 import {
   type EventGroup,
   type Explained,
@@ -25,6 +26,7 @@ import {
 } from './eventGroup.ts';
 import { snapshotBefore } from './momentBefore.ts';
 import { describeElection, describeJoin, describeSearch, isStart } from './roleTexts.ts';
+import { wordExplanation } from '../../../../events/narration/index.ts';
 
 /** Whether the event is a step by which a server takes or loses a role. */
 export const isRoleEvent = (event: ProbeEvent): boolean =>
@@ -117,7 +119,7 @@ export function groupRoleEvents(
   return [
     ...losses.map((entry): EventGroup => ({
       ...summarize(entry),
-      ...headingOf(entry.why),
+      ...headingOf(wordExplanation(entry.why)),
       kind: 'fault',
     })),
     ...[...byEpoch].map(([epoch, entries]) => {

@@ -1,12 +1,23 @@
 /** The rows of an election, a join and an unfinished search for a leader. Pure. */
 
 import type { StateCause } from '../../../../core/ports/probe.ts';
-import { formatQuorum } from '../../../../events/membership.ts';
-import { isSlowed, slowedSuffix } from '../../../../events/slowMotion.ts';
-import { methodOf, type SyncChosen } from '../../../../events/state/serverFacts.ts';
-import { type Election, leaderIn, victoryText } from '../../../../events/text/candidates.ts';
-import { counted, joinSentences, serverListTitle } from '../../../../events/text/sentence.ts';
-import type { ElectionSpan, JoinSpan } from '../../../../events/timeline/elections.ts';
+import {
+  counted,
+  formatQuorum,
+  joinSentences,
+  serverListTitle,
+  slowedSuffix,
+  victoryText,
+} from '../../../../events/narration/index.ts';
+import { isSlowed } from '../../../../events/recording/index.ts';
+import {
+  type Election,
+  type ElectionSpan,
+  type JoinSpan,
+  leaderIn,
+  methodOf,
+  type SyncChosen,
+} from '../../../../events/model/index.ts';
 import { type EventGroup, type Explained, summarize } from './eventGroup.ts';
 
 const findLast = (entries: readonly Explained[], type: string): Explained | undefined =>

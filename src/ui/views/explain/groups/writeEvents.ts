@@ -2,8 +2,7 @@
 
 import type { TxnEvent } from '../../../../core/ports/probe.ts';
 import type { Sid, Zxid } from '../../../../core/wire/ids.ts';
-import { findIndexAtTime } from '../../../../events/timeline/rows.ts';
-import type { Commit, Timeline } from '../../../../events/timeline/timeline.ts';
+import { type Commit, findIndexAtTime, type Timeline } from '../../../../events/model/index.ts';
 import { type Explained, isExplained } from './eventGroup.ts';
 
 /** From `atMs` on, a server applies the transactions after `zxid` as they are committed. Null while it does not serve. */

@@ -1,7 +1,7 @@
 /** Writing a large file can be cancelled, and reports its progress. */
 
 import { expect, test } from 'vitest';
-import type { TimelineRow } from '../../../../../src/events/timeline/rows.ts';
+import type { TimelineRow } from '../../../../../src/events/model/timeline/rows.ts';
 import { rowsAsJsonLines } from '../../../../../src/ui/views/messages/exportSequence.ts';
 import { inSlices } from '../../../../../src/ui/base/scheduling/inSlices.ts';
 import { sid } from '../../../../../src/core/wire/ids.ts';

@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import { sid, zxid } from '../../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { serverViews } from '../../../../../src/events/state/serverViews.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { serverViews } from '../../../../../src/events/model/servers/serverViews.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import { pausedFlights } from '../../../../../src/ui/views/cluster/pausedFlights.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { sid, zxid } from '../../../../../src/core/wire/ids.ts';
-import type { MessageRow } from '../../../../../src/events/timeline/rows.ts';
+import type { MessageRow } from '../../../../../src/events/model/timeline/rows.ts';
 import { Flights, steppedFraction } from '../../../../../src/ui/views/cluster/flights.ts';
 
 const row = (id: number, atMs = id): MessageRow => ({

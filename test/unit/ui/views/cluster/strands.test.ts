@@ -2,8 +2,8 @@
 
 import { assert, expect, it } from 'vitest';
 import { sid } from '../../../../../src/core/wire/ids.ts';
-import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
-import { EnsemblePicture } from '../../../../../src/events/state/ensemblePicture.ts';
+import { buildReplay } from '../../../../../src/events/narration/replay/buildReplay.ts';
+import { EnsemblePicture } from '../../../../../src/events/model/servers/ensemblePicture.ts';
 import { boxAt, crosses, overlaps } from '../../../../../src/ui/views/cluster/geometry.ts';
 import { placePill } from '../../../../../src/ui/views/cluster/labelLayout.ts';
 import { layOut } from '../../../../../src/ui/views/cluster/layout.ts';

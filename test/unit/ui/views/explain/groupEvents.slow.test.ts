@@ -4,14 +4,15 @@ import { expect, test } from 'vitest';
 import { Op } from '../../../../../src/client/zooKeeper.ts';
 import { ZooKeeper } from '../../../../../src/client/zooKeeper.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
-import { buildReplay } from '../../../../../src/events/replay/buildReplay.ts';
-import { TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
-import { formatTxnLabel } from '../../../../../src/events/txns/writeText.ts';
+import { buildReplay } from '../../../../../src/events/narration/replay/buildReplay.ts';
+import { TxnLabels } from '../../../../../src/events/model/writes/txnLabels.ts';
+import { formatTxnLabel } from '../../../../../src/events/narration/words/writeText.ts';
 import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';
 import type { Names } from '../../../../../src/ui/views/explain/groups/writeGroups.ts';
 import { checkRowClaims } from '../../truth/rowClaims.ts';
 import { openRoom } from '../../truth/stories.ts';
 import type { WatchedRoom } from '../../truth/watchedRoom.ts';
+import { wordExplanation } from '../../../../../src/events/narration/sentences/explanationText.ts';
 
 const EPHEMERAL = { mode: 1 } as const;
 
@@ -55,7 +56,9 @@ test('a failover with four watchers is two rows, also in a reopened tab', async 
   expect(new Set(rows.map(({ id }) => id)).size).toBe(rows.length);
   expect(rows[4]?.sids).toEqual([2]);
   expect(rows[5]?.detail).toMatch(/epoch 2, in place of server 2\..*its id is higher/);
-  expect(rows[5]?.deciding?.source).toBe('FastLeaderElection.totalOrderPredicate');
+  expect(wordExplanation(rows[5]?.deciding ?? expect.fail()).source).toBe(
+    'FastLeaderElection.totalOrderPredicate',
+  );
   expect(textsOf(room, 1, {}, rows[4]?.atMs)).toHaveLength(5);
   const { timeline } = room.page(1);
   expect(

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../../../src/extras/lab/runText.ts';
 import { groupEvents } from '../../../../../src/ui/views/explain/groups/groupEvents.ts';

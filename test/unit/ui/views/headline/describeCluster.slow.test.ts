@@ -5,9 +5,9 @@ import type { ProbeEvent, ProbeRecord, SeatView } from '../../../../../src/core/
 import { epoch, sid, zxid } from '../../../../../src/core/wire/ids.ts';
 import type { Caption } from '../../../../../src/ui/views/headline/caption.ts';
 import { describeCluster } from '../../../../../src/ui/views/headline/describeCluster.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
 import type { ClusterSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../../../events/labRun.ts';
 import type { ActiveFault } from '../../../../../src/core/ports/command.ts';
 

@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import { sid } from '../../../../../src/core/wire/ids.ts';
 import { describeCluster } from '../../../../../src/ui/views/headline/describeCluster.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { EnsemblePicture } from '../../../../../src/events/state/ensemblePicture.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { EnsemblePicture } from '../../../../../src/events/model/servers/ensemblePicture.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import { eventTimes, momentAt, playRun, recordRun } from '../../../events/labRun.ts';
 
 const OPTIONS = { settings: 'reconfig=on', untilMs: 4_000 };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { zxid } from '../../../../../src/core/wire/ids.ts';
-import type { LogColumn } from '../../../../../src/events/txns/logGrid.ts';
+import type { LogColumn } from '../../../../../src/events/model/writes/logGrid.ts';
 import { groupByEpoch } from '../../../../../src/ui/views/logs/epochGroups.ts';
 
 const at = (epoch: number, counter = 5) => zxid((BigInt(epoch) << 32n) + BigInt(counter));

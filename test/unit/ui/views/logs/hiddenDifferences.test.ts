@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type Zxid, zxid } from '../../../../../src/core/wire/ids.ts';
-import { firstOfEpoch, NO_ZXID } from '../../../../../src/events/txns/logRuns.ts';
+import { firstOfEpoch, NO_ZXID } from '../../../../../src/events/model/writes/logRuns.ts';
 import {
   type ComparedLog,
   findHiddenDifferences,

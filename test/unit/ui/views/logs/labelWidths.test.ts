@@ -3,8 +3,9 @@ import { zxid } from '../../../../../src/core/wire/ids.ts';
 import { LabelWidths } from '../../../../../src/ui/views/logs/labelWidths.ts';
 import { fitLabel } from '../../../../../src/ui/views/logs/logText.ts';
 import { textWidth } from '../../../../../src/ui/base/util/textWidth.ts';
+import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
 
-const LABEL = { action: 'set', path: '/controller', value: null, session: null };
+const LABEL = { op: OpCode.setData, path: '/controller', value: null, session: null };
 const WITH_VALUE = { ...LABEL, value: 'broker-1' };
 
 it('a column keeps its width when its value arrives later, however many others follow', () => {

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { epoch, makeZxid, sid, zxid } from '../../../../../src/core/wire/ids.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
 import { Seats } from '../../../../../src/ui/pages/room/seats.ts';
 import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';

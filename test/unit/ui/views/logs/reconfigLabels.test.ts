@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { zxid } from '../../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../../src/core/wire/opCodes.ts';
-import { TxnLabels } from '../../../../../src/events/txns/txnLabels.ts';
-import { formatTxnLabel } from '../../../../../src/events/txns/writeText.ts';
+import { TxnLabels } from '../../../../../src/events/model/writes/txnLabels.ts';
+import { formatTxnLabel, nameAction } from '../../../../../src/events/narration/words/writeText.ts';
 import { fitLabel } from '../../../../../src/ui/views/logs/logText.ts';
 
 /** The voters, then the observers. */
@@ -48,7 +48,7 @@ it.each([
 
 it('counts a refusal as a step of a promotion only if a room completes it', () => {
   const read = (...args: Parameters<typeof play>) =>
-    play(...args).flatMap(({ isFailed, action }) => (isFailed ? action : []));
+    play(...args).flatMap((label) => (label.isFailed ? nameAction(label) : []));
   expect(read([null, REMOVED, null, PROMOTED])).toEqual(['reconfig', 'reconfig']);
   expect(read([null])).toEqual(['write']);
   expect(read([null, REMOVED, null, START])).toEqual(['write', 'write']);

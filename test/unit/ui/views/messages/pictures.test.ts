@@ -5,11 +5,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { recordFromJson } from '../../../../../src/events/eventCodec.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { describeMarkRow } from '../../../../../src/events/text/messageLabels.ts';
-import type { MarkRow, TimelineRow } from '../../../../../src/events/timeline/rows.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
+import { recordFromJson } from '../../../../../src/events/recording/codecs/eventCodec.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { describeMarkRow } from '../../../../../src/events/narration/sentences/messageLabels.ts';
+import type { MarkRow, TimelineRow } from '../../../../../src/events/model/timeline/rows.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import { rowsAsSvg, type SvgColor } from '../../../../../src/ui/views/messages/exportSequence.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
 

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import {
   describeMarkRow,
   formatMessageLabel,
-} from '../../../../../src/events/text/messageLabels.ts';
-import { Timeline } from '../../../../../src/events/timeline/timeline.ts';
-import { Membership } from '../../../../../src/events/membership.ts';
-import { MESSAGE_KINDS } from '../../../../../src/events/timeline/messages.ts';
+} from '../../../../../src/events/narration/sentences/messageLabels.ts';
+import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
+import { Membership } from '../../../../../src/events/recording/membership.ts';
+import { MESSAGE_KINDS } from '../../../../../src/events/model/timeline/messages.ts';
 import type { ProbeRecord } from '../../../../../src/core/ports/probe.ts';
 import {
   chooseLanes,

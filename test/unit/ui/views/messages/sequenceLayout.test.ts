@@ -1,7 +1,7 @@
 /** The positions of the rows in the message sequence. */
 
 import { expect, it } from 'vitest';
-import type { MessageRow } from '../../../../../src/events/timeline/rows.ts';
+import type { MessageRow } from '../../../../../src/events/model/timeline/rows.ts';
 import {
   Lanes,
   MESSAGE_REM,

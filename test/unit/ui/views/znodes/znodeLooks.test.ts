@@ -1,7 +1,7 @@
 /** Different znodes never look the same. */
 
 import { expect, test } from 'vitest';
-import { pathText } from '../../../../../src/events/text/pathText.ts';
+import { pathText } from '../../../../../src/events/narration/words/pathText.ts';
 import { printableOf, viewFor } from '../../../../../src/ui/views/znodes/contentViews.ts';
 import { splitName } from '../../../../../src/ui/views/znodes/nameParts.ts';
 

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
-  import { pathText } from '../../../../../events/text/pathText.ts';
+  import { pathText } from '../../../../../events/narration/index.ts';
   import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
   import type { LabState } from '../labState.svelte.ts';
   import { hasReached } from '../runPosition.ts';

@@ -1,6 +1,6 @@
 /** The questions of "What if?", and sentences for their results. Pure. */
 
-import { majorityOf } from '../../../../../events/membership.ts';
+import { majorityOf } from '../../../../../events/recording/index.ts';
 import { parseRecordedCommand } from '../../../../../faults/command.ts';
 import type { DurabilityCurves } from '../../../durabilityCurves.ts';
 import type { Continuation, ContinuationFault } from '../../../continuations.ts';

@@ -1,7 +1,7 @@
 /** Reads the film that a sandbox sent. A film file may describe any number of servers, but this one must not. */
 
 import { isObject, tryParseJson } from '../../../../../core/wire/fieldCodec.ts';
-import { type Film, readFilm } from '../../../../../events/film/film.ts';
+import { type Film, readFilm } from '../../../../../events/recording/index.ts';
 import { MAX_SERVER_COUNT } from './limits.ts';
 
 const SERVER_FIELD = /^(sid|peer|voters|servers?|learner)$/;

@@ -1,7 +1,10 @@
 /** The page trusts nothing that the sandbox sends, and does not wait for it for ever. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { formatFilmHeader, formatFilmNote } from '../../../../../../src/events/film/film.ts';
+import {
+  formatFilmHeader,
+  formatFilmNote,
+} from '../../../../../../src/events/recording/film/film.ts';
 import * as limits from '../../../../../../src/extras/simulate/pages/code/sandbox/limits.ts';
 import { readSandboxFilm } from '../../../../../../src/extras/simulate/pages/code/sandbox/sandboxFilm.ts';
 import {

@@ -1,0 +1,122 @@
+/** Finds the fault that made a server give up its role. A fault that only came earlier is not a cause. Pure. */
+
+import type { EnsembleCommand } from '../../../core/ports/command.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import type { Outages } from '../servers/outages.ts';
+import { select, sidOf } from '../timeline/select.ts';
+
+/** No timeout of a room or the lab is longer, so an older fault is not the cause. */
+const MAX_NOTICE_MS = 30_000;
+/** A server may learn only after a repair that the other side has given up. A leader checks once per tick. */
+const MAX_AFTERMATH_MS = 2_500;
+/** A shorter time between a fault and its first effect is not worth a step, and a shorter delay causes no election. */
+export const MIN_WAIT_MS = 500;
+
+const commandOf = ({ record: { event } }: Entry): EnsembleCommand | undefined =>
+  event.type === 'deed' ? event.parsed : undefined;
+
+/** What the command does to the link between two servers. */
+function findLinkEffect(
+  command: EnsembleCommand | undefined,
+  ends: readonly number[],
+): 'fault' | 'repair' | null {
+  const isLink = (sids: readonly number[]): boolean => ends.every((sid) => sids.includes(sid));
+  switch (command?.verb) {
+    case 'partition':
+      return command.groups.some(isLink) || !command.groups.flat().some((sid) => ends.includes(sid))
+        ? null
+        : 'fault';
+    case 'break':
+      return isLink(command.between) ? 'fault' : null;
+    case 'hold':
+    case 'slow':
+    case 'release':
+      if (!isLink([command.way.from, command.way.to])) return null;
+      if (command.verb === 'slow' && command.latencyMs < MIN_WAIT_MS) return null;
+      return command.verb === 'release' ? 'repair' : 'fault';
+    case 'heal':
+      return 'repair';
+    default:
+      return null;
+  }
+}
+
+/** The servers whose loss ended the role: the leader, or the followers that a leader last had a quorum with. */
+function findLostPeers(inRole: readonly Entry[], looking: Entry): readonly number[] {
+  const {
+    record: { event },
+    why,
+  } = looking;
+  if (event.type !== 'state' || why === null) return [];
+  const { cause } = event;
+  if (cause.kind === 'leaderLost') return [Number(cause.leader)];
+  if (cause.kind !== 'steppedDown') return [];
+  const own = inRole.filter((entry) => sidOf(entry) === sidOf(looking));
+  const check = select(own, 'pingCheck').findLast(({ record }) =>
+    why.membership.isQuorum(record.event.synced),
+  );
+  const joined = select(own, 'syncChosen').filter(({ atMs }) => atMs > (check?.atMs ?? -Infinity));
+  const had =
+    check &&
+    [...check.record.event.synced, ...joined.map(({ record }) => record.event.learner)].map(Number);
+  const kept = [sidOf(looking), ...cause.synced.map(Number)];
+  return why.membership.allVoters.filter(
+    (sid) => (had?.includes(sid) ?? true) && !kept.includes(sid),
+  );
+}
+
+/** The recorded fault that made a server start `looking`, or else that event itself. */
+export function findCause(entries: readonly Entry[], outages: Outages, looking: Entry): Entry {
+  const sid = sidOf(looking);
+  const earlier = entries.filter(
+    ({ atMs }) => atMs < looking.atMs && atMs > looking.atMs - MAX_NOTICE_MS,
+  );
+  const roleMs = select(earlier, 'state', sid).at(-1)?.atMs ?? -Infinity;
+  const inRole = earlier.filter(({ atMs }) => atMs > roleMs);
+  const cause = select([looking], 'state')[0]?.record.event.cause;
+  const hasTimedOut = cause?.kind === 'leaderLost' && cause.timeoutMs !== undefined;
+
+  function findSeparation(peer: number): Entry | undefined {
+    const ends = [sid, peer];
+    const repairs = (later: Entry, fault: Entry): boolean =>
+      outages.has(fault)
+        ? outages.get(later)?.absence === null &&
+          outages.get(later)?.sid === outages.get(fault)?.sid
+        : findLinkEffect(commandOf(later), ends) === 'repair';
+    const findEndMs = (fault: Entry): number =>
+      commandOf(fault)?.verb === 'break'
+        ? fault.atMs
+        : (inRole.find((later) => later.atMs > fault.atMs && repairs(later, fault))?.atMs ??
+          Infinity);
+    const rejoinedMs =
+      select(inRole, 'syncChosen', sid).findLast(
+        ({ record }) => Number(record.event.learner) === peer,
+      )?.atMs ?? -Infinity;
+    const faults = inRole.filter((entry) => {
+      const outage = outages.get(entry);
+      const isFault = outage
+        ? outage.absence !== null && ends.includes(outage.sid)
+        : findLinkEffect(commandOf(entry), ends) === 'fault';
+      return (
+        isFault && entry.atMs > rejoinedMs && findEndMs(entry) > looking.atMs - MAX_AFTERMATH_MS
+      );
+    });
+    // A timeout counts from the start of the silence, whatever happens behind it.
+    const silencing = faults.find(
+      (fault) => commandOf(fault)?.verb !== 'slow' && findEndMs(fault) === Infinity,
+    );
+    return (hasTimedOut ? silencing : undefined) ?? faults.at(-1);
+  }
+
+  const faults = findLostPeers(inRole, looking).map(findSeparation);
+  // If one loss is unexplained, it may be the one that ended the quorum.
+  const found = faults.includes(undefined)
+    ? undefined
+    : inRole.findLast((entry) => faults.includes(entry));
+  if (found === undefined) return looking;
+  // One command may stop several servers.
+  return (
+    inRole.find((entry) => outages.has(entry) && entry.record.timeMs === found.record.timeMs) ??
+    found
+  );
+}

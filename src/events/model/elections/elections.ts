@@ -1,0 +1,275 @@
+/**
+ * Finds the elections in an event stream. Each lasts from the first server that looks for a leader when none serves,
+ * until a leader is established. Also finds the servers that joined a leader later. Pure.
+ */
+
+import type { ActiveFault, EnsembleCommand } from '../../../core/ports/command.ts';
+import type { ProbeEvent } from '../../../core/ports/probe.ts';
+import { type Epoch, epochOf, type Sid, sid as toSid, type Zxid } from '../../../core/wire/ids.ts';
+import { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../recording/slowMotion.ts';
+import { EnsembleFacts } from '../servers/ensembleFacts.ts';
+import { readProcessCommand } from '../../recording/recordedFaults.ts';
+import type { Election } from './candidates.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
+import { readDeparture } from '../timeline/departures.ts';
+
+export interface ElectionSpan {
+  readonly fromMs: number;
+  /** Null while the election is in progress. */
+  readonly untilMs: number | null;
+  readonly leader: number | null;
+}
+
+/** `roundStarted` counts too, because it is all that a text log shows when a server steps down. */
+export const startsLooking = (event: ProbeEvent): boolean =>
+  event.type === 'roundStarted' ||
+  (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING');
+
+/** Servers notice the same fault within this time of each other. One that has looked for longer had another reason. */
+export const NOTICE_SPREAD_MS = 3_000;
+/** A tab may record a fault this long after its first effect. */
+const NEWS_DELAY_MS = 500;
+
+/** The server that stops, freezes or returns with this event. */
+function findProcessChange({
+  record: { event, sid },
+}: Entry): readonly [Sid, 'down' | 'frozen' | 'back'] | null {
+  if (event.type === 'stopped') return [sid, 'down'];
+  if (event.type === 'presence' && event.state === 'here') return [event.peer, 'back'];
+  // A server that is only silent to one tab may still serve the others.
+  if (event.type === 'presence' && readDeparture(event)) return [event.peer, 'down'];
+  if (event.type === 'deed' && !event.faults) return null;
+  const { verb, servers: [server] = [] } = readProcessCommand(event) ?? {};
+  if (server === undefined || verb === 'start') return null;
+  return [toSid(server), verb === 'thaw' ? 'back' : verb === 'freeze' ? 'frozen' : 'down'];
+}
+
+/** Returns the elections in `explained`, which must be in chronological order. */
+export function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[] {
+  const spans: ElectionSpan[] = [];
+  const epochs = new Set<Epoch>();
+  for (const {
+    record: { event },
+  } of explained)
+    if (event.type === 'established') epochs.add(event.epoch);
+  let fromMs: number | null = null;
+  let leader: Sid | null = null;
+  /** The leader may have served until then, so a server that looked earlier did not start the next election. */
+  let servedMs = -Infinity;
+  let faultMs = -Infinity;
+  /** Servers that are LOOKING or not yet in sync with their leader. While it is empty, there is no election. */
+  const looking = new Set<Sid>();
+  const lookedMs = new Map<Sid, number>();
+  const away = new Set<Sid>();
+
+  const hasQuorum = ({ why }: Entry): boolean => {
+    if (leader === null || why === null || away.has(leader)) return false;
+    const voters = why.membership.allVoters.map((voter) => toSid(voter));
+    return why.membership.isQuorum(
+      voters.filter((voter) => !looking.has(voter) && !away.has(voter)),
+    );
+  };
+  const findStart = (noticedMs: number): number => {
+    const earliestMs = Math.max(servedMs, noticedMs - NOTICE_SPREAD_MS);
+    const times = [...looking].flatMap((sid) => lookedMs.get(sid) ?? []);
+    return Math.min(noticedMs, ...times.filter((atMs) => atMs >= earliestMs));
+  };
+  /** For a winner that was looking already before the last fault: its first event after that. */
+  const findNextMs = (sid: Sid): number | undefined =>
+    explained.find(
+      ({ atMs, record }) => atMs > faultMs && record.sid === sid && record.event.topic !== 'room',
+    )?.atMs;
+  const noteServing = (...sids: readonly Sid[]): void => {
+    for (const sid of sids) for (const set of [looking, away]) set.delete(sid);
+  };
+
+  for (const entry of explained) {
+    const {
+      atMs,
+      record: { event, sid },
+    } = entry;
+    const [subject, change] = findProcessChange(entry) ?? [sid, null];
+    if (startsLooking(event)) {
+      if (event.type === 'state' || !looking.has(sid)) lookedMs.set(sid, atMs);
+      // The oldest stored event may be younger than the leader.
+      if (
+        lookedMs.size === 1 &&
+        event.type === 'state' &&
+        event.cause.kind === 'leaderLost' &&
+        event.cause.wasJoining !== true &&
+        fromMs === null
+      )
+        leader ??= event.cause.leader;
+      looking.add(sid);
+      if (sid === leader) leader = null;
+      if (!hasQuorum(entry)) fromMs ??= findStart(atMs);
+    } else if (event.type === 'established') {
+      // If the leader was never seen LOOKING, its election started before the oldest stored event.
+      const ownMs = lookedMs.get(sid);
+      if (ownMs !== undefined && looking.has(sid))
+        fromMs ??= findStart(ownMs >= faultMs ? ownMs : (findNextMs(sid) ?? atMs));
+      if (ownMs !== undefined && fromMs !== null)
+        spans.push({ fromMs, untilMs: atMs, leader: Number(sid) });
+      noteServing(sid, ...event.supporters);
+      [leader, servedMs, fromMs] = [sid, atMs, null];
+    } else if (event.type === 'upToDate') {
+      noteServing(sid);
+      // The leader's own events are gone if its tab closed before this one opened.
+      if (!epochs.has(event.epoch)) {
+        noteServing(event.leader);
+        [leader, servedMs, fromMs] = [event.leader, atMs, null];
+      } else if (event.leader === leader && hasQuorum(entry)) fromMs = null;
+    } else if (event.type === 'serving' && event.serving) noteServing(sid);
+    else if (event.type === 'committed' && sid === leader) servedMs = atMs;
+    else if (change === 'back') {
+      // A restarted server has no role yet, but one that was frozen keeps its own.
+      away.delete(subject);
+      if (readProcessCommand(event)?.verb === 'thaw' && hasQuorum(entry)) fromMs = null;
+    } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
+      faultMs = atMs;
+      const isExact = entry.source === 'lab';
+      servedMs = Math.max(servedMs, isExact ? atMs : atMs - NEWS_DELAY_MS);
+      if (change !== null) away.add(subject);
+      if (change === 'down') looking.delete(subject);
+      if (change === 'down' && subject === leader) leader = null;
+    }
+    if (looking.size === 0) fromMs = null;
+  }
+  if (fromMs !== null) spans.push({ fromMs, untilMs: null, leader: null });
+  return spans;
+}
+
+const isLinkFault = (command: EnsembleCommand | undefined): boolean =>
+  ['partition', 'hold', 'slow', 'break'].includes(command?.verb ?? '');
+
+/** The election of the latest leader. Null if that election is not recorded, even though earlier ones are. */
+export function findLastElection(explained: readonly Entry[]): ElectionSpan | null {
+  const at = explained.findLastIndex(({ record }) => record.event.type === 'established');
+  const end = explained[at];
+  if (end?.record.event.type !== 'established') return null;
+  const { epoch } = end.record.event;
+  if (
+    explained
+      .slice(at)
+      .some(({ record: { event } }) => event.type === 'upToDate' && event.epoch > epoch)
+  )
+    return null;
+  return findElectionSpans(explained).find(({ untilMs }) => untilMs === end.atMs) ?? null;
+}
+
+/** The events that say who voted for whom, and which epoch came of it. */
+const VOTING_EVENTS: ReadonlySet<ProbeEvent['type']> = new Set([
+  'state',
+  'roundStarted',
+  'voteChanged',
+  'established',
+  'upToDate',
+] as const);
+
+/** The election that led to each epoch, as far as its winner's decision is recorded. */
+export function findElections(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> {
+  const facts = new EnsembleFacts();
+  const elections = new Map<Epoch, Election>();
+  for (const { why, record } of explained) {
+    if (why === null || !VOTING_EVENTS.has(record.event.type)) continue;
+    facts.read(why, why.membership);
+    const { election } = facts.of(facts.of(why.sid).leader ?? why.sid);
+    if (election?.epoch) elections.set(election.epoch, election);
+  }
+  return elections;
+}
+
+/** From a server's LOOKING state until it is in sync with a leader that was elected without it. */
+export interface JoinSpan {
+  readonly sid: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Whether the server had followed or led before. */
+  readonly isReturn: boolean;
+}
+
+/** A server that took part in an election and catches up within this time of its end belongs to that election. */
+export const lateLearnerMs = (wasSlowed: boolean): number =>
+  1_000 + (wasSlowed ? SLOW_VOTE_MS + 6 * SLOW_MESSAGE_MS : 0);
+
+/** The same for an observer that had lost the old leader. It is often a guest's, on a slower link. */
+const LATE_OBSERVER_MS = 15_000;
+
+/** Whether the fault stops all messages between the two servers, in at least one direction. */
+const separates = (fault: ActiveFault, sids: readonly Sid[]): boolean =>
+  (fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity)) &&
+  [fault.server, fault.from].every((end) => sids.includes(toSid(end)));
+
+/** Returns the completed joins in `explained`, in the order of their ends. */
+export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] {
+  const spans: JoinSpan[] = [];
+  const searches = new Map<
+    Sid,
+    {
+      fromMs: number;
+      /** Null until its first vote shows whether it has started with data. */
+      isReturn: boolean | null;
+      isElector: boolean;
+      isObserver?: boolean;
+      /** The last transaction that its leader had committed when it chose how to synchronize it. */
+      committed?: Zxid;
+      lost: Sid | null;
+    }
+  >();
+  const epochStarts = new Map<
+    Epoch,
+    { atMs: number; faults: readonly ActiveFault[]; supporters: readonly Sid[] }
+  >();
+  const elections = findElections(explained);
+  let faults: readonly ActiveFault[] = [];
+  for (const { record, atMs } of explained) {
+    const { event, sid } = record;
+    const search = searches.get(sid);
+    if (event.type === 'established') {
+      epochStarts.set(event.epoch, { atMs, faults, supporters: event.supporters });
+      if (search !== undefined) search.isReturn = true;
+    } else if (event.type === 'syncChosen') {
+      const own = searches.get(event.learner);
+      if (own !== undefined) own.committed = event.maxCommittedLog;
+    } else if (event.type === 'deed') faults = event.faults ?? faults;
+    else if (event.type === 'state' && event.state === 'LOOKING') {
+      searches.set(sid, {
+        fromMs: atMs,
+        // A first attempt to join can fail, which does not make the second one a return.
+        isReturn: event.cause.kind === 'started' ? null : (search?.isReturn ?? true),
+        isElector: false,
+        lost: event.cause.kind === 'leaderLost' ? event.cause.leader : null,
+      });
+    } else if (search === undefined) continue;
+    else if (event.type === 'roundStarted') search.isReturn ??= event.vote.peerEpoch > 0n;
+    else if (event.type === 'state') {
+      search.isObserver = event.state === 'OBSERVING';
+      search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
+    } else if (event.type === 'upToDate') {
+      searches.delete(sid);
+      const { fromMs, isReturn, isElector, isObserver, lost, committed } = search;
+      const start = epochStarts.get(event.epoch);
+      const electedMs = start?.atMs;
+      // The leader was elected without such a server, however soon it was healed.
+      const wasCutOff =
+        start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
+      const late = elections.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
+      // Most failovers have a follower that merely learns the result last, which is no join of its own.
+      const hasMissedVote =
+        (late?.hasStartedSince === true || late?.wasBetter === true) &&
+        start?.supporters.includes(sid) === false;
+      const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
+      // A server that starts can also decide by votes that are left over from an election long ago.
+      const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
+      const isJoin =
+        electedMs === undefined
+          ? !isElector || (lost === null && hadServed)
+          : followsFailover
+            ? atMs > electedMs + LATE_OBSERVER_MS
+            : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));
+      if (isJoin || wasCutOff || hasMissedVote)
+        spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn: isReturn === true });
+    }
+  }
+  return spans;
+}

@@ -1,0 +1,143 @@
+/**
+ * The part of an ensemble's picture that explains it: causes, departures, elections and synchronizations. It is
+ * checkpointed with the picture, so no number of later events makes a page forget it. Pure.
+ */
+
+import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
+import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
+import type { Membership } from '../../recording/membership.ts';
+import { concludeElection, leaderIn, withLatecomer } from '../elections/candidates.ts';
+import type { Explanation } from '../timeline/explainer.ts';
+import { NO_RECONFIG, type ReconfigFacts, reconfigFactsAfter } from './reconfigFacts.ts';
+import { startsSeparation } from '../../recording/recordedFaults.ts';
+import {
+  findFactChanges,
+  methodOf,
+  NO_FACTS,
+  type ServerFacts,
+  subjectOf,
+  type SyncChosen,
+} from './serverFacts.ts';
+
+/** Limits each list. The logs show fewer epochs than this. */
+const MAX_LISTED_COUNT = 64;
+
+const append = <Item>(items: readonly Item[], item: Item): readonly Item[] =>
+  [...items, item].slice(-MAX_LISTED_COUNT);
+
+/** Observers come and go without any fault. */
+function isReaction(event: ProbeEvent, sid: number, membership: Membership): boolean {
+  if (event.type === 'learnerDropped') return membership.isVoter(event.learner);
+  return event.type === 'state' && (membership.isVoter(sid) || event.cause.kind === 'leaderLost');
+}
+
+export class EnsembleFacts {
+  // Each value is replaced when it changes, so that copies can share it.
+  servers: ReadonlyMap<number, ServerFacts> = new Map();
+  /** The established epochs, oldest first. */
+  epochs: readonly { readonly epoch: Epoch; readonly leader: number }[] = [];
+  /** The last transactions of the leaders that won because their log was the newest. */
+  winningZxids: readonly Zxid[] = [];
+  /** The SNAPs of learners whose last zxid lay within the leader's cached log. */
+  forcedSnaps: readonly SyncChosen[] = [];
+  /** The voters' synchronizations since the last command, election or start of a voter. */
+  recentSyncs: readonly SyncChosen[] = [];
+  reconfig: ReconfigFacts = NO_RECONFIG;
+  /** The last server that is known to have led. */
+  lastLeader: number | null = null;
+  /** The position in the event stream from which that is known. */
+  leaderIndex = 0;
+  /** Whether a session has expired in the latest epoch. */
+  hasExpiry = false;
+  /** The position in the event stream of a room's last fault that cut a link or halted a server. 0 if there is none. */
+  faultIndex = 0;
+  /** The same for the last time that a server lost its leader, or a voter changed its state or was dropped by its leader. */
+  reactionIndex = 0;
+  /** The number of events read, without details. */
+  eventCount = 0;
+
+  copy(): EnsembleFacts {
+    return Object.assign(new EnsembleFacts(), this);
+  }
+
+  of(sid: number): ServerFacts {
+    return this.servers.get(sid) ?? NO_FACTS;
+  }
+
+  read(why: Explanation, membership: Membership): void {
+    if (why.weight === 'detail') return;
+    const { sid, record } = why;
+    const { event } = record;
+    const subject = subjectOf(record);
+    const isFailover = this.of(sid).cause?.kind === 'leaderLost';
+    this.#change(subject, findFactChanges(this.of(subject), why, ++this.eventCount));
+    this.reconfig = reconfigFactsAfter(this.reconfig, why, this.eventCount);
+    const leader = leaderIn(why) ?? this.lastLeader;
+    if (leader !== this.lastLeader) this.leaderIndex = this.eventCount;
+    this.lastLeader = leader;
+
+    const hasStarted = event.type === 'state' && event.cause.kind === 'started';
+    const hasNewLeader = event.type === 'state' && event.state === 'LEADING';
+    if (event.type === 'deed' || hasNewLeader || (hasStarted && membership.isVoter(sid)))
+      this.recentSyncs = [];
+    if (isReaction(event, sid, membership)) this.reactionIndex = this.eventCount;
+    if (event.type === 'upToDate') this.#change(sid, { isWiped: false });
+    if (event.type === 'deed' && event.parsed?.verb === 'wipe')
+      for (const server of event.parsed.servers) this.#change(server, { isWiped: true });
+
+    if (event.type === 'state' && event.state === 'LEADING' && 'vote' in event.cause) {
+      const before = { previousLeader: this.lastLeader, isFailover };
+      const election = concludeElection(why, event.cause, this.servers, before);
+      this.#change(sid, { election });
+      if (election.decidedBy === 'zxid')
+        this.winningZxids = append(this.winningZxids, election.winner.zxid);
+    } else if (event.type === 'state') this.#readLearnerState(sid, event.cause, membership);
+    else if (event.type === 'established') {
+      for (const supporter of event.supporters) this.#change(Number(supporter), { supported: sid });
+      this.epochs = append(this.epochs, { epoch: event.epoch, leader: sid });
+      this.hasExpiry = false;
+    } else if (event.type === 'syncChosen') this.#readSync(sid, event, membership);
+    else if (event.type === 'expired') this.hasExpiry = true;
+    else if (startsSeparation(event)) {
+      this.faultIndex = this.eventCount;
+      for (const each of this.servers.keys()) this.#change(each, { catchUp: null });
+    }
+  }
+
+  /** For a return that only signalling has shown. A frozen tab gets no peer link to that server, and so no event. */
+  noteReturn(sid: number): void {
+    if (this.of(sid).departure !== null) this.#change(sid, { hasReturned: true });
+  }
+
+  #readLearnerState(sid: number, cause: StateCause, membership: Membership): void {
+    if (!('vote' in cause)) {
+      for (const [leader, { catchUp }] of this.servers)
+        if (Number(catchUp?.learner) === sid) this.#change(leader, { catchUp: null });
+      return;
+    }
+    const leader = Number(cause.vote.leader);
+    const { election, roleIndex } = this.of(leader);
+    const { candidacy, startIndex } = this.of(sid);
+    if (election === null || candidacy === null || !membership.isVoter(sid)) return;
+    const decision = { roleIndex: this.eventCount, hasStartedSince: startIndex > roleIndex };
+    this.#change(leader, { election: withLatecomer(election, candidacy.own, decision) });
+  }
+
+  #readSync(leader: number, sync: SyncChosen, membership: Membership): void {
+    if (
+      sync.sync === 'SNAP' &&
+      sync.maxCommittedLog > 0n &&
+      sync.learnerZxid >= sync.minCommittedLog
+    )
+      this.forcedSnaps = append(this.forcedSnaps, sync);
+    if (!membership.allVoters.includes(Number(sync.learner))) return;
+    this.recentSyncs = append(this.recentSyncs, sync);
+    const syncMethods = [...new Set([...this.of(leader).syncMethods, methodOf(sync)])];
+    this.#change(leader, { catchUp: sync, syncMethods });
+  }
+
+  #change(sid: number, changes: Partial<ServerFacts> | null): void {
+    if (changes !== null)
+      this.servers = new Map(this.servers).set(sid, { ...this.of(sid), ...changes });
+  }
+}

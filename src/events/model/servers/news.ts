@@ -1,0 +1,240 @@
+/**
+ * The latest thing that has happened to an ensemble, which a room's headline reports once the room has settled. Only the
+ * latest is kept, so the headline cannot go back to older news. Pure.
+ */
+
+import type { ProbeEvent, ProbeRecord, RoomEvent } from '../../../core/ports/probe.ts';
+import { counterOf, epochOf } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { readDeparture } from '../timeline/departures.ts';
+import { isNewsworthy, isPollPath } from '../writes/pageWrites.ts';
+import type { EnsemblePicture } from './ensemblePicture.ts';
+import { type Cut, cutsLink, findHalt, startsSeparation } from '../../recording/recordedFaults.ts';
+
+/** A change of the network, after which servers may rejoin or elect a leader. */
+type NetworkNews =
+  /** The tabs of this browser have lost their WebRTC links to each other. */
+  | { readonly kind: 'network'; readonly wallTimeMs: number }
+  | { readonly kind: 'healed'; readonly cuts: readonly Cut[] };
+
+export type News =
+  | NetworkNews
+  /** A new epoch, also one that a hand-over has begun. */
+  | {
+      readonly kind: 'election';
+      readonly leader: number;
+      /** There was no quorum until a server started. */
+      readonly isRestored: boolean;
+      readonly after?: NetworkNews | undefined;
+      readonly electedWallMs: number;
+    }
+  /** A voter has left or come back. `isNew`: it started with an empty disk. `hasResumed`: it was only frozen. */
+  | {
+      readonly kind: 'server';
+      readonly sid: number;
+      readonly isNew?: boolean;
+      readonly hasResumed?: boolean;
+      /** Set if this has replaced the news of an election before anybody could read it. */
+      readonly electedWallMs?: number;
+    }
+  /** A session has ended with `count` ephemeral znodes, of which `path` is the first. */
+  | {
+      readonly kind: 'sessionEnd';
+      readonly path: string;
+      readonly count: number;
+      readonly hasExpired: boolean;
+    }
+  | { readonly kind: 'write' | 'voters' };
+
+type Before = Pick<
+  EnsemblePicture,
+  | 'news'
+  | 'servers'
+  | 'seats'
+  | 'members'
+  | 'membership'
+  | 'faults'
+  | 'facts'
+  | 'link'
+  | 'isLateKeepAlive'
+>;
+
+/** Writes do not replace the news of a network change for this long, so that the user has time to read it. */
+const NETWORK_NEWS_MS = 8_000;
+
+/** A headline that is replaced sooner has hardly been seen. */
+const READING_MS = 2_000;
+
+/** The record can be from a leader whose clock is wrong in either direction. */
+function isFreshNetworkNews(news: News | null, { wallTimeMs }: ProbeRecord): boolean {
+  const change = news?.kind === 'election' ? news.after : news;
+  return change?.kind === 'network' && Math.abs(wallTimeMs - change.wallTimeMs) < NETWORK_NEWS_MS;
+}
+
+const isAboutData = (news: News | null): boolean =>
+  news?.kind === 'write' || news?.kind === 'sessionEnd';
+
+/** Servers look for a leader after these, and that is a part of the same news. */
+const hasEffects = (news: News | null): boolean =>
+  news?.kind === 'healed' || news?.kind === 'voters' || news?.kind === 'network';
+
+/** `before` is the picture without this record, and `self` the viewing page's own server. */
+export function newsAfter(before: Before, record: ProbeRecord, self: number): News | null {
+  const { news } = before;
+  const next = findNews(before, record, self);
+  if (next === news || next?.kind !== 'server' || news === null || !('electedWallMs' in news))
+    return next;
+  const { electedWallMs } = news;
+  return Math.abs(record.wallTimeMs - electedWallMs) < READING_MS
+    ? { ...next, electedWallMs }
+    : next;
+}
+
+function findNews(before: Before, record: ProbeRecord, self: number): News | null {
+  const { news, servers, membership } = before;
+  const { event } = record;
+  const sid = Number(record.sid);
+  switch (event.type) {
+    case 'proposed':
+      if (event.txnType === OpCode.reconfig || !isNewsworthy(event)) return news;
+      return isFreshNetworkNews(news, record) ? news : { kind: 'write' };
+    case 'closed':
+      // Every server reports it, and a follower's report can be later than other news.
+      return event.topic === 'session' && isLeading(before, sid)
+        ? newsAfterSessionEnd(before, event)
+        : news;
+    case 'membership': {
+      const { version } = event.active;
+      // A learner's report of the same change can be ordered before the leader's.
+      const isNew =
+        version > membership.version || before.members.knownTo(sid).next?.version === version;
+      // A new leader completes the change that an earlier epoch has left unfinished.
+      const isInherited =
+        news?.kind === 'election' && epochOf(version) < (servers.get(sid)?.epoch ?? 0n);
+      return isNew && !isInherited && counterOf(version) !== 0n && isLeading(before, sid)
+        ? { kind: 'voters' }
+        : news;
+    }
+    case 'established': {
+      const stayed = [...servers].flatMap(([id, server]) => (server.hasJustStarted ? [] : id));
+      const isRestored = event.epoch > 1n && !membership.isQuorum(stayed.filter(isAwake(before)));
+      const after = news?.kind === 'healed' || news?.kind === 'network' ? news : undefined;
+      return { kind: 'election', leader: sid, isRestored, after, electedWallMs: record.wallTimeMs };
+    }
+    case 'syncChosen':
+      // A write that is made while a server rejoins must not hide how that server catches up.
+      return isAboutData(news) && membership.isVoter(event.learner)
+        ? { kind: 'server', sid: Number(event.learner) }
+        : news;
+    case 'state':
+      return event.state === 'LOOKING' && membership.isVoter(sid)
+        ? newsAfterSearch(before, sid, event)
+        : news;
+    case 'presence':
+      if (event.state === 'here' || !membership.isVoter(event.peer)) return news;
+      if (readDeparture(event)) return newsAfterDeparture(before, Number(event.peer));
+      return sid === self && !before.isLateKeepAlive(sid, event)
+        ? newsAfterLostContact(before, Number(event.peer))
+        : news;
+    case 'link': {
+      // A tab can give up its last link after the election that the loss of the others has caused.
+      if (sid === self && event.cause === 'network') {
+        const isTold = news?.kind === 'election' && isFreshNetworkNews(news, record);
+        return isTold ? news : { kind: 'network', wallTimeMs: record.wallTimeMs };
+      }
+      const isGivenUp =
+        event.state === 'down' && before.link(sid, Number(event.peer))?.state === 'silent';
+      return sid === self && isGivenUp ? newsAfterLostContact(before, Number(event.peer)) : news;
+    }
+    case 'deed':
+      return newsAfterFault(before, event);
+    default:
+      return news;
+  }
+}
+
+/** After a gap in a server's events, only its seat has its role. */
+const isLeading = ({ servers, seats }: Before, sid: number): boolean =>
+  (servers.get(sid)?.state ?? seats.get(sid)?.state) === 'LEADING';
+
+const isAwake =
+  ({ faults }: Before) =>
+  (sid: number): boolean =>
+    findHalt(faults, sid) === null;
+
+/** This page cannot know what a voter that it does not hear does in the meantime, but others may have replaced it. */
+function newsAfterLostContact(before: Before, sid: number): News | null {
+  const { news, membership, facts } = before;
+  const isReplaced =
+    news?.kind === 'election' &&
+    news.leader !== sid &&
+    facts.of(news.leader).election?.previousLeader === sid;
+  return membership.isVoter(sid) && isAwake(before)(sid) && !isReplaced ? null : news;
+}
+
+/** An election or a fault stays the news, since sessions expire as a result of it. */
+function newsAfterSessionEnd(
+  before: Before,
+  { ephemerals, expired }: Extract<ProbeEvent, { topic: 'session'; type: 'closed' }>,
+): News | null {
+  const { news, faults, membership } = before;
+  const [path] = ephemerals;
+  if (path === undefined || isPollPath(path)) return news;
+  if (news?.kind === 'election' || news?.kind === 'healed') return news;
+  const hasFault = faults.some(cutsLink) || !membership.voters.every(isAwake(before));
+  if (hasFault && !isAboutData(news)) return news;
+  return { kind: 'sessionEnd', path, count: ephemerals.length, hasExpired: expired === true };
+}
+
+function newsAfterSearch(
+  { news, servers }: Before,
+  sid: number,
+  { cause }: Extract<ProbeEvent, { type: 'state' }>,
+): News | null {
+  if (cause.kind === 'started')
+    return { kind: 'server', sid, isNew: servers.get(sid)?.zxid === 0n };
+  // A server can notice the loss of the old leader after the others have elected a new one.
+  const isLate =
+    news?.kind === 'election' &&
+    news.leader !== sid &&
+    !(cause.kind === 'leaderLost' && Number(cause.leader) === news.leader);
+  return isLate || hasEffects(news) ? news : { kind: 'server', sid };
+}
+
+/** A page can learn how the old leader ended after it has learned who took over. */
+function newsAfterDeparture(before: Before, sid: number): News | null {
+  const { news, servers } = before;
+  const isOldLeader =
+    news?.kind === 'election' &&
+    news.leader !== sid &&
+    (isLeading(before, sid) || !servers.has(sid));
+  return isOldLeader ? news : { kind: 'server', sid };
+}
+
+function hasVotedAcross({ facts }: Before, winner: number, cuts: readonly Cut[]): boolean {
+  const voters = facts.of(winner).election?.voters ?? [];
+  return cuts.some(({ from, server }) => server === winner && voters.includes(from));
+}
+
+function newsAfterFault(before: Before, event: Extract<RoomEvent, { type: 'deed' }>): News | null {
+  const { faults, by } = event;
+  const { news, membership } = before;
+  if (faults === undefined) return news;
+  const cuts = before.faults.filter(cutsLink);
+  if (cuts.length > 0 && !faults.some(cutsLink)) {
+    const healed = { kind: 'healed', cuts } as const;
+    // A tab can hear of a Heal after the election that it has made possible.
+    const isLate = news?.kind === 'election' && hasVotedAcross(before, news.leader, cuts);
+    return isLate ? { ...news, after: healed } : healed;
+  }
+  // One Heal can end its faults in several events, and only the first says who ordered it.
+  const change = news?.kind === 'election' ? news.after : news;
+  if (change?.kind === 'healed' && by === undefined) return news;
+  const sid = membership.voters.find(
+    (voter) => findHalt(before.faults, voter) !== findHalt(faults, voter),
+  );
+  const isOutdated = hasEffects(news) || (news?.kind === 'election' && startsSeparation(event));
+  if (sid === undefined) return isOutdated ? null : news;
+  if (findHalt(faults, sid) !== null) return newsAfterDeparture(before, sid);
+  return { kind: 'server', sid, hasResumed: event.parsed?.verb === 'thaw' };
+}

@@ -1,0 +1,138 @@
+/**
+ * Moves the news that a server has left in front of its effects. A server cannot report its own end, and a page often
+ * hears of it only after the other servers have lost their connections and started to vote. Pure.
+ */
+
+import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
+import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
+import { isRoomFault, readProcessCommand } from '../../recording/recordedFaults.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
+
+/** A connection that broke longer than this before the news had another cause. */
+export const MAX_NEWS_DELAY_MS = 3_000;
+/**
+ * The limit if only a connection broke, and no events of the server show that it was silent afterwards. A leader also
+ * closes connections when it drops a follower or steps down.
+ */
+const MAX_UNCONFIRMED_DELAY_MS = 1_000;
+
+/** How its tab or process ended. Null if the event says nothing of that, or only that the server is silent. */
+export const readDeparture = (event: ProbeEvent): 'closed' | 'crashed' | null =>
+  event.type === 'presence' && (event.state === 'closed' || event.state === 'crashed')
+    ? event.state
+    : null;
+
+export const isDeparture = (event: ProbeEvent): boolean =>
+  readDeparture(event) !== null || (event.type === 'seat' && event.seat?.state === null);
+
+/** The server at the other end of a connection or link that has just broken. */
+function findLostPeer(event: ProbeEvent): Sid | undefined {
+  if (event.type === 'link') return event.state === 'down' ? event.peer : undefined;
+  const isBroken = event.topic === 'connection' && event.type === 'closed' && event.by === 'them';
+  return isBroken && event.port === 'quorum' ? event.peer : undefined;
+}
+
+/** The servers whose process a room's fault ends, closing its connections. */
+function listEndedServers(event: ProbeEvent): readonly number[] {
+  const command = isRoomFault(event) ? readProcessCommand(event) : null;
+  return command && ['stop', 'crash', 'wipe'].includes(command.verb) ? command.servers : [];
+}
+
+/** Whether a tab can hear of it after its effects. A room's fault of a process is reported by its server, once it is done. */
+export const mayBeLate = (event: ProbeEvent): boolean =>
+  isDeparture(event) || listEndedServers(event).length > 0;
+
+/** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
+export class FailedAttempts {
+  readonly records = new WeakSet<ProbeRecord>();
+  readonly #connecting = new Set<string>();
+
+  read(record: ProbeRecord): void {
+    const { sid, event } = record;
+    if (event.type !== 'link') return;
+    const pair = `${sid} ${event.peer}`;
+    if (this.#connecting.delete(pair) && event.state === 'down') this.records.add(record);
+    if (event.state === 'connecting') this.#connecting.add(pair);
+  }
+}
+
+/** A browser's clock is coarse, so a break and its news can have the same time. The break then counts as first. */
+const byTime = (one: Entry, other: Entry): number =>
+  one.clockMs - other.clockMs || Number(isReport(one)) - Number(isReport(other));
+
+const isReport = ({ record: { event } }: Entry): boolean =>
+  event.type === 'presence' || event.type === 'seat';
+
+const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
+  event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
+
+/** Moves the last of `faults` in front of a break. Each lists all active faults, so those before it must stay before it. */
+function backdateFaults(faults: readonly Entry[], breakMs: number): void {
+  const late = faults.filter(({ clockMs }) => clockMs >= breakMs);
+  if ((late.at(-1)?.clockMs ?? breakMs) - breakMs > MAX_NEWS_DELAY_MS) return;
+  for (const [index, fault] of late.entries())
+    fault.clockMs = breakMs - (late.length - index) * MIN_EVENT_GAP_MS;
+}
+
+/** Sets the `clockMs` of each departure, and of each fault that ends a process, to just before the first break that followed the server's last event. */
+export function backdateDepartures(
+  entries: readonly Entry[],
+  clockMsOf: (record: ProbeRecord) => number,
+  failedAttempts: FailedAttempts,
+): void {
+  for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
+  const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
+  const confirmed = new Set<Sid>();
+  /** A fault or their own failure has broken these servers' connections, so the later closing of their tabs has not. */
+  const ended = new Set<number>();
+  /** A fault of a process leaves the tab's peer links up, so it has not caused the breaks of these servers. */
+  const unlinked = new Set<Sid>();
+  const faults: Entry[] = [];
+  for (const entry of entries.toSorted(byTime)) {
+    const { sid, event } = entry.record;
+    if (isRoomFault(event)) faults.push(entry);
+    for (const server of listEndedServers(event)) {
+      const first = breaks.get(sidOf(server));
+      if (first !== undefined && !ended.has(server) && !unlinked.has(sidOf(server)))
+        backdateFaults(faults, first.atMs);
+      ended.add(server);
+    }
+    if (event.type === 'stopped' && event.cause !== 'told') ended.add(Number(sid));
+    if (event.type === 'loaded') ended.delete(Number(sid));
+    if (event.type === 'presence' && ended.has(Number(event.peer))) continue;
+    if (event.topic !== 'room') {
+      breaks.delete(sid);
+      confirmed.add(sid);
+    }
+    for (const [peer, { atMs }] of breaks) {
+      if (!confirmed.has(peer) && entry.clockMs - atMs > MAX_UNCONFIRMED_DELAY_MS)
+        breaks.delete(peer);
+    }
+    const lost = failedAttempts.records.has(entry.record) ? undefined : findLostPeer(event);
+    if (lost !== undefined && event.type === 'link')
+      for (const set of [confirmed, unlinked]) set.add(lost);
+    if (lost !== undefined && !breaks.has(lost)) {
+      breaks.set(lost, { atMs: entry.clockMs, reports: [] });
+    }
+    if (event.type !== 'presence' && event.type !== 'seat') continue;
+    const first = breaks.get(event.peer);
+    if (first === undefined || entry.clockMs - first.atMs > MAX_NEWS_DELAY_MS) continue;
+    const { atMs, reports } = first;
+    // The seat's next tab has arrived, so its own departure needs a new break.
+    if (
+      event.type === 'presence' &&
+      reports.some((each) => isOtherTabsDeparture(each, event.tab))
+    ) {
+      breaks.delete(event.peer);
+      continue;
+    }
+    // A seat without a state may also be the server's next tab.
+    if (event.type === 'seat' && reports.some(({ record }) => isDeparture(record.event))) continue;
+    // Outdated reports move too, or they would bring the server back.
+    reports.push(entry);
+    if (!isDeparture(event)) continue;
+    for (const [index, report] of reports.entries()) {
+      report.clockMs = atMs - (reports.length - index) * MIN_EVENT_GAP_MS;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/** Chooses the events that a new tab inherits. Pure. */
+
+import type { SeatView } from '../../../core/ports/probe.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
+import { isRoomFault } from '../../recording/recordedFaults.ts';
+import { isHeartbeat, isRare } from '../../recording/thinning.ts';
+import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
+import { findIndexAtTime } from './rows.ts';
+import type { Timeline } from './timeline.ts';
+import { LISTED_TXN_COUNT, REPLAYABLE_TXN_COUNT, type Sliced } from '../../recording/past/past.ts';
+
+/** Enough for all replayable transactions of seven voters. */
+const MAX_REPLAY_EVENT_COUNT = 3_000;
+/** A replay finds the cause of a change of role in the leader's quorum checks before it. */
+const CHECKS_MS = 30_000;
+/** Before the replayable transactions, the logs advance in steps of this many. */
+const LOG_STEP_TXN_COUNT = 10;
+const SLICE_ENTRY_COUNT = 2_000;
+
+export interface Selection {
+  /** In order of time. */
+  readonly entries: readonly Entry[];
+  readonly thinnedUntilMs: number;
+}
+
+export function* selectPast(timeline: Timeline): Sliced<Selection> {
+  const { commits, seats } = timeline;
+  const listedFromMs = commits.at(-LISTED_TXN_COUNT)?.atMs ?? -Infinity;
+  const lastWithoutReplayMs = commits.at(-REPLAYABLE_TXN_COUNT - 1)?.atMs ?? -Infinity;
+  const isNewRole = trackRoles();
+  const entries = yield* filterInSlices([...timeline.entries], (entry) => {
+    const { event } = entry.record;
+    if (event.type === 'seat') return isNewRole(event.peer, event.seat);
+    if (event.topic === 'packet' && isHeartbeat(event)) return false;
+    // An audience's events would crowd out the room's.
+    return isOfVisit(entry) || !seats.concernsWatcher(entry);
+  });
+  const ofWrites = yield* filterInSlices(entries, isOfWrite);
+  const changes = yield* filterInSlices(entries, ({ record }) => record.event.type === 'state');
+  const thinnedUntilMs = Math.max(
+    timeline.thinnedUntilMs,
+    lastWithoutReplayMs + MIN_EVENT_GAP_MS / 2,
+    ofWrites.at(-MAX_REPLAY_EVENT_COUNT)?.atMs ?? -Infinity,
+  );
+  const logSteps = new Set<string>();
+  const newestFirst = ofWrites.slice(findIndexAtTime(ofWrites, listedFromMs)).reverse();
+  const logEnds = new Set(
+    yield* filterInSlices(newestFirst, ({ record: { sid, event } }) => {
+      if (event.type !== 'flushed' && event.type !== 'applied') return false;
+      const step = `${sid} ${event.type} ${event.zxid / BigInt(LOG_STEP_TXN_COUNT)}`;
+      const isLast = !logSteps.has(step);
+      logSteps.add(step);
+      return isLast;
+    }),
+  );
+  const isNeededForRow = trackListedEvents();
+  const selected = yield* filterInSlices(entries, (entry) => {
+    const { atMs, record } = entry;
+    if (record.event.type === 'pingCheck') {
+      const next = changes[findIndexAtTime(changes, atMs)] ?? entries.at(-1) ?? entry;
+      return next.atMs - atMs < CHECKS_MS;
+    }
+    if (!isOfWrite(entry) || atMs >= thinnedUntilMs) return true;
+    return atMs >= listedFromMs && (isNeededForRow(entry) || logEnds.has(entry));
+  });
+  return { entries: selected, thinnedUntilMs };
+}
+
+/** The last seats and faults among the dropped entries, which still hold where the past starts. */
+export function selectOpening(dropped: readonly Entry[]): readonly Entry[] {
+  const opening = new Map<bigint | 'faults', Entry>();
+  for (const entry of dropped) {
+    const { event } = entry.record;
+    if (event.type === 'seat') opening.set(event.peer, entry);
+    else if (isRoomFault(event)) opening.set('faults', entry);
+  }
+  return [...opening.values()];
+}
+
+const isOfWrite = ({ record: { event } }: Entry): boolean =>
+  !isRare(event) && event.type !== 'seat';
+
+/** What Events and replays show of a watch-only guest: that it came or left, and the writes that it forwarded. */
+const isOfVisit = ({ record: { event }, why }: Entry): boolean =>
+  (event.type === 'presence' && why !== null) ||
+  event.type === 'learnerRegistered' ||
+  (event.topic === 'packet' && event.packetType === PacketType.REQUEST);
+
+/** Most `seat` events differ from the previous one only in their zxids. */
+function trackRoles(): (peer: bigint, seat: SeatView | null) => boolean {
+  const roles = new Map<bigint, string>();
+  return (peer, seat) => {
+    const { presence, state, serving, kind, epoch, isLoading, isSlowed, isWatcher, logEnd } =
+      seat ?? {};
+    const role = [presence, state, serving, kind, epoch, isLoading, isSlowed, isWatcher];
+    const key = [...role, logEnd?.lacksAfter].join();
+    const isNew = roles.get(peer) !== key;
+    roles.set(peer, key);
+    return isNew;
+  };
+}
+
+/** A write's row needs its proposal, its commit, one `applied`, and both ends of one PROPOSAL for the label. */
+function trackListedEvents(): (entry: Entry) => boolean {
+  const firsts = new Map<string, object>();
+  return ({ row, record: { event } }) => {
+    const isProposal = row?.type === 'message' && row.kind === 'proposal';
+    const isNeeded = isProposal || ['proposed', 'committed', 'applied'].includes(event.type);
+    if (!isNeeded || !('zxid' in event)) return false;
+    const key = `${event.zxid} ${isProposal ? 'message' : event.type}`;
+    if (!firsts.has(key)) firsts.set(key, row ?? event);
+    return firsts.get(key) === (row ?? event);
+  };
+}
+
+function* filterInSlices(
+  entries: readonly Entry[],
+  keeps: (entry: Entry) => boolean,
+): Sliced<readonly Entry[]> {
+  const kept: Entry[] = [];
+  for (let from = 0; from < entries.length; from += SLICE_ENTRY_COUNT) {
+    kept.push(...entries.slice(from, from + SLICE_ENTRY_COUNT).filter(keeps));
+    yield;
+  }
+  return kept;
+}

@@ -1,0 +1,45 @@
+/**
+ * The transaction after which each epoch started, from the servers' reports. That is the same in every log and at every
+ * moment, so one report also completes the other servers' logs, and those of the past. Pure.
+ */
+
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import { type Epoch, epochOf, type Zxid } from '../../../core/wire/ids.ts';
+import { isTxnZxid } from './logRuns.ts';
+
+const MAX_EPOCH_COUNT = 256;
+
+/** No transaction of an earlier epoch than `epoch` survives if it is later than `after`. */
+export interface EpochStart {
+  readonly epoch: Epoch;
+  readonly after: Zxid;
+}
+
+export class EpochStarts {
+  readonly #lastBefore = new Map<Epoch, Zxid>();
+
+  /** False outside a room, and in a room's film. */
+  hasReports = false;
+
+  get all(): readonly EpochStart[] {
+    return [...this.#lastBefore].map(([epoch, after]) => ({ epoch, after }));
+  }
+
+  lastBefore(epoch: Epoch): Zxid | undefined {
+    return this.#lastBefore.get(epoch);
+  }
+
+  read({ event }: ProbeRecord): void {
+    if (event.type !== 'seat' || event.seat?.outline === undefined) return;
+    this.hasReports = true;
+    const { ranges, committedZxid } = event.seat.outline;
+    for (const [index, { last }] of ranges.entries()) {
+      // An epoch without transactions has no range, but a server that served in it reports its start as committed.
+      const next = ranges[index + 1]?.first ?? committedZxid;
+      if (next !== undefined && isTxnZxid(last) && epochOf(next) > epochOf(last))
+        this.#lastBefore.set(epochOf(next), last);
+    }
+    for (const old of [...this.#lastBefore.keys()].slice(0, -MAX_EPOCH_COUNT))
+      this.#lastBefore.delete(old);
+  }
+}

@@ -1,0 +1,154 @@
+/** Collects the evidence for the fates of writes: the leaders' commits, and where each established epoch started. Pure. */
+
+import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
+import {
+  type Epoch,
+  epoch as toEpoch,
+  epochOf,
+  type Sid,
+  type Zxid,
+} from '../../../core/wire/ids.ts';
+import type { EpochStart, EpochStarts } from './epochStarts.ts';
+import { lastZxid, maxZxid, NO_ZXID } from './logRuns.ts';
+import type { ServerLog } from './txnLogs.ts';
+import type { FateEvidence } from './writeFate.ts';
+
+const MAX_EPOCH_COUNT = 256;
+
+function withEntry<Key, Value>(
+  map: ReadonlyMap<Key, Value>,
+  key: Key,
+  value: Value,
+): ReadonlyMap<Key, Value> {
+  return new Map([...map, [key, value] as const].slice(-MAX_EPOCH_COUNT));
+}
+
+/** What a server's events have shown since it last began to look for a leader. */
+interface Attempt {
+  /** The epoch that a quorum has accepted from it. */
+  readonly epoch?: Epoch;
+  /** The end of its log before it synchronized, unless it is known to have kept that log. */
+  readonly logEnd?: Zxid | undefined;
+  readonly truncatedTo?: Zxid;
+}
+
+export class FateTracker {
+  /** Changes with every write. The other values are replaced when they change, so that copies can share them. */
+  #commitEnds = new Map<Epoch, Zxid>();
+  #attempts: ReadonlyMap<Sid, Attempt> = new Map();
+  /** The end of the log with which a leader offered each epoch. It may have failed before a quorum had that log. */
+  #offers: ReadonlyMap<Epoch, Zxid> = new Map();
+  /** The epochs known to be established. True if the leader's own event has said so. */
+  #established: ReadonlyMap<Epoch, boolean> = new Map();
+  /** Where an epoch ended, according to a learner's TRUNC. */
+  #truncations: ReadonlyMap<Epoch, Zxid> = new Map();
+  #syncedEnds: ReadonlyMap<Epoch, Zxid> = new Map();
+  #reusedMs: ReadonlyMap<Epoch, number> = new Map();
+
+  copy(): FateTracker {
+    const copy = new FateTracker();
+    copy.#commitEnds = new Map(this.#commitEnds);
+    copy.#attempts = this.#attempts;
+    copy.#offers = this.#offers;
+    copy.#established = this.#established;
+    copy.#truncations = this.#truncations;
+    copy.#syncedEnds = this.#syncedEnds;
+    copy.#reusedMs = this.#reusedMs;
+    return copy;
+  }
+
+  toEvidence(logs: readonly ServerLog[], reported: EpochStarts): FateEvidence {
+    const known = [...this.#established.keys(), ...logs.map(({ runs }) => epochOf(lastZxid(runs)))];
+    const starts: readonly EpochStart[] = [
+      // Reports apply to every moment, so those of later epochs must wait.
+      ...reported.all.filter(({ epoch }) => known.some((each) => each >= epoch)),
+      ...[...this.#offers].flatMap(([epoch, after]) =>
+        this.#established.has(epoch) ? { epoch, after } : [],
+      ),
+      ...[...this.#truncations].map(([ended, after]) => ({ epoch: toEpoch(ended + 1n), after })),
+    ];
+    const [syncedEnds, reusedMs] = [this.#syncedEnds, this.#reusedMs];
+    return { logs, starts, commitEnds: new Map(this.#commitEnds), syncedEnds, reusedMs };
+  }
+
+  read({ sid, event, timeMs }: ProbeRecord): void {
+    switch (event.type) {
+      case 'committed':
+        return this.#readCommit(event.zxid);
+      case 'state':
+        if (event.state === 'LOOKING') this.#setAttempt(sid, {});
+        return;
+      case 'roundStarted':
+        // A server first votes for itself, with the last transaction on its disk.
+        return this.#setAttempt(sid, event.vote.leader === sid ? { logEnd: event.vote.zxid } : {});
+      case 'epochAcked':
+        return this.#setAttempt(sid, { epoch: event.epoch });
+      case 'syncChosen': {
+        const { epoch } = this.#attempts.get(sid) ?? {};
+        // Once it serves, a leader names a zxid of its own epoch.
+        if (epoch !== undefined && epochOf(event.leaderZxid) < epoch)
+          this.#offers = withEntry(this.#offers, epoch, event.leaderZxid);
+        const attempt = this.#attempts.get(event.learner);
+        // A DIFF drops nothing, not even a lost write in a run with a rule switched off.
+        const logEnd = event.sync === 'DIFF' ? undefined : event.learnerZxid;
+        return this.#setAttempt(event.learner, { ...attempt, logEnd });
+      }
+      case 'truncated':
+        return this.#setAttempt(sid, { ...this.#attempts.get(sid), truncatedTo: event.zxid });
+      case 'established':
+        if (this.#established.get(event.epoch) === true) this.#reuse(event.epoch, timeMs);
+        this.#established = withEntry(this.#established, event.epoch, true);
+        return;
+      case 'upToDate':
+        return this.#readSync(sid, event.epoch);
+      case 'seat':
+        return event.seat === null ? undefined : this.readSeat(event.seat);
+      default:
+        return;
+    }
+  }
+
+  readSeat({ serving, epoch }: SeatView): void {
+    if (serving && epoch !== null) this.#noteEstablished(epoch);
+  }
+
+  #readCommit(zxid: Zxid): void {
+    const ends = this.#commitEnds;
+    ends.set(epochOf(zxid), maxZxid(zxid, ends.get(epochOf(zxid)) ?? NO_ZXID));
+    if (ends.size > MAX_EPOCH_COUNT) this.#commitEnds = new Map([...ends].slice(1));
+  }
+
+  #readSync(sid: Sid, epoch: Epoch): void {
+    const { logEnd, truncatedTo } = this.#attempts.get(sid) ?? {};
+    this.#setAttempt(sid, {});
+    this.#noteEstablished(epoch);
+    // Within its own epoch, a leader can truncate an outstanding proposal and then send it again.
+    if (truncatedTo !== undefined && epochOf(truncatedTo) < epoch)
+      this.#truncations = withEntry(this.#truncations, epochOf(truncatedTo), truncatedTo);
+    if (logEnd === undefined || epochOf(logEnd) >= epoch) return;
+    const end = maxZxid(logEnd, this.#syncedEnds.get(epochOf(logEnd)) ?? NO_ZXID);
+    this.#syncedEnds = withEntry(this.#syncedEnds, epochOf(logEnd), end);
+  }
+
+  #noteEstablished(epoch: Epoch): void {
+    if (!this.#established.has(epoch))
+      this.#established = withEntry(this.#established, epoch, false);
+  }
+
+  /** What is known of this epoch and later ones is about other transactions than those that will now get their zxids. */
+  #reuse(epoch: Epoch, timeMs: number): void {
+    const before = <Value>(map: ReadonlyMap<Epoch, Value>): Map<Epoch, Value> =>
+      new Map([...map].filter(([each]) => each < epoch));
+    for (const each of this.#established.keys())
+      if (each >= epoch) this.#reusedMs = withEntry(this.#reusedMs, each, timeMs);
+    this.#commitEnds = before(this.#commitEnds);
+    this.#offers = new Map([...this.#offers].filter(([each]) => each <= epoch));
+    this.#established = before(this.#established);
+    this.#truncations = before(this.#truncations);
+    this.#syncedEnds = before(this.#syncedEnds);
+  }
+
+  #setAttempt(sid: Sid, attempt: Attempt): void {
+    this.#attempts = new Map(this.#attempts).set(sid, attempt);
+  }
+}

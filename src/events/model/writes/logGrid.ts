@@ -1,0 +1,85 @@
+/** The grid of the servers' transaction logs: its columns, and the state of a transaction on each disk. Pure. */
+
+import { type Zxid, zxid as toZxid } from '../../../core/wire/ids.ts';
+import { countTxns, findRun, sliceRuns } from './logRuns.ts';
+import { type ServerLog, showsCommit } from './txnLogs.ts';
+
+/** `extraSessions`: session transactions by which alone some logs differ. `unlabelled`: old ones whose content is not known. */
+export type GroupKind = 'extraSessions' | 'unlabelled';
+
+/** One transaction, several of little interest, or a collapsed stretch of those between two shown columns. */
+export type LogColumn =
+  | { readonly kind: 'txn'; readonly zxid: Zxid }
+  | { readonly kind: GroupKind; readonly first: Zxid; readonly last: Zxid }
+  | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
+
+/**
+ * This is not the write's fate, which `findFate` has.
+ * `logged`: on disk, and this server knows of no commit. `earlier`: on disk, and this page cannot tell whether it was committed.
+ * `unknown`: outside of what is known about this server's log.
+ */
+export type CellState = 'committed' | 'logged' | 'earlier' | 'snapshot' | 'removed' | 'unknown';
+
+export interface LogCell {
+  readonly state: CellState;
+  /** The number of transactions in the cell. */
+  readonly count: number;
+  /** See `Run`. */
+  readonly writtenMs: number;
+}
+
+/** The first and last zxid that a column covers. */
+export function rangeOf(column: LogColumn): readonly [Zxid, Zxid] {
+  if (column.kind === 'txn') return [column.zxid, column.zxid];
+  if (column.kind !== 'collapsed') return [column.first, column.last];
+  return [toZxid(column.after + 1n), toZxid(column.before - 1n)];
+}
+
+/** The unknown start of a log counts as present, since it is not known to differ. */
+export const hasTxn = ({ runs, isComplete, hasUpTo }: ServerLog, zxid: Zxid): boolean =>
+  findRun(runs, zxid) !== undefined || (!isComplete && zxid < (runs[0]?.first ?? hasUpTo));
+
+/** The cell of `log` in that column, or null if the server has nothing there. `logs` are those of all servers. */
+export function findCell(
+  log: ServerLog,
+  column: LogColumn,
+  logs: readonly ServerLog[],
+): LogCell | null {
+  const [from, to] = rangeOf(column);
+  const present = sliceRuns(log.runs, from, to);
+  if (present.length === 0 && !log.isComplete && to < (log.runs[0]?.first ?? log.hasUpTo)) {
+    // A log of a later epoch has everything that was committed before.
+    const witness = logs.find(
+      ({ runs, committed }) => to <= committed && findRun(runs, to) !== undefined,
+    );
+    const count = countTxns(sliceRuns(witness?.runs ?? [], from, to));
+    return { state: witness === undefined ? 'unknown' : 'committed', count, writtenMs: Infinity };
+  }
+  const runs = present.length > 0 ? present : sliceRuns(log.removed, from, to);
+  const last = runs.at(-1);
+  if (present.length === 0 && mayHave(log, from, to, logs))
+    return { state: 'unknown', count: 0, writtenMs: Infinity };
+  if (last === undefined) return null;
+  const cell = { count: countTxns(runs), writtenMs: last.writtenMs };
+  if (present.length === 0) return { ...cell, state: 'removed' };
+  if (last.last <= log.snapshot) return { ...cell, state: 'snapshot' };
+  if (isCommitted(log, last.last, logs)) return { ...cell, state: 'committed' };
+  const isUnseen = ({ earlier, runs: own }: ServerLog): boolean =>
+    last.last <= earlier && findRun(own, last.last) !== undefined;
+  return { ...cell, state: !log.isServing && logs.some(isUnseen) ? 'earlier' : 'logged' };
+}
+
+/** Whether another server has a transaction in that range which `log` is known neither to have nor to lack. */
+const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[]): boolean =>
+  log.lacksAfter !== log.hasUpTo &&
+  logs.some(
+    ({ runs }) => sliceRuns(sliceRuns(runs, from, to), log.hasUpTo + 1n, log.lacksAfter).length > 0,
+  );
+
+/**
+ * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
+ * does not keep track, so what the other servers know counts.
+ */
+function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
+  return (log.isServing ? [log] : logs).some((each) => showsCommit(each, zxid));
+}

@@ -1,0 +1,43 @@
+/**
+ * Recognizes the writes that a room's page makes by itself, which are not news. The paths are those of
+ * `src/room/audience/question.ts` and `src/room/demo/layout.ts`. Pure.
+ */
+
+import type { TxnEvent } from '../../../core/ports/probe.ts';
+import { errorName } from '../../../core/wire/errorCodes.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import type { TxnLabel } from './txnLabels.ts';
+
+const POLL_PATH = /^\/hall($|\/(question|counter)$|\/answers-)/;
+const POLL_ERRORS: readonly string[] = ['NodeExists', 'BadVersion', 'NoNode'];
+/** The demo starts, does its jobs and ends with multis on these. */
+const DEMO_PATH = /^\/demo($|\/(lock|microphone|workers|colour|jobs|problem|step)($|\/))/;
+/** The znodes of its workers and phones, such as `/demo/workers/Otter-2`. */
+const DEMO_ENTRY = /^\/demo\/((lock|microphone)\/_c_|workers\/[A-Z][a-z]+(-\d+)?$)/;
+
+export const isPollPath = (path: string): boolean => POLL_PATH.test(path);
+
+/** A folder's name is not enough, because a user may also try `create /demo/lock/x`, or to overwrite a poll. */
+function isExpected(path: string | null, error: string | undefined, isInMulti: boolean): boolean {
+  if (path === null) return false;
+  if (isPollPath(path)) return POLL_ERRORS.includes(error ?? '');
+  if (isInMulti) return DEMO_PATH.test(path);
+  return DEMO_ENTRY.test(path) || (path === '/demo/step' && error === 'BadVersion');
+}
+
+/** The demo and the polls retry writes that may have succeeded, and expect the error. */
+export const isPageRefusal = (label: TxnLabel | null): boolean =>
+  label?.isFailed === true && isExpected(label.path, label.error, label.isInMulti === true);
+
+/** Whether the headline may report this proposal. A poll settles itself after an election, which must stay the news. */
+export function isNewsworthy({
+  txnType,
+  paths,
+  errorCode,
+  refused,
+}: Extract<TxnEvent, { type: 'proposed' }>): boolean {
+  if (txnType === OpCode.createSession || txnType === OpCode.closeSession) return false;
+  return refused === undefined || errorCode === undefined
+    ? !isPollPath(paths?.[0] ?? '')
+    : !isExpected(refused.path, errorName(errorCode), txnType === OpCode.multi);
+}

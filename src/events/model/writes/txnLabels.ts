@@ -1,0 +1,290 @@
+/** Remembers what each recent transaction does, from whichever event reveals it. Pure. */
+
+import type { ProbeRecord, RefusedOp, TxnEvent, TxnSummary } from '../../../core/ports/probe.ts';
+import { errorName } from '../../../core/wire/errorCodes.ts';
+import type { Zxid } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
+import { decodeTxn, findTxnError, peekTxnType, type Txn } from '../../../core/wire/txns.ts';
+import { type FirstWrite, peekDeletion, peekFirstWrite } from './multiWrites.ts';
+import { type MemberChange, Reconfigs } from './reconfigs.ts';
+import { unlessTruncated } from '../../recording/codecs/requestFacts.ts';
+import { forgetOldTxns } from './txnFacts.ts';
+import type { UndoLog } from '../timeline/undoLog.ts';
+
+/** `cleanup`: the leader has found an empty container or an expired TTL znode. The transaction does not say which. */
+export type DeletionCause = 'sessionEnd' | 'cleanup';
+
+/** Names a write by what was asked. A `multi` has the label of its first write, or of the operation that failed. */
+export interface TxnLabel {
+  /** An `OpCode`. Every kind of creation is `create`, and every deletion `delete`. */
+  readonly op: number;
+  readonly path: string | null;
+  /** The new value of a `set`, if it is short text. */
+  readonly value: string | null;
+  /** The first member of a multi's JSON value, if it is a number, as in `done=42`. */
+  readonly excerpt?: string;
+  /** The number of a multi's operations after its first write, or of a session's further ephemeral znodes. */
+  readonly laterCount?: number;
+  /** The leader refused the write. It is logged and committed like any other, but changes nothing. */
+  readonly isFailed?: true;
+  /** The name of its error, such as `NoNode`. Only the leader's event says which operation and path were refused. */
+  readonly error?: string;
+  /** The refused operation is one of a multi. */
+  readonly isInMulti?: true;
+  /** Set if it deletes a znode that no client asked to delete. */
+  readonly cause?: DeletionCause;
+  /** Set for a `reconfig`. Null if what it changes is not known. */
+  readonly change?: MemberChange | null;
+  /** A `reconfig` that the leader refused, and that the room then completed in another way. */
+  readonly isAttempt?: true;
+  /** `open` or `close` for a session transaction. */
+  readonly session: 'open' | 'close' | null;
+}
+
+/** What a whole transaction does to the tree. */
+export interface TxnEffect {
+  /** The type of its operations, or `OpCode.multi` if they may differ. */
+  readonly txnType: number;
+  /** Its znode, or the top of the subtree that it deletes. Null for several znodes. */
+  readonly path: string | null;
+}
+
+/** What is known about one use of a zxid. The payload is decoded only when its label is shown. */
+interface Version {
+  readonly proposedMs: number;
+  readonly txnType: number;
+  readonly path: string | null;
+  readonly payload: Uint8Array | null;
+  /** The type of a multi's write to `path`. */
+  readonly writeType?: number | undefined;
+  readonly errorCode?: number | undefined;
+  readonly refused?: RefusedOp | undefined;
+}
+
+export const MAX_LABEL_COUNT = 20_000;
+const MAX_VERSION_COUNT = 4;
+const MAX_VALUE_BYTES = 40;
+
+/** The operations that a label does not tell apart. */
+const PLAIN_OPS: ReadonlyMap<number, number> = new Map([
+  [OpCode.create2, OpCode.create],
+  [OpCode.createContainer, OpCode.create],
+  [OpCode.createTTL, OpCode.create],
+  [OpCode.deleteContainer, OpCode.delete],
+]);
+
+const CAUSES: ReadonlyMap<number, DeletionCause> = new Map([
+  [OpCode.closeSession, 'sessionEnd'],
+  [OpCode.deleteContainer, 'cleanup'],
+]);
+/** Its path is always `/zookeeper/config`, which says nothing. */
+const RECONFIG: TxnLabel = { op: OpCode.reconfig, path: null, value: null, session: null };
+const SESSION_TYPES: ReadonlyMap<number, TxnLabel['session']> = new Map([
+  [OpCode.createSession, 'open'],
+  [OpCode.closeSession, 'close'],
+]);
+
+export class TxnLabels {
+  readonly reconfigs: Reconfigs;
+  /** A zxid has several versions only if the ensemble has reused an epoch, for example after losing its disks. */
+  readonly #versions = new Map<Zxid, readonly Version[]>();
+  /** Views ask for the same labels in every drawing, and decoding a truncated payload throws, which is slow. */
+  readonly #labels = new WeakMap<Version, TxnLabel>();
+  readonly #undoLog: UndoLog | null;
+  /** The newest transaction in a server's report. An older one without a label will not get one. */
+  reportedZxid = 0n;
+
+  constructor(undoLog: UndoLog | null = null) {
+    this.#undoLog = undoLog;
+    this.reconfigs = new Reconfigs(undoLog);
+  }
+
+  get size(): number {
+    return this.#versions.size;
+  }
+
+  /** The label of the transaction that had this zxid at `writtenMs`, or null if no event has revealed it. */
+  find(zxid: Zxid, writtenMs = Infinity): TxnLabel | null {
+    const versions = this.#versions.get(zxid);
+    const version =
+      versions?.findLast(({ proposedMs }) => proposedMs <= writtenMs) ?? versions?.[0];
+    if (version === undefined) return null;
+    // What a reconfiguration changes, and whether it was an attempt, can become known later, so neither is kept.
+    if (version.txnType === OpCode.reconfig)
+      return { ...RECONFIG, change: this.reconfigs.findChange(zxid) };
+    const label = this.#labels.get(version) ?? labelVersion(version);
+    this.#labels.set(version, label);
+    return version.txnType === OpCode.error && this.reconfigs.findDetour(zxid) !== null
+      ? { ...label, ...RECONFIG, isAttempt: true }
+      : label;
+  }
+
+  /** Null if it writes no znode, or no event has revealed one. */
+  findEffect(zxid: Zxid): TxnEffect | null {
+    const version = this.#versions.get(zxid)?.at(-1);
+    const { path = null, laterCount, isFailed, cause } = this.find(zxid) ?? {};
+    if (version === undefined || path === null || isFailed === true) return null;
+    if (cause !== undefined) return { txnType: OpCode.delete, path: laterCount ? null : path };
+    const { txnType, payload } = version;
+    if (txnType !== OpCode.multi) return { txnType, path };
+    if (payload === null) return { txnType, path: null };
+    if (laterCount === 0) return { txnType: peekFirstWrite(payload)?.txnType ?? txnType, path };
+    const deletion = peekDeletion(payload);
+    return { txnType: deletion === null ? txnType : OpCode.delete, path: deletion?.top ?? null };
+  }
+
+  /** Whether it is known to open or close a session. Cheaper than `find`. */
+  isSession(zxid: Zxid): boolean {
+    return SESSION_TYPES.has(this.#versions.get(zxid)?.at(-1)?.txnType ?? OpCode.error);
+  }
+
+  forgetBefore(oldest: Zxid): void {
+    forgetOldTxns(this.#versions, oldest);
+    this.reconfigs.forgetBefore(oldest);
+  }
+
+  read(record: ProbeRecord): void {
+    const { event } = record;
+    this.reconfigs.read(record);
+    if (event.type === 'proposed') this.#propose(record, event);
+    else if (event.type === 'applied') this.#summarize(record, event);
+    else if (event.type === 'pingCheck' || event.type === 'syncChosen') {
+      for (const summary of event.recentTxns ?? []) this.#summarize(record, summary);
+    } else if (event.type === 'seat') {
+      for (const summary of event.seat?.outline?.recentTxns ?? []) {
+        this.#summarize(record, summary);
+        if (summary.zxid > this.reportedZxid) this.reportedZxid = summary.zxid;
+      }
+    } else if (event.topic === 'packet' && event.data !== null) {
+      const { packetType, zxid, data } = event;
+      if (packetType !== PacketType.PROPOSAL && packetType !== PacketType.INFORM) return;
+      const txnType = peekTxnType(data);
+      if (txnType !== null) this.#complete(record, zxid, { txnType, path: null, payload: data });
+    }
+  }
+
+  #propose(
+    record: ProbeRecord,
+    { zxid, txnType, paths, errorCode, refused }: Extract<TxnEvent, { type: 'proposed' }>,
+  ): void {
+    // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
+    const versions = this.#versions.get(zxid) ?? [];
+    const [last, path] = [versions.at(-1), paths?.[0] ?? null];
+    if (last?.proposedMs === -Infinity) {
+      const fuller = { ...last, path: last.path ?? path, errorCode, refused };
+      return this.#store(record, zxid, versions.with(-1, fuller));
+    }
+    const version = { proposedMs: record.timeMs, txnType, path, payload: null, errorCode, refused };
+    this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
+  }
+
+  #summarize(record: ProbeRecord, { zxid, txnType, path, writeType }: TxnSummary): void {
+    // An applied multi reports the path of one of its operations, which may be a check.
+    const isUnclear = txnType === OpCode.multi && writeType === undefined;
+    this.#complete(record, zxid, {
+      txnType,
+      path: isUnclear ? null : path,
+      payload: null,
+      writeType,
+    });
+  }
+
+  /** Fills in what the latest version lacks. */
+  #complete(record: ProbeRecord, zxid: Zxid, known: Omit<Version, 'proposedMs'>): void {
+    const versions = this.#versions.get(zxid) ?? [];
+    const last = versions.at(-1);
+    if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
+    const path = last.path ?? known.path;
+    // Other tabs send only the start of a payload, which does not show all that a multi does.
+    const isFuller =
+      last.txnType === OpCode.multi && (known.payload?.length ?? 0) > (last.payload?.length ?? 0);
+    const payload = isFuller ? known.payload : (last.payload ?? known.payload);
+    const writeType = last.writeType ?? known.writeType;
+    if (path === last.path && payload === last.payload && writeType === last.writeType) return;
+    this.#store(record, zxid, versions.with(-1, { ...last, path, payload, writeType }));
+  }
+
+  #store(record: ProbeRecord, zxid: Zxid, versions: readonly Version[]): void {
+    this.#undoLog?.saveEntry(record, this.#versions, zxid);
+    this.#versions.set(zxid, versions);
+    if (this.#versions.size <= MAX_LABEL_COUNT) return;
+    // Evicting many at once keeps this cheap: a Map is slow to find its first key after many deletions.
+    for (const old of [...this.#versions.keys()].slice(0, MAX_LABEL_COUNT / 4)) {
+      this.#versions.delete(old);
+    }
+  }
+}
+
+const toPlainOp = (txnType: number): number => PLAIN_OPS.get(txnType) ?? txnType;
+
+function labelVersion(version: Version): TxnLabel {
+  const { txnType, payload, writeType, errorCode } = version;
+  const write = txnType === OpCode.multi && payload !== null ? peekFirstWrite(payload) : null;
+  if (errorCode !== undefined || [txnType, writeType, write?.txnType].includes(OpCode.error))
+    return labelRefusal(version);
+  if (write !== null) return labelFirstWrite(write);
+  if (txnType === OpCode.multi)
+    return {
+      op: toPlainOp(writeType ?? txnType),
+      path: version.path,
+      value: null,
+      session: null,
+    };
+  const txn = decodePayload(payload);
+  const deleted = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
+  // A guest inherits the end of a session without its paths, and that still decodes.
+  const path = (txn !== null && 'path' in txn ? txn.path : deleted[0]) ?? version.path;
+  const cause = path === null ? undefined : CAUSES.get(txnType);
+  return {
+    op: toPlainOp(cause === undefined ? txnType : OpCode.delete),
+    path,
+    value: txn?.type === OpCode.setData ? decodeShortText(txn.data) : null,
+    session: SESSION_TYPES.get(txnType) ?? null,
+    ...(cause !== undefined && { cause }),
+    ...(deleted.length > 1 && { laterCount: deleted.length - 1 }),
+  };
+}
+
+function labelRefusal({ txnType, payload, errorCode, refused }: Version): TxnLabel {
+  const txn = errorCode === undefined ? decodePayload(payload) : null;
+  const code = errorCode ?? (txn && unlessTruncated(() => findTxnError(txn)));
+  return {
+    op: toPlainOp(refused?.op ?? txnType),
+    path: refused?.path ?? null,
+    value: null,
+    session: null,
+    isFailed: true,
+    ...(code !== null && { error: errorName(code) }),
+    ...(txnType === OpCode.multi && refused !== undefined && { isInMulti: true }),
+  };
+}
+
+function labelFirstWrite(write: FirstWrite): TxnLabel {
+  const excerpt = findExcerpt(write.data);
+  return {
+    op: toPlainOp(write.txnType),
+    path: write.path,
+    value: write.isDataComplete ? decodeShortText(write.data) : null,
+    session: null,
+    ...(excerpt !== null && { excerpt }),
+    laterCount: write.laterCount,
+  };
+}
+
+function findExcerpt(data: Uint8Array | null): string | null {
+  const start = String.fromCharCode(...(data?.subarray(0, MAX_VALUE_BYTES) ?? []));
+  const match = /^\{"(\w+)":(\d+)[,}]/.exec(start);
+  return match === null ? null : `${match[1]}=${match[2]}`;
+}
+
+/** Null if the payload was truncated on its way to this page. */
+const decodePayload = (payload: Uint8Array | null): Txn | null =>
+  payload && unlessTruncated(() => decodeTxn(payload).txn);
+
+/** Only printable ASCII, since the data may be binary. */
+function decodeShortText(data: Uint8Array | null): string | null {
+  if (data === null || data.length === 0 || data.length > MAX_VALUE_BYTES) return null;
+  const text = String.fromCharCode(...data);
+  return /^[ -~]+$/.test(text) ? text : null;
+}

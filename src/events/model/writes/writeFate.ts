@@ -1,0 +1,65 @@
+/** What became of a write. Every view takes that from here, and never from the state of one disk. Pure. */
+
+import { type Epoch, epochOf, type Zxid } from '../../../core/wire/ids.ts';
+import type { EpochStart } from './epochStarts.ts';
+import { findRun, NO_ZXID } from './logRuns.ts';
+import type { TxnLabel } from './txnLabels.ts';
+import { type ServerLog, showsCommit } from './txnLogs.ts';
+
+export type WriteFate =
+  /** This page has no evidence for any other fate. */
+  | { readonly kind: 'open' }
+  /** `isInherited`: a later leader took over with it, and no commit by its own leader is known. */
+  | { readonly kind: 'committed' | 'refused'; readonly isInherited: boolean }
+  /** A later epoch was established without it. It can still be on a disk, until that server rolls it back. */
+  | { readonly kind: 'lost'; readonly isRolledBack: boolean };
+
+/** What a page knows at one moment. */
+export interface FateEvidence {
+  readonly logs: readonly ServerLog[];
+  /** The last transaction that each epoch's leader has reported as committed. */
+  readonly commitEnds: ReadonlyMap<Epoch, Zxid>;
+  /** Only of epochs that have been established. */
+  readonly starts: readonly EpochStart[];
+  /** For each epoch, its last transaction on a server that has since synchronized with a later leader. */
+  readonly syncedEnds: ReadonlyMap<Epoch, Zxid>;
+  /** When an epoch was established for the second time, as after the loss of a majority's disks. */
+  readonly reusedMs: ReadonlyMap<Epoch, number>;
+}
+
+/** The fate of a transaction that is known to be committed. ZooKeeper commits a refusal like any other. */
+export const fateOfCommit = (label: TxnLabel | null, isInherited = false): WriteFate => ({
+  kind: label?.isFailed === true ? 'refused' : 'committed',
+  isInherited,
+});
+
+/** `writtenMs` tells two transactions with the same zxid apart, as in `TxnLabels.find`. */
+export function findFate(
+  zxid: Zxid,
+  label: TxnLabel | null,
+  evidence: FateEvidence,
+  writtenMs = Infinity,
+): WriteFate {
+  const { logs, commitEnds, starts, syncedEnds } = evidence;
+  const epoch = epochOf(zxid);
+  const reusedMs = evidence.reusedMs.get(epoch) ?? -Infinity;
+  const isOfFirstUse = writtenMs < reusedMs;
+  if (!isOfFirstUse) {
+    if (zxid <= (commitEnds.get(epoch) ?? NO_ZXID)) return fateOfCommit(label);
+    if (starts.some(({ after }) => epochOf(after) === epoch && zxid <= after))
+      return fateOfCommit(label, true);
+    // This outranks the logs, since a page that has missed a rollback still has the write in its copy of that log.
+    if (starts.some((start) => epoch < start.epoch && zxid > start.after)) {
+      const isRemoved = logs.some(({ removed }) => findRun(removed, zxid) !== undefined);
+      return {
+        kind: 'lost',
+        isRolledBack: isRemoved || zxid <= (syncedEnds.get(epoch) ?? NO_ZXID),
+      };
+    }
+  }
+  const hasSameUse = ({ runs }: ServerLog): boolean =>
+    (findRun(runs, zxid)?.writtenMs ?? Infinity) < reusedMs === isOfFirstUse;
+  return logs.some((log) => showsCommit(log, zxid) && hasSameUse(log))
+    ? fateOfCommit(label)
+    : { kind: 'open' };
+}

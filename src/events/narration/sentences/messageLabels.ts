@@ -1,0 +1,186 @@
+/** The texts of the message sequence: each message's real name, and one plain sentence about what it means. Pure. */
+
+import type { PacketEvent, ProbeRecord } from '../../../core/ports/probe.ts';
+import { counterOf, epochOf } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { peekTxnType } from '../../../core/wire/txns.ts';
+import { SaslStep } from '../../../core/wire/quorumAuthPackets.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
+import { isMessage, type MessageEvent, packetName } from '../../model/timeline/messages.ts';
+import { narrate } from './narrator.ts';
+import { requestText } from '../../recording/codecs/requestFacts.ts';
+import type { TxnLabel, TxnLabels } from '../../model/writes/txnLabels.ts';
+import { formatRefusal, formatTxnLabel } from '../words/writeText.ts';
+import type { MessageRow } from '../../model/timeline/rows.ts';
+import { formatCandidate } from '../words/quorumText.ts';
+import { makeSentence, type Sentence } from '../words/sentence.ts';
+import { votesForNobody } from '../../model/elections/ballotBox.ts';
+import { zxidText } from '../words/zxidText.ts';
+
+export function findMessageEvent({ sent, received }: MessageRow): MessageEvent | null {
+  const event = (sent ?? received)?.event;
+  return event !== undefined && isMessage(event) ? event : null;
+}
+
+const ABOUT_REFUSAL: ReadonlySet<number> = new Set([
+  PacketType.PROPOSAL,
+  PacketType.COMMIT,
+  PacketType.INFORM,
+]);
+
+const proposesReconfig = ({ packetType, data }: PacketEvent): boolean =>
+  packetType === PacketType.PROPOSAL && data !== null && peekTxnType(data) === OpCode.reconfig;
+
+/** The server that leads the new configuration, or null if the payload was not recorded. */
+const readDesignatedLeader = ({ data }: PacketEvent): bigint | null =>
+  data === null || data.length < 8
+    ? null
+    : new DataView(data.buffer, data.byteOffset).getBigInt64(0);
+
+/** Null unless the record is about a transaction that holds only an error. */
+function findRefusal(record: ProbeRecord | null, labels: TxnLabels | undefined): TxnLabel | null {
+  const event = record?.event;
+  if (event?.topic !== 'txn' && event?.topic !== 'packet') return null;
+  if (event.topic === 'packet' && !ABOUT_REFUSAL.has(event.packetType)) return null;
+  const label = labels?.find(event.zxid, record?.timeMs) ?? null;
+  return label?.isFailed === true ? label : null;
+}
+
+/** With `labels`, this and the other texts tell a refusal from a write. `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
+export function formatMessageLabel(row: MessageRow, labels?: TxnLabels): string {
+  const event = findMessageEvent(row);
+  if (event === null) return row.kind;
+  if (event.topic === 'election') {
+    const candidate = formatCandidate(event.vote);
+    return event.state === 'LOOKING' ? `Vote for ${candidate}` : `Leader is ${candidate}`;
+  }
+  const name = packetName(event);
+  if (event.packetType === PacketType.REQUEST && event.data !== null) {
+    return `${name} ${requestText(event.data)}`.trimEnd();
+  }
+  if (proposesReconfig(event)) return `${name} reconfig ${zxidText(event.zxid)}`;
+  const refusal = findRefusal(row.sent ?? row.received, labels);
+  if (refusal !== null) return `${name} ${refusal.error ?? 'error'} ${zxidText(event.zxid)}`;
+  const hasTxn = event.zxid > 0n && counterOf(event.zxid) > 0n && row.kind !== 'ping';
+  return hasTxn ? `${name} ${zxidText(event.zxid)}` : name;
+}
+
+/** What the message means, for someone who does not know the protocol. */
+export function explainMessage(row: MessageRow, labels?: TxnLabels): string {
+  const event = findMessageEvent(row);
+  const { from, to } = row;
+  if (event === null) return `Server ${from} sends a message to server ${to}.`;
+  if (event.topic === 'packet') {
+    const refusal = findRefusal(row.sent ?? row.received, labels);
+    return refusal === null ? explainPacket(event, from, to) : explainRefusal(event, refusal, row);
+  }
+  if (votesForNobody(event.vote)) return `Server ${from} asks server ${to} who the leader is.`;
+  return event.state === 'LOOKING'
+    ? `Server ${from} tells server ${to} that it votes for server ${event.vote.leader}.`
+    : `Server ${from} tells server ${to} that server ${event.vote.leader} has already been elected.`;
+}
+
+function explainRefusal(
+  { packetType, zxid }: PacketEvent,
+  label: TxnLabel,
+  { from, to }: MessageRow,
+): string {
+  const txn = zxidText(zxid);
+  const refusal = `“${formatTxnLabel(label)}” was ${formatRefusal(label)}`;
+  if (packetType === PacketType.PROPOSAL)
+    return `Server ${from} asks server ${to} to log only an error as ${txn}, because ${refusal}.`;
+  return `Server ${from} tells server ${to} that the error in ${txn} is committed. Nothing changes, because ${refusal}.`;
+}
+
+function explainPacket(event: PacketEvent, from: number, to: number): string {
+  const { packetType, zxid } = event;
+  const txn = zxidText(zxid);
+  switch (packetType) {
+    case PacketType.REQUEST:
+      return `Server ${from} forwards a client’s request to server ${to}, because only the leader puts requests in order.`;
+    case PacketType.PROPOSAL:
+      return proposesReconfig(event)
+        ? `Server ${from} asks server ${to} to log a new configuration, ${txn}. It needs a quorum of both the old and the new voters.`
+        : `Server ${from} asks server ${to} to write transaction ${txn} to its log.`;
+    case PacketType.ACK:
+      return counterOf(zxid) === 0n
+        ? `Server ${from} confirms that it has the leader’s history.`
+        : `Server ${from} confirms that transaction ${txn} is on its disk.`;
+    case PacketType.COMMIT:
+      return `Server ${from} tells server ${to} that transaction ${txn} is committed and can be applied.`;
+    case PacketType.INFORM:
+      return `Server ${from} sends the committed transaction ${txn} to observer ${to}.`;
+    case PacketType.COMMITANDACTIVATE:
+    case PacketType.INFORMANDACTIVATE: {
+      const leader = readDesignatedLeader(event);
+      return leader === null || Number(leader) === from
+        ? `Server ${from} tells server ${to} that the new configuration in ${txn} is committed and takes effect.`
+        : `Server ${from} tells server ${to} that the new configuration in ${txn} is committed, and that server ${leader} leads it.`;
+    }
+    case PacketType.PING:
+      return `Server ${from} sends server ${to} a heartbeat. A follower’s heartbeat also lists its active sessions.`;
+    case PacketType.REVALIDATE:
+      return `Servers ${from} and ${to} check whether a reconnecting client’s session is still valid.`;
+    case PacketType.SYNC:
+      return `Server ${from} answers a client’s sync: server ${to} has now been sent all earlier commits.`;
+    case PacketType.FOLLOWERINFO:
+      return `Server ${from} asks to follow server ${to}. The last epoch that it accepted is ${epochOf(zxid)}.`;
+    case PacketType.OBSERVERINFO:
+      return `Server ${from} asks to observe server ${to}. The last epoch that it accepted is ${epochOf(zxid)}.`;
+    case PacketType.LEADERINFO:
+      return `Server ${from} tells server ${to} that its epoch is ${epochOf(zxid)}.`;
+    case PacketType.ACKEPOCH:
+      return `Server ${from} accepts the epoch and reports its last zxid, ${txn}.`;
+    case PacketType.DIFF:
+      return `Server ${from} will send server ${to} any transactions that it lacks, up to ${txn}.`;
+    case PacketType.TRUNC:
+      return `Server ${from} tells server ${to} to drop every transaction after ${txn}.`;
+    case PacketType.SNAP:
+      return `Server ${from} sends server ${to} a snapshot of the whole data tree as of ${txn}.`;
+    case PacketType.NEWLEADER:
+      return `Server ${from} has sent its whole history and asks server ${to} to confirm it.`;
+    case PacketType.UPTODATE:
+      return `Server ${from} tells server ${to} that it is in sync and can serve clients.`;
+    case SaslStep.START:
+      return event.onElectionPort
+        ? `Server ${from} asks to authenticate on the election port of server ${to}.`
+        : `Server ${from} asks to authenticate on the quorum port of server ${to}.`;
+    case SaslStep.CHALLENGE:
+      return `Server ${from} sends server ${to} a random nonce, so that an old response cannot be replayed.`;
+    case SaslStep.RESPONSE:
+      return `Server ${from} sends a hash of its password and the nonce. The password itself is never sent.`;
+    case SaslStep.SUCCESS:
+      return `Server ${from} accepts server ${to} and proves that it knows the password too.`;
+    case SaslStep.ERROR:
+      return `Server ${from} rejects the credentials of server ${to} and closes the connection.`;
+    default:
+      return `Server ${from} sends server ${to} a packet of an unknown type.`;
+  }
+}
+
+/** The sentence for an event on a server's lane. */
+export function describeMarkRow(record: ProbeRecord, labels?: TxnLabels): Sentence | null {
+  const { event, sid } = record;
+  if (event.topic !== 'txn') return narrate(record);
+  const txn = zxidText(event.zxid);
+  if (event.type === 'flushed') {
+    return makeSentence(`Server ${sid} wrote ${txn} to its own log.`, 'Leader');
+  }
+  if (event.type !== 'committed') return null;
+  const refusal = findRefusal(record, labels);
+  return makeSentence(
+    refusal === null
+      ? `A quorum acknowledged ${txn}, so server ${sid} committed it.`
+      : `A quorum acknowledged the error in ${txn}: “${formatTxnLabel(refusal)}” is ${formatRefusal(refusal)}.`,
+    'Leader',
+  );
+}
+
+/** ZooKeeper's name of a packet, such as `PROPOSAL`, or the content of a vote. */
+export function messageName(event: MessageEvent): string {
+  if (event.topic === 'packet') return packetName(event);
+  const leader = formatCandidate(event.vote);
+  return event.state === 'LOOKING'
+    ? `vote for ${leader}`
+    : `${event.state.toLowerCase()} ${leader}`;
+}

@@ -1,0 +1,78 @@
+/** Decodes a REQUEST that a learner forwards to the leader: its session, its operation and its znodes. Pure. */
+
+import type { PacketEvent } from '../../../core/ports/probe.ts';
+import { JuteError, JuteReader } from '../../../core/wire/jute.ts';
+import {
+  decodeForwardedRequest,
+  type ForwardedRequest,
+} from '../../../core/wire/learnerPayloads.ts';
+import { readMultiRequest } from '../../../core/wire/multiRecords.ts';
+import { OpCode, opName } from '../../../core/wire/opCodes.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
+import { peekTxnType } from '../../../core/wire/txns.ts';
+import { type SessionId } from '../../../core/wire/ids.ts';
+
+export interface TxnFacts {
+  readonly sessionId: SessionId;
+  readonly paths: readonly string[];
+}
+
+/** Requests whose payload starts with the only path. */
+export const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.sync,
+]);
+
+/** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
+const REQUEST_ID_BYTES = 12;
+
+/** The id, followed by the type. */
+export const REQUEST_HEADER_BYTES = REQUEST_ID_BYTES + 4;
+
+/** The leader expires a session with number 0, which the request that opened the session had too. So the type counts as well. */
+export function readRequestId({ data, packetType }: PacketEvent): string | undefined {
+  if (data === null) return undefined;
+  const type = packetType === PacketType.REQUEST ? peekRequest(data)?.type : peekTxnType(data);
+  return [...data.subarray(0, REQUEST_ID_BYTES), type === OpCode.closeSession].join();
+}
+
+/** Null if the data was truncated or is not a request. */
+export const requestFacts = (data: Uint8Array): TxnFacts | null =>
+  unlessTruncated(() => {
+    const request = decodeForwardedRequest(data);
+    const paths =
+      request.type === OpCode.multi
+        ? readMultiRequest(new JuteReader(request.payload)).map((op) => op.path ?? '')
+        : pathsOf(request);
+    return { sessionId: request.sessionId, paths };
+  });
+
+/** Null if the data was truncated or is not a request. */
+export const peekRequest = (data: Uint8Array): ForwardedRequest | null =>
+  unlessTruncated(() => decodeForwardedRequest(data));
+
+/** `create /color`, or only the known part of that. */
+export function requestText(data: Uint8Array): string {
+  const request = peekRequest(data);
+  if (request === null) return '';
+  const paths = unlessTruncated(() => pathsOf(request)) ?? [];
+  return [opName(request.type), ...paths].join(' ');
+}
+
+const pathsOf = ({ type, payload }: ForwardedRequest): readonly string[] =>
+  ABOUT_ONE_PATH.has(type) ? [new JuteReader(payload).string() ?? ''] : [];
+
+export function unlessTruncated<Value>(read: () => Value): Value | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof JuteError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,25 @@
+/** Converts the parts of a status that describe a silent server to and from JSON. Reports and events share them. Pure. */
+
+import type { LastRole } from '../../../core/ports/probe.ts';
+import type { LastSent, LogEnd } from '../../../core/ports/serverStatus.ts';
+import {
+  epochField,
+  listOf,
+  nullable,
+  oneOf,
+  shape,
+  whole,
+  zxidField,
+} from '../../../core/wire/fieldCodec.ts';
+import { SERVER_STATES } from '../../../core/wire/serverStates.ts';
+
+export const logEndField = shape<LogEnd>({ hasUpTo: zxidField, lacksAfter: nullable(zxidField) });
+
+export const lastSentField = listOf(shape<LastSent>({ voter: whole, zxid: zxidField }));
+
+export const lastRoleField = shape<LastRole>({
+  state: oneOf(...SERVER_STATES),
+  epoch: nullable(epochField),
+});
+
+export const departureField = oneOf('closed', 'crashed');

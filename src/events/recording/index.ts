@@ -1,0 +1,24 @@
+/** The recording: events as they are sent and stored. Other folders import only this file. */
+
+export type { WallOffset } from './clocks/serverClocks.ts';
+export { isTopic, listEventTypes, recordFromJson, recordToJson } from './codecs/eventCodec.ts';
+export { MAX_CONNECTION_COUNT, MAX_RANGE_COUNT, outlineField } from './codecs/outlineCodec.ts';
+export {
+  peekRequest,
+  readRequestId,
+  requestFacts,
+  type TxnFacts,
+  unlessTruncated,
+} from './codecs/requestFacts.ts';
+export { departureField, lastRoleField, logEndField } from './codecs/statusCodec.ts';
+export type { ClientNames } from './film/clientNames.ts';
+export { type Film, formatFilmNote, formatFilmRecord, readFilm } from './film/film.ts';
+export { FilmRecorder } from './film/filmRecorder.ts';
+export { majorityOf, Membership } from './membership.ts';
+export { copyPacketPayload } from './ownBytes.ts';
+export { MAX_PART_COUNT, MAX_PAST_BYTES, type Sliced } from './past/past.ts';
+export { withoutValues } from './past/withoutValues.ts';
+export { isSameEvent, witnessOf } from './past/witness.ts';
+export { cutsLink, type FaultSpan, findFaultSpans, findHalt, type Halt } from './recordedFaults.ts';
+export { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from './slowMotion.ts';
+export { EventSampler, isHeartbeat, isRare } from './thinning.ts';

@@ -1,0 +1,148 @@
+/**
+ * Writes a timeline's past as parts that each fit into one message, and reads them back. A part is deflated JSON: first
+ * the header, and then lists of events. Each is one slice of work, and can be dropped without affecting the others. Pure.
+ */
+
+import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate';
+
+import {
+  flag,
+  InvalidJsonError,
+  listOf,
+  nonNegative,
+  nullable,
+  number,
+  readOrNull,
+  shape,
+  tryParseJson,
+  whole,
+} from '../../../core/wire/fieldCodec.ts';
+import { recordFromJson, recordToJson } from '../codecs/eventCodec.ts';
+import {
+  MAX_EVENT_COUNT,
+  MAX_PART_COUNT,
+  MAX_PAST_BYTES,
+  type Past,
+  type PastEvent,
+  type PastHeader,
+  type Sliced,
+} from './past.ts';
+
+/** Before compression. Even a part that does not compress then fits into a message of 64 KiB as Base64. */
+const MAX_PART_BYTES = 45_000;
+
+const headerField = shape<PastHeader>({
+  voters: listOf(whole),
+  thinnedUntilMs: nullable(number),
+  joinMs: nullable(number),
+  lacksOlderTxns: flag,
+});
+const eventField = shape<PastEvent>({
+  witness: whole,
+  offsetMs: number,
+  sleptMs: number,
+  missedCount: nonNegative,
+  arrival: nonNegative,
+  record: { write: recordToJson, read: recordFromJson },
+});
+const eventsField = listOf(eventField, MAX_EVENT_COUNT);
+
+interface Part {
+  readonly bytes: Uint8Array;
+  readonly entryCount: number;
+}
+
+const countEntries = (parts: readonly Part[]): number =>
+  parts.reduce((sum, { entryCount }) => sum + entryCount, 0);
+
+const fits = (parts: readonly Part[]): boolean =>
+  parts.length <= MAX_PART_COUNT &&
+  countEntries(parts) <= MAX_EVENT_COUNT &&
+  parts.reduce((sum, { bytes }) => sum + bytes.length, 0) <= MAX_PAST_BYTES;
+
+/** What a past says about its start, once the oldest `droppedCount` items have been left out. */
+export type Opening<Item> = (droppedCount: number) => {
+  readonly header: PastHeader;
+  readonly items: readonly Item[];
+};
+
+/** Drops the oldest items until the rest is within the limits. An item is converted only when its part is written. */
+export function* writePast<Item>(
+  items: readonly Item[],
+  toEvent: (item: Item) => PastEvent,
+  findOpening: Opening<Item>,
+): Sliced<readonly Uint8Array[]> {
+  const encode = (item: Item): string | null => encodeEvent(toEvent(item));
+  const newestFirst = yield* writeParts(items.toReversed(), encode);
+  for (; ; newestFirst.pop()) {
+    const opening = findOpening(items.length - countEntries(newestFirst));
+    const parts = [
+      { bytes: compress(JSON.stringify(headerField.write(opening.header))), entryCount: 0 },
+      ...(yield* writeParts(opening.items, encode)),
+      ...newestFirst,
+    ];
+    if (fits(parts) || newestFirst.length === 0) return parts.map(({ bytes }) => bytes);
+  }
+}
+
+/** Stops after the first part that exceeds a limit. */
+function* writeParts<Item>(
+  entries: readonly Item[],
+  encode: (entry: Item) => string | null,
+): Sliced<Part[]> {
+  const parts: Part[] = [];
+  while (countEntries(parts) < entries.length && fits(parts)) {
+    const texts: string[] = [];
+    let [entryCount, sizeBytes] = [0, 1];
+    for (const entry of entries.slice(countEntries(parts))) {
+      const text = encode(entry);
+      const addedBytes = text === null ? 0 : strToU8(text).length + 1;
+      if (text !== null && addedBytes < MAX_PART_BYTES) {
+        sizeBytes += addedBytes;
+        if (sizeBytes > MAX_PART_BYTES) break;
+        texts.push(text);
+      }
+      entryCount++;
+    }
+    parts.push({ bytes: compress(`[${texts.join()}]`), entryCount });
+    yield;
+  }
+  return parts;
+}
+
+/** Null for an event that is too large to send, which the other tabs did not get live either. */
+function encodeEvent(event: PastEvent): string | null {
+  try {
+    return JSON.stringify(eventField.write(event));
+  } catch (error) {
+    if (error instanceof InvalidJsonError) return null;
+    throw error;
+  }
+}
+
+/** Null if any part is invalid. */
+export function* readPast([first, ...others]: readonly Uint8Array[]): Sliced<Past | null> {
+  const header = first === undefined ? null : readOrNull(headerField, decompress(first));
+  if (header === null) return null;
+  const events: PastEvent[] = [];
+  for (const part of others) {
+    const read = readOrNull(eventsField, decompress(part));
+    if (read === null || events.push(...read) > MAX_EVENT_COUNT) return null;
+    yield;
+  }
+  return { ...header, events: events.sort((one, other) => one.arrival - other.arrival) };
+}
+
+const compress = (json: string): Uint8Array => deflateSync(strToU8(json), { level: 3 });
+
+/** Undefined for invalid data. A part above the limit is truncated, and is then not JSON. */
+function decompress(part: Uint8Array): unknown {
+  try {
+    return tryParseJson(strFromU8(inflateSync(part, { out: new Uint8Array(MAX_PART_BYTES) })));
+  } catch (error) {
+    // fflate's own errors have a code. A stored block that overflows `out` causes a RangeError.
+    if (error instanceof RangeError || (error instanceof Error && 'code' in error))
+      return undefined;
+    throw error;
+  }
+}
