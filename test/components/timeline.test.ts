@@ -5,7 +5,6 @@ import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
 import { sid, zxid } from '../../src/core/wire/ids.ts';
 import { PacketType } from '../../src/core/wire/quorumPackets.ts';
-import { findElectionSpans } from '../../src/events/model/elections/elections.ts';
 import { Membership } from '../../src/events/recording/membership.ts';
 import { ClusterState } from '../../src/ui/state/clusterState.svelte.ts';
 import { RecordingControls } from '../../src/ui/views/timeline/timeControls.ts';
@@ -13,6 +12,7 @@ import TimelineBar from '../../src/ui/views/timeline/TimelineBar.svelte';
 import { FakeStage } from './harness/fakeStage.ts';
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
+import { listElections } from '../../src/events/model/elections/elections.ts';
 
 const backToLive = page.getByTestId('back-to-live');
 const slider = page.getByRole('slider', { name: 'Time' });
@@ -181,7 +181,7 @@ test('“elected” points at the end of its election', async () => {
 
 test('the past can be played and paused', async () => {
   const { cluster } = await showRoom();
-  cluster.playhead.show(findElectionSpans(cluster.timeline.explained)[0]?.fromMs ?? NaN);
+  cluster.playhead.show(listElections(cluster.timeline.explained).elections[0]?.fromMs ?? NaN);
   await play.click();
   await expect.poll(() => roles(cluster)[2]).toBe('LOOKING');
   const fromMs = cluster.playhead.atMs;
@@ -215,7 +215,7 @@ test('End goes to the next election or command, even beyond the part seen so far
     await userEvent.keyboard('{End}');
     stops.push(cluster.playhead.atMs);
   }
-  const [election] = findElectionSpans(cluster.timeline.explained);
+  const [election] = listElections(cluster.timeline.explained).elections;
   expect(stops).toEqual([election?.fromMs, 5_000, 7_000, 8_000]);
 });
 

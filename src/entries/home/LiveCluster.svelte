@@ -6,7 +6,6 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { onMount, type Snippet } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { findElectionSpans, findJoinSpans } from '../../events/model/index.ts';
   import IconButton from '../../ui/base/design/IconButton.svelte';
   import LoadError from '../../ui/base/design/LoadError.svelte';
   import Headline from '../../ui/views/headline/Headline.svelte';
@@ -16,6 +15,7 @@
   import { eachFrame } from '../../ui/base/util/eachFrame.ts';
   import { loadWorker } from '../../ui/base/shell/loadWorker.ts';
   import { createDemoRun, ELECTED_MS } from './demoRun.ts';
+  import { listElections } from '../../events/model/index.ts';
 
   interface Props {
     /** Shown until the simulator's Worker has loaded, and reported its first events. */
@@ -54,10 +54,8 @@
   $effect(() => {
     const sinceMs = commandMs;
     if (sinceMs === null || cluster.version < 0) return;
-    const { explained } = cluster.timeline;
-    const span = [...findElectionSpans(explained), ...findJoinSpans(explained)].find(
-      ({ untilMs }) => (untilMs ?? -Infinity) > sinceMs,
-    );
+    const { elections, joins } = listElections(cluster.timeline.explained);
+    const span = [...elections, ...joins].find(({ untilMs }) => (untilMs ?? -Infinity) > sinceMs);
     if (span === undefined) return;
     commandMs = null;
     const { fromMs } = span;

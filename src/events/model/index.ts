@@ -12,14 +12,14 @@ export {
 } from './elections/candidates.ts';
 export {
   type ElectionSpan,
-  findElections,
-  findElectionSpans,
-  findJoinSpans,
   findLastElection,
   type JoinSpan,
+  listElections,
   NOTICE_SPREAD_MS,
+  type RecordedElection,
   startsLooking,
 } from './elections/elections.ts';
+export { assignRoleEvents, isRoleEvent } from './elections/roleEvents.ts';
 export { canCommit, type QuorumRules, type RunningServer } from './servers/committingLeader.ts';
 export { EnsemblePicture, type LinkPicture, type RoomReports } from './servers/ensemblePicture.ts';
 export type { News } from './servers/news.ts';
@@ -62,6 +62,7 @@ export {
   type MessageRow,
   type TimelineRow,
 } from './timeline/rows.ts';
+export { type Explained, isExplained } from './timeline/select.ts';
 export { type Batch, Timeline } from './timeline/timeline.ts';
 export { TimelinePast } from './timeline/timelinePast.ts';
 export { findBurstBoundaries, TimelineScale } from './timeline/timelineScale.ts';
@@ -90,4 +91,5 @@ export { compareMembers } from './writes/reconfigs.ts';
 export { decodeProposalFacts } from './writes/txnFacts.ts';
 export { type TxnEffect, type TxnLabel, TxnLabels } from './writes/txnLabels.ts';
 export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs.ts';
+export { WriteEvents } from './writes/writeEvents.ts';
 export { type FateEvidence, findFate, type WriteFate } from './writes/writeFate.ts';

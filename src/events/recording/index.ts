@@ -16,6 +16,20 @@ export { type Film, formatFilmNote, formatFilmRecord, readFilm } from './film/fi
 export { FilmRecorder } from './film/filmRecorder.ts';
 export { majorityOf, Membership } from './membership.ts';
 export { copyPacketPayload } from './ownBytes.ts';
+export {
+  ANSWERS_PREFIX,
+  AUDIENCE_PATH,
+  COLOUR,
+  COUNTER_PATH,
+  DEMO_PATH,
+  JOBS,
+  LOCK,
+  MICROPHONE,
+  PROBLEM,
+  QUESTION_PATH,
+  STEP,
+  WORKERS,
+} from './pagePaths.ts';
 export { MAX_PART_COUNT, MAX_PAST_BYTES, type Sliced } from './past/past.ts';
 export { withoutValues } from './past/withoutValues.ts';
 export { isSameEvent, witnessOf } from './past/witness.ts';

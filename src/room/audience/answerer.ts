@@ -12,16 +12,10 @@ import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { EventType } from '../../core/wire/watchTypes.ts';
-import { DEMO_PATH, DEMO_READ_INTERVAL_MS, STEP } from '../demo/layout.ts';
+import { COUNTER_PATH, DEMO_PATH, QUESTION_PATH, STEP } from '../../events/recording/index.ts';
+import { DEMO_READ_INTERVAL_MS } from '../demo/layout.ts';
 import { NodeFollower } from './nodeFollower.ts';
-import {
-  answersPath,
-  COUNTER_PATH,
-  type PollQuestion,
-  QUESTION_PATH,
-  readQuestion,
-  RECEIPT_SUFFIX,
-} from './question.ts';
+import { answersPath, type PollQuestion, readQuestion, RECEIPT_SUFFIX } from './question.ts';
 
 /** Minimum time between reads of the counter. Otherwise 200 people would each read every tap. */
 const COUNTER_INTERVAL_MS = 1_000;

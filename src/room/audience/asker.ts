@@ -18,14 +18,11 @@ import type { MultiOp } from '../../core/wire/multiRecords.ts';
 import { NodeFollower } from './nodeFollower.ts';
 import {
   ANSWERS_PREFIX,
-  answersPath,
-  COUNTER_PATH,
   AUDIENCE_PATH,
-  type PollQuestion,
+  COUNTER_PATH,
   QUESTION_PATH,
-  serializeQuestion,
-  readQuestion,
-} from './question.ts';
+} from '../../events/recording/index.ts';
+import { answersPath, type PollQuestion, serializeQuestion, readQuestion } from './question.ts';
 import { AnswerTally, ignoreKeeperError } from './tally.ts';
 
 export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter'>;

@@ -15,11 +15,7 @@ import {
   where,
   whole,
 } from '../../core/wire/fieldCodec.ts';
-
-export const AUDIENCE_PATH = '/hall';
-export const QUESTION_PATH = `${AUDIENCE_PATH}/question`;
-/** Anyone can write this znode. Its version is the counter's value. */
-export const COUNTER_PATH = `${AUDIENCE_PATH}/counter`;
+import { ANSWERS_PREFIX } from '../../events/recording/index.ts';
 
 export const MAX_OPTION_COUNT = 7;
 /** Maximum length of a question or an option, so that it fits on a phone. */
@@ -45,8 +41,6 @@ export interface PollOutcome {
   /** The number of answers for each option. */
   readonly counts: readonly number[];
 }
-
-export const ANSWERS_PREFIX = `${AUDIENCE_PATH}/answers-`;
 
 /** The parent znode of a question's answers. */
 export const answersPath = ({ id }: Pick<PollQuestion, 'id'>): string => ANSWERS_PREFIX + id;

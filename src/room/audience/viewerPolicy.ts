@@ -5,7 +5,8 @@ import { CreateMode } from '../../core/wire/createModes.ts';
 import { isDemoWrite } from '../demo/viewerWrites.ts';
 import { TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
-import { ANSWER_NAME, ANSWERS_PREFIX, COUNTER_PATH, RECEIPT_SUFFIX } from './question.ts';
+import { ANSWERS_PREFIX, COUNTER_PATH } from '../../events/recording/index.ts';
+import { ANSWER_NAME, RECEIPT_SUFFIX } from './question.ts';
 
 /** The source id of a server's own page. */
 const OWN_PAGE = 0;

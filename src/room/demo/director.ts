@@ -8,17 +8,15 @@ import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { NO_JOBS } from './jobs.ts';
 import {
   COLOUR,
-  decodeText,
-  DEMO_MARK,
   DEMO_PATH,
   JOBS,
   LOCK,
   MICROPHONE,
   PROBLEM,
-  readStep,
   STEP,
   WORKERS,
-} from './layout.ts';
+} from '../../events/recording/index.ts';
+import { decodeText, DEMO_MARK, readStep } from './layout.ts';
 import { type DemoSnapshot, readSnapshot } from './snapshot.ts';
 
 /** How long workers and phones get to leave. One that is cut off never does. */

@@ -1,23 +1,10 @@
-/** The demo's znodes and names. Its clients use {@link DEMO_PATH} as their chroot, so they cannot recreate it. Pure. */
+/** The demo's data and names. Its clients use {@link DEMO_PATH} as their chroot, so they cannot recreate it. Pure. */
 
-export const DEMO_PATH = '/demo';
 /** The data of {@link DEMO_PATH}, which tells the demo from a user's own znode. The number is the format's version. */
 export const DEMO_MARK = 'Tabkeeper demo 1';
 /** The shortest time between a page's reads of {@link DEMO_PATH}. A user's own znode of that name may change often. */
 export const DEMO_READ_INTERVAL_MS = 500;
 
-/** The workers' lock. */
-export const LOCK = '/lock';
-/** The phones' lock. A demo that version 1.1.0 started lacks it until a page adds it. */
-export const MICROPHONE = '/microphone';
-export const WORKERS = '/workers';
-/** The demo runs while this exists. */
-export const COLOUR = '/colour';
-export const JOBS = '/jobs';
-/** Empty until a worker finds a job lost or repeated. */
-export const PROBLEM = '/problem';
-/** The number of suggestions that have been tried. */
-export const STEP = '/step';
 /** The step at which the next suggestion is to change the colour. */
 export const COLOUR_STEP = 2;
 

@@ -9,7 +9,7 @@ import { Wakeup } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { MICROPHONE } from './layout.ts';
+import { MICROPHONE } from '../../events/recording/index.ts';
 
 /** How long a phone keeps the microphone if others are waiting. */
 export const TURN_MS = 5_000;

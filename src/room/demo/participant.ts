@@ -6,7 +6,7 @@ import { errorMessage } from '../../core/base/errors.ts';
 import type { Address } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { COLOUR, DEMO_PATH } from './layout.ts';
+import { COLOUR, DEMO_PATH } from '../../events/recording/index.ts';
 
 export const SESSION_TIMEOUT_MS = 10_000;
 /** The pause after an error, such as a znode that somebody has deleted. */

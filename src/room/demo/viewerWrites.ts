@@ -3,15 +3,8 @@
 import type { WriteFacts, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { Perms } from '../../core/wire/dataRecords.ts';
-import {
-  COLOUR,
-  decodeText,
-  DEMO_MARK,
-  DEMO_PATH,
-  isPhoneName,
-  MICROPHONE,
-  WORKERS,
-} from './layout.ts';
+import { COLOUR, DEMO_PATH, MICROPHONE, WORKERS } from '../../events/recording/index.ts';
+import { decodeText, DEMO_MARK, isPhoneName } from './layout.ts';
 
 /** As `withLock` names its znodes, before the server appends the number. */
 const LOCK_NAME = /^_c_[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-lock-$/;

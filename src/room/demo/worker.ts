@@ -7,7 +7,8 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { addJob, readJobs } from './jobs.ts';
-import { COLOUR, decodeText, JOBS, LOCK, WORKERS } from './layout.ts';
+import { COLOUR, JOBS, LOCK, WORKERS } from '../../events/recording/index.ts';
+import { decodeText } from './layout.ts';
 import type { Worker } from './workerHost.ts';
 
 /** Runs until the session ends. */

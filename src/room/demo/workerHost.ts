@@ -7,7 +7,7 @@ import type { Clock } from '../../core/ports/clock.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { type Acknowledgement, findJobProblem, identifyCounter } from './jobs.ts';
-import { JOBS, LOCK, PROBLEM, WORKERS } from './layout.ts';
+import { JOBS, LOCK, PROBLEM, WORKERS } from '../../events/recording/index.ts';
 import { Participant } from './participant.ts';
 import { readStatus, type WorkerStatus } from './snapshot.ts';
 import { runWorker } from './worker.ts';

@@ -8,9 +8,9 @@ import type { ServerState } from '../../core/wire/serverStates.ts';
 import {
   type Entry,
   findIndexAtTime,
-  findJoinSpans,
   findLastElection,
   type JoinSpan,
+  listElections,
   MIN_EVENT_GAP_MS,
 } from '../../events/model/index.ts';
 import { isSameEvent } from '../../events/recording/index.ts';
@@ -53,7 +53,8 @@ export class Replays {
     const end = this.#synced;
     const explained = untrack(() => this.#source.explained());
     const past = end === null ? [] : explained.slice(0, explained.lastIndexOf(end) + 1);
-    return { election: findLastElection(past), joins: findJoinSpans(past) };
+    const list = listElections(past);
+    return { election: findLastElection(list, past), joins: list.joins };
   });
   /** A number, so that the subjects below stay the same objects while only later events arrive. */
   readonly #unwatchedElectionMs = $derived.by(() => {

@@ -2,7 +2,6 @@
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findElectionSpans } from '../../../src/events/model/elections/elections.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import {
   findBurstBoundaries,
@@ -13,6 +12,7 @@ import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { wholeStory } from './simulatedStory.ts';
+import { listElections } from '../../../src/events/model/elections/elections.ts';
 
 const ENSEMBLE = { self: 1, membership: Membership.ofCount(3) };
 let story: readonly ProbeRecord[] = [];
@@ -90,12 +90,15 @@ describe('the picture of a server at a moment', () => {
 
 it('the timeline finds every election and its winner; one under way has no end', () => {
   const timeline = timelineOf(story);
-  const elections = findElectionSpans(timeline.explained);
+  const elections = listElections(timeline.explained).elections;
   expect(elections.map(({ untilMs }) => untilMs)).toEqual(establishedMs(timeline));
   expect(elections.map(({ leader }) => leader)).toEqual([3, expect.any(Number)]);
   const [, second] = elections;
   const cut = timelineOf(story.filter(({ timeMs }) => timeMs < (second?.untilMs ?? 0) - 1));
-  expect(findElectionSpans(cut.explained).at(-1)).toMatchObject({ untilMs: null, leader: null });
+  expect(listElections(cut.explained).elections.at(-1)).toMatchObject({
+    untilMs: null,
+    leader: null,
+  });
 });
 
 describe('the scale of the timeline bar', () => {

@@ -8,8 +8,8 @@ import { isPageRefusal, isPollPath } from '../../../src/events/model/writes/page
 import { TxnLogs } from '../../../src/events/model/writes/txnLogs.ts';
 import { findFate } from '../../../src/events/model/writes/writeFate.ts';
 import { formatFate } from '../../../src/events/narration/words/writeText.ts';
-import * as poll from '../../../src/room/audience/question.ts';
-import * as demo from '../../../src/room/demo/layout.ts';
+import { answersPath } from '../../../src/room/audience/question.ts';
+import * as paths from '../../../src/events/recording/pagePaths.ts';
 import { recordRun } from './labRun.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
 
@@ -73,13 +73,13 @@ it('does not pass its commit on to another write that gets the same zxid', () =>
 });
 
 it('knows the paths of the polls, and no others', () => {
-  const { AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH } = poll;
-  const ofPolls = [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH, poll.answersPath({ id: 'a' })];
+  const { AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH } = paths;
+  const ofPolls = [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH, answersPath({ id: 'a' })];
   expect([...ofPolls, '/hallway', '/hall/mine'].filter(isPollPath)).toEqual(ofPolls);
 });
 
 describe('a refused write', () => {
-  const inDemo = (path: string) => demo.DEMO_PATH + path;
+  const inDemo = (path: string) => paths.DEMO_PATH + path;
   const isHidden = (path: string, error: string, isInMulti = false) =>
     isPageRefusal({
       ...{ op: OpCode.create, path, value: null, session: null, isFailed: true, error },
@@ -87,17 +87,17 @@ describe('a refused write', () => {
     });
 
   it.each([
-    [demo.DEMO_PATH, 'NodeExists', true],
-    [inDemo(demo.JOBS), 'BadVersion', true],
-    [inDemo(demo.COLOUR), 'NoNode', true],
-    [inDemo(demo.STEP), 'BadVersion', false],
-    [inDemo(`${demo.LOCK}/_c_0f-lock-0000000001`), 'NoNode', false],
-    [inDemo(`${demo.MICROPHONE}/_c_0f-lock-`), 'NoAuth', false],
-    [inDemo(`${demo.WORKERS}/Alice`), 'NodeExists', false],
-    [inDemo(`${demo.WORKERS}/Otter-2`), 'NodeExists', false],
-    [poll.AUDIENCE_PATH, 'NodeExists', false],
-    [poll.QUESTION_PATH, 'BadVersion', false],
-    [`${poll.answersPath({ id: 'a' })}/b`, 'NoNode', false],
+    [paths.DEMO_PATH, 'NodeExists', true],
+    [inDemo(paths.JOBS), 'BadVersion', true],
+    [inDemo(paths.COLOUR), 'NoNode', true],
+    [inDemo(paths.STEP), 'BadVersion', false],
+    [inDemo(`${paths.LOCK}/_c_0f-lock-0000000001`), 'NoNode', false],
+    [inDemo(`${paths.MICROPHONE}/_c_0f-lock-`), 'NoAuth', false],
+    [inDemo(`${paths.WORKERS}/Alice`), 'NodeExists', false],
+    [inDemo(`${paths.WORKERS}/Otter-2`), 'NodeExists', false],
+    [paths.AUDIENCE_PATH, 'NodeExists', false],
+    [paths.QUESTION_PATH, 'BadVersion', false],
+    [`${answersPath({ id: 'a' })}/b`, 'NoNode', false],
   ])('is hidden if the page expects it: %s, %s', (path, error, isInMulti) => {
     expect(isHidden(path, error, isInMulti)).toBe(true);
   });

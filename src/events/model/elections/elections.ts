@@ -12,12 +12,51 @@ import { readProcessCommand } from '../../recording/recordedFaults.ts';
 import type { Election } from './candidates.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import { readDeparture } from '../timeline/departures.ts';
+import { select } from '../timeline/select.ts';
 
 export interface ElectionSpan {
   readonly fromMs: number;
   /** Null while the election is in progress. */
   readonly untilMs: number | null;
   readonly leader: number | null;
+  /** Null while it is in progress. */
+  readonly epoch: Epoch | null;
+}
+
+export interface RecordedElection extends ElectionSpan {
+  /** Who voted for whom. Null unless the winner's decision is recorded. */
+  readonly result: Election | null;
+  /** The `upToDate` events of the learners that belong to it. Those of the others end a join. */
+  readonly synced: readonly Entry[];
+}
+
+/** Both lists are in the order of their ends. */
+export interface ElectionList {
+  readonly elections: readonly RecordedElection[];
+  readonly joins: readonly JoinSpan[];
+}
+
+/** The one source of when each election began and ended, and who belongs to it. `explained` must be in chronological order. */
+export function listElections(explained: readonly Entry[]): ElectionList {
+  const results = findResults(explained);
+  const joins = findJoinSpans(explained, results);
+  const joinEnds = new Set(joins.map(({ untilMs }) => untilMs));
+  const syncs = select(explained, 'upToDate').filter(({ atMs }) => !joinEnds.has(atMs));
+  const elections = findElectionSpans(explained).map((span, index, spans): RecordedElection => {
+    const { epoch, untilMs } = span;
+    // An ensemble that has lost its disks uses an epoch again.
+    const nextMs =
+      spans.find((later, at) => at > index && later.epoch === epoch)?.fromMs ?? Infinity;
+    return {
+      ...span,
+      result: (epoch !== null && results.get(epoch)) || null,
+      synced: syncs.filter(
+        ({ atMs, record }) =>
+          record.event.epoch === epoch && atMs > (untilMs ?? Infinity) && atMs < nextMs,
+      ),
+    };
+  });
+  return { elections, joins };
 }
 
 /** `roundStarted` counts too, because it is all that a text log shows when a server steps down. */
@@ -44,8 +83,7 @@ function findProcessChange({
   return [toSid(server), verb === 'thaw' ? 'back' : verb === 'freeze' ? 'frozen' : 'down'];
 }
 
-/** Returns the elections in `explained`, which must be in chronological order. */
-export function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[] {
+function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[] {
   const spans: ElectionSpan[] = [];
   const epochs = new Set<Epoch>();
   for (const {
@@ -109,7 +147,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
       if (ownMs !== undefined && looking.has(sid))
         fromMs ??= findStart(ownMs >= faultMs ? ownMs : (findNextMs(sid) ?? atMs));
       if (ownMs !== undefined && fromMs !== null)
-        spans.push({ fromMs, untilMs: atMs, leader: Number(sid) });
+        spans.push({ fromMs, untilMs: atMs, leader: Number(sid), epoch: event.epoch });
       noteServing(sid, ...event.supporters);
       [leader, servedMs, fromMs] = [sid, atMs, null];
     } else if (event.type === 'upToDate') {
@@ -135,7 +173,7 @@ export function findElectionSpans(explained: readonly Entry[]): readonly Electio
     }
     if (looking.size === 0) fromMs = null;
   }
-  if (fromMs !== null) spans.push({ fromMs, untilMs: null, leader: null });
+  if (fromMs !== null) spans.push({ fromMs, untilMs: null, leader: null, epoch: null });
   return spans;
 }
 
@@ -143,18 +181,16 @@ const isLinkFault = (command: EnsembleCommand | undefined): boolean =>
   ['partition', 'hold', 'slow', 'break'].includes(command?.verb ?? '');
 
 /** The election of the latest leader. Null if that election is not recorded, even though earlier ones are. */
-export function findLastElection(explained: readonly Entry[]): ElectionSpan | null {
-  const at = explained.findLastIndex(({ record }) => record.event.type === 'established');
-  const end = explained[at];
-  if (end?.record.event.type !== 'established') return null;
-  const { epoch } = end.record.event;
-  if (
-    explained
-      .slice(at)
-      .some(({ record: { event } }) => event.type === 'upToDate' && event.epoch > epoch)
-  )
-    return null;
-  return findElectionSpans(explained).find(({ untilMs }) => untilMs === end.atMs) ?? null;
+export function findLastElection(
+  { elections }: ElectionList,
+  explained: readonly Entry[],
+): RecordedElection | null {
+  const end = select(explained, 'established').at(-1);
+  if (end === undefined) return null;
+  const isOutdated = select(explained, 'upToDate').some(
+    ({ atMs, record }) => atMs > end.atMs && record.event.epoch > end.record.event.epoch,
+  );
+  return isOutdated ? null : (elections.find(({ untilMs }) => untilMs === end.atMs) ?? null);
 }
 
 /** The events that say who voted for whom, and which epoch came of it. */
@@ -167,7 +203,7 @@ const VOTING_EVENTS: ReadonlySet<ProbeEvent['type']> = new Set([
 ] as const);
 
 /** The election that led to each epoch, as far as its winner's decision is recorded. */
-export function findElections(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> {
+function findResults(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> {
   const facts = new EnsembleFacts();
   const elections = new Map<Epoch, Election>();
   for (const { why, record } of explained) {
@@ -200,8 +236,10 @@ const separates = (fault: ActiveFault, sids: readonly Sid[]): boolean =>
   (fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity)) &&
   [fault.server, fault.from].every((end) => sids.includes(toSid(end)));
 
-/** Returns the completed joins in `explained`, in the order of their ends. */
-export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] {
+function findJoinSpans(
+  explained: readonly Entry[],
+  results: ReadonlyMap<Epoch, Election>,
+): readonly JoinSpan[] {
   const spans: JoinSpan[] = [];
   const searches = new Map<
     Sid,
@@ -220,7 +258,7 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
     Epoch,
     { atMs: number; faults: readonly ActiveFault[]; supporters: readonly Sid[] }
   >();
-  const elections = findElections(explained);
+
   let faults: readonly ActiveFault[] = [];
   for (const { record, atMs } of explained) {
     const { event, sid } = record;
@@ -253,7 +291,7 @@ export function findJoinSpans(explained: readonly Entry[]): readonly JoinSpan[] 
       // The leader was elected without such a server, however soon it was healed.
       const wasCutOff =
         start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
-      const late = elections.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
+      const late = results.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
       // Most failovers have a follower that merely learns the result last, which is no join of its own.
       const hasMissedVote =
         (late?.hasStartedSince === true || late?.wasBetter === true) &&

@@ -2,6 +2,7 @@
 
 import type { ProbeEvent } from '../../../core/ports/probe.ts';
 import type { Entry } from './causalOrder.ts';
+import type { Explanation } from './explainer.ts';
 
 export const sidOf = ({ record }: Entry): number => Number(record.sid);
 
@@ -19,3 +20,7 @@ export const select = <Type extends ProbeEvent['type']>(
     (entry): entry is EntryOf<Type> =>
       entry.record.event.type === type && (sid === undefined || sidOf(entry) === sid),
   );
+
+export type Explained = Entry & { readonly why: Explanation };
+
+export const isExplained = (entry: Entry): entry is Explained => entry.why !== null;

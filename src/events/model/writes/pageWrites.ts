@@ -1,28 +1,42 @@
-/**
- * Recognizes the writes that a room's page makes by itself, which are not news. The paths are those of
- * `src/room/audience/question.ts` and `src/room/demo/layout.ts`. Pure.
- */
+/** Recognizes the writes that a room's page makes by itself, which are not news. Pure. */
 
 import type { TxnEvent } from '../../../core/ports/probe.ts';
 import { errorName } from '../../../core/wire/errorCodes.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import type { TxnLabel } from './txnLabels.ts';
+import {
+  ANSWERS_PREFIX,
+  AUDIENCE_PATH,
+  COLOUR,
+  COUNTER_PATH,
+  DEMO_PATH,
+  JOBS,
+  LOCK,
+  MICROPHONE,
+  PROBLEM,
+  QUESTION_PATH,
+  STEP,
+  WORKERS,
+} from '../../recording/pagePaths.ts';
 
-const POLL_PATH = /^\/hall($|\/(question|counter)$|\/answers-)/;
 const POLL_ERRORS: readonly string[] = ['NodeExists', 'BadVersion', 'NoNode'];
+const DEMO_CHILDREN = [LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP].join('|');
 /** The demo starts, does its jobs and ends with multis on these. */
-const DEMO_PATH = /^\/demo($|\/(lock|microphone|workers|colour|jobs|problem|step)($|\/))/;
+const DEMO_ZNODE = new RegExp(`^${DEMO_PATH}($|(${DEMO_CHILDREN})($|/))`);
 /** The znodes of its workers and phones, such as `/demo/workers/Otter-2`. */
-const DEMO_ENTRY = /^\/demo\/((lock|microphone)\/_c_|workers\/[A-Z][a-z]+(-\d+)?$)/;
+const DEMO_ENTRY = new RegExp(
+  `^${DEMO_PATH}((${LOCK}|${MICROPHONE})/_c_|${WORKERS}/[A-Z][a-z]+(-\\d+)?$)`,
+);
 
-export const isPollPath = (path: string): boolean => POLL_PATH.test(path);
+export const isPollPath = (path: string): boolean =>
+  [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH].includes(path) || path.startsWith(ANSWERS_PREFIX);
 
 /** A folder's name is not enough, because a user may also try `create /demo/lock/x`, or to overwrite a poll. */
 function isExpected(path: string | null, error: string | undefined, isInMulti: boolean): boolean {
   if (path === null) return false;
   if (isPollPath(path)) return POLL_ERRORS.includes(error ?? '');
-  if (isInMulti) return DEMO_PATH.test(path);
-  return DEMO_ENTRY.test(path) || (path === '/demo/step' && error === 'BadVersion');
+  if (isInMulti) return DEMO_ZNODE.test(path);
+  return DEMO_ENTRY.test(path) || (path === DEMO_PATH + STEP && error === 'BadVersion');
 }
 
 /** The demo and the polls retry writes that may have succeeded, and expect the error. */

@@ -4,13 +4,7 @@ import type { VoteView } from '../../../core/ports/probe.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import type { Entry } from '../../model/timeline/causalOrder.ts';
-import {
-  findElections,
-  findElectionSpans,
-  findJoinSpans,
-  lateLearnerMs,
-  startsLooking,
-} from '../../model/elections/elections.ts';
+import { lateLearnerMs, listElections, startsLooking } from '../../model/elections/elections.ts';
 import { REPLAYABLE_TXN_COUNT } from '../../recording/past/past.ts';
 import { isSlowed } from '../../recording/slowMotion.ts';
 import { serverList, slowedSuffix } from '../words/sentence.ts';
@@ -129,7 +123,7 @@ const findChanges = ({ entries }: Excerpt, faults: readonly KeyEvent[]): readonl
 
 function replayElection(recording: Recording, nearMs: number): Replay | null {
   const { entries, outages } = recording;
-  const span = nearest(findElectionSpans(entries.filter(({ why }) => why !== null)), nearMs);
+  const span = nearest(listElections(entries.filter(({ why }) => why !== null)).elections, nearMs);
   const first = entries.find(({ atMs }) => atMs === span?.fromMs);
   if (span === undefined || first === undefined) return null;
   const { leader } = span;
@@ -147,16 +141,8 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   );
   const nextFault = after.findIndex((entry) => outages.has(entry));
   const established = select(during, 'established').find(({ atMs }) => atMs === endMs);
-  const election = established && findElections(entries).get(established.record.event.epoch);
-  const joinsMs = new Set(findJoinSpans(entries).map(({ untilMs }) => untilMs));
-  // A server that has missed the vote has a replay of its own.
   const finished = select(nextFault < 0 ? after : after.slice(0, nextFault), 'upToDate').filter(
-    (entry) =>
-      entry.record.event.epoch === established?.record.event.epoch &&
-      !(joinsMs.has(entry.atMs) && election?.latecomers.some(({ sid }) => sid === sidOf(entry))) &&
-      !select(after, 'state', sidOf(entry)).some(
-        ({ atMs, record }) => atMs < entry.atMs && record.event.state === 'LOOKING',
-      ),
+    (entry) => span.synced.includes(entry),
   );
   const needed = [sidOf(first), leader ?? sidOf(first)];
   const excerpt = cutExcerpt(
@@ -187,7 +173,7 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     ...findRoundKeys(excerpt, voting),
     ...findSwitchKeys(excerpt, voting),
     ...findNoQuorumKeys(excerpt, voting, [...findChanges(excerpt, faults), Infinity]),
-    ...findWinKeys(excerpt, voting, election),
+    ...findWinKeys(excerpt, voting, span.result),
     ...select(leading, 'epochProposed').map((entry) => epochKey(excerpt, entry)),
     ...syncs.map((entry) => syncKey(excerpt, entry)),
     ...(established === undefined
@@ -295,7 +281,9 @@ const hasWaited = (steps: readonly ReplayStep[], lookingMs: number): boolean =>
 function replayJoin(recording: Recording, sid: number, nearMs: number): Replay | null {
   const { entries, outages } = recording;
   const span = nearest(
-    findJoinSpans(entries).filter((each) => each.sid === sid),
+    listElections(entries.filter(({ why }) => why !== null)).joins.filter(
+      (each) => each.sid === sid,
+    ),
     nearMs,
   );
   const first = entries.find(({ atMs }) => atMs === span?.fromMs);

@@ -30,7 +30,7 @@ function findSupport({ entries }: Excerpt, decision: EntryOf<'state'>): readonly
 export function findWinKeys(
   excerpt: Excerpt,
   own: readonly Entry[],
-  election: Election | undefined,
+  election: Election | null,
 ): readonly KeyEvent[] {
   return select(own, 'state')
     .filter(({ record }) => record.event.state === 'LEADING')

@@ -8,10 +8,10 @@ import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
 import type { Entry } from '../../model/timeline/causalOrder.ts';
 import { leaderIn } from '../../model/elections/candidates.ts';
-import { findElectionSpans } from '../../model/elections/elections.ts';
 import type { Membership } from '../../recording/membership.ts';
 import { serverListTitle } from '../words/sentence.ts';
 import { wordExplanation } from './explanationText.ts';
+import { listElections } from '../../model/elections/elections.ts';
 
 export interface QuizQuestion {
   readonly kind: 'leader' | 'next' | 'logged' | 'sync' | 'serves' | 'ephemerals' | 'sides';
@@ -63,7 +63,7 @@ export const buildLiveQuestions = (input: QuizInput): readonly QuizQuestion[] =>
 const byTime = (one: QuizQuestion, other: QuizQuestion): number => one.fromMs - other.fromMs;
 
 function leaders(explained: readonly Entry[]): readonly QuizQuestion[] {
-  return findElectionSpans(explained).flatMap(({ fromMs, untilMs, leader }) => {
+  return listElections(explained).elections.flatMap(({ fromMs, untilMs, leader }) => {
     if (untilMs === null || leader === null) return [];
     // The diagram shows the answer as soon as the winner enters LEADING.
     const won = explained.find(

@@ -2,14 +2,13 @@
 
 import {
   type Commit,
-  type ElectionSpan,
   findBurstBoundaries,
-  findElectionSpans,
   findIndexAtTime,
   findJoinMs,
-  findJoinSpans,
   type JoinSpan,
+  listElections,
   MIN_EVENT_GAP_MS,
+  type RecordedElection,
   type Timeline,
   TimelineScale,
 } from '../../../events/model/index.ts';
@@ -26,7 +25,7 @@ export interface Track {
   readonly toMs: number;
   /** See `findJoinMs`. */
   readonly joinMs: number | null;
-  readonly elections: readonly ElectionSpan[];
+  readonly elections: readonly RecordedElection[];
   readonly lastJoin: JoinSpan | null;
   readonly landmarks: readonly Landmark[];
   readonly faultSpans: readonly FaultSpan[];
@@ -43,7 +42,7 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
   const explained = timeline.notable.filter(isShown);
   const writes = timeline.commits.filter(isShown);
   const times = [...explained, ...findBurstBoundaries(writes)].map(({ atMs }) => atMs);
-  const elections = findElectionSpans(explained);
+  const { elections, joins } = listElections(explained);
   const electionStarts = elections.map(({ fromMs }) => ({ atMs: fromMs }));
   const scale = new TimelineScale(
     [
@@ -90,7 +89,7 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
     gaps,
     joinMs: findJoinMs(timeline),
     elections: spaceOut(elections, ({ fromMs }) => fromMs),
-    lastJoin: findJoinSpans(explained).at(-1) ?? null,
+    lastJoin: joins.at(-1) ?? null,
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(
         landmarks.filter((landmark) => landmark.isFault === isFault),
@@ -118,7 +117,7 @@ export function findNextMark(
   faults: readonly { readonly atMs: number }[],
 ): number | null {
   const nextMs = [
-    ...findElectionSpans(notable).map(({ fromMs }) => fromMs),
+    ...listElections(notable).elections.map(({ fromMs }) => fromMs),
     ...[...findLandmarks(notable, self), ...faults].map(({ atMs }) => atMs),
   ].reduce((first, atMs) => (atMs > afterMs && atMs < first ? atMs : first), Infinity);
   return nextMs === Infinity ? null : nextMs;

@@ -2,10 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { sid as toSid, zxid } from '../../../../src/core/wire/ids.ts';
-import {
-  findElectionSpans,
-  findJoinSpans,
-} from '../../../../src/events/model/elections/elections.ts';
 import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
@@ -18,6 +14,7 @@ import { findProcessors } from '../../../../src/events/narration/replay/stepProc
 import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { playRun, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 const WRITE = ['@400 client Alice 1', '@450 create Alice /a 1'];
 const UNCOMMITTED = [
@@ -34,11 +31,11 @@ const run = (lines: readonly string[], voterCount = 3): Timeline =>
 const election = (timeline: Timeline, index = -1): Replay =>
   buildReplay(timeline, {
     kind: 'election',
-    fromMs: findElectionSpans(timeline.explained).at(index)?.fromMs ?? NaN,
+    fromMs: listElections(timeline.explained).elections.at(index)?.fromMs ?? NaN,
   });
 
 function join(timeline: Timeline, index = -1): Replay {
-  const { sid = NaN, fromMs = NaN } = findJoinSpans(timeline.explained).at(index) ?? {};
+  const { sid = NaN, fromMs = NaN } = listElections(timeline.explained).joins.at(index) ?? {};
   return buildReplay(timeline, { kind: 'join', sid, fromMs });
 }
 
@@ -103,7 +100,7 @@ describe('in real tabs', () => {
 
   it('a leader’s reloaded tab, which has lost its own events, knows from its followers that it led', () => {
     const reloaded = deliver(readTabFilm('reopened'));
-    const causes = findElectionSpans(reloaded.explained).map(
+    const causes = listElections(reloaded.explained).elections.map(
       (_, at) => texts(election(reloaded, at))[0],
     );
     expect(causes.filter((text) => text?.startsWith('Server 2 closes'))).toEqual([

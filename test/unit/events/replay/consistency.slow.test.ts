@@ -7,10 +7,6 @@ import fc from 'fast-check';
 import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
 import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
-import {
-  findElectionSpans,
-  findJoinSpans,
-} from '../../../../src/events/model/elections/elections.ts';
 import { findRun, lastZxid } from '../../../../src/events/model/writes/logRuns.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
 import { findMessageEvent } from '../../../../src/events/narration/sentences/messageLabels.ts';
@@ -34,6 +30,7 @@ import { sampleSize } from '../../seed.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
 import { deliver, readTabFilm } from './tabFilms.ts';
 import { SimulatedRoom } from './simulatedRoom.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 const SEEDS = Array.from({ length: sampleSize(9, 150) }, (_, index) => index + 1);
 const voterCountOf = (seed: number): number => (seed % 9 === 0 ? 7 : seed % 3 === 0 ? 5 : 3);
@@ -44,8 +41,8 @@ afterEach(() => vi.restoreAllMocks());
 function allReplays(timeline: Timeline): readonly Replay[] {
   const { explained, commits } = timeline;
   const subjects: readonly ReplaySubject[] = [
-    ...findElectionSpans(explained).map((span) => ({ ...span, kind: 'election' as const })),
-    ...findJoinSpans(explained).map((span) => ({ ...span, kind: 'join' as const })),
+    ...listElections(explained).elections.map((span) => ({ ...span, kind: 'election' as const })),
+    ...listElections(explained).joins.map((span) => ({ ...span, kind: 'join' as const })),
     ...commits.map(({ zxid }) => ({ kind: 'write' as const, zxid, atMs: Infinity })),
   ];
   return subjects.map((subject) => buildReplay(timeline, subject));
@@ -301,7 +298,7 @@ it.each([
   (line, title, cutCount) => {
     const room = new SimulatedRoom({ delayMs: 300, lostFromMs: Infinity, keepsLastReport: true });
     for (const record of recordRun([`@1000 ${line}`], { untilMs: 15_000 })) room.read(record);
-    const fromMs = findElectionSpans(room.timeline.explained)[1]?.fromMs ?? NaN;
+    const fromMs = listElections(room.timeline.explained).elections[1]?.fromMs ?? NaN;
     const replay = buildReplay(room.timeline, { kind: 'election', fromMs });
     checkReplay(replay);
     const [fault, wait] = replay.steps;
@@ -345,7 +342,7 @@ it.each(DELIVERIES)('real tabs are narrated without a contradiction: %j', (deliv
 
 it('a follower is not shown in sync before it has caught up, whatever its tab last reported', () => {
   const timeline = deliver(readTabFilm('survivor'));
-  const { fromMs = NaN } = findElectionSpans(timeline.explained)[1] ?? {};
+  const { fromMs = NaN } = listElections(timeline.explained).elections[1] ?? {};
   const sync = timeline.entries.find(
     ({ atMs, record }) => atMs > fromMs && record.event.type === 'synchronizing',
   );
@@ -364,7 +361,7 @@ it('a follower is not shown in sync before it has caught up, whatever its tab la
 
 it('live, a vote flies only until the winner is announced', () => {
   const timeline = deliver(readTabFilm('survivor'));
-  const { fromMs = NaN, untilMs = null } = findElectionSpans(timeline.explained)[1] ?? {};
+  const { fromMs = NaN, untilMs = null } = listElections(timeline.explained).elections[1] ?? {};
   const votes = timeline.rows
     .filter((row) => row.type === 'message')
     .filter(({ kind, atMs }) => kind === 'vote' && atMs > fromMs && atMs < (untilMs ?? NaN));

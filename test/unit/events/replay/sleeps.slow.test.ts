@@ -4,10 +4,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
-import { findElectionSpans } from '../../../../src/events/model/elections/elections.ts';
 import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { sampleSize } from '../../seed.ts';
 import { readTabFilm } from './tabFilms.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 const { self, membership, records } = readTabFilm('survivor');
 const EPOCH_MS = 1_700_000_000_000;
@@ -74,7 +74,7 @@ function play({ sleeps, reloadsMs, earlierSleepsMs, wallErrorsMs, delaysMs }: Cl
 }
 
 function summarize(timeline: Timeline) {
-  const replays = findElectionSpans(timeline.explained).map(({ fromMs }) =>
+  const replays = listElections(timeline.explained).elections.map(({ fromMs }) =>
     buildReplay(timeline, { kind: 'election', fromMs }),
   );
   const flights = timeline.rows.flatMap((row) =>

@@ -8,9 +8,8 @@ import { Membership } from '../../../../src/events/recording/membership.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
 import { isRare } from '../../../../src/events/recording/thinning.ts';
 import {
-  findElectionSpans,
-  findJoinSpans,
   findLastElection,
+  listElections,
 } from '../../../../src/events/model/elections/elections.ts';
 import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { sampleSize } from '../../seed.ts';
@@ -76,7 +75,7 @@ function view(
 const lastReplay = (timeline: Timeline) =>
   buildReplay(timeline, {
     kind: 'election',
-    fromMs: findLastElection(timeline.explained)?.fromMs ?? NaN,
+    fromMs: findLastElection(listElections(timeline.explained), timeline.explained)?.fromMs ?? NaN,
   });
 
 function randomCommands(seed: number): readonly string[] {
@@ -150,11 +149,11 @@ it.each([...new Set([...SEEDS, ...RARE_SEEDS])])(
         self,
         SERVERS.map((sid) => (seed * sid * 137) % 400),
       );
-      expect(findLastElection(timeline.explained)?.untilMs, about).toBeCloseTo(
-        established?.timeMs ?? NaN,
-        -1,
-      );
-      for (const { fromMs, untilMs } of findElectionSpans(timeline.explained)) {
+      expect(
+        findLastElection(listElections(timeline.explained), timeline.explained)?.untilMs,
+        about,
+      ).toBeCloseTo(established?.timeMs ?? NaN, -1);
+      for (const { fromMs, untilMs } of listElections(timeline.explained).elections) {
         const {
           steps: [first],
           summary,
@@ -191,7 +190,9 @@ it.each([1, 2])(
   'in tab %i, a cut-off follower starts no election while the leader serves',
   (self) => {
     const commands = ['partition 1 | 2 3', 'crash 3', 'heal'];
-    expect(findElectionSpans(view(record(commands.slice(0, 1)), self).explained)).toHaveLength(1);
+    expect(
+      listElections(view(record(commands.slice(0, 1)), self).explained).elections,
+    ).toHaveLength(1);
     expect(lastReplay(view(record(commands), self)).steps[0]?.title).toBe('Server 3 closes');
   },
 );
@@ -199,14 +200,14 @@ it.each([1, 2])(
 it('an older election is not the last one when the leader’s events are missing', () => {
   const run = record(['crash 3']).filter(({ sid }) => sid !== 2n);
   const { explained } = view(run, 1);
-  expect(findLastElection(explained)).toBeNull();
-  expect(findJoinSpans(explained)).toEqual([]);
+  expect(findLastElection(listElections(explained), explained)).toBeNull();
+  expect(listElections(explained).joins).toEqual([]);
 });
 
 it.each(SERVERS)(
   'tab %i knows that a reopened server has returned, without seeing any write',
   (self) => {
     const { explained } = view(record(['crash 3', 'start 3']), self);
-    expect(findJoinSpans(explained).at(-1)).toMatchObject({ sid: 3, isReturn: true });
+    expect(listElections(explained).joins.at(-1)).toMatchObject({ sid: 3, isReturn: true });
   },
 );

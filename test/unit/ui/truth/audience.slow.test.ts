@@ -3,7 +3,10 @@
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
-import { findLastElection } from '../../../../src/events/model/elections/elections.ts';
+import {
+  findLastElection,
+  listElections,
+} from '../../../../src/events/model/elections/elections.ts';
 import {
   buildSnapshot,
   type ClusterSnapshot,
@@ -110,7 +113,8 @@ async function giveTalk(watcherCount: number) {
   await room.write(1, 'missed');
   await room.open(2);
   await lookAfter(8_000);
-  const { fromMs } = findLastElection(host.timeline.notable) ?? expect.fail();
+  const { fromMs } =
+    findLastElection(listElections(host.timeline.notable), host.timeline.notable) ?? expect.fail();
   const replay = buildReplay(host.timeline, { kind: 'election', fromMs }).steps.map(
     ({ kind, servers }) => [kind, servers.map(({ sid }) => sid)],
   );
@@ -273,7 +277,8 @@ async function watchClassmate(showsWatchers: boolean) {
   other.close();
   await lookAfter(3_000);
   const { timeline } = page;
-  const { fromMs } = findLastElection(timeline.notable) ?? expect.fail();
+  const { fromMs } =
+    findLastElection(listElections(timeline.notable), timeline.notable) ?? expect.fail();
   const replays = [
     buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }),
     buildReplay(timeline, { kind: 'election', fromMs }),

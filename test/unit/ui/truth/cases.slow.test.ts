@@ -1,7 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { sessionIdToString, sid as sidOf, zxid } from '../../../../src/core/wire/ids.ts';
-import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
 import { findLandmarks } from '../../../../src/events/narration/sentences/landmarks.ts';
 import { serverViews } from '../../../../src/events/model/servers/serverViews.ts';
 import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
@@ -17,6 +16,7 @@ import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { Seats } from '../../../../src/ui/pages/room/seats.ts';
 import { findUntruths } from './findUntruths.ts';
 import { WatchedRoom } from './watchedRoom.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 /** Server 2 leads, and `/hello` is committed. */
 async function openRoom(tabCount = 3, isGuest = false) {
@@ -479,7 +479,7 @@ test('an observer that catches up a while after a failover is a part of that ele
   const room = await openRoom();
   await room.open(4, { isGuest: true });
   await room.fault(1, 'slow 3 4 400');
-  const joins = () => findJoinSpans(room.page(1).timeline.explained).length;
+  const joins = () => listElections(room.page(1).timeline.explained).joins.length;
   const before = joins();
   room.close(2);
   await room.settle();

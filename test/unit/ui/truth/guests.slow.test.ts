@@ -1,13 +1,13 @@
 /** Guests come, are promoted, fall asleep and leave for good. */
 
 import { expect, test } from 'vitest';
-import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { describeTolerance } from '../../../../src/ui/pages/room/toleranceText.ts';
 import { listReclaims, listVoterChanges } from '../../../../src/ui/pages/room/voterChanges.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import type { Screen } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 /** Server 2 leads. */
 async function openRoom(tabCount: number, guests: readonly number[] = [], servers: 3 | 5 = 3) {
@@ -186,8 +186,8 @@ test('a room says that it is at its limit when the dialog counts no tolerated fa
 });
 
 const listReturns = (room: WatchedRoom, sid: number) =>
-  findJoinSpans(room.page(1).timeline.explained)
-    .filter((join) => join.sid === sid)
+  listElections(room.page(1).timeline.explained)
+    .joins.filter((join) => join.sid === sid)
     .map(({ isReturn }) => isReturn);
 
 test('a new server whose first synchronization fails has not returned, but it has after a later break', async () => {

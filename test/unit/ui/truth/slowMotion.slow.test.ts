@@ -7,8 +7,8 @@ import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
 import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
 import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
-import { findJoinSpans } from '../../../../src/events/model/elections/elections.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
 /** During the first vote, the changed vote, LEADERINFO and DIFF. */
 const MOMENTS_MS = [900, 2_600, 4_300, 5_300];
@@ -277,7 +277,7 @@ test.each([
   await room.open(4);
   await room.settle();
   const joins = () =>
-    findJoinSpans(room.page(1).timeline.explained).filter((join) => join.sid === sid).length;
+    listElections(room.page(1).timeline.explained).joins.filter((join) => join.sid === sid).length;
   const before = joins();
   expect(await room.fault(1, 'partition 2 4 | 1 3')).toBeNull();
   const hasWon = () => room.peer(3)?.status().state === 'LEADING' && room.page(3).tab.isServing;

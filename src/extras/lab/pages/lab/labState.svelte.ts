@@ -7,7 +7,7 @@ import { prefersReducedMotion } from 'svelte/motion';
 import { countLeading } from '../../../../core/base/binarySearch.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import { sid } from '../../../../core/wire/ids.ts';
-import { findElectionSpans, type Timeline } from '../../../../events/model/index.ts';
+import { listElections, type Timeline } from '../../../../events/model/index.ts';
 import { parseRecordedCommand } from '../../../../faults/command.ts';
 import { Membership } from '../../../../events/recording/index.ts';
 import {
@@ -357,7 +357,7 @@ const changesMembers = (line: string | null): boolean =>
 /** A new run opens at its first election. If it will not play by itself, it opens at the election's result. */
 function openingMs(timeline: Timeline, { disks }: Run): number | undefined {
   if (prefersReducedMotion.current || disks !== undefined) return servingMs(timeline);
-  return findElectionSpans(timeline.explained)[0]?.fromMs;
+  return listElections(timeline.explained).elections[0]?.fromMs;
 }
 
 const servingMs = ({ explained }: Timeline): number | undefined =>

@@ -2,8 +2,8 @@
 
 import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { PROC_ZOOKEEPER } from '../../../../core/tree/paths.ts';
-import { AUDIENCE_PATH } from '../../../../room/audience/question.ts';
-import { DEMO_MARK, DEMO_PATH } from '../../../../room/demo/layout.ts';
+import { AUDIENCE_PATH, DEMO_PATH } from '../../../../events/recording/index.ts';
+import { DEMO_MARK } from '../../../../room/demo/layout.ts';
 import { isNoAuth } from '../../../views/znodes/problemText.ts';
 import type { Preview } from './previews.ts';
 

@@ -7,7 +7,7 @@ import {
   type ReplaySubject,
   wordExplanation,
 } from '../../../../events/narration/index.ts';
-import { type Entry, type Explanation, readDeparture } from '../../../../events/model/index.ts';
+import { type Explained, type Explanation, readDeparture } from '../../../../events/model/index.ts';
 import type { MessageScope } from '../../../state/messageScope.ts';
 
 /** A text, and the other views that can show what it describes. */
@@ -32,10 +32,6 @@ export interface EventGroup extends EventLine {
   readonly sids: readonly number[];
   readonly lines: readonly EventLine[];
 }
-
-export type Explained = Entry & { readonly why: Explanation };
-
-export const isExplained = (entry: Entry): entry is Explained => entry.why !== null;
 
 /** What changed who leads or serves, the departures that led to it, and warnings. */
 export const isMain = ({ weight, record: { event } }: Explanation): boolean =>

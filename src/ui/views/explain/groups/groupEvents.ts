@@ -13,7 +13,10 @@ import {
 } from '../../../../events/narration/index.ts';
 import {
   type Entry,
+  type Explained,
   findIndexAtTime,
+  isExplained,
+  isRoleEvent,
   MIN_EVENT_GAP_MS,
   type Timeline,
 } from '../../../../events/model/index.ts';
@@ -21,15 +24,13 @@ import { witnessOf } from '../../../../events/recording/index.ts';
 import {
   type EventGroup,
   type EventLine,
-  type Explained,
-  isExplained,
   isMain,
   headingOf,
   summarize,
   toLines,
 } from './eventGroup.ts';
 import { describeDeparture } from './departureText.ts';
-import { groupRoleEvents, isRoleEvent } from './roleGroups.ts';
+import { groupRoleEvents } from './roleGroups.ts';
 import { type Names, WriteGroups } from './writeGroups.ts';
 
 const byTime = (one: EventGroup, other: EventGroup): number => one.atMs - other.atMs;

@@ -1,107 +1,35 @@
-/** Assigns the servers' protocol events to the elections and joins that they belong to. Pure. */
+/** The rows of elections, joins, lost roles and unfinished searches for a leader. Pure. */
 
 import { countLeading } from '../../../../core/base/binarySearch.ts';
-import type { ProbeEvent } from '../../../../core/ports/probe.ts';
+
 import { type Epoch, epochOf } from '../../../../core/wire/ids.ts';
 import {
-  type ElectionSpan,
+  assignRoleEvents,
   type Entry,
-  findElections,
-  findElectionSpans,
+  type Explained,
   findIndexAtTime,
-  findJoinSpans,
   type JoinSpan,
+  listElections,
   MIN_EVENT_GAP_MS,
   NOTICE_SPREAD_MS,
   readDeparture,
+  type RecordedElection,
   startsLooking,
   type Timeline,
 } from '../../../../events/model/index.ts';
-import {
-  type EventGroup,
-  type Explained,
-  isExplained,
-  headingOf,
-  summarize,
-} from './eventGroup.ts';
-import { snapshotBefore } from './momentBefore.ts';
+import { type EventGroup, headingOf, summarize } from './eventGroup.ts';
+
 import { describeElection, describeJoin, describeSearch, isStart } from './roleTexts.ts';
 import { wordExplanation } from '../../../../events/narration/index.ts';
-
-/** Whether the event is a step by which a server takes or loses a role. */
-export const isRoleEvent = (event: ProbeEvent): boolean =>
-  event.topic === 'election' ||
-  event.topic === 'zab' ||
-  event.type === 'state' ||
-  (event.type === 'serving' && event.readOnly === undefined);
-
-function listAt<Key>(lists: Map<Key, Explained[]>, key: Key): Explained[] {
-  const list = lists.get(key) ?? [];
-  lists.set(key, list);
-  return list;
-}
 
 export function groupRoleEvents(
   timeline: Timeline,
   notable: readonly Entry[],
 ): readonly EventGroup[] {
-  const elections = findElectionSpans(notable);
-  const joins = new Map(findJoinSpans(notable).map((span) => [span.untilMs, span]));
-  /** Each server's events since it was last in sync. Only their end shows whether they were an election or a join. */
-  const searches = new Map<number, Explained[]>();
-  const lastGroups = new Map<number, Explained[]>();
-  const byEpoch = new Map<Epoch, Explained[]>();
-  const byJoinEnd = new Map<number, Explained[]>();
-  const losses: Explained[] = [];
-  /** When each epoch was first seen in service. */
-  const servedMs = new Map<Epoch, number>();
-
-  const isInElection = ({ atMs }: Entry): boolean =>
-    elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
-
-  /** A leader that steps down, or a learner that loses a leader which goes on serving, is news in itself. */
-  function isLoss(entry: Entry): boolean {
-    const { event } = entry.record;
-    if (event.type !== 'state') return false;
-    const { cause } = event;
-    if (cause.kind !== 'leaderLost') return cause.kind === 'steppedDown';
-    if (cause.wasJoining === true || isInElection(entry)) return false;
-    return snapshotBefore(timeline, entry).picture.facts.lastLeader === Number(cause.leader);
-  }
-
-  /** A server whose vote is given or taken synchronizes again with the same leader. The change of voters has the row for that. */
-  const isResync = (sid: number, epoch: Epoch): boolean =>
-    (searches.get(sid) ?? []).some(
-      ({ atMs, record: { event } }) =>
-        event.type === 'state' &&
-        event.cause.kind === 'reconfigured' &&
-        atMs > (servedMs.get(epoch) ?? Infinity),
-    );
-
-  function endSearch(sid: number, group: Explained[]): void {
-    for (const entry of searches.get(sid) ?? []) group.push(entry);
-    searches.delete(sid);
-    lastGroups.set(sid, group);
-  }
-
-  for (const entry of notable) {
-    const { atMs, record } = entry;
-    const { event } = record;
-    if (!isExplained(entry) || entry.why.weight === 'detail' || !isRoleEvent(event)) continue;
-    const sid = Number('learner' in event ? event.learner : record.sid);
-    if (isLoss(entry)) losses.push(entry);
-    else if (event.type === 'serving' && event.serving) lastGroups.get(sid)?.push(entry);
-    else listAt(searches, sid).push(entry);
-
-    if (event.type !== 'established' && event.type !== 'upToDate') continue;
-    const { epoch } = event;
-    if (!servedMs.has(epoch)) servedMs.set(epoch, atMs);
-    if (event.type === 'established') {
-      for (const each of [sid, ...event.supporters])
-        endSearch(Number(each), listAt(byEpoch, epoch));
-    } else if (joins.has(atMs)) endSearch(sid, listAt(byJoinEnd, atMs));
-    else endSearch(sid, isResync(sid, epoch) ? [] : listAt(byEpoch, epoch));
-  }
+  const list = listElections(notable);
+  const { elections } = list;
+  const joins = new Map(list.joins.map((span) => [span.untilMs, span]));
+  const { byEpoch, byJoinEnd, losses, searches } = assignRoleEvents(notable, list);
 
   const unfinished = elections.find(({ untilMs }) => untilMs === null);
   const looking = [...searches.values()].filter((entries) =>
@@ -112,7 +40,7 @@ export function groupRoleEvents(
   );
   // The others have a row for their loss, or are about to follow the winner.
   const starting = looking.filter((entries) => !voting.includes(entries) && entries.some(isStart));
-  const results = findElections(notable);
+
   const healsMs = notable.flatMap(({ atMs, record: { event } }) =>
     event.type === 'deed' && ['heal', 'release'].includes(event.parsed?.verb ?? '') ? atMs : [],
   );
@@ -123,10 +51,11 @@ export function groupRoleEvents(
       kind: 'fault',
     })),
     ...[...byEpoch].map(([epoch, entries]) => {
-      const record = { spans: elections, election: results.get(epoch), healsMs };
+      const election = elections.findLast((each) => each.epoch === epoch)?.result ?? undefined;
+      const record = { spans: elections, election, healsMs };
       return beforeItsEffects(timeline, epoch, describeElection(inOrder(entries), record), joins);
     }),
-    ...[...joins].map(([untilMs, span]) => describeJoin(listAt(byJoinEnd, untilMs), span)),
+    ...[...joins].map(([untilMs, span]) => describeJoin(byJoinEnd.get(untilMs) ?? [], span)),
     ...starting.flatMap((entries) => listSearches([entries], notable)),
     ...listSearches(voting, notable, unfinished),
   ].filter((group) => group !== null);
@@ -139,7 +68,7 @@ export function groupRoleEvents(
 function listSearches(
   searches: readonly (readonly Explained[])[],
   notable: readonly Entry[],
-  span?: ElectionSpan,
+  span?: RecordedElection,
 ): readonly (EventGroup | null)[] {
   const findStart = (entries: readonly Explained[]): Explained | [] =>
     entries.findLast(isStart) ?? entries.find(({ record }) => startsLooking(record.event)) ?? [];

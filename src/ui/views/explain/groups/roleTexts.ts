@@ -13,12 +13,13 @@ import { isSlowed } from '../../../../events/recording/index.ts';
 import {
   type Election,
   type ElectionSpan,
+  type Explained,
   type JoinSpan,
   leaderIn,
   methodOf,
   type SyncChosen,
 } from '../../../../events/model/index.ts';
-import { type EventGroup, type Explained, summarize } from './eventGroup.ts';
+import { type EventGroup, summarize } from './eventGroup.ts';
 
 const findLast = (entries: readonly Explained[], type: string): Explained | undefined =>
   entries.findLast(({ record }) => record.event.type === type);

@@ -15,7 +15,8 @@ import { RoomMember } from '../../../../../src/platform/node/room/roomMember.ts'
 import { clientWorld } from '../../../../../src/platform/node/room/roomWorld.ts';
 import { Answerer } from '../../../../../src/room/audience/answerer.ts';
 import { Asker } from '../../../../../src/room/audience/asker.ts';
-import { answersPath, COUNTER_PATH } from '../../../../../src/room/audience/question.ts';
+import { COUNTER_PATH } from '../../../../../src/events/recording/pagePaths.ts';
+import { answersPath } from '../../../../../src/room/audience/question.ts';
 import { ControlKey, newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
 import {
   toObserverLink,

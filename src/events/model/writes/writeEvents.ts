@@ -1,9 +1,11 @@
 /** The events of each write, and whether this tab saw it happen or only learned of it in a catch-up. Pure. */
 
-import type { TxnEvent } from '../../../../core/ports/probe.ts';
-import type { Sid, Zxid } from '../../../../core/wire/ids.ts';
-import { type Commit, findIndexAtTime, type Timeline } from '../../../../events/model/index.ts';
-import { type Explained, isExplained } from './eventGroup.ts';
+import type { TxnEvent } from '../../../core/ports/probe.ts';
+import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import type { Commit } from '../timeline/timelineTracks.ts';
+import { findIndexAtTime } from '../timeline/rows.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import { type Explained, isExplained } from '../timeline/select.ts';
 
 /** From `atMs` on, a server applies the transactions after `zxid` as they are committed. Null while it does not serve. */
 interface Service {
