@@ -310,15 +310,11 @@ export class TxnPreparation {
     if (!this.#server.options.enforceQuota) return;
     const exceeded = this.#server.db.tree.checkQuota(path, bytesDiff, countDiff);
     if (exceeded === null) return;
-    if (exceeded.kind === 'hard') throw refusal(ErrorCode.QuotaExceeded, exceeded.quotaPath);
+    const { kind, quotaPath, what, value, limit } = exceeded;
     const { probe } = this.#server.world;
-    if (!probe.watches('peer')) return;
-    const { quotaPath, what, value, limit } = exceeded;
-    probe.emit({
-      topic: 'peer',
-      type: 'warning',
-      message: `quota of ${quotaPath} exceeded: ${what} ${value}, soft limit ${limit}`,
-    });
+    const message = `quota of ${quotaPath} exceeded: ${what} ${value}, ${kind} limit ${limit}`;
+    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+    if (kind === 'hard') throw refusal(ErrorCode.QuotaExceeded, quotaPath);
   }
 
   #ephemeralType(node: PendingNode): ReturnType<typeof ephemeralTypeOf> {

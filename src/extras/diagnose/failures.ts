@@ -118,6 +118,18 @@ const TABLE = {
     cause: 'Every server must be in its own list of members.',
     remedy: 'Correct myid, or add the missing server.N line on every server.',
   },
+  extraArguments: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [
+      /^Invalid arguments, exiting abnormally/,
+      /Invalid number of arguments|For input string: "[^"]{0,500}(?:[/\\]|\.(?:cfg|conf|properties)")/,
+    ],
+    title: '{servers} could not start: the command line has the wrong number of arguments.',
+    cause:
+      'ZooKeeper reads its configuration file only if that is the sole argument. With more, it takes the first for a port number.',
+    remedy: 'Pass only the path of zoo.cfg, in quotes if it has a space.',
+  },
   invalidConfig: {
     kind: 'failedStart',
     certainty: 'certain',
@@ -251,6 +263,13 @@ const TABLE = {
     title: '{servers} could not start: {reason}.',
     cause: 'The process exited with an error during start-up.',
     remedy: 'Read the stack trace below this line. The last “Caused by” is the root cause.',
+  },
+  laterExit: {
+    kind: 'crashedServer',
+    certainty: 'certain',
+    title: '{servers} stopped after an error: {reason}.',
+    cause: 'It had served clients before the error.',
+    remedy: 'Remove the cause that the error names, and start the server again.',
   },
 
   // Settings, in Tabkeeper's words.

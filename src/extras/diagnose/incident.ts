@@ -192,6 +192,7 @@ export type CauseKind =
   | 'unresolvedHost'
   | 'restartLoop'
   | 'stoppedServer'
+  | 'crashedServer'
   | 'unreachablePeer'
   | 'failedSync'
   | 'noQuorum'

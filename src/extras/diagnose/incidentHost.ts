@@ -134,7 +134,7 @@ export class IncidentHost implements IncidentAnalyzer {
       voterCount: initial?.voterCount ?? voterCount,
       ...(initial && { members: { voters: initial.voters, observers: initial.observers ?? [] } }),
       span: mergeSpans(servers.flatMap(({ covered }) => covered)),
-      film: withPauses(buildReplayBatches(lanes, clocks, merged.members), finding),
+      film: withDiagnosedEvents(buildReplayBatches(lanes, clocks, merged.members), finding),
       finding:
         lanes.length === 0
           ? withClientHint(finding, this.#parts)
@@ -296,15 +296,20 @@ const isObserver = ({ facts, myid }: LogSource): boolean =>
       (event.type === 'vote' && Number(event.peer) === myid && event.vote.leader < 0n),
   );
 
-/** Adds diagnosed pauses to the replay, since no log line reports them. */
-function withPauses(film: readonly LoggedBatch[], { causes }: Finding): readonly LoggedBatch[] {
-  const pauses = causes.filter(
-    ({ kind, certainty }) => kind === 'pause' && certainty !== 'possible',
-  );
+/** Adds diagnosed pauses and stops to the replay, since no log line reports them. */
+function withDiagnosedEvents(
+  film: readonly LoggedBatch[],
+  { causes }: Finding,
+): readonly LoggedBatch[] {
+  const firm = causes.filter(({ certainty }) => certainty !== 'possible');
   return film.map((batch) => {
-    const own = pauses.filter(({ servers }) => servers.includes(Number(batch.sid)));
-    if (own.length === 0) return batch;
-    const records = [...batch.records, ...own.flatMap((pause) => pauseRecord(pause, batch) ?? [])]
+    const added = firm.flatMap((cause) => {
+      if (!cause.servers.includes(Number(batch.sid))) return [];
+      if (cause.kind === 'pause') return pauseRecord(cause, batch) ?? [];
+      return cause.kind === 'stoppedServer' ? (stopRecord(cause, batch) ?? []) : [];
+    });
+    if (added.length === 0) return batch;
+    const records = [...batch.records, ...added]
       .sort((one, other) => one.timeMs - other.timeMs)
       .map((record, at) => ({ ...record, sequence: at + 1 }));
     return { ...batch, records };
@@ -327,4 +332,16 @@ function pauseRecord({ span, evidence, title }: Cause, { sid }: LoggedBatch): Lo
     place,
     isInferred: true,
   };
+}
+
+/** Ends the replay of a server that did not come back, which would otherwise keep its last role. */
+function stopRecord({ span, evidence }: Cause, { sid, records }: LoggedBatch): LoggedRecord | null {
+  const [{ place = null, server = null } = {}] = evidence;
+  const last = records.at(-1);
+  // A stop that the server logged itself is in the replay already.
+  if (place === null || server === Number(sid) || last?.event.type === 'stopped') return null;
+  const timeMs = Math.max(span.fromMs, last?.timeMs ?? 0);
+  const reason = 'its log ends, and another server lost it';
+  const event = { topic: 'peer', type: 'stopped', cause: 'told', reason } as const;
+  return { sid, timeMs, wallTimeMs: timeMs, sequence: 0, event, place, isInferred: true };
 }

@@ -97,6 +97,7 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
     (part) => myids.get(part) ?? stemOf(part),
   ).map((own) => ({ myid: myids.get(own[0]) ?? null, lanes: splitByServer(own, repeated) }));
   const doubtful = findDoubtful(parts, copies, repeated);
+  for (const { file } of groups.flatMap((group) => group.lanes.flat())) repeated.delete(file);
   addOutputs(
     new Map([
       ...outputs,
@@ -173,7 +174,7 @@ const withOnlyWarnings = (part: LogPart): LogPart => ({
   },
 });
 
-/** `parts` have one id and are sorted by time. Duplicates go to `repeated`. */
+/** `parts` have one id and are sorted by time. Copies go to `repeated`, also those that add their end to a lane. */
 function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>): LogPart[][] {
   const lanes: OpenLane[] = [];
   let recent: readonly LogPart[] = [];
@@ -181,6 +182,13 @@ function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>)
     const same = recent.find((other) => isDuplicate(part, other));
     if (same !== undefined) {
       repeated.set(part.file, same.file);
+      const lane = lanes.findLast((each) => each.recent.includes(same));
+      const end = lane === undefined ? null : findNewEnd(part, lane.recent);
+      if (lane !== undefined && end !== null) {
+        lane.parts.push(end);
+        lane.recent = withRecent(lane.recent, part);
+        recent = withRecent(recent, part);
+      }
       continue;
     }
     const port = electionPortOf(part);
@@ -199,6 +207,22 @@ function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>)
     recent = withRecent(recent, part);
   }
   return lanes.map((lane) => lane.parts);
+}
+
+/** What a later copy of a log has after the end of the `known` ones. Null if nothing. */
+function findNewEnd(copy: LogPart, known: readonly LogPart[]): LogPart | null {
+  const firstMs = Math.max(...known.map(({ source }) => source.lastMs));
+  const shared = new Set(
+    known
+      .flatMap(({ source }) => source.facts.filter(({ timeMs }) => timeMs === firstMs))
+      .map(markOf),
+  );
+  const facts = copy.source.facts.filter(
+    (fact) => fact.timeMs >= firstMs && !shared.has(markOf(fact)),
+  );
+  if (facts.length === 0 && copy.source.lastMs <= firstMs) return null;
+  const silences = copy.source.silences.filter(({ toMs }) => toMs > firstMs);
+  return { ...copy, source: { ...copy.source, firstMs, facts, silences } };
 }
 
 const withRecent = (earlier: readonly LogPart[], part: LogPart): readonly LogPart[] =>
@@ -362,8 +386,11 @@ const isOutputBeside = (one: LogPart, other: LogPart): boolean =>
   stemOf(one).includes('.out ') !== stemOf(other).includes('.out ') &&
   folderOf(one) === folderOf(other);
 
+/** Of two copies with the same start, the longer comes first. */
 const byTime = (one: LogPart, other: LogPart): number =>
-  one.source.firstMs - other.source.firstMs || one.file - other.file;
+  one.source.firstMs - other.source.firstMs ||
+  other.source.lastMs - one.source.lastMs ||
+  one.file - other.file;
 
 /** Whether the times of two logs allow that they come from the same server. */
 function canBeOneServer(one: LogPart, other: LogPart): boolean {

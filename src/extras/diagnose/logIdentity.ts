@@ -8,7 +8,7 @@ import type { LogEventType } from './logEvent.ts';
 /** Failures that do harm by keeping a server from serving. */
 export const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
 /** A process that logs one of these has got past its start. */
-const SIGNS_OF_RUNNING: ReadonlySet<LogEventType> = new Set([
+export const SIGNS_OF_RUNNING: ReadonlySet<LogEventType> = new Set([
   'serving',
   'state',
   'electionStarted',

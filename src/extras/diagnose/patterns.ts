@@ -506,7 +506,11 @@ function firstOf(patterns: readonly Pattern[], text: string, entry: LogEntry): L
   return null;
 }
 
-const fullText = ({ message, trace }: LogEntry): string => [message, ...trace].join('\n');
+/** What Apache's `RateLogger` puts before a message. */
+const RATE_LIMITED = /^(?:\[\d+ times\] )?Message: ?/;
+
+const fullText = ({ message, trace }: LogEntry): string =>
+  [message.replace(RATE_LIMITED, ''), ...trace].join('\n');
 
 function readFailure(entry: LogEntry): LogEvent | null {
   const id = findFailure(fullText(entry));

@@ -72,7 +72,7 @@ export function buildReplayBatches(
     })
     .sort((one, other) => one.atMs - other.atMs);
   for (const { atMs, replay, fact } of moments) {
-    ensemble.hear(fact.event, replay.lane, atMs);
+    ensemble.hear(fact.event, replay.lane, replay.findLostPeer(fact), atMs);
     replay.apply(fact, atMs);
   }
   for (const replay of replays) replay.endIfRemoved(moments);
@@ -98,12 +98,10 @@ class Ensemble {
     this.myids = new Set(lanes.map(({ myid }) => myid));
   }
 
-  hear(event: LogEvent, { myid }: ServerLane, atMs: number): void {
+  hear(event: LogEvent, { myid }: ServerLane, lost: Sid | null, atMs: number): void {
     if (event.type === 'established')
       this.leadership = { leader: myid, epoch: epochOf(event.zxid) };
-    if (event.type === 'linkBroken' && !this.#gone.has(Number(event.peer))) {
-      this.#gone.set(Number(event.peer), atMs);
-    }
+    if (lost !== null && !this.#gone.has(Number(lost))) this.#gone.set(Number(lost), atMs);
     if (event.type !== 'started' && myid !== null) this.#gone.delete(myid);
   }
 
@@ -167,6 +165,14 @@ class ServerReplay {
     const reason = 'its log ends, and its leader lost it';
     const event = { topic: 'peer', type: 'stopped', cause: 'told', reason } as const;
     this.#emit(event, loss.atMs, toLineLocation(loss.fact), true);
+  }
+
+  /** The server whose connection was closed in this entry. */
+  findLostPeer(fact: FactWithFile): Sid | null {
+    const { event } = fact;
+    if (event.type === 'linkBroken') return event.peer;
+    if (!('reason' in event) || /timed out/i.test(event.reason)) return null;
+    return event.type === 'leaderLost' ? this.#leader : (this.#lostLearner(fact) ?? null);
   }
 
   #lostLearner({ event, thread }: FactWithFile): Sid | undefined {

@@ -252,6 +252,10 @@ function translateByLogger({ logger, level, message }: LayoutRecord): Translatio
     : null;
 }
 
+/** Whether the server's own code ended the process, which it can do long after its start. */
+export const isErrorStop = (original: string | undefined): boolean =>
+  original?.startsWith('Stopped after an error: ') === true;
+
 const exceptionFor = (reason: string): string =>
   EXCEPTIONS.find(([pattern]) => pattern.test(reason))?.[1] ?? reason;
 

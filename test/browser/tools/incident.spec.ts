@@ -164,3 +164,18 @@ test('the inspector refuses a zip of logs by its declared size', async ({ page, 
     .setInputFiles({ name: 'logs.zip', mimeType: 'application/zip', buffer });
   await expect(page.getByText('more than 4 GB of logs')).toBeVisible();
 });
+
+for (const [incident, third] of [
+  ['tabkeeper-killed-leader-abrupt-end', /^(?!LEADING)/],
+  ['tabkeeper-killed-leader-restarted', 'FOLLOWING'],
+] as const) {
+  test(`the last frame of ${incident} shows only the new leader`, async ({ page, appUrl }) => {
+    await page.goto(`${appUrl}inspect`);
+    await expect(await drop(page, incident)).toContainText('Server 3 stopped');
+    await page.getByTestId('moment').fill('1');
+    const cards = page.getByTestId('member');
+    await expect(cards.nth(1)).toContainText(/epoch 2\b/i);
+    await expect(cards.nth(1)).toHaveAttribute('data-state', 'LEADING');
+    await expect(cards.nth(2)).toHaveAttribute('data-state', third);
+  });
+}

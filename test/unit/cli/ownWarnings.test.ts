@@ -143,7 +143,7 @@ const OTHERS: readonly LogMessage[] = [
     render('core/server/serverCnxnFactory.ts', 'stays closed'),
     render('core/server/serverCnxnFactory.ts', 'clients cannot connect at'),
     render('core/server/txnPreparation.ts', 'TTL nodes are disabled'),
-    render('core/server/txnPreparation.ts', 'soft limit'),
+    render('core/server/txnPreparation.ts', 'quota of', '/a', 'count', '3', 'hard'),
     render('core/storage/zkDatabase.ts', 'Starting without a new snapshot'),
     render('core/storage/keptFolders.ts', 'Cannot purge'),
     render(KEEPER, 'Cannot remove the unfinished'),
@@ -278,7 +278,7 @@ const SIGNS: Record<Exclude<CauseKind, 'wrongJava'>, readonly LogMessage[] | nul
   failedAuthentication: saying('did not authenticate'),
   clientAhead: saying('has seen newer data'),
   wrongProtocol: saying('malformed request'),
-  quotaExceeded: saying('soft limit'),
+  quotaExceeded: saying('hard limit'),
   slowClient: saying('does not read its replies'),
   wrongSetting: saying('TTL nodes are disabled'),
   roomProblem: saying('No connection to the room server'),
@@ -291,6 +291,7 @@ const SIGNS: Record<Exclude<CauseKind, 'wrongJava'>, readonly LogMessage[] | nul
   lostData: null,
   restartLoop: null,
   stoppedServer: null,
+  crashedServer: null,
   noQuorum: null,
 };
 

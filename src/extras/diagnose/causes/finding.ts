@@ -9,6 +9,7 @@ import {
   diagnoseLargeRequests,
   diagnoseConnectionLimits,
 } from './clients.ts';
+import { diagnoseCrashes } from './crashes.ts';
 import { diagnoseFullDisks, diagnoseSlowDisks } from './disks.ts';
 import { type Diagnosis, isRefusal, weighGuesses } from './guesses.ts';
 import { diagnoseKnownFailures } from './knownFailures.ts';
@@ -31,7 +32,7 @@ import {
   diagnoseMissingQuorums,
   diagnoseUnreachablePeers,
 } from './quorum.ts';
-import { diagnoseOverlappingRestarts, diagnoseRestartLoops } from './restarts.ts';
+import { findAbsences, diagnoseOverlappingRestarts, diagnoseRestartLoops } from './restarts.ts';
 import { diagnosePeerTimeouts } from './peerTimeouts.ts';
 import { diagnoseSplitEnsemble } from './splitEnsemble.ts';
 import { addStatusEvidence } from './statuses.ts';
@@ -65,6 +66,7 @@ const SERVER_KINDS: readonly CauseKind[] = [
   'failedSync',
   'noQuorum',
   'stoppedServer',
+  'crashedServer',
 ];
 /** These mostly affect single clients, so they do not account for lost connections between servers. */
 const CLIENT_KINDS: readonly CauseKind[] = [
@@ -111,12 +113,13 @@ export function findCauses(log: MergedLog): Finding {
       end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
   );
   const availability = { served, outages };
+  const absences = findAbsences(log);
   const found: Diagnosis[] = [
     ...diagnoseFullDisks(log),
     ...diagnoseDuplicateIds(log),
     ...diagnosePeerTimeouts(log),
     ...diagnoseSlowDisks(log, availability),
-    ...diagnoseOverlappingRestarts(log, outages),
+    ...diagnoseOverlappingRestarts(log, absences, outages),
     ...diagnoseKnownFailures(log, availability),
     ...diagnoseMemberLists(log),
     ...diagnoseConfigurationLoops(log, outages),
@@ -132,11 +135,14 @@ export function findCauses(log: MergedLog): Finding {
   );
   // The stops that are now reported account for their own lost connections.
   const maintenance = new Maintenance(log, outages, found);
-  found.push(...diagnoseUnreachablePeers(log, outages, maintenance, ofServers()));
+  const crashes = diagnoseCrashes(log, absences, found);
+  found.push(...diagnoseUnreachablePeers(log, outages, maintenance, [...ofServers(), ...crashes]));
   // A refused login explains a server without a leader, but not one that has stopped.
   const explainsOutage = (cause: Diagnosis): boolean =>
     SERVER_KINDS.includes(cause.kind) || (isRefusal(cause) && cause.certainty !== 'possible');
   found.push(...diagnoseMissingQuorums(log, outages, found.filter(explainsOutage)));
+  // A server may have been killed to end an outage, so its crash does not explain one.
+  found.push(...crashes);
   const signs = findUnexplained(log, maintenance, found.filter(explainsOutage));
   const unclear = signs
     .filter(({ event }) => event.type !== 'unrecognized')
@@ -308,12 +314,15 @@ function byCertaintyAndEffect(
     if (isRefusal(cause)) return !hasDowntime;
     return CLIENT_KINDS.includes(kind) && kind !== 'noClientPort';
   };
+  const isWeakGuess = ({ certainty, basis }: Diagnosis): boolean =>
+    certainty === 'possible' && basis === 'guess';
   return (one, other) =>
     Number(one.isRecovered === true) - Number(other.isRecovered === true) ||
     Number(one.certainty === 'possible') - Number(other.certainty === 'possible') ||
     Number(one.isOutweighed === true) - Number(other.isOutweighed === true) ||
     Number(isMinor(one)) - Number(isMinor(other)) ||
     CERTAINTIES.indexOf(one.certainty) - CERTAINTIES.indexOf(other.certainty) ||
+    Number(isWeakGuess(one)) - Number(isWeakGuess(other)) ||
     ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind) ||
     one.span.fromMs - other.span.fromMs;
 }

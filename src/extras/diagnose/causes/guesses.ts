@@ -47,7 +47,7 @@ export function weighGuesses(
     if (cause.basis !== 'guess') return cause;
     const reasons = (cause.peerEntries ?? []).map((each) =>
       // A health check repeats its line for ever, and says nothing about a connection that never opened.
-      cause.kind === 'unreachablePeer' && !refusals.isBeforePeerListened(each)
+      cause.kind === 'unreachablePeer' && !wasAccepted(each) && !refusals.isBeforePeerListened(each)
         ? firmRefusals.findExplaining(each)
         : refusals.findExplaining(each),
     );
@@ -61,6 +61,10 @@ export function weighGuesses(
     return { ...cause, certainty: 'possible', against, isOutweighed: true };
   });
 }
+
+/** Whether the other end accepted the connection and then closed it, which a blocked port does not. */
+const wasAccepted = ({ event }: Occurrence): boolean =>
+  'reason' in event && /Connection reset|EOFException/.test(event.reason);
 
 class Refusals {
   readonly #log: MergedLog;

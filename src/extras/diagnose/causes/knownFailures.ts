@@ -1,5 +1,6 @@
 /** Turns the entries that match a row of the failure table into causes. Pure. */
 
+import { isErrorStop } from '../tabkeeperMessages.ts';
 import { type FailureId, FAILURES, isRefusalRow } from '../failures.ts';
 import { STOPPING_KINDS } from '../logIdentity.ts';
 import {
@@ -14,7 +15,7 @@ import type { Diagnosis } from './guesses.ts';
 import type { MergedLog, Occurrence, OccurrenceOf } from './mergedLog.ts';
 import { type Availability, isLongOutage, isStartUp, type Outage } from './outages.ts';
 import { findUnrepeated } from './scanners.ts';
-import { firstBetween, SpanIndex } from './timeSearch.ts';
+import { findLastAtOrBefore, firstBetween, SpanIndex } from './timeSearch.ts';
 
 /** Entries this close together report the same failure. */
 const SAME_FAILURE_MS = 5_000;
@@ -31,7 +32,14 @@ export function diagnoseKnownFailures(
   log: MergedLog,
   availability: Availability,
 ): readonly Diagnosis[] {
-  const all = log.of('failure').filter((each) => !isSkippedQuickSnapshot(each, log));
+  const all = log
+    .of('failure')
+    .filter((each) => !isSkippedQuickSnapshot(each, log))
+    .map((each) =>
+      isLaterExit(each, log)
+        ? { ...each, event: { ...each.event, id: 'laterExit' as const } }
+        : each,
+    );
   const specific = new Map(
     log.lanes.map((lane) => [
       lane,
@@ -54,9 +62,11 @@ export function diagnoseKnownFailures(
     ]),
   );
   const downtime = new SpanIndex(availability.outages);
-  // Each server has its own reason for not starting.
+  // Each server has its own reason for not starting, or for exiting.
   return groupBy(reported, ({ event, lane }) =>
-    FAILURES[event.id].kind === 'failedStart' ? `${event.id} ${lane.server}` : event.id,
+    FAILURES[event.id].kind === 'failedStart' || event.id === 'laterExit'
+      ? `${event.id} ${lane.server}`
+      : event.id,
   ).map((group) => {
     const { id, reason } = (group.at(-1) ?? group[0]).event;
     const cause = causeFromTable(id, group, log, reason);
@@ -82,6 +92,18 @@ export function diagnoseKnownFailures(
 const isIsolated = (entries: readonly Occurrence[], downtime: SpanIndex): boolean =>
   findUnrepeated(entries).length === entries.length &&
   !entries.some(({ atMs }) => downtime.overlaps(atMs - SAME_FAILURE_MS, atMs + SAME_FAILURE_MS));
+
+/** Whether what reads like a failed start ended a process that had served clients. */
+function isLaterExit(
+  { event, fact, lane, atMs }: OccurrenceOf<'failure'>,
+  log: MergedLog,
+): boolean {
+  if (FAILURES[event.id].kind !== 'failedStart' || !isErrorStop(fact.original)) return false;
+  const startMs = findLastAtOrBefore(log.of('started', lane), atMs)?.atMs;
+  return (
+    startMs === undefined || firstBetween(log.of('serving', lane), startMs, atMs) !== undefined
+  );
+}
 
 /** With a low `snapCount`, the next snapshot is due before even a fast disk has written the last. */
 function isSkippedQuickSnapshot(

@@ -1,5 +1,6 @@
 /** Diagnoses overlapping restarts and restart loops. Pure. */
 
+import { writesShutdown } from './stoppedServers.ts';
 import { isRefusalRow } from '../failures.ts';
 import type { Cause, Span } from '../incident.ts';
 import { majorityOf } from '../../../events/recording/index.ts';
@@ -20,7 +21,7 @@ import { indexEffectPeriods } from './unexplained.ts';
 import { between, firstBetween, findLastAtOrBefore, SpanIndex } from './timeSearch.ts';
 
 /** A period in which a server was down. */
-interface Absence {
+export interface Absence {
   readonly lane: ServerLane;
   readonly fromMs: number;
   /** When it rejoined, or else when it started. */
@@ -42,17 +43,21 @@ const MIN_LOOP_COUNT = 4;
 /** Kubernetes waits up to five minutes before it restarts a container. */
 const LOOP_GAP_MS = 6 * 60_000;
 
-export function diagnoseOverlappingRestarts(
-  log: MergedLog,
-  outages: readonly Outage[],
-): readonly Cause[] {
+export function findAbsences(log: MergedLog): readonly Absence[] {
   const byPeer = new Map(
     groupBy(log.all, (each) => log.peerOf(each)).map((own) => [log.peerOf(own[0]), own]),
   );
   byPeer.delete(null);
-  const absences = log.lanes.flatMap((lane) =>
+  return log.lanes.flatMap((lane) =>
     absencesOf(lane, withoutRefused(byPeer.get(lane.myid) ?? [], lane, log), log),
   );
+}
+
+export function diagnoseOverlappingRestarts(
+  log: MergedLog,
+  absences: readonly Absence[],
+  outages: readonly Outage[],
+): readonly Cause[] {
   const causes: Cause[] = [];
   const outagesByLane = groupBy(outages, ({ lane }) => lane).map((own) => ({
     lane: own[0].lane,
@@ -112,7 +117,9 @@ function causeOf(
     text: `For ${formatClueSeconds(toMs - fromMs)}, too few servers ran to form a quorum, so no client could write. ${
       together.every(({ shutDown }) => shutDown !== null)
         ? 'They were stopped on request.'
-        : 'The logs do not distinguish a shutdown from a crash.'
+        : together.every(({ lane }) => writesShutdown(lane, log))
+          ? 'Not all of them were stopped on request.'
+          : 'The logs do not distinguish a shutdown from a crash.'
     }`,
     remedy: `${isBack ? '' : 'Start the servers that are still down. '}Restart one server at a time, and wait until it follows the leader again.`,
     servers: together.map(({ lane }) => lane.server),

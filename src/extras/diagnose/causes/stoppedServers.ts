@@ -28,6 +28,7 @@ const MARGIN_MS = 1_000;
 const STOPPING_KINDS: readonly CauseKind[] = [
   'fullDisk',
   'failedStart',
+  'crashedServer',
   'cannotBind',
   'wrongJava',
   'doubledId',
@@ -87,7 +88,7 @@ function findLostPeer(each: Occurrence, log: MergedLog): number | null {
 const isSilence = (loss: Occurrence): boolean =>
   loss.event.type === 'learnerLate' || isTimeout(loss);
 
-const writesShutdown = (lane: ServerLane, log: MergedLog): boolean =>
+export const writesShutdown = (lane: ServerLane, log: MergedLog): boolean =>
   log.of('started', lane).at(-1)?.event.logsShutdown === true;
 
 function mayStillRun({ lane, noticed }: LostServer, log: MergedLog): boolean {

@@ -1,5 +1,6 @@
 /** Formats the analysis of an incident for a terminal, as text or as JSON. Pure. */
 
+import { escapeControls } from '../../../core/base/userText.ts';
 import type {
   Cause,
   Certainty,
@@ -11,8 +12,6 @@ import type {
 } from '../incident.ts';
 import { counted } from '../../../events/narration/index.ts';
 
-/** Matches C0 and C1 control characters, which a terminal interprets, and characters that reorder or break a line. */
-const CONTROLS = /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 const COLOURS = /\x1b\[[\d;]*[mK]/g;
 /** Maximum number of items per section of the text report. The JSON report lists all of them. */
 const MAX_LISTED_COUNT = 20;
@@ -36,10 +35,7 @@ const FILE_KINDS: Readonly<Record<FileKind, string>> = {
 
 /** Sanitizes text for printing on one line. Logs and file names can contain anything that a client sent. */
 export const sanitizeForTerminal = (text: string): string =>
-  text.replace(COLOURS, '').replaceAll('\t', ' ').replace(CONTROLS, escapeCharacter);
-
-const escapeCharacter = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  escapeControls(text.replace(COLOURS, '').replaceAll('\t', ' '));
 
 export function jsonReport({ finding, files, servers }: Incident): string {
   const locationJson = (place: LogLineLocation | null): object | null =>
@@ -73,9 +69,7 @@ export function jsonReport({ finding, files, servers }: Incident): string {
     files: files.map(({ path, kind, server, problem }) => ({ path, kind, server, problem })),
   };
   // `stringify` escapes only the C0 controls, so escape the rest. Any remaining newlines are its own formatting.
-  return JSON.stringify(report, null, 2).replace(CONTROLS, (character) =>
-    character === '\n' ? character : escapeCharacter(character),
-  );
+  return JSON.stringify(report, null, 2).replaceAll(/[^\n]+/g, escapeControls);
 }
 
 export function textReport(incident: Incident): string {

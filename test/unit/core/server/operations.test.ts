@@ -438,11 +438,17 @@ describe('quotas', () => {
   };
   const HARD = 'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2';
 
-  test('a hard limit rejects the write when enforceQuota is on', () => {
-    const client = new TestServer({ server: { enforceQuota: true } }).connect();
+  test('a hard limit rejects the write when enforceQuota is on, and warns', () => {
+    const testServer = new TestServer({ server: { enforceQuota: true }, topics: ['peer'] });
+    const client = testServer.connect();
     limits(client, HARD);
     expect(client.call(OpCode.create, create('/k/1')).err).toBe(0);
     expect(client.call(OpCode.create, create('/k/2')).err).toBe(ErrorCode.QuotaExceeded);
+    expect(testServer.events).toContainEqual({
+      topic: 'peer',
+      type: 'warning',
+      message: 'quota of /k exceeded: count 3, hard limit 2',
+    });
   });
 
   test('limits reject nothing when enforceQuota is off', () => {

@@ -54,6 +54,22 @@ test('a refusal that is logged once explains a start that never ends', async () 
   expect(kindsOf(await read(stuck(1, 2), stuck(2, 1)))).toEqual(['unreachablePeer']);
 });
 
+test('a restart of all Apache servers gets no all-clear, although nobody logs the stop', async () => {
+  const restarted = START.map((lines) => [
+    ...lines,
+    ...lines.map((line) =>
+      line
+        .replace('03:00', '03:01')
+        .replace('0x100000000', '0x200000000')
+        .replaceAll(/(zxid[=:]|leader )0x0/g, '$10x100000001'),
+    ),
+  ]);
+  expect((await read(...restarted)).finding).toMatchObject({
+    outcome: 'cannotTell',
+    summary: expect.stringContaining('no leader for more than 30 seconds'),
+  });
+});
+
 test('one server without a leader does not mean that nobody serves', async () => {
   const looking = ['03:10:00.010 INFO LOOKING', '03:10:56.000 INFO Notification time out: 51200'];
   expect((await read([...ONE, ...looking], TWO, THREE)).finding.summary).not.toMatch(NOBODY);

@@ -252,10 +252,28 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     ),
     warn('Authentication failed for scheme: digest'),
   ],
-  quota: [warn('Quota exceeded: /app [current count=11, softCountLimit=10]')],
-  outOfFiles: [warn('Ignoring exception | java.io.IOException: Too many open files')],
+  // `RateLogger` wraps these.
+  quota: [
+    warn('Message:Quota exceeded: /app [current count=11, softCountLimit=10] Value:null'),
+    warn('Message: Quota exceeded: /app [current count=11, hardCountLimit=10]'),
+    warn('[main] [7 times] Message: Quota exceeded: /app [current bytes=11, hardByteLimit=10]'),
+  ],
+  extraArguments: [
+    error(
+      'Invalid arguments, exiting abnormally | java.lang.NumberFormatException: For input string: "/conf/zoo.cfg"',
+    ),
+    error(
+      'Invalid arguments, exiting abnormally | java.lang.IllegalArgumentException: Invalid number of arguments:[zoo.cfg, a, b, c, d]',
+    ),
+  ],
+  outOfFiles: [
+    warn('Ignoring exception | java.io.IOException: Too many open files'),
+    warn('Message:Error accepting new connection: Too many open files Value:null'),
+  ],
   slowSnapshots: [warn('Too busy to snap, skipping')],
   // Tabkeeper's own.
+  // Needs Tabkeeper's layout: see `crashes.test.ts`.
+  laterExit: [],
   lostLock: [exit('Lost the lock on /data: its file was deleted.')],
   questionableSetting: [warn('/a is refused because TTL nodes are disabled')],
   reconfiguredAddress: [warn('the reconfigured address zk1:2181 stays closed')],

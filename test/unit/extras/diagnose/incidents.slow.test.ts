@@ -97,6 +97,12 @@ test.each(['apache', 'tabkeeper'])(
   },
 );
 
+test('swapped ports in the leader’s line come before the guess that its quorum port is blocked', async () => {
+  const { causes } = (await incidentOf('tabkeeper-swapped-ports-of-leader')).finding;
+  expect(causes[0]?.text).toContain('swapped ports');
+  expect(causes.filter(({ certainty }) => certainty !== 'possible')).toEqual([]);
+});
+
 test('the handshakes that Tabkeeper 1.11.0 cut off in a rolling restart are no trouble', async () => {
   const { finding } = await incidentOf('mixed-1.11.0-rolling-restart-with-tls');
   expect(finding).toMatchObject({ outcome: 'nothingWrong', causes: [], unexplained: [] });

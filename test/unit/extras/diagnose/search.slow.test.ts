@@ -21,6 +21,7 @@ const ANY = [...DOWN, 'cut', 'freeze'] as const;
 /** The faults that can produce each kind of cause. */
 const SOURCES: Partial<Record<CauseKind, readonly RecoveryFault['kind'][]>> = {
   stoppedServer: [...DOWN, 'freeze'],
+  crashedServer: ['crash', 'powerOff'],
   pause: ['freeze'],
   restartLoop: DOWN,
   overlappingRestarts: DOWN,
@@ -30,7 +31,7 @@ const SOURCES: Partial<Record<CauseKind, readonly RecoveryFault['kind'][]>> = {
   failedSync: ANY,
 };
 /** For these, the fault must have struck a server that the cause names. */
-const OWN_KINDS: readonly CauseKind[] = ['stoppedServer', 'pause', 'restartLoop'];
+const OWN_KINDS: readonly CauseKind[] = ['stoppedServer', 'crashedServer', 'pause', 'restartLoop'];
 
 const NORMAL: readonly IncidentName[] = ['nothing', 'restart', 'rollingRestart', 'changeRole'];
 const EXPECTED: Partial<Record<IncidentName, CauseKind>> = {
@@ -80,8 +81,12 @@ function* findViolations(
     if (isConfident(cause) && !hasSource(cause, run)) yield `no fault explains: ${cause.title}`;
   }
   if (!isAll) return;
-  if (NORMAL.includes(incident) && outcome !== 'nothingWrong') yield `a false alarm: ${summary}`;
-  const expected = EXPECTED[incident];
+  const hasCrashed = incident === 'restart' && run.struck.some(({ kind }) => kind === 'crash');
+  const isAlarm = hasCrashed
+    ? causes.some(({ kind }) => kind !== 'crashedServer')
+    : outcome !== 'nothingWrong';
+  if (NORMAL.includes(incident) && isAlarm) yield `a false alarm: ${summary}`;
+  const expected = hasCrashed ? 'crashedServer' : EXPECTED[incident];
   if (expected !== undefined && !causes.filter(isConfident).some(({ kind }) => kind === expected))
     yield `${expected} is not found: ${summary}`;
 }

@@ -14,6 +14,8 @@ const SILENCE: readonly CauseKind[] = ['pause', 'cutLink'];
 /** The causes that fit each recording, and the servers that really stayed away. Where there is a server 4, it starts as an observer. */
 const TRUTH: readonly (readonly [RegExp, readonly CauseKind[], lost?: readonly number[]])[] = [
   [/idle|reconfiguration|rolling-restart|jetty/, []],
+  [/killed-leader-restarted/, ['crashedServer']],
+  [/swapped-ports-of-leader/, ['wrongProtocol', 'failedSync', 'unreachablePeer']],
   [/(killed|stopped).*-leader/, STOP, [3]],
   [/(killed|stopped)-follower/, STOP, [1]],
   [/frozen-leader/, ['stoppedServer', ...SILENCE], [3]],

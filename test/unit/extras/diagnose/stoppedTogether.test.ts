@@ -38,18 +38,21 @@ it.each([
     const { causes } = await diagnose(kind, victims, 20_000);
     expect(causes).toMatchObject([
       { kind: 'overlappingRestarts', certainty: 'certain', against: [] },
+      ...(kind === 'crash' ? victims.map(() => ({ kind: 'crashedServer' })) : []),
     ]);
     expect(causes[0]?.text).toContain('For 20');
   },
 );
 
-it('a crash of all servers gets no all-clear, although nobody logs it', async () => {
-  expect(await diagnose('crash', [1, 2, 3], 40_000)).toMatchObject({
-    outcome: 'cannotTell',
-    summary: expect.stringContaining('no leader for more than 30 seconds'),
-  });
+it('a crash of all servers names each, although nobody logs it', async () => {
+  expect((await diagnose('crash', [1, 2, 3], 40_000)).causes).toMatchObject(
+    [1, 2, 3].map(() => ({ kind: 'crashedServer', certainty: 'likely' })),
+  );
 });
 
-it.each(['stop', 'crash'] as const)('a %s of the leader alone is no trouble', async (kind) => {
-  expect((await diagnose(kind, [3], 40_000)).outcome).toBe('nothingWrong');
+it.each([
+  ['stop', 'nothingWrong'],
+  ['crash', 'found'],
+] as const)('a %s of the leader alone gives %s', async (kind, outcome) => {
+  expect((await diagnose(kind, [3], 40_000)).outcome).toBe(outcome);
 });

@@ -29,15 +29,18 @@ export class IncidentReplay extends RecordingControls {
 
   /** Starts at the most likely cause or, without one, where a server last started or stopped serving. */
   constructor({ span, film, finding: { causes }, servers, voterCount, members }: Incident) {
-    const { fromMs, toMs } = span ?? { fromMs: 0, toMs: 0 };
+    const { fromMs, toMs: lastLineMs } = span ?? { fromMs: 0, toMs: 0 };
     const ids = servers.map(({ server }) => server);
     const membership =
       members === undefined
         ? guessMembership(ids, film, voterCount ?? ids.length)
         : new Membership(members.voters, members);
-    const endMs = (): number => toMs;
-    const cluster = new ClusterState(0, membership, endMs, endMs, false);
-    super(cluster.playhead, fromMs, toMs);
+    // The timeline gives each event its own time, so those of the last millisecond come a little after it.
+    const endMs = (): number => Math.max(lastLineMs, cluster.timeline.span?.toMs ?? 0);
+    const cluster: ClusterState = new ClusterState(0, membership, endMs, endMs, false);
+    for (const batch of film) cluster.addEvents(batch);
+    for (const cause of causes) if (cause.kind === 'pause') markPaused(cluster, cause);
+    super(cluster.playhead, fromMs, endMs());
     this.cluster = cluster;
     this.#causes = causes;
     this.#leaderChanges = new Map(
@@ -48,8 +51,6 @@ export class IncidentReplay extends RecordingControls {
       label: cause.certainty === 'possible' ? 'Possible cause' : 'Cause',
     }));
     cluster.playhead.slowdown = DEFAULT_SPEED;
-    for (const batch of film) cluster.addEvents(batch);
-    for (const cause of causes) if (cause.kind === 'pause') this.#markPaused(cause);
     const serving = cluster.timeline.explained.findLast(
       ({ record }) => record.event.type === 'serving',
     );
@@ -106,16 +107,16 @@ export class IncidentReplay extends RecordingControls {
     const last = this.#leaderChanges.get(learner.sid)?.findLast((change) => change.atMs <= atMs);
     return last?.leader === leader.sid;
   }
+}
 
-  /** A paused server logs nothing, so its pause has to be added to the events. */
-  #markPaused({ servers, span }: Cause): void {
-    const records = servers.flatMap((server) => [
-      // Just before the cause, so that the server is already paused where the replay opens.
-      seatRecord(server, span.fromMs - 1, SILENT),
-      seatRecord(server, span.toMs, null),
-    ]);
-    this.cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
-  }
+/** A paused server logs nothing, so its pause has to be added to the events. */
+function markPaused(cluster: ClusterState, { servers, span }: Cause): void {
+  const records = servers.flatMap((server) => [
+    // Just before the cause, so that the server is already paused where the replay opens.
+    seatRecord(server, span.fromMs - 1, SILENT),
+    seatRecord(server, span.toMs, null),
+  ]);
+  cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
 }
 
 /** Logs give only the number of voters. Takes the known servers, observers last, then unused ids for missing logs. */

@@ -418,7 +418,7 @@ test('an all-clear mentions a truncation, and where the transactions went', asyn
   );
   client.create('/unacknowledged', new Uint8Array(0)).catch(() => {});
   await ensemble.simulation.sleep(100);
-  for (const sid of ensemble.sids) ensemble.crash(sid);
+  await stopAll(ensemble);
   ensemble.heal();
   ensemble.start(1, 2);
   await ensemble.untilServing();
