@@ -1,5 +1,6 @@
 /** The log of a server process: one readable line per event on standard output. */
 
+import { escapeControls } from '../core/base/userText.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { Clock } from '../core/ports/clock.ts';
 import type { Probe, ProbeEvent, ProbeTopic, StopCause } from '../core/ports/probe.ts';
@@ -53,7 +54,7 @@ export function log(
   output = STANDARD_OUTPUT,
 ): void {
   const server = myid === null ? '' : ` [myid:${myid}]`;
-  const line = text.replace(/\s*\n\s*/g, ' | ');
+  const line = escapeControls(text.replace(/\s*\n\s*/g, ' | '));
   output.write(`${level}${server} ${source}: ${line}`);
 }
 

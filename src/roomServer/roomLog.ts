@@ -3,6 +3,7 @@
  * reveal its invite link. Messages in rooms are encrypted, so they cannot be logged.
  */
 
+import { escapeControls } from '../core/base/userText.ts';
 import { createHash } from 'node:crypto';
 
 /** Each kind of refusal is logged once per period, since refused clients retry immediately. */
@@ -53,7 +54,7 @@ export class RoomLog {
     if (this.#refusals.size >= MAX_REFUSALS_PER_PERIOD) return;
     this.#refusals.set(reason, { sinceMs: nowMs, count: 0 });
     const line = `refused ${address}: ${reason}`.slice(0, MAX_TEXT_LENGTH);
-    this.#writeRefusal(line.replaceAll(/\p{Cc}/gu, '?') + more);
+    this.#writeRefusal(escapeControls(line) + more);
   }
 
   #pruneRefusals(nowMs: number): void {

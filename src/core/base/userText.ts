@@ -3,6 +3,10 @@
 /** What a terminal would interpret, and what breaks a line or changes the direction of the text after it. */
 const CONTROLS = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 const MAX_EXCERPT_LENGTH = 80;
+/** No error message is this long unless it quotes a long input. */
+const LONG_MESSAGE_LENGTH = 1_000;
+/** What is kept of each end of such a message. */
+const KEPT_LENGTH = 200;
 
 /** Writes each UTF-16 unit like `\u202e`. */
 export const unicodeEscape = (text: string): string =>
@@ -18,3 +22,12 @@ export const excerpt = (text: string): string =>
       ? `${text.slice(0, MAX_EXCERPT_LENGTH).replace(/\p{Cs}$/u, '')}…`
       : text,
   );
+
+/** Makes an error message that may quote any input short and printable. Its ends say what is wrong and what to do. */
+export function abridge(message: string): string {
+  const short =
+    message.length > LONG_MESSAGE_LENGTH
+      ? `${message.slice(0, KEPT_LENGTH)} … ${message.slice(-KEPT_LENGTH)}`
+      : message;
+  return escapeControls(short.replaceAll(/\p{Cs}/gu, ''));
+}

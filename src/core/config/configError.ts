@@ -1,5 +1,7 @@
 /** Configuration errors and warnings. Messages say where the problem is and how to fix it. */
 
+import { abridge } from '../base/userText.ts';
+
 /** The configuration cannot be used (ZooKeeper's `ConfigException`). */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
@@ -7,7 +9,7 @@ export class ConfigError extends Error {
   readonly line: number | null;
 
   constructor(line: number | null, message: string) {
-    super(line === null ? message : `line ${line}: ${message}`);
+    super(abridge(line === null ? message : `line ${line}: ${message}`));
     this.line = line;
   }
 }

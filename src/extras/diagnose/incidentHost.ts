@@ -336,10 +336,10 @@ function pauseRecord({ span, evidence, title }: Cause, { sid }: LoggedBatch): Lo
 
 /** Ends the replay of a server that did not come back, which would otherwise keep its last role. */
 function stopRecord({ span, evidence }: Cause, { sid, records }: LoggedBatch): LoggedRecord | null {
-  const [{ place = null, server = null } = {}] = evidence;
+  const place = evidence.find(({ server }) => server !== Number(sid))?.place ?? null;
   const last = records.at(-1);
   // A stop that the server logged itself is in the replay already.
-  if (place === null || server === Number(sid) || last?.event.type === 'stopped') return null;
+  if (place === null || last?.event.type === 'stopped') return null;
   const timeMs = Math.max(span.fromMs, last?.timeMs ?? 0);
   const reason = 'its log ends, and another server lost it';
   const event = { topic: 'peer', type: 'stopped', cause: 'told', reason } as const;

@@ -5,7 +5,7 @@
 
 import type { Page } from '@playwright/test';
 import { gzipSync, zipSync } from 'fflate';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { unzip } from '../../../src/inspect/unzip.ts';
 import { groupFilesByServer } from '../../../src/inspect/data/dataFiles.ts';
 import { Inspection } from '../../../src/inspect/data/inspection.ts';
@@ -164,6 +164,13 @@ test.describe('on a single server', () => {
     await expect(page.getByTestId('restore-problem')).toContainText('outside of the archive');
     await chooser.setInputFiles(upload('cut.zip', new Uint8Array(50)));
     await expect(page.getByTestId('restore-problem')).toContainText('It is not a zip archive');
+    const huge = test.info().outputPath('snapshot.1');
+    writeFileSync(huge, '');
+    truncateSync(huge, 900 * 1024 * 1024);
+    await chooser.setInputFiles(huge);
+    await expect(page.getByTestId('restore-problem')).toContainText(
+      /snapshot\.1 \(900.* over the limit of 512/,
+    );
     await chooser.setInputFiles(upload('other.zip', zipSync({ 'a.txt': new Uint8Array(4) })));
     await expect(page.getByTestId('restore-problem')).toContainText('no log.* and no snapshot.*');
     await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();

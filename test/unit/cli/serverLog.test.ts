@@ -117,3 +117,9 @@ it('the analyser still reads the log format of earlier releases', async () => {
   expect(finding.outcome).not.toBe('nothingWrong');
   expect(finding.summary).not.toMatch(/no log/);
 });
+
+it('a client’s path cannot put escapes or a line of its own into the log', () => {
+  const message = '/a\x1b[2J\r\u202e is refused';
+  new LogProbe(sid(1), () => {}).emit({ topic: 'peer', type: 'warning', message });
+  expect(lines).toEqual([expect.stringContaining(String.raw`/a\u001b[2J\u000d\u202e is refused`)]);
+});

@@ -6,7 +6,7 @@ import type { Span } from '../incident.ts';
 import type { ServerLane } from '../lanes.ts';
 import type { LogEventType } from '../logEvent.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
-import { findLastAtOrBefore, firstBetween } from './timeSearch.ts';
+import { firstBetween } from './timeSearch.ts';
 
 /** A period in which a server ran but served no clients. */
 export interface Outage extends Span {
@@ -38,8 +38,6 @@ const NOT_SERVING: ReadonlySet<LogEventType> = new Set([
 ]);
 /** A server still refuses clients for a moment after it logs that it is ready. */
 const READY_DELAY_MS = 5_000;
-/** How far the clocks of two servers may differ. */
-const CLOCK_MARGIN_MS = 1_000;
 /** Longest normal election. Most take a few seconds. */
 const MAX_ELECTION_MS = 30_000;
 /** Longest normal startup, which includes loading the data and waiting for the other servers. */
@@ -125,17 +123,9 @@ export function hasLongLeaderGap(log: MergedLog): boolean {
 function findEndOfLeadership({ lane, atMs }: Occurrence, log: MergedLog): number {
   const firstAfter = (type: LogEventType): Occurrence | undefined =>
     firstBetween(log.of(type, lane), atMs + 1);
-  const endMs = Math.min(
+  return Math.min(
     ...(['leadershipEnded', 'electionStarted', 'shutDown', 'stopped', 'started'] as const).map(
       (type) => firstAfter(type)?.atMs ?? Infinity,
     ),
-  );
-  const restart = firstBetween(log.of('started', lane), atMs + 1);
-  if (restart?.atMs !== endMs || restart.event.logsShutdown !== true) return endMs;
-  // It was killed. If no follower noticed, they were killed too, at any time after its last line.
-  const lastMs = findLastAtOrBefore(log.entriesOf(lane), endMs - 1)?.atMs ?? atMs;
-  return (
-    firstBetween(log.of('leaderLost'), lastMs - CLOCK_MARGIN_MS, endMs + CLOCK_MARGIN_MS)?.atMs ??
-    lastMs
   );
 }

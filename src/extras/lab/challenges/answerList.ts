@@ -22,9 +22,13 @@ type Row = readonly string[];
 export function readAnswers(text: string): AnswerList {
   const rows = rowsOf(text);
   const count = headingCount(rows);
+  const nameColumns = (rows[count - 1] ?? []).flatMap((title, at) =>
+    isNameTitle(title) ? at : [],
+  );
   const answers = rows.slice(count).flatMap((row): readonly SubmittedAnswer[] => {
     const links = row.flatMap(linksIn);
-    const name = nameIn(row);
+    // A form's other columns, such as e-mail addresses, must not reach the projector.
+    const name = nameIn(nameColumns.length === 0 ? row : nameColumns.map((at) => row[at] ?? ''));
     return links.length === 0 ? [{ name, link: null }] : links.map((link) => ({ name, link }));
   });
   return { answers, headings: rows.slice(0, count).map(nameIn) };
@@ -59,13 +63,19 @@ function delimiterIn(table: string): string {
 const COLUMN_TITLE =
   /^(?:(?:first|last|full|your|pupil|student) )?(?:name|surname|pupil|student|timestamp|link|url|answer)s?$/i;
 
+const isNameTitle = (title: string): boolean =>
+  /(?:name|\bpupil|\bstudent)s?\b/i.test(title) &&
+  !/mail|user|\bid\b|number|link|url|answer/i.test(title);
+
 /**
  * Counts the rows up to and including the header row. A row is the header only if it contains a known column title,
  * because any other row without a link may come from a student who submitted something else.
  */
 function headingCount(rows: readonly Row[]): number {
   const firstAnswer = rows.findIndex((row) => row.some(hasLink));
-  const isHeader = (row: Row): boolean => row.some((cell) => COLUMN_TITLE.test(nameIn([cell])));
+  const isHeader = (row: Row): boolean =>
+    row.some((cell) => COLUMN_TITLE.test(nameIn([cell]))) ||
+    (row.some(isNameTitle) && row.some((cell) => /\b(?:link|url)\b/i.test(cell)));
   return rows.slice(0, Math.max(firstAnswer, 0)).findIndex(isHeader) + 1;
 }
 
@@ -96,7 +106,7 @@ const nameIn = (row: Row): string =>
     .map((cell) => unescaped(cell).replaceAll(WORD, (word) => word.replace(linkIn(word), '')))
     .join(' ')
     .normalize('NFC')
-    // Remove the quotes and brackets around links, and control characters, which a terminal would interpret.
-    .replaceAll(/["<>()[\]]|\p{Cc}/gu, ' ')
+    // Remove the quotes and brackets around links.
+    .replaceAll(/["<>()[\]]/g, ' ')
     .replaceAll(/\s+/g, ' ')
     .replace(/^[\s:;,-]+|(?<![\s:;,-])[\s:;,-]+$/g, '');

@@ -1,5 +1,6 @@
 /** Checks that a run starts like its challenge: the same servers, seed and commands. Pure. */
 
+import { excerpt } from '../../../core/base/userText.ts';
 import type { Run, RunSetup } from '../../../inspect/runs/run.ts';
 import { type Challenge, buildChallengeRun } from './challenge.ts';
 
@@ -28,7 +29,7 @@ export function findChallengeMismatch(
 
 function changedSetup(is: RunSetup, asked: RunSetup): string | null {
   if (is.withoutRule !== asked.withoutRule) {
-    return `This run disables a ZooKeeper rule (${is.withoutRule}), which a challenge does not allow.`;
+    return `This run disables a ZooKeeper rule (${excerpt(String(is.withoutRule))}), which a challenge does not allow.`;
   }
   if (is.readOnlyMode === true) {
     return 'This run uses read-only mode, which a challenge does not allow.';

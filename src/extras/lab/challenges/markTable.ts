@@ -1,6 +1,7 @@
 /** Formats grades as a table for a terminal, or as CSV for a spreadsheet. Pure. */
 
 import Papa from 'papaparse';
+import { escapeControls, excerpt } from '../../../core/base/userText.ts';
 import type { Grade } from './mark.ts';
 
 const HEADING = ['Name', 'Challenge', 'Result', 'Faults', 'Best known'];
@@ -8,9 +9,9 @@ const HEADING = ['Name', 'Challenge', 'Result', 'Faults', 'Best known'];
 const rowsOf = (grades: readonly Grade[]): readonly (readonly string[])[] => [
   HEADING,
   ...grades.map(({ name, challenge, isSolved, reason, faultCount }) => [
-    name,
+    excerpt(name),
     challenge?.name ?? '',
-    isSolved ? 'solved' : reason,
+    isSolved ? 'solved' : escapeControls(reason),
     faultCount === null ? '' : String(faultCount),
     challenge === null ? '' : String(challenge.bestFaultCount),
   ]),

@@ -1,5 +1,6 @@
 /** Splits a lesson's text into lines, and parses its header. */
 
+import { abridge } from '../../../core/base/userText.ts';
 import { normalizeSpacing } from '../spacing.ts';
 
 /** Format 2 added the `+` marker and dropped the minutes from the header. Format 3 added `+ chain`. */
@@ -12,7 +13,7 @@ export class LessonTextError extends Error {
   override readonly name = 'LessonTextError';
 
   constructor(line: number, message: string) {
-    super(`Line ${line}: ${message}`);
+    super(abridge(`Line ${line}: ${message}`));
   }
 }
 

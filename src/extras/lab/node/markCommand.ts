@@ -1,6 +1,7 @@
 /** `tabkeeper mark`: marks the answers to the lab's challenges in a file. */
 
 import { parseArgs } from 'node:util';
+import { excerpt } from '../../../core/base/userText.ts';
 import { readAnswers } from '../challenges/answerList.ts';
 import { CHALLENGES } from '../challenges/challenges.ts';
 import { findChallengeById, type Grade, gradeAnswer } from '../challenges/mark.ts';
@@ -34,5 +35,5 @@ export async function runMark(args: readonly string[]): Promise<void> {
   console.log(values.csv ? formatGradeCsv(marks) : formatGradeTable(marks));
   // With `--csv`, print notes to standard error so that standard output stays valid CSV.
   const report = values.csv ? console.error : console.log;
-  for (const heading of headings) report(`Skipped as a heading: ${heading}`);
+  for (const heading of headings) report(`Skipped as a heading: ${excerpt(heading)}`);
 }

@@ -16,6 +16,8 @@ import { sizeText } from './sizeText.ts';
 
 /** Bytes read at a time. Browsers refuse much more than 2 GiB, with an error that blames permissions. */
 const CHUNK_BYTES = 64 * 1024 * 1024;
+/** A zip of data that does not compress is a little larger than its content, which unpacking limits exactly. */
+const ZIP_OVERHEAD = 1.002;
 
 /** A file that is not read yet. */
 export interface FoundFile {
@@ -24,8 +26,10 @@ export interface FoundFile {
 }
 
 /** @throws Error that names the file that is unreadable or exceeds the size limit */
-export const filesOfDrop = async (transfer: DataTransfer): Promise<NamedBytes[]> =>
-  readAll(await foundInDrop(transfer));
+export const filesOfDrop = async (
+  transfer: DataTransfer,
+  maxBytes: number,
+): Promise<NamedBytes[]> => readAll(await foundInDrop(transfer), maxBytes);
 
 /** As {@link filesOfDrop}. */
 export const filesOfList = (
@@ -69,19 +73,23 @@ const isDirectory = (entry: FileSystemEntry): entry is FileSystemDirectoryEntry 
   entry.isDirectory;
 
 /**
- * Reads one file after another, so that a file over the limit is rejected before it uses memory.
+ * Checks the limit before it reads any file into memory.
  * @throws as {@link filesOfDrop}
  */
 export async function readAll(
   found: readonly FoundFile[],
   maxBytes = MAX_HELD_BYTES,
 ): Promise<NamedBytes[]> {
-  const files: NamedBytes[] = [];
+  const measured: (FoundFile & { readonly usedBytes: number })[] = [];
   let heldBytes = 0;
   for (const { path, file } of found) {
     const usedBytes = await withPathInError(path, isLog(path) ? usedLength(file) : file.size);
     heldBytes += usedBytes;
-    if (heldBytes > maxBytes) throw sizeLimitError(path, usedBytes, maxBytes);
+    if (heldBytes > maxBytes * ZIP_OVERHEAD) throw sizeLimitError(path, usedBytes, maxBytes);
+    measured.push({ path, file, usedBytes });
+  }
+  const files: NamedBytes[] = [];
+  for (const { path, file, usedBytes } of measured) {
     files.push({
       path,
       bytes: await withPathInError(path, read(file, usedBytes)),

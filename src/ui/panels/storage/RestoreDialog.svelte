@@ -1,6 +1,7 @@
 <!-- Checks a backup, and opens it as a new room. Zxids cannot show whose backup it is, so it never replaces this room's data. -->
 <script lang="ts">
   import { onDestroy } from 'svelte';
+  import { MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import Dialog from '../../base/design/Dialog.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
@@ -32,7 +33,8 @@
   function drop(event: DragEvent): void {
     event.preventDefault();
     isDraggedOver = false;
-    if (event.dataTransfer !== null) void restore.load(filesOfDrop(event.dataTransfer));
+    if (event.dataTransfer !== null)
+      void restore.load(filesOfDrop(event.dataTransfer, MAX_RESTORE_BYTES));
   }
 </script>
 
@@ -66,7 +68,7 @@
       label="Choose files"
       multiple
       testid="restore-files"
-      onchoose={(files) => void restore.load(filesOfList(files))}
+      onchoose={(files) => void restore.load(filesOfList(files, MAX_RESTORE_BYTES))}
     />
   </div>
   {#if restore.folders.length > 1}

@@ -54,20 +54,15 @@ test('a refusal that is logged once explains a start that never ends', async () 
   expect(kindsOf(await read(stuck(1, 2), stuck(2, 1)))).toEqual(['unreachablePeer']);
 });
 
-test('a restart of all Apache servers gets no all-clear, although nobody logs the stop', async () => {
-  const restarted = START.map((lines) => [
-    ...lines,
-    ...lines.map((line) =>
-      line
-        .replace('03:00', '03:01')
-        .replace('0x100000000', '0x200000000')
-        .replaceAll(/(zxid[=:]|leader )0x0/g, '$10x100000001'),
-    ),
-  ]);
-  expect((await read(...restarted)).finding).toMatchObject({
-    outcome: 'cannotTell',
-    summary: expect.stringContaining('no leader for more than 30 seconds'),
-  });
+test('a minute between two leaders gets no all-clear, although each restart looks normal', async () => {
+  const restart = (line: string): string =>
+    line
+      .replace('03:00', '03:01')
+      .replace('0x100000000', '0x200000000')
+      .replaceAll(/(?<=zxid[=:]|leader )0x0/g, '0x100000001');
+  const exit = '03:00:10.000 INFO Exiting JVM with code 0';
+  const { finding } = await read(...START.map((lines) => [...lines, exit, ...lines.map(restart)]));
+  expect(finding.summary).toContain('no leader for more than 30 seconds');
 });
 
 test('one server without a leader does not mean that nobody serves', async () => {

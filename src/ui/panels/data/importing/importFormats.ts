@@ -1,5 +1,7 @@
 /** Parses the files that can be imported: exports of Tabkeeper, ZooNavigator and zkui. */
 
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { abridge } from '../../../../core/base/userText.ts';
 import { fromBase64 } from '../../../../room/membership/invites/encoding.ts';
 import { childPath } from '../../../../core/tree/paths.ts';
 import { type ACL, OPEN_ACL_UNSAFE, Perms } from '../../../../core/wire/dataRecords.ts';
@@ -18,6 +20,14 @@ import {
 /** @throws Error if the file has none of these formats or is invalid */
 export async function parseImport(bytes: Uint8Array): Promise<Subtree> {
   const text = await fileText(bytes);
+  try {
+    return parseText(text);
+  } catch (cause) {
+    throw new Error(abridge(errorMessage(cause)), { cause });
+  }
+}
+
+function parseText(text: string): Subtree {
   const [first = ''] = text.trimStart();
   if (first === '{') return parseSubtree(text);
   if (first === '[') return parseZooNavigator(text);

@@ -1,6 +1,7 @@
 /** A subtree in memory, and the JSON file it is exported to. */
 
 import { equalBytes } from '@noble/ciphers/utils.js';
+import { excerpt } from '../../../../core/base/userText.ts';
 import { fromBase64, toBase64 } from '../../../../room/membership/invites/encoding.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import { childPath, parentPath, describeInvalidPath } from '../../../../core/tree/paths.ts';
@@ -31,6 +32,9 @@ export interface Subtree {
 }
 
 const FORMAT = 'tabkeeper-subtree-1';
+/** The paths of a file's missing parents may have this many characters, and this multiple of its own paths. */
+const FREE_PARENTS_LENGTH = 4 * 1024 * 1024;
+const MAX_PARENTS_FACTOR = 16;
 
 /** Writes the format of `JSON.stringify` znode by znode, since a single call would block the page for seconds. */
 export async function formatSubtree({ root, znodes }: Subtree, work: LongWork): Promise<Blob> {
@@ -70,13 +74,23 @@ export function parseSubtree(text: string): Subtree {
   return { root: stringOf(file['root'], 'root'), znodes };
 }
 
-/** Builds a subtree by adding the missing ancestors of `znodes`. */
+/**
+ * Builds a subtree by adding the missing ancestors of `znodes`.
+ * @throws Error if their paths, which grow with the square of the depth, would be out of proportion
+ */
 export function withParents(znodes: readonly SubtreeZnode[]): Subtree {
   const all = new Map(sortParentsFirst(znodes).map((znode) => [znode.path, znode]));
+  let leftLength = znodes.reduce(
+    (sum, { path }) => sum + MAX_PARENTS_FACTOR * path.length,
+    FREE_PARENTS_LENGTH,
+  );
   for (const { path } of znodes) {
     for (let above = path; above !== '/' || !all.has('/');) {
       above = parentPath(above);
       if (all.has(above)) break;
+      leftLength -= above.length;
+      if (leftLength < 0)
+        throw new Error(`The paths are nested too deeply, such as ${excerpt(path)}`);
       const parent = {
         data: null,
         acl: OPEN_ACL_UNSAFE,

@@ -58,9 +58,18 @@ test('rows above the first link are answers, whatever they hold in its place', (
   ];
   expect(readAnswers(rows)).toEqual({ answers, headings: [] });
   expect(readAnswers(`Class 7b\nName;Link\n${rows}`)).toEqual({
-    answers,
+    answers: [{ name: 'Carol', link: null }, { name: 'Dave', link: null }, BEN],
     headings: ['Class 7b', 'Name Link'],
   });
+});
+
+test.each([
+  ['Timestamp,Email Address,Your name,Link', `5/1/27 9:00,anna@example.org,Anna Müller,${LINK}`],
+  ['Student email,What is your name?,Answer', `anna@example.org,Anna Müller,${LINK}`],
+  ['Username;First name;Last name;Student ID;Link', `anna@example.org;Anna;Müller;7;${LINK}`],
+  ['Email,Full name (as on your card),Paste your link', `anna@example.org,Anna Müller,${LINK}`],
+])('under the header %s, only the name is taken', (header, row) => {
+  expect(answersIn(`${header}\n${row}`)).toEqual([ANNA]);
 });
 
 test('two links in one cell are two answers', () => {

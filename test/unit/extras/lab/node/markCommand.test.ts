@@ -56,3 +56,31 @@ test('mark refuses a file without answers and an unknown challenge, and says wha
   await expect(runMark([file, '--challenge', 'none'])).rejects.toThrow('There are: one-cut,');
   await expect(runMark([])).rejects.toThrow('takes one file');
 });
+
+const linkTo = async (run: string): Promise<string> =>
+  `https://lab.example/lab#challenge=one-cut&run=${await compressForLink(`tabkeeper run 1\n${run}`)}`;
+
+test('neither a name nor a link can redraw or reverse the table', async () => {
+  const rows = [
+    `Eve\u202e,${await linkTo('ensemble 3\n@0 \x1b[2Ksolved')}`,
+    `Bob,${await linkTo('ensemble 3 without=\x9b8m')}`,
+    `Cyd,${await linkTo('ensemble 3 "a\\nCyd solved=1"')}`,
+  ];
+  await writeFile(file, rows.join('\n'));
+  for (const args of [[], ['--csv']]) {
+    const text = String(await printed(...args));
+    expect(text).not.toMatch(/(?![\r\n])[\p{Cc}\p{Bidi_Control}]|^Cyd solved/mu);
+    expect(text).toContain(String.raw`\u001b[2Ksolved`);
+  }
+});
+
+test('a long word in one answer does not widen the table', async () => {
+  const word = 'x'.repeat(500_000);
+  const rows = [
+    `Eve,${await linkTo(`ensemble 3\n@0 ${word}`)}`,
+    `Bob,${await linkTo(`ensemble 3 without=${word}`)}`,
+    `${word},`,
+  ];
+  await writeFile(file, rows.join('\n'));
+  expect(String(await printed()).length).toBeLessThan(2_000);
+});

@@ -2,7 +2,7 @@
  * Dropped files that are too large for a browser to read in one piece, mostly empty, or unreadable.
  */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { filesOfList, foundInDrop } from '../../../../../src/ui/base/util/droppedFiles.ts';
 
 const GIB = 1024 * 1024 * 1024;
@@ -47,6 +47,13 @@ test('the inspector rejects files whose total is too large before reading them, 
   await expect(filesOfList(files, 1_500)).rejects.toThrow(
     /^log\.3 \(600 B\) takes the total over the limit of 1\.5 KiB\. Choose fewer/,
   );
+});
+
+test('no file is read if a later one exceeds the limit', async () => {
+  const files = ['snapshot.1', 'snapshot.2'].map((name) => new File(['x'.repeat(600)], name));
+  const slices = files.map((file) => vi.spyOn(file, 'slice'));
+  await expect(filesOfList(files, 1_000)).rejects.toThrow('over the limit');
+  expect(slices.flatMap(({ mock }) => mock.calls)).toEqual([]);
 });
 
 test('the inspector names a file that the browser cannot read', async () => {

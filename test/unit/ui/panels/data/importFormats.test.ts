@@ -56,6 +56,14 @@ test('Import rejects other encodings, and says how to save the file', async () =
     await expect(parseImport(file)).rejects.toThrow('is not UTF-8 text. Save it as UTF-8');
 });
 
+test('a small file whose paths imply huge parents is refused, but a deep path is not', async () => {
+  const zkui = (depth: number, root = 0): string => `/${root}${'/a'.repeat(depth)}=name=value\n`;
+  await expect(parseImport(utf8(zkui(20_000)))).rejects.toThrow('nested too deeply');
+  const many = Array.from({ length: 50 }, (_, root) => zkui(1_000, root)).join('');
+  await expect(parseImport(utf8(many))).rejects.toThrow('nested too deeply');
+  expect((await parseImport(utf8(zkui(1_000)))).znodes).toHaveLength(1_003);
+});
+
 test('a small file that decompresses to a huge text is rejected during decompression', async () => {
   const packed = new Uint8Array(gzipSync(' '.repeat(1_000_000)));
   await expect(fileText(packed, 999_999)).rejects.toThrow('decompresses to more than 976.6 KiB');
