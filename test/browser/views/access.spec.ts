@@ -129,6 +129,7 @@ test.describe('on a single server', () => {
     await write(page, '/shown', 'data');
     await page.getByRole('treeitem', { name: 'shown' }).click();
     await expect(page.getByTestId('data')).toHaveValue('data');
+    await page.getByTestId('tab-console').click();
     const line = page.getByTestId('console-line');
     for (const command of ['ls /', 'get /none', 'help']) {
       await line.fill(command);
@@ -137,6 +138,7 @@ test.describe('on a single server', () => {
     await expect(page.getByTestId('console-output')).toContainText('4lw');
     await expectAccessible(page);
 
+    await page.getByTestId('tab-data').click();
     for (const opener of ['Create a node', 'Edit ACL', 'Delete']) {
       await page.getByRole('button', { name: opener, exact: true }).click();
       await checkAndCloseDialog(page, opener);

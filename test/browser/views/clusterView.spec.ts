@@ -150,6 +150,7 @@ test.describe('in a healthy room', () => {
   test('the cluster diagram shows messages in flight, of every type', async () => {
     const { leader, page } = room();
     const kinds = await watchMessages(page);
+    await page.getByTestId('tab-messages').click();
     await page.getByLabel('Every message').check();
     await expect
       .poll(async () => {
@@ -162,6 +163,7 @@ test.describe('in a healthy room', () => {
 
   test('the page counts the messages that it leaves out when there are too many to draw', async () => {
     const { leader, page } = room();
+    await page.getByTestId('tab-messages').click();
     await page.getByLabel('Every message').check();
     await page.getByRole('button', { name: 'Legend' }).click();
     const writing = leader.evaluate(async () => {

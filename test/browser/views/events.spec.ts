@@ -36,6 +36,7 @@ test('a reopened tab lists and replays a write from before it opened, and never 
 }) => {
   const { leader, page } = await openAtFollower(context, appUrl);
   await write(page, '/first', 'x');
+  await page.getByTestId('tab-events').click();
   await expect(page.getByTestId('reasons')).toContainText('create /first');
   await leaderLeaves(leader, [page]);
 

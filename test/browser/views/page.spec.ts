@@ -23,10 +23,10 @@ test('a user opens a room from the front page, copies its link, and finds it the
   await expect(page.getByText('Copied.')).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link).toBe(await page.getByRole('textbox', { name: 'Room link' }).inputValue());
-  expect(link).toMatch(/#room=[\w-]+&servers=1&key=[\w-]{22}&control=[\w-]{22}$/);
+  expect(link).toMatch(/#room=[\w-]+&servers=1&key=[\w-]{22}&observer$/);
 
   const front = await openTab(context, appUrl);
-  await expect(front.getByRole('main').locator(`a[href="${link}"]`)).toBeVisible();
+  await expect(front.getByRole('main').locator(`a[href="${page.url()}"]`)).toBeVisible();
 });
 
 test('a tab that is invited to watch observes, even while voting seats are free', async ({

@@ -233,7 +233,10 @@ for (const viewport of [
 
     await host.getByTestId('slow-motion').click();
     await write(third, '/a-write-with-a-long-name-that-the-closed-server-misses', '');
-    await expect(host.getByTestId('logs')).toContainText('missing');
+    // In a narrow window, the logs are in a closed tab.
+    await expect(host.getByTestId(viewport.width > 1000 ? 'logs' : 'tree')).toContainText(
+      'missing',
+    );
     await expect(host.getByTestId('room-warning')).toBeInViewport();
     await check('missed');
 
