@@ -7,6 +7,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
+import { escapeControls } from '../core/base/userText.ts';
 import { SHARING_PATH, type SharingInfo } from '../room/membership/signalling/sharingMessages.ts';
 import { type ControlPort, openControlPort } from './controlPort.ts';
 import { listen, type ListenOptions } from './listener.ts';
@@ -110,7 +111,7 @@ export async function startRoomServer(options: RoomServerOptions): Promise<RoomS
       return;
     }
     files.serve(request, response).catch((error: unknown) => {
-      console.error(`${request.url}: ${String(error)}`);
+      console.error(escapeControls(`${request.url}: ${String(error)}`));
       response.destroy();
     });
   };

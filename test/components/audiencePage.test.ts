@@ -37,3 +37,21 @@ test.each([
   const connection = page.getByRole('region', { name: 'Connection' });
   await expect.element(connection).toHaveTextContent(text);
 });
+
+test('a right-to-left override in a poll reverses neither its verdict nor its answers', async () => {
+  closeSockets(1006, '');
+  const parsed = parseRoomLink(LINK);
+  if (parsed.kind !== 'room') throw new Error('not a room link');
+  const audience = new AudienceState(parsed.link, 'ws://here/signal');
+  const { host } = show(AudiencePage, { audience });
+  audience.question = {
+    id: '0'.repeat(32),
+    text: 'Who\u202e?',
+    options: ['\u202eon', 'yes'],
+    reader: 'speaker',
+    leaderAfter: null,
+    outcome: { right: 0, counts: [0, 0] },
+  };
+  await expect.element(page.getByTestId('verdict')).toHaveTextContent(String.raw`is: \u202eon.`);
+  expect(host.innerHTML).not.toContain('\u202e');
+});

@@ -280,3 +280,13 @@ test('the console supports zkCli’s quota, config, watch, ACL, history and redo
   await expectOutput('deleteall /app', 'deleteall /app');
   await expect.poll(() => client.exists('/app')).toBeNull();
 });
+
+test('a right-to-left override in a name is escaped, and lines and tabs stay', async () => {
+  const client = await showConsole();
+  await client.create('/a\u202eb');
+  await client.create('/c', 'one\r\n\ttwo');
+  await run('ls /');
+  await expect.element(output).toHaveTextContent(String.raw`[a\u202eb, c`);
+  await run('get /c');
+  await expect.element(output).toHaveTextContent('one two');
+});

@@ -15,6 +15,10 @@ export const unicodeEscape = (text: string): string =>
 /** Escapes control characters and direction overrides. The result is one line. */
 export const escapeControls = (text: string): string => text.replaceAll(CONTROLS, unicodeEscape);
 
+/** The same for text with several lines, which keeps its line breaks and tabs. */
+export const escapeLines = (text: string): string =>
+  text.replaceAll(/[^\t\n\r]+|\r(?!\n|$)/g, escapeControls);
+
 /** The start of an input, for an error message. */
 export const excerpt = (text: string): string =>
   escapeControls(

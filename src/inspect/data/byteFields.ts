@@ -1,5 +1,6 @@
 /** Splits a record into named fields with byte ranges, for an annotated hex view. */
 
+import { escapeLines } from '../../core/base/userText.ts';
 import { type ACL, readACLs } from '../../core/wire/dataRecords.ts';
 import { JuteError, JuteReader } from '../../core/wire/jute.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
@@ -56,7 +57,7 @@ export class FieldReader {
 
   field(name: string, read: (jute: JuteReader) => string): void {
     const start = this.#jute.offset;
-    const text = read(this.#jute);
+    const text = escapeLines(read(this.#jute));
     this.fields.push({ name, text, start, end: this.#jute.offset, depth: this.#depth });
   }
 

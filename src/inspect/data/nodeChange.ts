@@ -1,5 +1,6 @@
 /** Classifies and describes the change to one znode between two moments. */
 
+import { escapeControls } from '../../core/base/userText.ts';
 import { decodeUtf8 } from '../../core/wire/utf8.ts';
 import { pathText } from '../../events/narration/index.ts';
 import { aclText } from './aclText.ts';
@@ -79,7 +80,7 @@ function quote(line: string, from: number): string {
   const to = from + SHOWN_CHARACTERS;
   // Either cut can split a surrogate pair.
   const part = line.slice(from, to).replace(/\p{Surrogate}/gu, '');
-  return `“${from > 0 ? '…' : ''}${part}${to < line.length ? '…' : ''}”`;
+  return `“${from > 0 ? '…' : ''}${escapeControls(part)}${to < line.length ? '…' : ''}”`;
 }
 
 function findDifference<Item>(one: ArrayLike<Item>, other: ArrayLike<Item>): number {
@@ -133,7 +134,9 @@ function ownChangeText(path: string, before: NodeState | null, after: NodeState 
   }
   if (before.stat.aversion !== after.stat.aversion) {
     const list = after.acl.map(aclText).join(', ');
-    parts.push(`set the ACL of ${path} to ${list} (aversion ${after.stat.aversion})`);
+    parts.push(
+      `set the ACL of ${path} to ${escapeControls(list)} (aversion ${after.stat.aversion})`,
+    );
   }
   return parts.join(' and ');
 }

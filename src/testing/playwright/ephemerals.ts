@@ -1,5 +1,6 @@
 /** Lists a room's ephemeral znodes with their owners, for the report of a failed test. */
 
+import { escapeControls } from '../../core/base/userText.ts';
 import { parentPath } from '../../core/tree/paths.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
@@ -37,7 +38,7 @@ export async function describeEphemerals(
   const lines = all
     .toSorted((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1))
     .slice(0, MAX_LISTED_COUNT)
-    .map(({ path, owner }) => `${path} (${describeOwner(owner)})`);
+    .map(({ path, owner }) => escapeControls(`${path} (${describeOwner(owner)})`));
   if (all.length > lines.length) lines.push(`and ${all.length - lines.length} more`);
   return [heading, ...lines].join('\n  ');
 }

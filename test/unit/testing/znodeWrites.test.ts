@@ -142,3 +142,9 @@ test('leaves out a write that only the old leader logged, and keeps those whose 
     'setData /a, version 1 (alice)',
   ]);
 });
+
+test('a right-to-left override in a path does not reverse its line', async () => {
+  const { alice, run, describe } = await recorded();
+  await run(alice.create('/a\u202e'));
+  expect(await describe()).toContain(String.raw`create /a\u202e (alice)`);
+});

@@ -3,6 +3,7 @@
  * is valid from the moment the page shows enough to work out the answer until it shows the answer itself. Pure.
  */
 
+import { pathText } from '../words/pathText.ts';
 import { completeGroups } from '../../../faults/faultState.ts';
 import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
@@ -240,7 +241,7 @@ function ephemerals(explained: readonly Entry[]): readonly QuizQuestion[] {
         kind: 'ephemerals',
         fromMs,
         untilMs: next.atMs,
-        question: `The client that owns the ephemeral znode ${path} was disconnected. What will happen to the znode?`,
+        question: `The client that owns the ephemeral znode ${pathText(path)} was disconnected. What will happen to the znode?`,
         choices: [AT_ONCE, LATER, STAYS],
         right: comesBack ? STAYS : LATER,
         because: comesBack

@@ -1,18 +1,17 @@
 /** Shows a znode's path or name so that it differs from every other. Pure. */
 
+import { unicodeEscape } from '../../../core/base/userText.ts';
+
 /** Spaces that a page would collapse, or that cannot be seen at either end of a name. */
 const HIDDEN_SPACES = /(^|\/) +| +(?=\/|$)| {2,}/g;
 /** Characters that draw nothing or only a gap, and those that would be taken for our own marks. */
 const AMBIGUOUS = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800␣]|\\(?=u[\da-f]{4})/gu;
 const NOT_ASCII = /[^ -~]/g;
 
-const escape = (character: string): string =>
-  character.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-
 function escapeName(name: string): string {
-  const escaped = name.replaceAll(AMBIGUOUS, escape);
+  const escaped = name.replaceAll(AMBIGUOUS, unicodeEscape);
   // An `e` with a combining accent is drawn exactly like `é`.
-  return name === name.normalize() ? escaped : escaped.replaceAll(NOT_ASCII, escape);
+  return name === name.normalize() ? escaped : escaped.replaceAll(NOT_ASCII, unicodeEscape);
 }
 
 /** Marks hidden spaces with `␣`, and writes invisible characters like `\u200b`. */

@@ -1,5 +1,6 @@
 /** The `Sentence` type, and helpers that format the servers, votes and numbers in a sentence. Pure. */
 
+import { escapeLines } from '../../../core/base/userText.ts';
 import type { Sid } from '../../../core/wire/ids.ts';
 
 /** A text in two parts, for a list that sets the first one apart. */
@@ -24,10 +25,12 @@ export type Wording = string | Required<Pick<Sentence, 'text' | 'heading'>>;
 /** A trailing reason may already end with a period. */
 const withOnePeriod = (text: string): string => (text.endsWith('..') ? text.slice(0, -1) : text);
 
+/** A wording may contain users' paths and names. */
 export function makeSentence(wording: Wording, source: string): Sentence {
-  return typeof wording === 'string'
-    ? { text: withOnePeriod(wording), source }
-    : { ...wording, source };
+  if (typeof wording === 'string') return { text: escapeLines(withOnePeriod(wording)), source };
+  const { text, detail } = wording.heading;
+  const heading = { text: escapeLines(text), detail: escapeLines(detail) };
+  return { text: escapeLines(wording.text), heading, source };
 }
 
 /** `You froze server 1. Its connections stayed open.` */

@@ -1,5 +1,6 @@
 /** Decodes a REQUEST that a learner forwards to the leader: its session, its operation and its znodes. Pure. */
 
+import { escapeControls } from '../../../core/base/userText.ts';
 import type { PacketEvent } from '../../../core/ports/probe.ts';
 import { JuteError, JuteReader } from '../../../core/wire/jute.ts';
 import {
@@ -62,7 +63,7 @@ export function requestText(data: Uint8Array): string {
   const request = peekRequest(data);
   if (request === null) return '';
   const paths = unlessTruncated(() => pathsOf(request)) ?? [];
-  return [opName(request.type), ...paths].join(' ');
+  return escapeControls([opName(request.type), ...paths].join(' '));
 }
 
 const pathsOf = ({ type, payload }: ForwardedRequest): readonly string[] =>

@@ -106,7 +106,7 @@ const nameIn = (row: Row): string =>
     .map((cell) => unescaped(cell).replaceAll(WORD, (word) => word.replace(linkIn(word), '')))
     .join(' ')
     .normalize('NFC')
-    // Remove the quotes and brackets around links.
-    .replaceAll(/["<>()[\]]/g, ' ')
+    // Remove the quotes and brackets around links, and line breaks and other control characters.
+    .replaceAll(/["<>()[\]]|\p{Cc}/gu, ' ')
     .replaceAll(/\s+/g, ' ')
     .replace(/^[\s:;,-]+|(?<![\s:;,-])[\s:;,-]+$/g, '');

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Smartphone from '@lucide/svelte/icons/smartphone';
   import { untrack } from 'svelte';
+  import { escapeControls } from '../../../core/base/userText.ts';
   import { errorMessage } from '../../../core/base/errors.ts';
   import { PollConflictError, type QuestionDraft } from '../../../room/audience/asker.ts';
   import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
@@ -94,9 +95,9 @@
   {/if}
   <!-- Also below the form, so that the user sees what the new question would replace. -->
   {#if question !== null}
-    <h2>{question.text}</h2>
+    <h2>{escapeControls(question.text)}</h2>
     <AnswerBars
-      options={question.options}
+      options={question.options.map(escapeControls)}
       counts={speaker.counts}
       right={outcome?.right ?? null}
       onright={

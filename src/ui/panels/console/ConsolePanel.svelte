@@ -3,6 +3,7 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
   import { onDestroy } from 'svelte';
+  import { escapeControls } from '../../../core/base/userText.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import { WorkState } from '../../base/scheduling/work.svelte.ts';
@@ -193,7 +194,7 @@
     >
       {completions
         .slice(0, MAX_SHOWN_COMPLETIONS)
-        .map((completion) => completion.trim().split(/\s+/).at(-1))
+        .map((completion) => escapeControls(completion.trim().split(/\s+/).at(-1) ?? ''))
         .join('  ')}
       {#if completions.length > MAX_SHOWN_COMPLETIONS}
         … and {completions.length - MAX_SHOWN_COMPLETIONS} more

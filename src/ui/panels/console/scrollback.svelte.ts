@@ -1,5 +1,7 @@
 /** The console's recent output. Lines are grouped into blocks, since thousands of elements would slow the page. */
 
+import { escapeLines } from '../../../core/base/userText.ts';
+
 export type LineKind = 'command' | 'stdout' | 'stderr' | 'error';
 
 export interface LineBlock {
@@ -29,10 +31,11 @@ export class Scrollback {
 
   add(kind: LineKind, text: string): void {
     if (this.#pending.length === 0) queueMicrotask(() => this.#flush());
+    const line = escapeLines(truncate(text));
     const last = this.#pending.at(-1);
     if (last?.kind === kind && last.lines.length < MAX_BLOCK_LINE_COUNT) {
-      last.lines.push(truncate(text));
-    } else this.#pending.push({ key: ++this.#blockCount, kind, lines: [truncate(text)] });
+      last.lines.push(line);
+    } else this.#pending.push({ key: ++this.#blockCount, kind, lines: [line] });
   }
 
   clear(): void {

@@ -1,5 +1,6 @@
 <!-- A znode at two zxids: a line diff of its data, and its versions and ACL side by side. -->
 <script lang="ts">
+  import { escapeControls } from '../../../core/base/userText.ts';
   import { pathText } from '../../../events/narration/index.ts';
   import { formatCount } from '../../../core/base/formatCount.ts';
   import type { NodeReport } from '../../../inspect/data/nodeReport.ts';
@@ -18,7 +19,7 @@
   const FIELDS: readonly (readonly [string, (znode: NodeReport) => string | number])[] = [
     ['version', ({ stat }) => stat.version],
     ['aversion', ({ stat }) => stat.aversion],
-    ['acl', ({ acl }) => acl.join(', ')],
+    ['acl', ({ acl }) => escapeControls(acl.join(', '))],
     ['children', ({ stat }) => stat.numChildren],
     ['kind', ({ kind }) => kind],
     ['bytes', ({ stat }) => stat.dataLength],

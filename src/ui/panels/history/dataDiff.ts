@@ -2,6 +2,7 @@
 
 import { equalBytes } from '@noble/ciphers/utils.js';
 import { diffArrays } from 'diff/lib/diff/array.js';
+import { escapeLines } from '../../../core/base/userText.ts';
 import { hexOf, printableOf, readableTextOf, textOf } from '../../views/znodes/contentViews.ts';
 import { prettyPrint } from '../../views/znodes/editorText.ts';
 
@@ -104,7 +105,7 @@ function diffLines(left: readonly string[], right: readonly string[]): readonly 
 }
 
 const marked = (mark: DiffLine['mark'], lines: readonly string[]): DiffLine[] =>
-  lines.map((text) => ({ mark, text }));
+  lines.map((text) => ({ mark, text: escapeLines(text) }));
 
 function withoutEqualLines(lines: readonly DiffLine[]): readonly DiffLine[] {
   const near = new Set<number>();

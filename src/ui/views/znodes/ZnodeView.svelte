@@ -1,5 +1,6 @@
 <!-- A read-only znode: its path, data, stat and ACL. -->
 <script lang="ts">
+  import { escapeControls } from '../../../core/base/userText.ts';
   import type { NodeReport } from '../../../inspect/data/nodeReport.ts';
   import FactList from '../../base/design/FactList.svelte';
   import { statFacts } from '../../base/util/statFacts.ts';
@@ -26,7 +27,7 @@
   const facts = $derived([
     ['kind', znode.kind],
     ...statFacts(znode.stat),
-    ['acl', znode.acl.join(' ')],
+    ['acl', escapeControls(znode.acl.join(' '))],
   ] as const);
 </script>
 

@@ -4,6 +4,7 @@
  */
 
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { escapeControls } from '../../../core/base/userText.ts';
 import { sizeText } from '../../base/util/sizeText.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { gunzipUpTo, GzipError, isGzip } from '../../../inspect/gunzip.ts';
@@ -193,5 +194,5 @@ export function previewText(data: Uint8Array | null): string {
     stream: data.length > PREVIEW_BYTES,
   });
   const line = text.replaceAll(/\s+/g, ' ').trim();
-  return /[\p{Cc}\uFFFD]/u.test(line) ? `binary, ${sizeText(data.length)}` : line;
+  return /[\p{Cc}\uFFFD]/u.test(line) ? `binary, ${sizeText(data.length)}` : escapeControls(line);
 }

@@ -79,3 +79,7 @@ test('a silent server delays the report by 2 s', async () => {
     'Ephemeral znodes on server 2 when the test failed: unknown (no answer in time)',
   );
 });
+
+test('a right-to-left override in a path does not reverse its owner', async () => {
+  expect(await list(dumpOf(['/a\u202e']))).toContain(String.raw`/a\u202e (owner 1)`);
+});

@@ -45,9 +45,9 @@ test('every sentence is exported in full', async () => {
 });
 
 test('markup in an event stays text', async () => {
-  const event = { topic: 'peer', type: 'warning', message: '<b>&\u0000' } as const;
+  const event = { topic: 'peer', type: 'warning', message: '<b>&\u0000\uFFFF' } as const;
   const rows = marks
     .slice(0, 1)
     .map((row): MarkRow => ({ ...row, record: { ...row.record, event } }));
-  expect(await draw(rows)).toContain('&#60;b&#62;&#38;\uFFFD');
+  expect(await draw(rows)).toContain('&#60;b&#62;&#38;\\u0000\uFFFD');
 });
