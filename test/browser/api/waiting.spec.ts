@@ -85,7 +85,7 @@ test('the error says so if the tab that sends a fault ends', async ({ openEnsemb
   const ensemble = await openEnsemble({ ...OPTIONS, servers: 1 });
   await ensemble.tab(1).evaluate(() => {
     const fault = () => new Promise(() => location.reload());
-    Object.assign(globalThis.tabkeeper ?? {}, { fault });
+    Object.assign(globalThis.tabkeeperTestPage ?? {}, { fault });
   });
   await expect(ensemble.kill(1)).rejects.toThrow(
     /server 1 .* "crash 1", which may have been applied/,

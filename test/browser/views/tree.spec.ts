@@ -230,6 +230,7 @@ async function chooseInMenu(page: Page, testId: string): Promise<void> {
 }
 
 async function show(page: Page, path: string): Promise<void> {
+  await page.getByTestId('tab-data').click();
   await page.locator(`[data-path="${path}"]`).click();
   await expect(page.getByTestId('node-path')).toHaveText(path);
 }
