@@ -8,6 +8,7 @@ const { api, javascript } = compatData;
 
 /** Used only after a check that they exist. */
 const GUARDED = [
+  'asyncDispose',
   'cancelIdleCallback',
   'captureStackTrace',
   'checkVisibility',
@@ -25,6 +26,7 @@ const GUARDED = [
 const NAMESAKES = [
   'bytes',
   'difference',
+  'dispose',
   'drop',
   'getName',
   'resize',
