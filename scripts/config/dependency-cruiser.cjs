@@ -58,11 +58,11 @@ const LAYERS = {
     'history',
     'storage',
     'console',
+    'staging',
     'guide',
     'guests',
     'invite',
     'demo',
-    'catchUp',
   ],
   'src/ui/panels/data': [
     'subtree',

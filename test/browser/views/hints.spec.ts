@@ -54,7 +54,7 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   expect(await panelTop()).toBe(top);
   await expect(first).toHaveTitle(/^Server 1: (Follower|Leader) /);
   await expect(icon).not.toHaveAttribute('href', lookingIcon);
-  await expect(hint(second)).toContainText('Step 1 of 7');
+  await expect(hint(second)).toContainText('Step 1 of 8');
   const { leader, others } = await splitByLeader([first, second, await openSeat(second, 3)]);
   const [page, other] = others as [Page, Page];
 
@@ -85,6 +85,15 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   await expect(returned.getByTestId('why-now')).toContainText('starts and loads its data');
   await returned.getByTestId('back-to-live').click();
   await page.bringToFront();
+  await hint(page).getByRole('button', { name: 'Try it' }).click();
+  await expect(page.getByTestId('why-now')).toContainText('Who will win if the leader crashes?');
+  await expect(page.getByTestId('why-now')).toContainText('took over');
+  await expect(page.getByTestId('why-now')).toContainText('The newest log won.');
+  await expect(hint(page)).toContainText('beat a higher id');
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.getByRole('dialog')).toContainText('the log counts before the id');
+  await page.keyboard.press('Escape');
+  await page.getByTestId('heal').click();
   await expect(page.locator('.primary:visible')).toHaveText(['Run the demo']);
   await hint(page).getByRole('button', { name: 'Run the demo' }).click();
   const queue = page.getByTestId('demo-queue');
@@ -94,12 +103,19 @@ test('a newcomer is welcomed, then follows the guide through the demo, across ta
   for (const tab of [page, returned]) await expect(hint(tab)).toHaveCount(0);
   await page.getByTestId('stop-demo').click();
   for (const tab of [page, returned]) await expect(hint(tab)).toContainText('Cut a server off');
-  await returned.evaluate(() => globalThis.tabkeeper?.fault('partition 1 | 2 3'));
+  // A follower, so that no election follows.
+  const { others: followers } = await splitByLeader([page, other, returned]);
+  const cutOff = await seated(followers[0] as Page);
+  const rest = [1, 2, 3].filter((sid) => sid !== cutOff).join(' ');
+  await returned.evaluate(
+    (line) => globalThis.tabkeeper?.fault(line),
+    `partition ${cutOff} | ${rest}`,
+  );
   await page.bringToFront();
   await expect(hint(page)).toContainText('Heal the network');
   await page.getByTestId('heal').click();
   for (const tab of [page, other, returned])
-    await expect(hint(tab)).toContainText('Server 1 is back');
+    await expect(hint(tab)).toContainText(`Server ${cutOff} is back`);
   await hint(page).getByRole('button', { name: 'Skip this step' }).click();
   await expect(hint(other)).toContainText('You have finished the guide');
   await expect(hint(page).locator('.primary')).toHaveText('Start learning');

@@ -221,7 +221,9 @@ function newsAfterFault(before: Before, event: Extract<RoomEvent, { type: 'deed'
   const { news, membership } = before;
   if (faults === undefined) return news;
   const cuts = before.faults.filter(cutsLink);
-  if (cuts.length > 0 && !faults.some(cutsLink)) {
+  // The end of a cut lets nothing through while its sender is down.
+  const hasSender = cuts.some(({ from }) => (findHalt(faults, from) ?? 'frozen') === 'frozen');
+  if (hasSender && !faults.some(cutsLink)) {
     const healed = { kind: 'healed', cuts } as const;
     // A tab can hear of a Heal after the election that it has made possible.
     const isLate = news?.kind === 'election' && hasVotedAcross(before, news.leader, cuts);

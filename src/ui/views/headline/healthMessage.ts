@@ -2,12 +2,14 @@
 
 import type { Sid } from '../../../core/wire/ids.ts';
 import { majorityOf } from '../../../events/recording/index.ts';
-import { idList, serverList } from '../../../events/narration/index.ts';
+import { idList, joinSentences, serverList } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot, RoomFacts } from '../../snapshot/clusterSnapshot.ts';
 import { canElect } from '../../snapshot/reach.ts';
 import type { RoomHealth } from '../../snapshot/roomHealth.ts';
 import { sidsOf } from '../../snapshot/servers.ts';
 import type { Caption } from './caption.ts';
+import { hasBeatenHigherId } from './electionReasons.ts';
+import { WINNING_REASONS } from './newLeaderCaption.ts';
 import { describeOutcome } from './outcomeCaption.ts';
 
 export interface Advice extends Caption {
@@ -90,7 +92,11 @@ export function describeOwnHalt(snapshot: ClusterSnapshot): Caption | null {
   const { phase, picture } = snapshot;
   const advice = phase.kind === 'settled' ? describeAdvice(snapshot) : null;
   const outcome = advice && picture.news?.kind === 'election' ? describeOutcome(snapshot) : null;
-  return advice && outcome ? { ...outcome, ...advice, detail: outcome.title } : advice;
+  if (advice === null || outcome === null) return advice;
+  // There is room for the reason only where it is the surprise.
+  const hasLowerId = snapshot.leader !== null && hasBeatenHigherId(snapshot.leader);
+  const detail = joinSentences(outcome.title, hasLowerId ? WINNING_REASONS.zxid : null);
+  return { ...outcome, ...advice, detail };
 }
 
 function describeProblem(health: RoomHealth, status: Status, viewer: Viewer): HealthMessage | null {

@@ -20,7 +20,7 @@ export const END_VERBS: Readonly<Record<End, string>> = {
   stopped: 'stopped',
 };
 
-const WINNING_REASONS: Readonly<Record<VoteField, string>> = {
+export const WINNING_REASONS: Readonly<Record<VoteField, string>> = {
   peerEpoch: 'The newest epoch won.',
   zxid: 'The newest log won.',
   leader: 'The higher id broke a tie.',

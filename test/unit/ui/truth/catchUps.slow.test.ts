@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { chooseLearner, METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
+import { chooseLearner, METHODS } from '../../../../src/ui/panels/staging/stagingPlan.ts';
 import type { SyncMethod } from '../../../../src/events/model/servers/serverFacts.ts';
 import { TxnLabels } from '../../../../src/events/model/writes/txnLabels.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
@@ -11,7 +11,7 @@ import { openRoom, recordStory, untruthsOf } from './stories.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 
 const start = (room: WatchedRoom, viewer: number, method: SyncMethod) =>
-  room.startCatchUp(viewer, method) ?? expect.fail(`tab ${viewer} offers no ${method}`);
+  room.stage(viewer, method) ?? expect.fail(`tab ${viewer} offers no ${method}`);
 
 async function checkCatchUp(room: WatchedRoom, viewer: number, method: SyncMethod) {
   const read = recordStory(room.page(viewer));
@@ -109,7 +109,7 @@ test.each([0, 1_500, 2_990])(
     await room.room.run(gapMs);
     const second = start(room, 3, 'DIFF');
     const failures = [await first(), await second()].flatMap(({ failure }) => failure ?? []);
-    expect(failures).toEqual([expect.stringMatching(/^Another.*catch-up/)]);
+    expect(failures).toEqual([expect.stringMatching(/^Another (fault|tab) /)]);
     for (const page of room.pages.values()) expect(page.read().headline).toContain('caught up by');
     expect(room.page(1).tab.seated.control.faults).toEqual([]);
   },
@@ -153,7 +153,7 @@ test('a tab that missed what was rolled back still names the leader, since it ma
   const { snapshot, caption } = room.page(3).read();
   expect(caption.title).toBe('Server 2 caught up by TRUNC.');
   expect(chooseHeadline({ ...snapshot, labels: new TxnLabels() })).toMatchObject({
-    title: 'Server 3 is the leader.',
+    title: 'Server 3 is the new leader.',
     detail: 'Server 2 caught up by TRUNC. It rolled back a transaction that was never committed.',
   });
 });

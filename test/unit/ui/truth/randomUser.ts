@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import { SimRandom } from '../../../../src/platform/sim/simRandom.ts';
-import { METHODS } from '../../../../src/ui/panels/catchUp/catchUpPlan.ts';
+import { METHODS } from '../../../../src/ui/panels/staging/stagingPlan.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { teachClass } from './classWithGuests.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';

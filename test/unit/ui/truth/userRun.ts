@@ -48,7 +48,7 @@ export class UserRun {
   readonly #setUp: SetUp;
   readonly #steps: Step[] = [];
   readonly #untrueFates = new Set<string>();
-  #finishCatchUp: ReturnType<WatchedRoom['startCatchUp']> = null;
+  #finishCatchUp: ReturnType<WatchedRoom['stage']> = null;
 
   constructor(setUp: SetUp) {
     this.#setUp = setUp;
@@ -109,7 +109,7 @@ export class UserRun {
         await stall(room, step[1], step[2].afterMs, step[2].durationMs);
         return true;
       case 'startCatchUp':
-        this.#finishCatchUp = room.startCatchUp(step[1], step[2]);
+        this.#finishCatchUp = room.stage(step[1], step[2]);
         return this.#finishCatchUp !== null;
       case 'finishCatchUp':
         if (this.#finishCatchUp === null) return false;

@@ -60,7 +60,7 @@ const view = (
 
 it('leaves out the steps that a room or a link does not allow', () => {
   expect(listSteps(3, 'control').join(' ')).toBe(
-    'company replicated succession return demo cutOff heal',
+    'company replicated succession return newestLog demo cutOff heal',
   );
   expect(listSteps(1, 'control')).toEqual(['company', 'replicated', 'demo', 'cutOff', 'heal']);
   expect(listSteps(3, 'vote')).toEqual(['company', 'replicated', 'succession', 'return']);

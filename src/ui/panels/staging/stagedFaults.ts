@@ -1,4 +1,4 @@
-/** The faults that a staged catch-up has injected. It notices if somebody else ends them, as Heal does. */
+/** The faults that a staged scene has injected. It notices if somebody else ends them, as Heal does. */
 
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { ActiveFault, Fault } from '../../../core/ports/command.ts';
@@ -16,7 +16,7 @@ interface Injected {
   dueMs: number;
 }
 
-/** The faults end by themselves if this tab closes. */
+/** By default, the faults end by themselves if this tab closes. */
 const FAULT_MS = 60_000;
 /** How much later than its answer a server's report of a fault may arrive. */
 const REPORT_MS = 2_000;
@@ -31,19 +31,20 @@ export class StagedFaults {
     this.#clock = clock;
   }
 
-  /** Whether a fault has ended that this catch-up still needs. */
+  /** Whether a fault has ended that this scene still needs. */
   wereHealed(): boolean {
     const nowMs = this.#clock.now();
     for (const each of this.#injected) if (this.#isInForce(each)) each.dueMs = nowMs;
     return this.#injected.some((each) => !this.#isInForce(each) && nowMs >= each.dueMs);
   }
 
-  crash(sid: number): Promise<void> {
+  crash(sid: number, durationMs = FAULT_MS): Promise<void> {
     const servers = [sid];
     return this.#inject(
       { verb: 'crash', servers },
       { verb: 'start', servers },
       ({ kind, server }) => kind === 'process' && server === sid,
+      durationMs,
     );
   }
 
@@ -57,14 +58,30 @@ export class StagedFaults {
   }
 
   /** Rejects with the reason if the room refuses the command. */
-  async order(command: Fault): Promise<void> {
-    const refusal = await this.#control.fault(formatFault(command), FAULT_MS);
+  async order(command: Fault, durationMs = FAULT_MS): Promise<void> {
+    const refusal = await this.#control.fault(formatFault(command), durationMs);
     if (refusal !== null) throw new Error(refusal);
   }
 
-  /** Ends those faults that this verb ends, or all. */
-  async end(verb?: 'release'): Promise<void> {
-    const ending = this.#injected.filter(({ undo }) => (verb ?? undo.verb) === undo.verb);
+  /** Ends the holds. Their connections break first, since the held messages would otherwise arrive. */
+  async dropHeldMessages(): Promise<void> {
+    const ways = this.#injected.flatMap(({ undo }) => (undo.verb === 'release' ? undo.way : []));
+    await Promise.all(
+      ways.map(({ from, to }) => this.order({ verb: 'break', between: [from, to] })),
+    );
+    await this.#end(this.#injected.filter(({ undo }) => undo.verb === 'release'));
+  }
+
+  /** Leaves the remaining faults to the user's Heal. */
+  leaveInForce(): void {
+    this.#injected = [];
+  }
+
+  end(): Promise<void> {
+    return this.#end(this.#injected);
+  }
+
+  async #end(ending: readonly Injected[]): Promise<void> {
     this.#injected = this.#injected.filter((each) => !ending.includes(each));
     await Promise.all(ending.map((each) => this.#undo(each)));
   }
@@ -78,10 +95,15 @@ export class StagedFaults {
     if (this.#isInForce(injected)) throw new Error(refusal);
   }
 
-  async #inject(fault: Fault, undo: Fault, fits: Injected['fits']): Promise<void> {
+  async #inject(
+    fault: Fault,
+    undo: Fault,
+    fits: Injected['fits'],
+    durationMs = FAULT_MS,
+  ): Promise<void> {
     const injected = { undo, fits, dueMs: Infinity };
     this.#injected.push(injected);
-    await this.order(fault);
+    await this.order(fault, durationMs);
     injected.dueMs = this.#clock.now() + (this.#isInForce(injected) ? 0 : REPORT_MS);
   }
 

@@ -1,0 +1,36 @@
+/** Stages an election that the newest log wins: of the majority that has saved a write, only the lowest id survives. */
+
+import { CATCH_UP_PATH } from '../../snapshot/ownAction.ts';
+import { READING_MS, type Staging, write } from './staging.ts';
+import { type Cast, chooseCast } from './stagingPlan.ts';
+
+const KEPT_PATH = `${CATCH_UP_PATH}/kept`;
+
+/** The crashed servers stay down until Heal, so that the result stays in the headline. */
+export async function stageElection(staging: Staging, cast: Cast): Promise<null> {
+  const { room, faults } = staging;
+  const { leader, winner, helpers, lagging } = cast;
+  room.setAction({ kind: 'election', question: null });
+  const first = await staging.waitForLeader(0n);
+  // A server replies only after it has applied the commit, so the winner certainly knows of it.
+  const client = staging.connect(winner);
+  await staging.claim(
+    client,
+    (snapshot) => JSON.stringify(chooseCast(snapshot, false)) === JSON.stringify(cast),
+  );
+
+  await Promise.all(lagging.map((sid) => faults.hold(leader, sid)));
+  await write(client, KEPT_PATH);
+  const crashing = [...helpers, leader].sort((one, other) => one - other);
+  room.setAction({ kind: 'election', question: { lagging, crashing } });
+  await staging.pause(READING_MS);
+
+  // A helper that outlived the leader could win votes before it crashes.
+  await Promise.all(helpers.map((sid) => faults.crash(sid, Infinity)));
+  await faults.crash(leader, Infinity);
+  room.setAction(null);
+  await faults.dropHeldMessages();
+  await staging.waitForLeader(first.epoch ?? 0n);
+  faults.leaveInForce();
+  return null;
+}

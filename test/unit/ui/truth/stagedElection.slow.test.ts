@@ -1,0 +1,133 @@
+/** "The newest log wins" of the replay menu, as the pages of a simulated room tell it. */
+
+import { expect, test } from 'vitest';
+import { describeStep, findDoneSteps } from '../../../../src/ui/panels/guide/hintSteps.ts';
+import { chooseCast } from '../../../../src/ui/panels/staging/stagingPlan.ts';
+import { openRoom, recordStory, untruthsOf } from './stories.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+const start = (room: WatchedRoom, viewer: number) =>
+  room.stage(viewer, 'election') ?? expect.fail(`tab ${viewer} offers no election`);
+
+async function heal(room: WatchedRoom) {
+  await room.fault(1, 'heal');
+  await room.room.until(() => room.room.tabs.every(({ isServing }) => isServing), 30_000);
+  await room.room.run(1_000);
+}
+
+async function checkElection(room: WatchedRoom, viewer: number) {
+  const former = room.leader?.sid;
+  const winner = former === 1 ? 2 : 1;
+  const read = recordStory(room.page(viewer));
+  expect(await start(room, viewer)()).toEqual({ droppedPath: null });
+  expect(room.leader?.sid).toBe(winner);
+  for (const [sid, page] of room.pages) {
+    const peer = room.peer(sid);
+    if (peer === null && sid !== viewer) continue;
+    if (peer !== null) expect(peer.db.tree.getNode('/catch-up/kept')).toBeTruthy();
+    const { headline, caption } = page.read();
+    expect(headline, `tab ${sid}`).toMatch(
+      new RegExp(`Server ${former} crashed, and server ${winner} took over.* The newest log won.$`),
+    );
+    expect(caption.why).toContain('the log counts before the id. An acknowledged write is on');
+  }
+  expect(read().texts.join()).not.toContain('healed');
+  await heal(room);
+  expect(untruthsOf(room)).toEqual([]);
+}
+
+test.each([false, true])(
+  'the lowest follower wins, whichever tab asks, with slow motion %s',
+  async (isSlow) => {
+    const room = await openRoom({ isSlow });
+    // The leader, a server that misses the write, and the winner.
+    for (const viewer of [2, 3, 1]) await checkElection(room, viewer);
+  },
+);
+
+test.each([
+  [5, false],
+  [5, true],
+  [7, false],
+] as const)('it works with %i voters and slow motion %s', async (servers, isSlow) => {
+  await checkElection(await openRoom({ servers, isSlow }), 2);
+});
+
+test('it asks who will win, and the result stays until Heal', async () => {
+  const room = await openRoom({ servers: 5, isSlow: false });
+  const read = recordStory(room.page(1));
+  await start(room, 1)();
+  await room.room.run(70_000);
+  expect(read().texts.slice(0, 2)).toEqual([
+    'First, all servers save /catch-up.',
+    'A write is acknowledged without servers 4 and 5. Who will win if servers 2 and 3 crash?',
+  ]);
+  expect(read().outcome).toContain('The newest log won.');
+  expect([2, 3].map((sid) => room.peer(sid))).toEqual([null, null]);
+});
+
+test.each([
+  [3, 4_000],
+  [3, 7_000],
+  [3, 10_000],
+  [5, 4_000],
+  [5, 7_000],
+] as const)(
+  'with %i voters, Heal ends it after %i ms and keeps the write',
+  async (servers, atMs) => {
+    const room = await openRoom({ servers });
+    const finish = start(room, 1);
+    await room.room.run(atMs);
+    await room.fault(3, 'heal');
+    expect(await finish()).not.toHaveProperty('failure');
+    await room.settle();
+    expect(room.page(1).tab.seated.control.faults).toEqual([]);
+    for (const sid of room.pages.keys())
+      expect(room.peer(sid)?.db.tree.getNode('/catch-up/kept'), `server ${sid}`).toBeTruthy();
+    expect(room.page(1).read().headline).not.toContain('Who will win');
+    expect(untruthsOf(room)).toEqual([]);
+  },
+);
+
+test('it is cancelled, and leaves no fault, if a voter closes during the first write', async () => {
+  const room = await openRoom({ isSlow: false });
+  const finish = start(room, 1);
+  await room.room.run(1_000);
+  room.close(3);
+  await finish();
+  expect(room.page(1).read().headline).toBe(
+    'The election was cancelled. A server has left or changed its role.',
+  );
+  expect(room.page(1).tab.seated.control.faults).toEqual([]);
+});
+
+test('the entry says why the room cannot afford it', async () => {
+  const room = await openRoom({ servers: 5, isSlow: false });
+  const ask = (hasDemo = false) => chooseCast(room.page(1).read().snapshot, hasDemo);
+  expect(ask(true)).toContain('demo');
+  room.close(5);
+  await room.room.run(2_000);
+  expect(ask()).toBe('It needs all 5 voters. Start the missing ones first.');
+  await room.fault(1, 'remove 5');
+  await room.room.run(2_000);
+  expect(ask()).toBe('It needs an odd number of voters, at least three.');
+
+  const single = new WatchedRoom(1, 1);
+  const page = await single.open(1);
+  expect(chooseCast(page.read().snapshot, false)).toContain('at least three');
+});
+
+test('the guide offers it, asks for Heal afterwards, and then goes on', async () => {
+  const room = await openRoom({ isSlow: false });
+  const view = { right: 'control', mayEdit: true, hasDemo: false, isInFrame: () => false } as const;
+  const read = () => {
+    const { snapshot } = room.page(1).read();
+    const isDone = findDoneSteps(snapshot, null, ['succession']).includes('newestLog');
+    return { ...describeStep('newestLog', { ...view, snapshot }), isDone };
+  };
+  expect(read()).toMatchObject({ action: { kind: 'stage' }, isDone: false });
+  await start(room, 1)();
+  expect(read()).toMatchObject({ text: expect.stringContaining('Heal'), isDone: false });
+  await heal(room);
+  expect(read().isDone).toBe(true);
+});
