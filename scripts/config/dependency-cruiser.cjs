@@ -59,6 +59,7 @@ const LAYERS = {
     'storage',
     'console',
     'staging',
+    'recording',
     'guide',
     'guests',
     'invite',

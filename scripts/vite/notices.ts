@@ -11,6 +11,7 @@ import type { Plugin } from 'vite';
 const NOTICES_FILE = 'THIRD-PARTY-NOTICES.txt';
 /** Style sheets load these, so they are not among a bundle's modules. */
 const FONTS = fileURLToPath(new URL('../../node_modules/@fontsource-variable', import.meta.url));
+const LICENSE = new URL('../../LICENSE', import.meta.url);
 const PACKAGE_FOLDER = /^[^\0]*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
 
 /** Shared with the builds of Workers, which end before that of their page. */
@@ -73,12 +74,15 @@ export const noticesFile: Plugin = {
   },
 };
 
-/** Appends the notices as a comment, for a page that is passed on as one file. */
+/** Appends our licence and the notices as a comment, for a page that is passed on as one file. */
 export const noticesInPage: Plugin = {
   ...collectNotices,
   name: 'notices-in-page',
   transformIndexHtml: {
     order: 'post',
-    handler: (html) => `${html}<!--\n${noticesText().replaceAll('-->', '-- >')}-->\n`,
+    handler(html) {
+      const text = `Tabkeeper has this licence.\n${readFileSync(LICENSE, 'utf8')}\n${noticesText()}`;
+      return `${html}<!--\n${text.replaceAll('-->', '-- >')}-->\n`;
+    },
   },
 };

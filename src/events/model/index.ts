@@ -62,6 +62,7 @@ export {
   type MessageRow,
   type TimelineRow,
 } from './timeline/rows.ts';
+export { openSavedPast, writeSavedPast } from './timeline/savedPast.ts';
 export { type Explained, isExplained } from './timeline/select.ts';
 export { type Batch, Timeline } from './timeline/timeline.ts';
 export { TimelinePast } from './timeline/timelinePast.ts';

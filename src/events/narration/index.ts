@@ -12,6 +12,7 @@ export type {
 export { findProcessors } from './replay/stepProcessors.ts';
 export { durationText } from './replay/stepText.ts';
 export { describeSync, explainLooking } from './replay/stepWords.ts';
+export { BY_TEST } from './sentences/commandSentences.ts';
 export { explainServerState, type StateAnswer } from './sentences/explainServerState.ts';
 export { type ExplanationText, wordExplanation } from './sentences/explanationText.ts';
 export { findOpening, isCrashOf } from './sentences/filmOpening.ts';

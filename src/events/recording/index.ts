@@ -14,6 +14,7 @@ export { departureField, lastRoleField, logEndField } from './codecs/statusCodec
 export type { ClientNames } from './film/clientNames.ts';
 export { type Film, formatFilmNote, formatFilmRecord, readFilm } from './film/film.ts';
 export { FilmRecorder } from './film/filmRecorder.ts';
+export { DAMAGED, PLAYER_FILE, readRecording, writeRecordingFile } from './film/recordingFile.ts';
 export { majorityOf, Membership } from './membership.ts';
 export { copyPacketPayload } from './ownBytes.ts';
 export {
@@ -30,7 +31,13 @@ export {
   STEP,
   WORKERS,
 } from './pagePaths.ts';
-export { MAX_PART_COUNT, MAX_PAST_BYTES, type Sliced } from './past/past.ts';
+export {
+  LISTED_TXN_COUNT,
+  MAX_PART_COUNT,
+  MAX_PAST_BYTES,
+  REPLAYABLE_TXN_COUNT,
+  type Sliced,
+} from './past/past.ts';
 export { withoutValues } from './past/withoutValues.ts';
 export { isSameEvent, witnessOf } from './past/witness.ts';
 export { cutsLink, type FaultSpan, findFaultSpans, findHalt, type Halt } from './recordedFaults.ts';

@@ -15,39 +15,6 @@ async function savedBy(page: Page, item: string): Promise<string> {
   return readFile(await (await saving).path(), 'utf8');
 }
 
-interface Line {
-  readonly sid: string;
-  readonly event: Readonly<Record<string, unknown>>;
-}
-
-const linesOf = (text: string): Line[] =>
-  text
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Line);
-
-/**
- * FOLLOWERINFO, LEADERINFO, ACKEPOCH, DIFF, NEWLEADER, ACK, UPTODATE. A tab that joins after a
- * write gets a SNAP.
- */
-const FROM_FOLLOWER = [11, 18, 3];
-const [DIFF, SNAP] = [13, 15];
-const FROM_LEADER = [17, DIFF, 10, 12];
-const HANDSHAKE: ReadonlySet<unknown> = new Set([...FROM_FOLLOWER, ...FROM_LEADER, SNAP]);
-
-/**
- * The handshake packets that one server sent to another, in order. Pings and other servers' writes
- * may be interleaved.
- */
-const sentTo = (lines: readonly Line[], from: number, to: number): unknown[] =>
-  lines
-    .filter(
-      ({ sid, event }) =>
-        sid === String(from) && event['type'] === 'sent' && event['peer'] === String(to),
-    )
-    .map(({ event }) => event['packetType'])
-    .filter((type) => HANDSHAKE.has(type));
-
 test('the sequence shows an election and the start of a new leader, explains every arrow, and can be saved', async ({
   context,
   appUrl,
@@ -56,41 +23,28 @@ test('the sequence shows an election and the start of a new leader, explains eve
   await page.getByTestId('tab-messages').click();
   await expect(page.getByLabel('Every message')).toBeChecked();
   // A tab that joins later sees how the current leader started.
-  await expect(async () => {
-    const { sid, leader: led } = await status(page);
-    const saved = linesOf(await savedBy(page, 'Save as JSON Lines'));
-    const packets = sentTo(saved, led ?? 0, sid).slice(0, 4);
-    expect(packets.map((type) => (type === SNAP ? DIFF : type))).toEqual(FROM_LEADER);
-  }).toPass();
-  const former = await leaderLeaves(leader, [page, other]);
+  await page.getByTestId('sequence-path').fill('NEWLEADER');
+  await expect(page.getByTestId('sequence-rows').getByRole('option').first()).toBeVisible();
+  await page.getByTestId('sequence-path').fill('');
+  await leaderLeaves(leader, [page, other]);
   const { leader: next } = await status(page);
-  const follower = [1, 2, 3].find((sid) => sid !== former && sid !== next) ?? 0;
   await write(page, '/written', 'x');
 
-  let lines: Line[] = [];
+  let svg = '';
   await expect(async () => {
-    lines = linesOf(await savedBy(page, 'Save as JSON Lines'));
-    const fromFollower = sentTo(lines, follower, next ?? 0);
-    const fromLeader = sentTo(lines, next ?? 0, follower);
-    expect(fromFollower.slice(0, 3)).toEqual(FROM_FOLLOWER);
-    expect(fromLeader.slice(0, 4)).toEqual(FROM_LEADER);
+    svg = await savedBy(page, 'Save as SVG');
+    // The second leader's handshake, in order.
+    expect(svg).toMatch(
+      /UPTODATE.*Vote for.*FOLLOWERINFO.*LEADERINFO.*ACKEPOCH.*DIFF.*NEWLEADER.*ACK.*UPTODATE.*\/written/,
+    );
   }).toPass();
-  const votes = lines.filter(({ event }) => event['type'] === 'notificationSent');
-  expect(votes.length).toBeGreaterThan(2);
-
-  const svg = await savedBy(page, 'Save as SVG');
   expect(svg).toMatch(/^<svg /);
-  for (const word of [
-    'Server 1',
-    'FOLLOWERINFO',
-    'LEADERINFO',
-    'ACKEPOCH',
-    'NEWLEADER',
-    'UPTODATE',
-    `Vote for ${next}`,
-  ]) {
-    expect(svg).toContain(word);
-  }
+  for (const word of ['Server 1', `Vote for ${next}`]) expect(svg).toContain(word);
+  await page.getByRole('button', { name: 'Export messages' }).click();
+  await expect(page.getByRole('menuitem'), 'JSON Lines would have values').toHaveText([
+    'Save as SVG',
+  ]);
+  await page.keyboard.press('Escape');
 
   const rows = page.getByTestId('sequence-rows');
   await page.getByTestId('sequence-path').fill('/written');

@@ -38,21 +38,8 @@ export class TimelinePast {
     return count;
   }
 
-  *write(hasValues: boolean): Sliced<readonly Uint8Array[]> {
-    const timeline = this.#timeline;
-    const selection = yield* selectPast(timeline);
-    const toEvent = ({ record, missed, arrival }: Entry): PastEvent => ({
-      witness: witnessOf(record, timeline.self),
-      offsetMs: timeline.clocks.offsetMsOf(record),
-      sleptMs: timeline.clocks.sleptMsSince(record),
-      missedCount: missed?.count ?? 0,
-      arrival,
-      record: hasValues ? record : withoutValues(record),
-    });
-    return yield* writePast(selection.entries, toEvent, (droppedCount) => ({
-      header: buildHeader(timeline, selection, droppedCount),
-      items: selectOpening(selection.entries.slice(0, droppedCount)),
-    }));
+  write(hasValues: boolean): Sliced<readonly Uint8Array[]> {
+    return writeTimeline(this.#timeline, hasValues);
   }
 
   /** Returns false if the parts are invalid. The timeline stays as it is until the last slice. */
@@ -118,6 +105,32 @@ function buildHeader(
       commits.length > LISTED_TXN_COUNT ||
       (commits[0]?.atMs ?? Infinity) < firstMs,
   };
+}
+
+/** `fits` replaces the limits of what one tab sends to another. */
+export function* writeTimeline(
+  timeline: Timeline,
+  hasValues: boolean,
+  fits?: () => boolean,
+): Sliced<readonly Uint8Array[]> {
+  const selection = yield* selectPast(timeline);
+  const toEvent = ({ record, missed, arrival }: Entry): PastEvent => ({
+    witness: witnessOf(record, timeline.self),
+    offsetMs: timeline.clocks.offsetMsOf(record),
+    sleptMs: timeline.clocks.sleptMsSince(record),
+    missedCount: missed?.count ?? 0,
+    arrival,
+    record: hasValues ? record : withoutValues(record),
+  });
+  return yield* writePast(
+    selection.entries,
+    toEvent,
+    (droppedCount) => ({
+      header: buildHeader(timeline, selection, droppedCount),
+      items: selectOpening(selection.entries.slice(0, droppedCount)),
+    }),
+    fits,
+  );
 }
 
 const byArrival = (one: Entry, other: Entry): number => one.arrival - other.arrival;

@@ -15,6 +15,9 @@ import {
   type Wording,
 } from '../words/sentence.ts';
 
+/** The `by` of a fault that a test has ordered. No server has this id. */
+export const BY_TEST = 0;
+
 const PROCESS_TEXTS: Readonly<Record<PresenceVerb, (who: string, sid: Sid | number) => Wording>> = {
   start: (who, sid) => `${who} started server ${sid}.`,
   stop: (who, sid) => `${who} shut down server ${sid}.`,
@@ -48,7 +51,8 @@ export function commandSentence(
     'client' in event.parsed
       ? { ...event.parsed, client: withClientName(event.parsed.client, clientName) }
       : event.parsed;
-  const who = by === Number(self) ? 'You' : `The user of server ${by}`;
+  const who =
+    by === BY_TEST ? 'The test' : by === Number(self) ? 'You' : `The user of server ${by}`;
   const text =
     faults === undefined
       ? commandText('You', parsed)
@@ -124,7 +128,7 @@ function commandText(who: string, command: EnsembleCommand): Wording | null {
     case 'partition':
       return partitionText(who, command.groups);
     case 'heal':
-      return 'You healed the network.';
+      return `${who} healed the network.`;
     case 'expire':
       return `${who} expired the session of ${command.client}.`;
     case 'cut':

@@ -55,7 +55,7 @@ interface Part {
 const countEntries = (parts: readonly Part[]): number =>
   parts.reduce((sum, { entryCount }) => sum + entryCount, 0);
 
-const fits = (parts: readonly Part[]): boolean =>
+const fitsMessages = (parts: readonly Part[]): boolean =>
   parts.length <= MAX_PART_COUNT &&
   countEntries(parts) <= MAX_EVENT_COUNT &&
   parts.reduce((sum, { bytes }) => sum + bytes.length, 0) <= MAX_PAST_BYTES;
@@ -66,19 +66,20 @@ export type Opening<Item> = (droppedCount: number) => {
   readonly items: readonly Item[];
 };
 
-/** Drops the oldest items until the rest is within the limits. An item is converted only when its part is written. */
+/** Drops the oldest items until the rest `fits`. An item is converted only when its part is written. */
 export function* writePast<Item>(
   items: readonly Item[],
   toEvent: (item: Item) => PastEvent,
   findOpening: Opening<Item>,
+  fits = fitsMessages,
 ): Sliced<readonly Uint8Array[]> {
   const encode = (item: Item): string | null => encodeEvent(toEvent(item));
-  const newestFirst = yield* writeParts(items.toReversed(), encode);
+  const newestFirst = yield* writeParts(items.toReversed(), encode, fits);
   for (; ; newestFirst.pop()) {
     const opening = findOpening(items.length - countEntries(newestFirst));
     const parts = [
       { bytes: compress(JSON.stringify(headerField.write(opening.header))), entryCount: 0 },
-      ...(yield* writeParts(opening.items, encode)),
+      ...(yield* writeParts(opening.items, encode, fits)),
       ...newestFirst,
     ];
     if (fits(parts) || newestFirst.length === 0) return parts.map(({ bytes }) => bytes);
@@ -89,6 +90,7 @@ export function* writePast<Item>(
 function* writeParts<Item>(
   entries: readonly Item[],
   encode: (entry: Item) => string | null,
+  fits: typeof fitsMessages,
 ): Sliced<Part[]> {
   const parts: Part[] = [];
   while (countEntries(parts) < entries.length && fits(parts)) {
@@ -121,13 +123,16 @@ function encodeEvent(event: PastEvent): string | null {
 }
 
 /** Null if any part is invalid. */
-export function* readPast([first, ...others]: readonly Uint8Array[]): Sliced<Past | null> {
+export function* readPast(
+  [first, ...others]: readonly Uint8Array[],
+  maxCount = MAX_EVENT_COUNT,
+): Sliced<Past | null> {
   const header = first === undefined ? null : readOrNull(headerField, decompress(first));
   if (header === null) return null;
   const events: PastEvent[] = [];
   for (const part of others) {
     const read = readOrNull(eventsField, decompress(part));
-    if (read === null || events.push(...read) > MAX_EVENT_COUNT) return null;
+    if (read === null || events.push(...read) > maxCount) return null;
     yield;
   }
   return { ...header, events: events.sort((one, other) => one.arrival - other.arrival) };

@@ -8,9 +8,11 @@
 
   interface Props {
     voterCount: number;
+    /** False where the reader can only watch. */
+    canTry: boolean;
   }
 
-  const { voterCount }: Props = $props();
+  const { voterCount, canTry }: Props = $props();
   const group = $props.id();
 
   const LABEL = 'Common questions';
@@ -25,7 +27,9 @@
     <details name={group}>
       <summary>{question}</summary>
       <p>{answer}</p>
-      <p class="muted"><b>Try it:</b> {tryIt}</p>
+      {#if canTry}
+        <p class="muted"><b>Try it:</b> {tryIt}</p>
+      {/if}
     </details>
   {/each}
   <details name={group}>

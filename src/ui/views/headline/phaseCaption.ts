@@ -52,8 +52,8 @@ export function describeUnknown(snapshot: ClusterSnapshot): Caption | null {
   return isPast && servers.some(({ condition }) => condition === 'unknown')
     ? {
         topic: 'unknown',
-        title: 'This tab had not joined yet.',
-        detail: 'It knows only a part of what happened.',
+        title: 'The recording had not started yet.',
+        detail: 'It has only a part of what happened.',
       }
     : null;
 }

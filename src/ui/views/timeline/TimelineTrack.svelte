@@ -116,8 +116,7 @@
               until: positionOf(joinMs),
               color: 'var(--wire)',
               isGap: true,
-              title:
-                'This tab had not joined the room yet, so it knows only a part of what happened.',
+              title: 'The recording had not started yet, so it has only a part of what happened.',
             },
           ];
     return [

@@ -66,7 +66,7 @@ export function describeElection(
       detail:
         cause?.kind === 'reconfigured'
           ? `The change of voters made it the leader of epoch ${epoch}, without an election.`
-          : `It began epoch ${epoch}. This tab has only a part of that election’s events.`,
+          : `It began epoch ${epoch}. The recording has only a part of that election’s events.`,
     };
   }
   const losses = listCauses(entries.filter(({ atMs }) => atMs >= span.fromMs))

@@ -233,7 +233,7 @@ test.each([
     text: 'create /alone',
     detail: expect.stringMatching(outcome),
   });
-  expect(lastWriteOf(room, 2, proposedMs)?.detail).toMatch(/knows of no commit\.$/);
+  expect(lastWriteOf(room, 2, proposedMs)?.detail).toMatch(/No commit is known\.$/);
 });
 
 test.each([

@@ -1,0 +1,72 @@
+/** The format of a saved recording: the built player, `src/recording-player.html`, with the data in one JSON element. Pure. */
+
+import {
+  anyText,
+  flag,
+  isObject,
+  listOf,
+  nonNegative,
+  number,
+  readOrNull,
+  shape,
+  tryParseJson,
+  variants,
+} from '../../../core/wire/fieldCodec.ts';
+
+/** Beside the app's pages. */
+export const PLAYER_FILE = 'recording-player.html';
+
+const FORMAT = 1;
+/** The start of the player's element for the data, which is empty. */
+const DATA_ELEMENT = /<script id="recording" type="application\/json">(?=<\/script>)/;
+
+/** The tab that saved a past, and when it did. */
+export interface Saver {
+  readonly self: number;
+  /** By the events' clock. */
+  readonly timeMs: number;
+  readonly wallTimeMs: number;
+}
+
+/** Bytes are in unpadded base64url. */
+export type Recording =
+  /** `past`: the parts from `writeSavedPast`. */
+  | {
+      readonly kind: 'room';
+      readonly title: string;
+      readonly saver: Saver;
+      readonly hasValues: boolean;
+      readonly past: readonly string[];
+    }
+  /** `film`: a failed test's film, compressed with gzip. */
+  | { readonly kind: 'test'; readonly title: string; readonly film: string };
+
+const recordingField = variants<'kind', Recording>('kind', {
+  room: {
+    title: anyText,
+    saver: shape<Saver>({ self: nonNegative, timeMs: number, wallTimeMs: number }),
+    hasValues: flag,
+    past: listOf(anyText, Infinity),
+  },
+  test: { title: anyText, film: anyText },
+});
+
+/** @throws Error if `player` is another page, such as a network's sign-in page */
+export function writeRecordingFile(player: string, recording: Recording): string {
+  if (!DATA_ELEMENT.test(player)) throw new Error(`${PLAYER_FILE} is not Tabkeeper’s player.`);
+  // Without a `<`, no text of a user can end the element.
+  const json = JSON.stringify({ recording: FORMAT, ...recording }).replaceAll('<', '\\u003c');
+  return player.replace(DATA_ELEMENT, (start) => start + json);
+}
+
+export const DAMAGED = 'This recording is damaged or incomplete.';
+
+/** Reads the text of the data's element. @throws Error with a message for the reader */
+export function readRecording(text: string): Recording {
+  if (text === '') throw new Error('This is only the player. Choose Save a recording… in a room.');
+  const json = tryParseJson(text);
+  const isKnown = isObject(json) && json['recording'] === FORMAT;
+  const recording = isKnown ? readOrNull(recordingField, json) : null;
+  if (recording === null) throw new Error(DAMAGED);
+  return recording;
+}

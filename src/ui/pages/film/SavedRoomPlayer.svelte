@@ -1,0 +1,47 @@
+<!-- A room's saved past, for a reader who was not there. It opens at the start, and says what it lacks. -->
+<script lang="ts">
+  import Popover from '../../base/design/Popover.svelte';
+  import { dateAndTime, roughDurationText, virtualTimeText } from '../../base/util/timeText.ts';
+  import { listOmissions } from './omissions.ts';
+  import { ClusterState } from '../../state/clusterState.svelte.ts';
+  import type { SavedRoom } from './openRecording.ts';
+  import Player from './Player.svelte';
+
+  const { room }: { room: SavedRoom } = $props();
+
+  // svelte-ignore state_referenced_locally (the file has one recording)
+  const { title, timeline, hasValues, savedWallMs } = room;
+  const { fromMs, toMs } = timeline.span ?? { fromMs: 0, toMs: 0 };
+  const end = (): number => toMs;
+  const cluster = new ClusterState(timeline.self, timeline.membership, end, end);
+  cluster.timeline = timeline;
+  cluster.playhead.slowdown = 1;
+  for (const count of timeline.missed.values()) cluster.missedCount += count;
+
+  const opening = {
+    title: `${roughDurationText(toMs - fromMs)} in a ZooKeeper ensemble.`,
+    detail: 'Press Play, or choose a moment on the timeline below.',
+  };
+</script>
+
+<Player
+  {cluster}
+  tag="Recording"
+  {title}
+  startMs={fromMs}
+  endMs={toMs}
+  openingMs={fromMs}
+  hasLogs
+  message={cluster.playhead.atMs === fromMs ? opening : undefined}
+  timeText={(atMs) => virtualTimeText(atMs - fromMs)}
+>
+  <Popover label="About this recording" align="end" testid="about-recording">
+    {#snippet trigger(props)}<button class="link" {...props}>About</button>{/snippet}
+    <p>
+      Saved from Tabkeeper at {dateAndTime(savedWallMs)}. Each ZooKeeper server ran in a browser
+      tab, and these are the events that they reported.
+    </p>
+    <p>{listOmissions(timeline, hasValues).join(' ')}</p>
+    <p class="muted small">The licence notices are at the end of this file’s source.</p>
+  </Popover>
+</Player>

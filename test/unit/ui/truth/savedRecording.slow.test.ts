@@ -1,0 +1,135 @@
+/** A saved recording of a simulated room tells what the room's own page told. */
+
+import { expect, test } from 'vitest';
+import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
+import { MAX_EVENT_COUNT } from '../../../../src/events/recording/past/past.ts';
+import { openSavedPast, writeSavedPast } from '../../../../src/events/model/timeline/savedPast.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
+import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
+import { listOmissions } from '../../../../src/ui/pages/film/omissions.ts';
+import { buildSnapshot } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
+import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
+import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
+import type { SimPage } from './simPage.ts';
+import { WatchedRoom } from './watchedRoom.ts';
+
+function saveAndOpen({ timeline, tab }: SimPage, hasValues = false): Timeline {
+  const work = writeSavedPast(timeline, hasValues);
+  let slice = work.next();
+  while (slice.done !== true) slice = work.next();
+  const { nowMs } = tab.seated.parts.events;
+  const saver = { self: timeline.self, timeMs: nowMs, wallTimeMs: tab.clock.wallTime() };
+  return openSavedPast(slice.value, saver) ?? expect.fail('it does not open');
+}
+
+const readRows = (timeline: Timeline) =>
+  groupEvents(timeline, Infinity, { clientNames: new Map(), nameWrite: null });
+
+const readRowTexts = (timeline: Timeline) =>
+  readRows(timeline).map(({ text, detail }) => `${text} | ${detail}`);
+
+/** Server 3 is a guest's, whose clock is five minutes ahead. */
+async function openRoom() {
+  const room = new WatchedRoom(1);
+  room.topics = ['txn', 'packet'];
+  room.frameMs = 250;
+  room.setGuestSkew(300_000);
+  for (const sid of [1, 2, 3]) await room.open(sid, { isGuest: sid === 3 });
+  const client = new ZooKeeper(room.page(1).tab.seated.clientWorld, { addresses: ['tab-1'] });
+  return { room, client };
+}
+
+/** A failover, a lost write and a staged election. */
+async function giveTalk() {
+  const { room } = await openRoom();
+  await room.write(1, 'hello');
+  room.close(2);
+  await room.settle();
+  await room.open(2);
+  await room.stage(1, 'SNAP')?.();
+  await room.stage(1, 'election')?.();
+  await room.fault(1, 'heal');
+  await room.settle();
+  return room;
+}
+
+const talk = await giveTalk();
+
+test.each([1, 2, 3])(
+  'a recording from tab %i has the rows of its Events, with their times of day',
+  (sid) => {
+    const { timeline } = talk.page(sid);
+    const saved = saveAndOpen(talk.page(sid));
+    const texts = readRowTexts(saved);
+    expect(texts).toEqual(
+      readRowTexts(timeline).map((text) => text.replace(/^You/, `The user of server ${sid}`)),
+    );
+    expect(texts.join('\n')).toMatch(/It rolled back create \/catch-up\/lost/);
+    // A row shows whole seconds.
+    const readSeconds = (of: Timeline) =>
+      readRows(of).map(({ record }) => of.wallTimeOf(record) / 1_000);
+    expect(readSeconds(saved)).toEqual(readSeconds(timeline).map((at) => expect.closeTo(at, 0)));
+    expect(listOmissions(saved, false)).toEqual(['It has no pings, znode values or ACLs.']);
+  },
+);
+
+test('no row, headline, card or replay speaks to somebody who was there', () => {
+  const timeline = saveAndOpen(talk.page(1));
+  const rows = readRows(timeline);
+  const texts = new Set(readRowTexts(timeline));
+  for (const { atMs, why } of timeline.explained) {
+    const snapshot = buildSnapshot(timeline, { scene: 'room', atMs, self: 0 });
+    const caption = chooseHeadline(snapshot, { isPaused: true });
+    const { picture } = snapshot;
+    const context = { ...snapshot, faults: [], directionOf: picture.cable.bind(picture) };
+    const cards = snapshot.servers.map((server) => describeCard(server, context).summary);
+    for (const text of [
+      why && wordExplanation(why).sentence,
+      caption.title,
+      caption.detail,
+      caption.why,
+      ...cards,
+    ])
+      texts.add(text ?? '');
+  }
+  const replays = rows.flatMap(({ replay }) => replay ?? []);
+  expect(replays.length).toBeGreaterThan(5);
+  for (const subject of replays)
+    for (const { title, detail } of buildReplay(timeline, subject).steps)
+      texts.add(`${title} ${detail}`);
+  expect([...texts].filter((text) => /\b(you|your|this (tab|browser))\b/i.test(text))).toEqual([]);
+});
+
+test('it has a znode’s value only if the user asks', async () => {
+  const { room, client } = await openRoom();
+  void client.create('/private', 'a private value');
+  await room.room.run(1_000);
+  const hasValue = (hasValues: boolean) =>
+    saveAndOpen(room.page(1), hasValues).entries.some(
+      ({ record: { event } }) =>
+        event.topic === 'packet' && Buffer.from(event.data ?? []).includes('a private value'),
+    );
+  expect([hasValue(false), hasValue(true)]).toEqual([false, true]);
+});
+
+test('a long talk keeps its first election, and says that it lacks older writes', async () => {
+  const { room, client } = await openRoom();
+  void client.create('/job');
+  for (let count = 0; count < 520; count++) {
+    await room.room.run(100);
+    void client.setData('/job', String(count));
+  }
+  await room.room.run(500);
+  for (let count = 0; count < 16; count++) {
+    await room.fault(1, `crash ${room.leader?.sid}`);
+    await room.room.run(2_000);
+    await room.fault(1, 'heal');
+    await room.room.run(2_000);
+  }
+  const saved = saveAndOpen(room.page(1));
+  expect(saved.entries.length, 'more than a new tab inherits').toBeGreaterThan(MAX_EVENT_COUNT);
+  expect(readRows(saved).filter(({ kind }) => kind === 'election')).toHaveLength(17);
+  expect(listOmissions(saved, true).join(' ')).toMatch(/^It lacks older writes.*50 writes have a/);
+});
