@@ -18,6 +18,8 @@ interface Injected {
 
 /** By default, the faults end by themselves if this tab closes. */
 const FAULT_MS = 60_000;
+/** How long a `break` marks its link. The mark would otherwise distract from the election that follows. */
+const BREAK_NOTICE_MS = 1_000;
 /** How much later than its answer a server's report of a fault may arrive. */
 const REPORT_MS = 2_000;
 
@@ -67,7 +69,9 @@ export class StagedFaults {
   async dropHeldMessages(): Promise<void> {
     const ways = this.#injected.flatMap(({ undo }) => (undo.verb === 'release' ? undo.way : []));
     await Promise.all(
-      ways.map(({ from, to }) => this.order({ verb: 'break', between: [from, to] })),
+      ways.map(({ from, to }) =>
+        this.order({ verb: 'break', between: [from, to] }, BREAK_NOTICE_MS),
+      ),
     );
     await this.#end(this.#injected.filter(({ undo }) => undo.verb === 'release'));
   }
