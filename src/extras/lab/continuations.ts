@@ -40,7 +40,7 @@ export interface Continuation {
   /** The longest time without a leader. */
   readonly outageMs: number;
   /** Whether the latest write survives. Without a leader, that is once all servers are back. Null if there is none. */
-  readonly hasWrite: boolean | null;
+  readonly hasWrite: boolean | 'refused' | null;
 }
 
 /** Yields each continuation, and null between slices of work. */
@@ -119,11 +119,16 @@ export function* playTo(playback: Playback, position: RunPosition): Generator<nu
 }
 
 /** An ensemble without a leader is unavailable, which loses nothing. It is judged by what it recovers from its disks. */
-function survives(write: WriteTracker | null, world: LabWorld, salt: string): boolean | null {
+function survives(
+  write: WriteTracker | null,
+  world: LabWorld,
+  salt: string,
+): Continuation['hasWrite'] {
   if (write === null) return null;
   const { id } = write;
   if (id === null) return false;
   const { ensemble } = world;
+  if (write.isRefused(ensemble)) return 'refused';
   const leader = servingLeader(ensemble);
   if (leader !== null) return hasWrite(ensemble, leader, id);
   const voters = [...world.members.votingMembers.keys()];

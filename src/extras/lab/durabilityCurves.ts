@@ -21,6 +21,8 @@ export interface DurabilityCurves {
   readonly durableAfterMs: number | null;
   /** The number of continuations in which the reply comes before the write is durable. */
   readonly earlyReplyCount: number;
+  /** The leader refuses the write in some continuations, and accepts it in none. */
+  readonly isRefused: boolean;
 }
 
 export function computeDurabilityCurves(timings: readonly WriteTiming[]): DurabilityCurves {
@@ -29,6 +31,7 @@ export function computeDurabilityCurves(timings: readonly WriteTiming[]): Durabi
   const times = [...new Set([0, ...safe, ...answered])].sort(ascending);
   return {
     continuationCount: timings.length,
+    isRefused: safe.length === 0 && timings.some(({ isRefused }) => isRefused),
     points: times.map((afterMs) => ({
       afterMs,
       safeCount: countUntil(safe, afterMs),

@@ -29,6 +29,7 @@ export interface WriteTiming {
   /** The time from which the write survives a power cut. */
   readonly safeAfterMs: number | null;
   readonly answeredAfterMs: number | null;
+  readonly isRefused?: true;
 }
 
 /** Yields one result for each combination of seed and surviving majority, and null between slices of work. */
@@ -49,6 +50,7 @@ export function* measureWriteTimings({
     yield {
       safeAfterMs: safeAfterMs(trace, survivors),
       answeredAfterMs: trace.answeredAfterMs,
+      ...(trace.isRefused && { isRefused: true }),
     };
   }
 }
@@ -65,6 +67,7 @@ interface WriteTrace {
   /** Null if the client never sent the write. */
   readonly write: WriteId | null;
   readonly moments: readonly DiskSample[];
+  readonly isRefused: boolean;
   readonly answeredAfterMs: number | null;
 }
 
@@ -98,7 +101,14 @@ function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteT
     moments.push({ afterMs, disks });
   }
   const answeredAfterMs = write.outcome?.kind === 'done' ? replyAfterMs : null;
-  return { world, salt, write: write.id, moments, answeredAfterMs };
+  return {
+    world,
+    salt,
+    write: write.id,
+    moments,
+    answeredAfterMs,
+    isRefused: write.isRefused(world.ensemble),
+  };
 }
 
 /** Returns a set to which each server is added when its disk changes. */

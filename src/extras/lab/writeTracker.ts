@@ -42,6 +42,15 @@ export class WriteTracker implements LabListener {
     return this.#outcome;
   }
 
+  /** Whether the client got an error, or a disk has the error that the leader logged in place of the write. */
+  isRefused(ensemble: SimEnsemble): boolean {
+    const id = this.#id;
+    return (
+      this.#outcome?.kind === 'refused' ||
+      (id !== null && ensemble.sids.some((sid) => readDisk(ensemble, sid, id).hasError))
+    );
+  }
+
   record({ event }: Parameters<LabListener['record']>[0]): void {
     if (event.topic === 'room' && event.type === 'deed') this.#commandCount++;
   }
@@ -78,14 +87,16 @@ function readDisk(
   ensemble: SimEnsemble,
   server: Sid,
   { session, request }: WriteId,
-): { readonly history: DiskHistory; readonly found: Zxid | null } {
+): { readonly history: DiskHistory; readonly found: Zxid | null; readonly hasError: boolean } {
   let found: Zxid | null = null;
+  let hasError = false;
   const history = new DiskHistory(ensemble.machine(server).disk, (zxid, transaction) => {
     const { clientId, cxid, type } = decodeTxn(transaction).header;
+    if (clientId !== session || cxid !== request) return;
     // A rejected write is logged as an error transaction.
-    const isIt = clientId === session && cxid === request && type !== OpCode.error;
-    if (isIt) found = zxid;
+    if (type === OpCode.error) hasError = true;
+    else found = zxid;
   });
   history.update({ kind: 'crashed' });
-  return { history, found };
+  return { history, found, hasError };
 }

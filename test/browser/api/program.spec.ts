@@ -129,7 +129,7 @@ test('the page can inject faults into a process, as into a tab', async ({ contex
   };
 
   await choose('Crash');
-  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed by you');
+  await expect(page.getByTestId('faults')).toContainText('Server 3 was crashed (caused by you');
   await program.prints(/Server 3 was crashed, by server \d/);
   await expect(card).toContainText('Crashed');
   await write(page, '/meanwhile', 'written');

@@ -107,7 +107,7 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   expect(await page.getByTestId('watch-election').count()).toBe(0);
   await expect(headline(page)).toContainText(`Server ${sid} is frozen`);
   await expect(page.getByTestId('faults')).toContainText(
-    new RegExp(`Server ${sid} is frozen\\s+by you`),
+    new RegExp(`Server ${sid} is frozen\\s+\\(caused by you`),
   );
   await expect(leader.getByTestId('heal')).toBeVisible();
   const stopping = page.evaluate((line) => globalThis.tabkeeper?.fault(line), `stop ${sid}`);
@@ -252,4 +252,39 @@ test('a reopened tab offers to reopen a server that closed before it, and inheri
     new RegExp(`Server ${closed}(, the leader,)? was closed`),
   );
   await expect(reopened.getByTestId('unrecorded')).toBeHidden();
+});
+
+test('in a low window, a write’s replay shows every log, and the warning about the last voter moves no card', async ({
+  context,
+  appUrl,
+}) => {
+  const { page, other } = await openAtFollower(context, appUrl);
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await write(page, '/a', 'x');
+  await page
+    .locator('[data-testid=log-cell][data-state=committed]', { hasText: '/a' })
+    .first()
+    .click();
+  await step(page, 'commit').click();
+  const rows = page.getByTestId('replay-logs').locator('tbody tr');
+  await expect(rows).toHaveCount(3);
+  await expect(rows.last()).toBeInViewport({ ratio: 1 });
+  await page.getByTestId('back-to-live').click();
+
+  const fault = (line: string) => page.evaluate((text) => globalThis.tabkeeper?.fault(text), line);
+  for (const width of [1366, 1024, 390]) {
+    await page.setViewportSize({ width, height: 650 });
+    await expect(page.getByTestId('member').filter({ hasText: 'in sync' })).toHaveCount(2);
+    await leaderCard(page).hover();
+    const before = await leaderCard(page).boundingBox();
+    await fault(`crash ${await seated(other)}`);
+    await expect(page.getByTestId('room-warning')).toHaveText(
+      'One more failure would stop this room.',
+    );
+    await expect(page.getByTestId('room-warning')).toBeVisible();
+    expect(await leaderCard(page).boundingBox(), `at ${width} px`).toEqual(before);
+    await page.screenshot({ path: `/tmp/ex/shot${width}.png` }); // TEMP
+    await fault('heal');
+    await expect(page.getByTestId('room-warning')).toBeHidden();
+  }
 });

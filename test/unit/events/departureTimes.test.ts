@@ -75,3 +75,23 @@ test.each([
 ])('a crash stays after a break that %s has caused', (_cause, events) => {
   expect(listCommandsAndBreaks(events)).toEqual(['break', 'crash 2']);
 });
+
+test('a forced expiry that is reported late comes before the end of its session', () => {
+  const session = { topic: 'session', sessionId: 0x10n };
+  const timeline = buildTimeline({
+    1_000: { ...session, type: 'expired', timeoutMs: 10_000, isForced: true },
+    1_002: { ...session, type: 'closed', ephemerals: ['/e'], expired: true },
+    1_040: {
+      type: 'deed',
+      command: 'expire 0x10',
+      parsed: { verb: 'expire', client: '0x10' },
+      faults: [],
+      by: 1,
+    },
+  });
+  expect(timeline.entries.map(({ record }) => record.event.type)).toEqual([
+    'deed',
+    'expired',
+    'closed',
+  ]);
+});

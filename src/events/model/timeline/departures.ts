@@ -4,9 +4,10 @@
  */
 
 import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
-import { type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
+import { type SessionId, type Sid, sid as sidOf } from '../../../core/wire/ids.ts';
 import { isRoomFault, readProcessCommand } from '../../recording/recordedFaults.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
+import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 
 /** A connection that broke longer than this before the news had another cause. */
 export const MAX_NEWS_DELAY_MS = 3_000;
@@ -38,9 +39,15 @@ function listEndedServers(event: ProbeEvent): readonly number[] {
   return command && ['stop', 'crash', 'wipe'].includes(command.verb) ? command.servers : [];
 }
 
-/** Whether a tab can hear of it after its effects. A room's fault of a process is reported by its server, once it is done. */
+/** The session that a room's fault expires. */
+const findExpiredSession = (event: ProbeEvent): SessionId | null =>
+  event.type === 'deed' && isRoomFault(event) && event.parsed?.verb === 'expire'
+    ? tryParseSessionId(event.parsed.client)
+    : null;
+
+/** Whether a tab can hear of it after its effects. A room's fault of a process or session is reported by its server, once it is done. */
 export const mayBeLate = (event: ProbeEvent): boolean =>
-  isDeparture(event) || listEndedServers(event).length > 0;
+  isDeparture(event) || listEndedServers(event).length > 0 || findExpiredSession(event) !== null;
 
 /** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
 export class FailedAttempts {
@@ -74,7 +81,7 @@ function backdateFaults(faults: readonly Entry[], breakMs: number): void {
     fault.clockMs = breakMs - (late.length - index) * MIN_EVENT_GAP_MS;
 }
 
-/** Sets the `clockMs` of each departure, and of each fault that ends a process, to just before the first break that followed the server's last event. */
+/** Sets the `clockMs` of each departure, and of each fault that ends a process, to just before the first break that followed the server's last event. A forced expiry moves before the end of its session. */
 export function backdateDepartures(
   entries: readonly Entry[],
   clockMsOf: (record: ProbeRecord) => number,
@@ -88,9 +95,16 @@ export function backdateDepartures(
   /** A fault of a process leaves the tab's peer links up, so it has not caused the breaks of these servers. */
   const unlinked = new Set<Sid>();
   const faults: Entry[] = [];
+  const sessionEndsMs = new Map<SessionId | null, number>();
   for (const entry of entries.toSorted(byTime)) {
     const { sid, event } = entry.record;
     if (isRoomFault(event)) faults.push(entry);
+    const endsSession =
+      event.topic === 'session' && (event.type === 'expired' || event.type === 'closed');
+    if (endsSession && !sessionEndsMs.has(event.sessionId))
+      sessionEndsMs.set(event.sessionId, entry.clockMs);
+    const expiryMs = sessionEndsMs.get(findExpiredSession(event));
+    if (expiryMs !== undefined) backdateFaults(faults, expiryMs);
     for (const server of listEndedServers(event)) {
       const first = breaks.get(sidOf(server));
       if (first !== undefined && !ended.has(server) && !unlinked.has(sidOf(server)))

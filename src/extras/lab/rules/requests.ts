@@ -45,6 +45,7 @@ export function describeReply({ op, path }: LabClientRequest, outcome: RequestRe
     return op === 'read' || op === 'sync' ? 'no reply' : 'no reply, outcome unknown';
   }
   if (outcome.kind === 'done') return op === 'read' ? `“${outcome.text ?? ''}”` : 'done';
-  if (outcome.error === 'NoNode') return `${path} does not exist`;
+  if (outcome.error === 'NoNode')
+    return op === 'create' ? `the parent of ${path} does not exist` : `${path} does not exist`;
   return outcome.error === 'NodeExists' ? `${path} already exists` : outcome.error;
 }

@@ -37,9 +37,9 @@ export function describePartition(
 
 /** Who caused a fault, and how long it still lasts. `self` is this tab's server. */
 export function describeOrigin(by: number, self: number | undefined, leftMs: number): string {
-  const origin = by === self ? 'by you' : `by the user at server ${by}`;
-  if (leftMs > MAX_COUNTDOWN_MS) return origin;
-  return `${origin} · heals in ${Math.max(0, Math.ceil(leftMs / 1_000))} s`;
+  const origin = by === self ? 'caused by you' : `caused by the user at server ${by}`;
+  if (leftMs > MAX_COUNTDOWN_MS) return `(${origin})`;
+  return `(${origin} · heals in ${Math.max(0, Math.ceil(leftMs / 1_000))} s)`;
 }
 
 export function directionIn(faults: readonly ShownFault[], from: number, to: number): Direction {

@@ -7,6 +7,15 @@ import {
 import type { Playback } from '../../../../src/extras/lab/playback.ts';
 import { listMinimalMajorities } from '../../../../src/extras/lab/powerCut.ts';
 import { writing } from './writingRun.ts';
+import { zxid } from '../../../../src/core/wire/ids.ts';
+import { computeDurabilityCurves } from '../../../../src/extras/lab/durabilityCurves.ts';
+import {
+  describeContinuations,
+  describeCurves,
+  tallyContinuations,
+} from '../../../../src/extras/lab/pages/lab/whatif/whatIfText.ts';
+import { describeReply } from '../../../../src/extras/lab/rules/requests.ts';
+import { measureWriteTimings } from '../../../../src/extras/lab/writeTimings.ts';
 
 /** The continuations from the current moment of this run. */
 function continuations(
@@ -90,4 +99,47 @@ it('the lab lists every majority that may return', () => {
     [2, 3],
   ]);
   expect(listMinimalMajorities(5)).toHaveLength(10);
+});
+
+describe('A refused write', () => {
+  const refused = (): Playback => {
+    const playback = writing(100, 'create alice /x/y 1');
+    playback.playUntil(1_300);
+    return playback;
+  };
+
+  it.each(['nothing', 'leaderCrashes', 'powerCut'] as const)(
+    'is not reported as lost after %s',
+    (fault) => {
+      const results = continuations(refused(), fault, 3);
+      expect(describeContinuations(results)).toMatch(
+        /runs\. The leader refuses the last write, so it changes nothing\.$/,
+      );
+      expect(tallyContinuations(results).map(({ label }) => label)).not.toContain(
+        'The last write survives',
+      );
+    },
+  );
+
+  it('is not reported as one that never becomes safe', () => {
+    const { run } = refused();
+    const timings = [...measureWriteTimings({ run, at: run.commands.length - 1, count: 3 })].filter(
+      (timing) => timing !== null,
+    );
+    expect(describeCurves(computeDurabilityCurves(timings))).toBe(
+      'The leader refuses this write, so there is nothing to lose.',
+    );
+  });
+
+  it.each([
+    ['create', 'the parent of /x/y does not exist'],
+    ['set', '/x/y does not exist'],
+  ] as const)('names the znode that is missing for %s', (op, text) => {
+    expect(
+      describeReply(
+        { op, path: '/x/y', data: '', kind: 'persistent' },
+        { kind: 'refused', zxid: zxid(1n), error: 'NoNode' },
+      ),
+    ).toBe(text);
+  });
 });

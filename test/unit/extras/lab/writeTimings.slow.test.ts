@@ -62,7 +62,13 @@ describe('The point of no return', () => {
     const refused = writing(100, 'create alice /hello 43').run;
     for (const run of [cutOff, refused]) {
       const all = timings(run, run.commands.length - 1, 3);
-      expect(all).toEqual(Array(3).fill({ safeAfterMs: null, answeredAfterMs: null }));
+      expect(all).toEqual(
+        Array(3).fill({
+          safeAfterMs: null,
+          answeredAfterMs: null,
+          ...(run === refused && { isRefused: true }),
+        }),
+      );
       expect(computeDurabilityCurves(all).durableAfterMs).toBeNull();
     }
   });
@@ -73,6 +79,6 @@ describe('The point of no return', () => {
     const [second] = timings(run, WRITE + 1, 1);
     expect(first?.safeAfterMs).toBeGreaterThan(0);
     expect(first?.answeredAfterMs).toBeGreaterThan(0);
-    expect(second).toEqual({ safeAfterMs: null, answeredAfterMs: null });
+    expect(second).toEqual({ safeAfterMs: null, answeredAfterMs: null, isRefused: true });
   });
 });

@@ -246,3 +246,17 @@ test('a closed room tells its host which setting to change, and others to ask th
     expect.stringContaining('Ask the person who opened it'),
   ]);
 });
+
+test.each(['crash 3', 'freeze 3', 'partition 3 | 1 2'])(
+  'a room says that it is at its limit during "%s", until Heal',
+  async (line) => {
+    const room = await openRoom(3, []);
+    const read = () => describeTolerance(room.page(1).read().snapshot);
+    await room.fault(1, line);
+    await room.room.run(1_000);
+    expect(read()).toBe('One more failure would stop this room.');
+    await room.fault(1, 'heal');
+    await room.settle();
+    expect(read()).toBeNull();
+  },
+);

@@ -102,8 +102,8 @@ it('a partition separates clients and expires in a room, but not in the lab', ()
   expect(describePartition([3], [1, 2], false)).toMatch(/still reach every server\.$/);
 });
 
-it('a fault that this tab caused is “by you”', () => {
-  expect(describeOrigin(2, 2, 58_200)).toBe('by you · heals in 59 s');
-  expect(describeOrigin(2, 2, 3_500_000)).toBe('by you');
-  expect(describeOrigin(2, 1, -5)).toBe('by the user at server 2 · heals in 0 s');
+it('a fault that this tab caused is “caused by you”, which can follow any text', () => {
+  expect(describeOrigin(2, 2, 58_200)).toBe('(caused by you · heals in 59 s)');
+  expect(describeOrigin(2, 2, 3_500_000)).toBe('(caused by you)');
+  expect(describeOrigin(2, 1, -5)).toBe('(caused by the user at server 2 · heals in 0 s)');
 });

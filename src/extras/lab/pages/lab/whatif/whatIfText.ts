@@ -36,10 +36,15 @@ function countLeaders(
   return [...counts].sort(([, a], [, b]) => b - a);
 }
 
-/** Null if the run has no write. */
+/** The leader refuses the last write in some runs, and it survives in none. */
+const isRefused = (continuations: readonly Continuation[]): boolean =>
+  continuations.some(({ hasWrite }) => hasWrite === 'refused') &&
+  !continuations.some(({ hasWrite }) => hasWrite === true);
+
+/** Null if the run has no write that could survive. */
 const countSurvivals = (continuations: readonly Continuation[]): number | null =>
-  continuations.some(({ hasWrite }) => hasWrite !== null)
-    ? continuations.filter(({ hasWrite }) => hasWrite).length
+  continuations.some(({ hasWrite }) => hasWrite !== null) && !isRefused(continuations)
+    ? continuations.filter(({ hasWrite }) => hasWrite === true).length
     : null;
 
 export function tallyContinuations(continuations: readonly Continuation[]): readonly Tally[] {
@@ -64,6 +69,8 @@ export function describeContinuations(continuations: readonly Continuation[]): s
       ? `There is no leader in ${share(leaderCount)}, so nobody can write.`
       : `Server ${leader} leads in ${share(leaderCount)}.`;
   const survivalCount = countSurvivals(continuations);
+  if (isRefused(continuations))
+    return `${leads} The leader refuses the last write, so it changes nothing.`;
   if (survivalCount === null) return leads;
   if (survivalCount === 0) return `${leads} None of the runs has the last write.`;
   if (leader === null) {
@@ -131,6 +138,7 @@ export function describeWrite(line: string): string {
 
 export function describeCurves(curves: DurabilityCurves): string {
   const { continuationCount, durableAfterMs, earlyReplyCount } = curves;
+  if (curves.isRefused) return 'The leader refuses this write, so there is nothing to lose.';
   const durability =
     durableAfterMs === null
       ? `In some of ${continuationCount} runs, the write never becomes safe from a power failure.`
