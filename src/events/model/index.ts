@@ -80,10 +80,12 @@ export {
 } from './writes/logGrid.ts';
 export {
   findPrevious,
+  findRun,
   isTxnZxid,
   lastZxid,
   maxZxid,
   NO_ZXID,
+  type Runs,
   sliceRuns,
 } from './writes/logRuns.ts';
 export { isPageRefusal } from './writes/pageWrites.ts';
@@ -93,4 +95,5 @@ export { decodeProposalFacts } from './writes/txnFacts.ts';
 export { type TxnEffect, type TxnLabel, TxnLabels } from './writes/txnLabels.ts';
 export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs.ts';
 export { WriteEvents } from './writes/writeEvents.ts';
-export { type FateEvidence, findFate, type WriteFate } from './writes/writeFate.ts';
+export type { WriteFate } from './writes/writeFate.ts';
+export { type DroppedWrites, type Write, Writes } from './writes/writes.ts';

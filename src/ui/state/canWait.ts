@@ -16,5 +16,9 @@ export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boole
   if (event.topic === 'connection') return event.type === 'opened' && (event.peer ?? 0n) < 0n;
   // Each guest's page opens a session, which the logs and Messages hide.
   const isOfWrite = (event.topic === 'txn' || event.topic === 'packet') && !isRare(event);
-  return isOfWrite && labels.isSession(event.zxid) && labels.find(event.zxid)?.session === 'open';
+  return (
+    isOfWrite &&
+    labels.isSession(event.zxid) &&
+    labels.find(event.zxid, record.timeMs)?.session === 'open'
+  );
 }

@@ -44,8 +44,11 @@ it('the messages of a refused write name its error, and a forced expiry claims n
   });
   const texts = run.rows.flatMap((row) =>
     row.type === 'message'
-      ? [formatMessageLabel(row, run.labels), explainMessage(row, run.labels)]
-      : (describeMarkRow(row.record, run.labels)?.text ?? []),
+      ? [
+          formatMessageLabel(row, run.writesAt(Infinity)),
+          explainMessage(row, run.writesAt(Infinity)),
+        ]
+      : (describeMarkRow(row.record, run.writesAt(Infinity))?.text ?? []),
   );
   expect(texts).toEqual(
     expect.arrayContaining([

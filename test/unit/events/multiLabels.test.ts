@@ -31,7 +31,7 @@ async function labelOf(ops: Ops, isKept: (record: ProbeRecord) => boolean = () =
   await ensemble.simulation.sleep(3_000);
   const labels = new TxnLabels();
   for (const record of records.filter(isKept)) labels.read(recordFromJson(recordToJson(record)));
-  return labels.find(ensemble.status(1)?.zxid ?? expect.fail()) ?? expect.fail();
+  return labels.find(ensemble.status(1)?.zxid ?? expect.fail(), Infinity) ?? expect.fail();
 }
 
 it.each<[string, Ops]>([
@@ -80,7 +80,7 @@ it('decodes a label once, and again when a later event reveals more', () => {
   const read = (event: ProbeRecord['event']) =>
     labels.read({ sid: sid(1), timeMs: 1, wallTimeMs: 1, sequence: 1, event });
   read({ ...txn, type: 'applied', path: null });
-  expect(labels.find(txn.zxid)).toBe(labels.find(txn.zxid) ?? expect.fail());
+  expect(labels.find(txn.zxid, Infinity)).toBe(labels.find(txn.zxid, Infinity) ?? expect.fail());
   read({ ...txn, type: 'applied', path: '/a' });
-  expect(labels.find(txn.zxid)?.path).toBe('/a');
+  expect(labels.find(txn.zxid, Infinity)?.path).toBe('/a');
 });

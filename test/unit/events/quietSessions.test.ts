@@ -62,6 +62,8 @@ it.each([
   const logs = [...timeline.logsAt(Infinity).logs.values()];
   expect(timeline.labels.isSession(zxid)).toBe(what !== 'is a write');
   expect(
-    new QuietSessions(timeline.labels, logs, timeline.pictureAt(Infinity).facts).has(zxid),
+    new QuietSessions(timeline.writesAt(Infinity), logs, timeline.pictureAt(Infinity).facts).has(
+      zxid,
+    ),
   ).toBe(isQuiet);
 });

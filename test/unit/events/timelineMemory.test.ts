@@ -131,7 +131,7 @@ it('only the newest labels are kept', () => {
   const count = 2 * MAX_LABEL_COUNT;
   for (let index = 1; index <= count; index++) labels.read(recordAt(index, applied(index)));
   expect(labels.size).toBeLessThanOrEqual(MAX_LABEL_COUNT);
-  expect(labels.find(nth(count))?.path).toBe('/x');
+  expect(labels.find(nth(count), Infinity)?.path).toBe('/x');
 });
 
 it('a log of many epochs forgets the oldest, and says that it is incomplete', () => {

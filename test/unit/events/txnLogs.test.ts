@@ -135,7 +135,7 @@ async function playScenario(seed: number, repair: 'TRUNC' | 'SNAP') {
     const stateOf = (server: number, of: Zxid) =>
       findCell(logOf(server), { kind: 'txn', zxid: of }, [...logs.values()])?.state;
     const labelOf = (of: Zxid): string | null => {
-      const label = timeline.labels.find(of);
+      const label = timeline.labels.find(of, Infinity);
       return label === null ? null : formatTxnLabel(label);
     };
     return { logOf, stateOf, labelOf };

@@ -30,7 +30,7 @@ function listFates(records: readonly ProbeRecord[]): readonly string[] {
   let last = 'no commit known';
   for (const record of records) {
     logs.read(record);
-    const fate = formatFate(findFate(WRITE, null, logs.evidence), null);
+    const fate = formatFate(findFate(WRITE, null, logs.evidence, Infinity), null);
     if (fate !== last) changes.push(`${record.event.type}: ${fate}`);
     last = fate;
   }

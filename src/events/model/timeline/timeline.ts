@@ -27,6 +27,7 @@ import type { ReportedTimeout, Timeout } from '../servers/timeouts.ts';
 import { FIRST_INHERITED_ID, type Inheritance } from './inheritance.ts';
 import { SeatHistory } from './seatHistory.ts';
 import type { ServerClocks, WallOffset } from '../../recording/clocks/serverClocks.ts';
+import { Writes } from '../writes/writes.ts';
 
 /** A batch of events from one server. */
 export interface Batch {
@@ -101,6 +102,7 @@ export class Timeline {
       // The lab must know which events it can still undo, and only `thinnedUntilMs` says that.
       evictsPingsFirst: !isLab,
       clockMs: messages.clockMs,
+      isReused: (zxid, timeMs) => this.labels.countEarlierUses(zxid, timeMs) > 0,
       messageEvicted: (row) => messages.forget(row),
       thinnedUntil: (fromMs) => {
         messages.dropFreshUntil(fromMs);
@@ -315,6 +317,11 @@ export class Timeline {
   logsAt(atMs: number): TxnLogs {
     this.#orderPending();
     return this.#tracks.logs.stateAfter(this.#tracks.entries, this.countAt(atMs));
+  }
+
+  /** Returns the writes, with what is known of their fates at `atMs`. */
+  writesAt(atMs: number): Writes {
+    return new Writes(this.labels, this.logsAt(atMs));
   }
 
   /** Returns the messages in flight at `atMs`. Messages with an unknown send or receive time are left out. */

@@ -28,6 +28,7 @@ export interface Commit {
 interface TracksOwner {
   readonly evictsPingsFirst: boolean;
   clockMs(record: ProbeRecord): number;
+  isReused(zxid: Zxid, timeMs: number): boolean;
   messageEvicted(row: MessageRow): void;
   /** Only rare events remain before this time. */
   thinnedUntil(fromMs: number): void;
@@ -124,7 +125,8 @@ export class TimelineTracks {
     }
     const { event } = record;
     if (event.topic !== 'txn' || event.type === 'flushed') return;
-    if (event.zxid > (this.commits.at(-1)?.zxid ?? 0n)) {
+    const isReuse = event.type === 'proposed' && this.#owner.isReused(event.zxid, record.timeMs);
+    if (isReuse || event.zxid > (this.commits.at(-1)?.zxid ?? 0n)) {
       this.commits.push({ atMs, zxid: event.zxid });
     }
   }

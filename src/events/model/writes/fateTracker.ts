@@ -11,9 +11,16 @@ import {
 import type { EpochStart, EpochStarts } from './epochStarts.ts';
 import { lastZxid, maxZxid, NO_ZXID } from './logRuns.ts';
 import type { ServerLog } from './txnLogs.ts';
-import type { FateEvidence } from './writeFate.ts';
+import type { EpochReuse, FateEvidence } from './writeFate.ts';
+import { PacketType } from '../../../core/wire/quorumPackets.ts';
 
 const MAX_EPOCH_COUNT = 256;
+const COMMITS: ReadonlySet<number> = new Set([
+  PacketType.COMMIT,
+  PacketType.INFORM,
+  PacketType.COMMITANDACTIVATE,
+  PacketType.INFORMANDACTIVATE,
+]);
 
 function withEntry<Key, Value>(
   map: ReadonlyMap<Key, Value>,
@@ -30,6 +37,8 @@ interface Attempt {
   /** The end of its log before it synchronized, unless it is known to have kept that log. */
   readonly logEnd?: Zxid | undefined;
   readonly truncatedTo?: Zxid;
+  /** The epoch in which it has caught up. */
+  readonly syncedEpoch?: Epoch;
 }
 
 export class FateTracker {
@@ -43,7 +52,7 @@ export class FateTracker {
   /** Where an epoch ended, according to a learner's TRUNC. */
   #truncations: ReadonlyMap<Epoch, Zxid> = new Map();
   #syncedEnds: ReadonlyMap<Epoch, Zxid> = new Map();
-  #reusedMs: ReadonlyMap<Epoch, number> = new Map();
+  #reuses: ReadonlyMap<Epoch, EpochReuse> = new Map();
 
   copy(): FateTracker {
     const copy = new FateTracker();
@@ -53,7 +62,7 @@ export class FateTracker {
     copy.#established = this.#established;
     copy.#truncations = this.#truncations;
     copy.#syncedEnds = this.#syncedEnds;
-    copy.#reusedMs = this.#reusedMs;
+    copy.#reuses = this.#reuses;
     return copy;
   }
 
@@ -67,14 +76,23 @@ export class FateTracker {
       ),
       ...[...this.#truncations].map(([ended, after]) => ({ epoch: toEpoch(ended + 1n), after })),
     ];
-    const [syncedEnds, reusedMs] = [this.#syncedEnds, this.#reusedMs];
-    return { logs, starts, commitEnds: new Map(this.#commitEnds), syncedEnds, reusedMs };
+    const [syncedEnds, reuses] = [this.#syncedEnds, this.#reuses];
+    return { logs, starts, commitEnds: new Map(this.#commitEnds), syncedEnds, reuses };
   }
 
   read({ sid, event, timeMs }: ProbeRecord): void {
     switch (event.type) {
       case 'committed':
         return this.#readCommit(event.zxid);
+      case 'received':
+        if (event.topic !== 'packet') return;
+        // The leader's tab may have closed before it sent its own event. A DIFF also has COMMITs, but of an unproven history.
+        if (
+          COMMITS.has(event.packetType) &&
+          this.#attempts.get(sid)?.syncedEpoch === epochOf(event.zxid)
+        )
+          this.#readCommit(event.zxid);
+        return;
       case 'state':
         if (event.state === 'LOOKING') this.#setAttempt(sid, {});
         return;
@@ -120,7 +138,7 @@ export class FateTracker {
 
   #readSync(sid: Sid, epoch: Epoch): void {
     const { logEnd, truncatedTo } = this.#attempts.get(sid) ?? {};
-    this.#setAttempt(sid, {});
+    this.#setAttempt(sid, { syncedEpoch: epoch });
     this.#noteEstablished(epoch);
     // Within its own epoch, a leader can truncate an outstanding proposal and then send it again.
     if (truncatedTo !== undefined && epochOf(truncatedTo) < epoch)
@@ -140,7 +158,11 @@ export class FateTracker {
     const before = <Value>(map: ReadonlyMap<Epoch, Value>): Map<Epoch, Value> =>
       new Map([...map].filter(([each]) => each < epoch));
     for (const each of this.#established.keys())
-      if (each >= epoch) this.#reusedMs = withEntry(this.#reusedMs, each, timeMs);
+      if (each >= epoch)
+        this.#reuses = withEntry(this.#reuses, each, {
+          atMs: timeMs,
+          commitEnd: this.#commitEnds.get(each) ?? NO_ZXID,
+        });
     this.#commitEnds = before(this.#commitEnds);
     this.#offers = new Map([...this.#offers].filter(([each]) => each <= epoch));
     this.#established = before(this.#established);

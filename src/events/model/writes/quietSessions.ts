@@ -2,36 +2,25 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import type { EnsembleFacts } from '../servers/ensembleFacts.ts';
-import { findRun, firstOfEpoch } from './logRuns.ts';
-import type { TxnLabels } from './txnLabels.ts';
+import { firstOfEpoch } from './logRuns.ts';
 import type { ServerLog } from './txnLogs.ts';
+import type { Writes } from './writes.ts';
 
 export class QuietSessions {
-  readonly #labels: TxnLabels;
-  readonly #logs: readonly ServerLog[];
+  readonly #writes: Writes;
   readonly #decisive: ReadonlySet<Zxid>;
 
-  constructor(labels: TxnLabels, logs: readonly ServerLog[], facts: EnsembleFacts) {
-    this.#labels = labels;
-    this.#logs = logs;
+  constructor(writes: Writes, logs: readonly ServerLog[], facts: EnsembleFacts) {
+    this.#writes = writes;
     this.#decisive = new Set([...facts.winningZxids, ...findSnapCauses(facts, logs)]);
   }
 
-  /** Whether it opens or closes a session, and did not delete ephemeral znodes, decide an election, force a SNAP or get rolled back. */
+  /** Whether its latest use opens or closes a session, and did not delete ephemeral znodes, decide an election, force a SNAP or get rolled back. */
   has(zxid: Zxid): boolean {
-    if (!this.#labels.isSession(zxid) || this.#decisive.has(zxid)) return false;
+    if (!this.#writes.labels.isSession(zxid) || this.#decisive.has(zxid)) return false;
+    const { label, fate } = this.#writes.writeAt(zxid, Infinity);
     // The end of a session has a path if it deletes ephemeral znodes.
-    return this.#labels.find(zxid)?.path === null && !this.#wasRolledBack(zxid);
-  }
-
-  /** A wiped disk also loses transactions, but those stay committed elsewhere. */
-  #wasRolledBack(zxid: Zxid): boolean {
-    return (
-      this.#logs.some(({ removed }) => findRun(removed, zxid) !== undefined) &&
-      !this.#logs.some(
-        ({ runs, committed }) => zxid <= committed && findRun(runs, zxid) !== undefined,
-      )
-    );
+    return label?.path === null && !(fate.kind === 'lost' && fate.isRolledBack);
   }
 }
 

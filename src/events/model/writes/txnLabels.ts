@@ -2,7 +2,7 @@
 
 import type { ProbeRecord, RefusedOp, TxnEvent, TxnSummary } from '../../../core/ports/probe.ts';
 import { errorName } from '../../../core/wire/errorCodes.ts';
-import type { Zxid } from '../../../core/wire/ids.ts';
+import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import { decodeTxn, findTxnError, peekTxnType, type Txn } from '../../../core/wire/txns.ts';
@@ -54,6 +54,7 @@ export interface TxnEffect {
 interface Version {
   readonly proposedMs: number;
   readonly txnType: number;
+  readonly sessionId?: SessionId | undefined;
   readonly path: string | null;
   readonly payload: Uint8Array | null;
   /** The type of a multi's write to `path`. */
@@ -104,11 +105,9 @@ export class TxnLabels {
     return this.#versions.size;
   }
 
-  /** The label of the transaction that had this zxid at `writtenMs`, or null if no event has revealed it. */
-  find(zxid: Zxid, writtenMs = Infinity): TxnLabel | null {
-    const versions = this.#versions.get(zxid);
-    const version =
-      versions?.findLast(({ proposedMs }) => proposedMs <= writtenMs) ?? versions?.[0];
+  /** The label of the transaction that had this zxid at `atMs`, or null if no event has revealed it. */
+  find(zxid: Zxid, atMs: number): TxnLabel | null {
+    const version = this.#findVersion(zxid, atMs);
     if (version === undefined) return null;
     // What a reconfiguration changes, and whether it was an attempt, can become known later, so neither is kept.
     if (version.txnType === OpCode.reconfig)
@@ -121,9 +120,9 @@ export class TxnLabels {
   }
 
   /** Null if it writes no znode, or no event has revealed one. */
-  findEffect(zxid: Zxid): TxnEffect | null {
-    const version = this.#versions.get(zxid)?.at(-1);
-    const { path = null, laterCount, isFailed, cause } = this.find(zxid) ?? {};
+  findEffect(zxid: Zxid, atMs: number): TxnEffect | null {
+    const version = this.#findVersion(zxid, atMs);
+    const { path = null, laterCount, isFailed, cause } = this.find(zxid, atMs) ?? {};
     if (version === undefined || path === null || isFailed === true) return null;
     if (cause !== undefined) return { txnType: OpCode.delete, path: laterCount ? null : path };
     const { txnType, payload } = version;
@@ -132,6 +131,18 @@ export class TxnLabels {
     if (laterCount === 0) return { txnType: peekFirstWrite(payload)?.txnType ?? txnType, path };
     const deletion = peekDeletion(payload);
     return { txnType: deletion === null ? txnType : OpCode.delete, path: deletion?.top ?? null };
+  }
+
+  findSession(zxid: Zxid, atMs: number): SessionId | null {
+    return this.#findVersion(zxid, atMs)?.sessionId ?? null;
+  }
+
+  /** Counts how often the zxid had been used before its use at `atMs`. */
+  countEarlierUses(zxid: Zxid, atMs: number): number {
+    return Math.max(
+      0,
+      this.#versions.get(zxid)?.findLastIndex(({ proposedMs }) => proposedMs <= atMs) ?? 0,
+    );
   }
 
   /** Whether it is known to open or close a session. Cheaper than `find`. */
@@ -164,22 +175,44 @@ export class TxnLabels {
     }
   }
 
+  #findVersion(zxid: Zxid, atMs: number): Version | undefined {
+    return this.#versions.get(zxid)?.[this.countEarlierUses(zxid, atMs)];
+  }
+
   #propose(
     record: ProbeRecord,
-    { zxid, txnType, paths, errorCode, refused }: Extract<TxnEvent, { type: 'proposed' }>,
+    {
+      zxid,
+      sessionId,
+      txnType,
+      paths,
+      errorCode,
+      refused,
+    }: Extract<TxnEvent, { type: 'proposed' }>,
   ): void {
     // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
     const versions = this.#versions.get(zxid) ?? [];
     const [last, path] = [versions.at(-1), paths?.[0] ?? null];
     if (last?.proposedMs === -Infinity) {
-      const fuller = { ...last, path: last.path ?? path, errorCode, refused };
+      const fuller = { ...last, sessionId, path: last.path ?? path, errorCode, refused };
       return this.#store(record, zxid, versions.with(-1, fuller));
     }
-    const version = { proposedMs: record.timeMs, txnType, path, payload: null, errorCode, refused };
+    const version = {
+      proposedMs: record.timeMs,
+      txnType,
+      sessionId,
+      path,
+      payload: null,
+      errorCode,
+      refused,
+    };
     this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
   }
 
-  #summarize(record: ProbeRecord, { zxid, txnType, path, writeType }: TxnSummary): void {
+  #summarize(
+    record: ProbeRecord,
+    { zxid, txnType, path, writeType, sessionId }: TxnSummary & { readonly sessionId?: SessionId },
+  ): void {
     // An applied multi reports the path of one of its operations, which may be a check.
     const isUnclear = txnType === OpCode.multi && writeType === undefined;
     this.#complete(record, zxid, {
@@ -187,6 +220,7 @@ export class TxnLabels {
       path: isUnclear ? null : path,
       payload: null,
       writeType,
+      sessionId,
     });
   }
 
@@ -201,8 +235,15 @@ export class TxnLabels {
       last.txnType === OpCode.multi && (known.payload?.length ?? 0) > (last.payload?.length ?? 0);
     const payload = isFuller ? known.payload : (last.payload ?? known.payload);
     const writeType = last.writeType ?? known.writeType;
-    if (path === last.path && payload === last.payload && writeType === last.writeType) return;
-    this.#store(record, zxid, versions.with(-1, { ...last, path, payload, writeType }));
+    const sessionId = last.sessionId ?? known.sessionId;
+    if (
+      path === last.path &&
+      payload === last.payload &&
+      writeType === last.writeType &&
+      sessionId === last.sessionId
+    )
+      return;
+    this.#store(record, zxid, versions.with(-1, { ...last, path, payload, writeType, sessionId }));
   }
 
   #store(record: ProbeRecord, zxid: Zxid, versions: readonly Version[]): void {

@@ -1,7 +1,7 @@
 /** The events of each write, and whether this tab saw it happen or only learned of it in a catch-up. Pure. */
 
 import type { TxnEvent } from '../../../core/ports/probe.ts';
-import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import type { Sid } from '../../../core/wire/ids.ts';
 import type { Commit } from '../timeline/timelineTracks.ts';
 import { findIndexAtTime } from '../timeline/rows.ts';
 import type { Timeline } from '../timeline/timeline.ts';
@@ -14,7 +14,8 @@ interface Service {
 }
 
 export class WriteEvents {
-  readonly committed = new Map<Zxid, Explained>();
+  /** By zxid and use. */
+  readonly #commits = new Map<string, Explained>();
   readonly #timeline: Timeline;
   readonly #services = new Map<Sid, Service[]>();
 
@@ -24,12 +25,23 @@ export class WriteEvents {
       const { atMs, record } = entry;
       const { sid, event } = record;
       if (atMs > untilMs) break;
-      if (event.type === 'committed' && isExplained(entry)) this.committed.set(event.zxid, entry);
+      if (event.type === 'committed' && isExplained(entry))
+        this.#commits.set(this.keyOf({ zxid: event.zxid, atMs }), entry);
       else if (event.type === 'established') this.#noteService(sid, { atMs, zxid: 0n });
       else if (event.type === 'upToDate') this.#noteService(sid, { atMs, zxid: event.zxid });
       else if (event.type === 'state' || (event.type === 'serving' && !event.serving))
         this.#noteService(sid, { atMs, zxid: null });
     }
+  }
+
+  /** Differs between two writes with the same zxid. */
+  keyOf({ zxid, atMs }: Commit): string {
+    return `${zxid} ${this.#timeline.labels.countEarlierUses(zxid, atMs)}`;
+  }
+
+  /** Its leader's `committed` event. */
+  findCommit(commit: Commit): Explained | undefined {
+    return this.#commits.get(this.keyOf(commit));
   }
 
   /** The server that was loading or catching up when the write first appeared in the events. Null if the write happened then. */

@@ -1,4 +1,4 @@
-/** What became of a write. Every view takes that from here, and never from the state of one disk. Pure. */
+/** What became of a write. That never follows from the state of one disk. Pure. */
 
 import { type Epoch, epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import type { EpochStart } from './epochStarts.ts';
@@ -14,6 +14,12 @@ export type WriteFate =
   /** A later epoch was established without it. It can still be on a disk, until that server rolls it back. */
   | { readonly kind: 'lost'; readonly isRolledBack: boolean };
 
+export interface EpochReuse {
+  readonly atMs: number;
+  /** The last commit of the epoch's first use. */
+  readonly commitEnd: Zxid;
+}
+
 /** What a page knows at one moment. */
 export interface FateEvidence {
   readonly logs: readonly ServerLog[];
@@ -23,12 +29,12 @@ export interface FateEvidence {
   readonly starts: readonly EpochStart[];
   /** For each epoch, its last transaction on a server that has since synchronized with a later leader. */
   readonly syncedEnds: ReadonlyMap<Epoch, Zxid>;
-  /** When an epoch was established for the second time, as after the loss of a majority's disks. */
-  readonly reusedMs: ReadonlyMap<Epoch, number>;
+  /** The epochs that were established a second time, as after the loss of a majority's disks. */
+  readonly reuses: ReadonlyMap<Epoch, EpochReuse>;
 }
 
 /** The fate of a transaction that is known to be committed. ZooKeeper commits a refusal like any other. */
-export const fateOfCommit = (label: TxnLabel | null, isInherited = false): WriteFate => ({
+const fateOfCommit = (label: TxnLabel | null, isInherited = false): WriteFate => ({
   kind: label?.isFailed === true ? 'refused' : 'committed',
   isInherited,
 });
@@ -38,12 +44,13 @@ export function findFate(
   zxid: Zxid,
   label: TxnLabel | null,
   evidence: FateEvidence,
-  writtenMs = Infinity,
+  writtenMs: number,
 ): WriteFate {
   const { logs, commitEnds, starts, syncedEnds } = evidence;
   const epoch = epochOf(zxid);
-  const reusedMs = evidence.reusedMs.get(epoch) ?? -Infinity;
+  const { atMs: reusedMs = -Infinity, commitEnd = NO_ZXID } = evidence.reuses.get(epoch) ?? {};
   const isOfFirstUse = writtenMs < reusedMs;
+  if (isOfFirstUse && zxid <= commitEnd) return fateOfCommit(label);
   if (!isOfFirstUse) {
     if (zxid <= (commitEnds.get(epoch) ?? NO_ZXID)) return fateOfCommit(label);
     if (starts.some(({ after }) => epochOf(after) === epoch && zxid <= after))

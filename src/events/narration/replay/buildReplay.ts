@@ -9,7 +9,6 @@ import { REPLAYABLE_TXN_COUNT } from '../../recording/past/past.ts';
 import { isSlowed } from '../../recording/slowMotion.ts';
 import { serverList, slowedSuffix } from '../words/sentence.ts';
 import type { Timeline } from '../../model/timeline/timeline.ts';
-import { fateOfCommit, findFate, type WriteFate } from '../../model/writes/writeFate.ts';
 import { formatTxnLabel } from '../words/writeText.ts';
 import { zxidText } from '../words/zxidText.ts';
 import { findCause, MIN_WAIT_MS } from '../../model/elections/causes.ts';
@@ -26,7 +25,7 @@ import { type EntryOf, select, sidOf } from '../../model/timeline/select.ts';
 import { durationText, note } from './stepText.ts';
 import { epochKey, joinedKey, reportKey, servingKey, syncKey } from './syncSteps.ts';
 import { findFirstVoteKeys, findRoundKeys, findSwitchKeys } from './voteSteps.ts';
-import { findWriteEvents, findWriteKeys, hasReceivedCommit } from './writeSteps.ts';
+import { findWriteEvents, findWriteKeys } from './writeSteps.ts';
 import { chooseWriteWords } from './writeWords.ts';
 
 /** A longer replay keeps its first `OPENING_STEP_COUNT` steps and its last ones. */
@@ -76,14 +75,15 @@ function findActor(entries: readonly Entry[], subject: ReplaySubject): number {
   return start === undefined ? 0 : sidOf(start);
 }
 
-const findProposal = (
+function findProposal(
   entries: readonly Entry[],
   zxid: Zxid,
   byMs: number,
-): EntryOf<'proposed'> | undefined =>
-  select(entries, 'proposed').findLast(
-    ({ atMs, record }) => record.event.zxid === zxid && atMs <= byMs,
-  );
+): EntryOf<'proposed'> | undefined {
+  const proposals = select(entries, 'proposed').filter(({ record }) => record.event.zxid === zxid);
+  // A follower's event of the write can be dated before the leader's.
+  return proposals.findLast(({ atMs }) => atMs <= byMs) ?? proposals[0];
+}
 
 const nearest = <Span extends { readonly fromMs: number }>(
   spans: readonly Span[],
@@ -348,8 +348,11 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
   const leader = sidOf(proposed);
   const own = findWriteEvents(entries, proposed);
   const [commit] = select(own, 'committed', leader);
-  // The leader's tab may have closed before it sent its last events.
-  const isCommitted = commit !== undefined || hasReceivedCommit(own);
+  const write = timeline
+    .writesAt(entries.at(-1)?.atMs ?? byMs)
+    .writeAt(zxid, proposed.record.timeMs);
+  const { label, fate } = write;
+  const isCommitted = 'isInherited' in fate && !fate.isInherited;
   const leaderEnd = entries.find(
     (entry) =>
       !isCommitted &&
@@ -361,7 +364,7 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
   const decidedMs = findNextEpoch(entries, zxid)?.atMs ?? Infinity;
   const endMs = Math.min(leaderEnd?.atMs ?? -Infinity, decidedMs);
   const untilMs = Math.max((own.at(-1) ?? proposed).atMs, endMs);
-  const label = timeline.labels.find(zxid, proposed.record.timeMs);
+
   // The leader reports the new configuration apart from its proposal.
   const joint = select(entries, 'membership').find(
     ({ record }) => record.event.next?.version === zxid,
@@ -375,23 +378,15 @@ function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Replay | n
     ...findWriteKeys(excerpt, own, leader, zxid, words),
   ]);
   const steps = withClient(ownSteps, entries, own, proposed, words);
-  const { evidence } = timeline.logsAt(entries.at(-1)?.atMs ?? byMs);
-  const fate: WriteFate = isCommitted
-    ? fateOfCommit(label)
-    : findFate(zxid, label, evidence, proposed.record.timeMs);
   const last = steps.at(-1);
-  const ending =
-    last === undefined ? null : buildFateStep(excerpt, entries, last, { zxid, label, fate });
+  const ending = last === undefined ? null : buildFateStep(excerpt, entries, last, write);
   const acked = steps.flatMap(({ kind, sids }) => (kind === 'ack' ? sids : []));
   const unreported = commit?.record.event.supporters
     .map(Number)
     .filter((sid) => !acked.includes(sid));
   return {
     title: `The path of “${label === null ? zxidText(zxid) : formatTxnLabel(label)}”`,
-    summary: summarizeWrite(
-      { zxid, label, fate },
-      commit === undefined ? null : commit.atMs - start.atMs,
-    ),
+    summary: summarizeWrite(write, commit === undefined ? null : commit.atMs - start.atMs),
     voters: excerpt.membership.allVoters,
     steps: ending === null ? steps : [...steps, ending],
     caveats:

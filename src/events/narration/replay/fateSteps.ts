@@ -2,8 +2,6 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../model/timeline/causalOrder.ts';
-import type { TxnLabel } from '../../model/writes/txnLabels.ts';
-import type { WriteFate } from '../../model/writes/writeFate.ts';
 import { formatRefusal } from '../words/writeText.ts';
 import type { ReplayStep } from './replay.ts';
 import { ReplayState } from './replayState.ts';
@@ -11,15 +9,10 @@ import { type EntryOf, select, sidOf } from '../../model/timeline/select.ts';
 import { type Excerpt, findCutLinks } from './stepBuilder.ts';
 import { durationText } from './stepText.ts';
 import type { StepWords } from './stepWords.ts';
-
-export interface DecidedWrite {
-  readonly zxid: Zxid;
-  readonly label: TxnLabel | null;
-  readonly fate: WriteFate;
-}
+import type { Write } from '../../model/writes/writes.ts';
 
 /** `tookMs` is null unless its own leader's commit is recorded. */
-export function summarizeWrite({ label, fate }: DecidedWrite, tookMs: number | null): string {
+export function summarizeWrite({ label, fate }: Write, tookMs: number | null): string {
   switch (fate.kind) {
     case 'open':
       return 'A proposed write';
@@ -47,7 +40,7 @@ export function buildFateStep(
   { timeline, outages, sids }: Excerpt,
   entries: readonly Entry[],
   last: ReplayStep,
-  write: DecidedWrite,
+  write: Write,
 ): ReplayStep | null {
   const next = findNextEpoch(entries, write.zxid);
   if (next === undefined) return null;
@@ -77,7 +70,7 @@ const ROLLBACK = 'A server that has it rolls it back when it rejoins.';
 const INHERITANCE = 'A new leader commits its whole log, even a write whose client got no reply.';
 
 function describeFate(
-  { fate }: DecidedWrite,
+  { fate }: Write,
   leader: number,
   epoch: bigint,
   isPast: boolean,

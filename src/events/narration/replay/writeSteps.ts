@@ -25,8 +25,8 @@ const requestIdOf = ({ record }: EntryOf<'sent'>): string | undefined =>
 const sentOfKind = (entries: readonly Entry[], kind: string): readonly EntryOf<'sent'>[] =>
   select(entries, 'sent').filter(({ row }) => row?.type === 'message' && row.kind === kind);
 
-/** Whether that learner, or any, was told of the commit. `own` are the write's events. */
-export const hasReceivedCommit = (own: readonly Entry[], sid?: number): boolean =>
+/** Whether that learner was told of the commit. `own` are the write's events. */
+const hasReceivedCommit = (own: readonly Entry[], sid: number): boolean =>
   select(own, 'received', sid).some(({ row }) => row?.type === 'message' && row.kind === 'commit');
 
 /** The events of a write, in order. A server's part ends with its role, since catching up later is another matter. */

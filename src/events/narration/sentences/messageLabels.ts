@@ -9,13 +9,14 @@ import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import { isMessage, type MessageEvent, packetName } from '../../model/timeline/messages.ts';
 import { narrate } from './narrator.ts';
 import { requestText } from '../../recording/codecs/requestFacts.ts';
-import type { TxnLabel, TxnLabels } from '../../model/writes/txnLabels.ts';
+import type { TxnLabel } from '../../model/writes/txnLabels.ts';
 import { formatRefusal, formatTxnLabel } from '../words/writeText.ts';
 import type { MessageRow } from '../../model/timeline/rows.ts';
 import { formatCandidate } from '../words/quorumText.ts';
 import { makeSentence, type Sentence } from '../words/sentence.ts';
 import { votesForNobody } from '../../model/elections/ballotBox.ts';
 import { zxidText } from '../words/zxidText.ts';
+import type { Write, Writes } from '../../model/writes/writes.ts';
 
 export function findMessageEvent({ sent, received }: MessageRow): MessageEvent | null {
   const event = (sent ?? received)?.event;
@@ -37,17 +38,22 @@ const readDesignatedLeader = ({ data }: PacketEvent): bigint | null =>
     ? null
     : new DataView(data.buffer, data.byteOffset).getBigInt64(0);
 
-/** Null unless the record is about a transaction that holds only an error. */
-function findRefusal(record: ProbeRecord | null, labels: TxnLabels | undefined): TxnLabel | null {
+/** Null unless the record is about one transaction. */
+function findWrite(record: ProbeRecord | null, writes: Writes | undefined): Write | null {
   const event = record?.event;
-  if (event?.topic !== 'txn' && event?.topic !== 'packet') return null;
+  if (record === null || (event?.topic !== 'txn' && event?.topic !== 'packet')) return null;
   if (event.topic === 'packet' && !ABOUT_REFUSAL.has(event.packetType)) return null;
-  const label = labels?.find(event.zxid, record?.timeMs) ?? null;
+  return writes?.writeAt(event.zxid, record.timeMs) ?? null;
+}
+
+/** Null unless the record is about a transaction that holds only an error. */
+function findRefusal(record: ProbeRecord | null, writes: Writes | undefined): TxnLabel | null {
+  const label = findWrite(record, writes)?.label;
   return label?.isFailed === true ? label : null;
 }
 
-/** With `labels`, this and the other texts tell a refusal from a write. `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
-export function formatMessageLabel(row: MessageRow, labels?: TxnLabels): string {
+/** With `writes`, this and the other texts tell a refusal from a write. `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
+export function formatMessageLabel(row: MessageRow, writes?: Writes): string {
   const event = findMessageEvent(row);
   if (event === null) return row.kind;
   if (event.topic === 'election') {
@@ -59,19 +65,19 @@ export function formatMessageLabel(row: MessageRow, labels?: TxnLabels): string 
     return `${name} ${requestText(event.data)}`.trimEnd();
   }
   if (proposesReconfig(event)) return `${name} reconfig ${zxidText(event.zxid)}`;
-  const refusal = findRefusal(row.sent ?? row.received, labels);
+  const refusal = findRefusal(row.sent ?? row.received, writes);
   if (refusal !== null) return `${name} ${refusal.error ?? 'error'} ${zxidText(event.zxid)}`;
   const hasTxn = event.zxid > 0n && counterOf(event.zxid) > 0n && row.kind !== 'ping';
   return hasTxn ? `${name} ${zxidText(event.zxid)}` : name;
 }
 
 /** What the message means, for someone who does not know the protocol. */
-export function explainMessage(row: MessageRow, labels?: TxnLabels): string {
+export function explainMessage(row: MessageRow, writes?: Writes): string {
   const event = findMessageEvent(row);
   const { from, to } = row;
   if (event === null) return `Server ${from} sends a message to server ${to}.`;
   if (event.topic === 'packet') {
-    const refusal = findRefusal(row.sent ?? row.received, labels);
+    const refusal = findRefusal(row.sent ?? row.received, writes);
     return refusal === null ? explainPacket(event, from, to) : explainRefusal(event, refusal, row);
   }
   if (votesForNobody(event.vote)) return `Server ${from} asks server ${to} who the leader is.`;
@@ -159,7 +165,7 @@ function explainPacket(event: PacketEvent, from: number, to: number): string {
 }
 
 /** The sentence for an event on a server's lane. */
-export function describeMarkRow(record: ProbeRecord, labels?: TxnLabels): Sentence | null {
+export function describeMarkRow(record: ProbeRecord, writes?: Writes): Sentence | null {
   const { event, sid } = record;
   if (event.topic !== 'txn') return narrate(record);
   const txn = zxidText(event.zxid);
@@ -167,7 +173,7 @@ export function describeMarkRow(record: ProbeRecord, labels?: TxnLabels): Senten
     return makeSentence(`Server ${sid} wrote ${txn} to its own log.`, 'Leader');
   }
   if (event.type !== 'committed') return null;
-  const refusal = findRefusal(record, labels);
+  const refusal = findRefusal(record, writes);
   return makeSentence(
     refusal === null
       ? `A quorum acknowledged ${txn}, so server ${sid} committed it.`

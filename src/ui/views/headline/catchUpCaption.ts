@@ -1,11 +1,11 @@
 /** Says by which method a server has caught up, and what it received or rolled back. Every tab can, from the events. Pure. */
 
-import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
+import { epochOf } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { joinSentences } from '../../../events/narration/index.ts';
 import {
-  findFate,
-  findPrevious,
+  type DroppedWrites,
+  findRun,
   isTxnZxid,
   methodOf,
   type SyncChosen,
@@ -35,8 +35,8 @@ export const isRollback = (sync: SyncChosen): boolean =>
   methodOf(sync) === 'TRUNC' || sync.cause === 'uncommitted';
 
 /** Whether the learner's log ended with a transaction that is lost. */
-const hadLostTxn = ({ learnerZxid }: SyncChosen, { txnLogs }: ClusterSnapshot): boolean =>
-  isTxnZxid(learnerZxid) && findFate(learnerZxid, null, txnLogs.evidence).kind === 'lost';
+const hadLostTxn = ({ learnerZxid }: SyncChosen, { writes, atMs }: ClusterSnapshot): boolean =>
+  isTxnZxid(learnerZxid) && writes.writeAt(learnerZxid, atMs).fate.kind === 'lost';
 
 /** Of the servers that have just rejoined, as after a partition, one that has rolled back a known write. */
 export function describeLostWrite(
@@ -78,13 +78,14 @@ export function describeCatchUp(
   const method = methodOf(sync);
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
-  const { labels } = snapshot;
+
   // A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference.
   const isLost = hadLostTxn(sync, snapshot);
   const hasRolledBack = isLost || isRollback(sync);
-  const dropped = hasRolledBack ? findDropped(sync, snapshot) : null;
-  const write = dropped === null ? null : labels.findEffect(dropped);
-  const effect = dropped === null ? describeReceipt(sync, labels) : describeRollback(write, isLost);
+  const dropped = hasRolledBack ? (listDropped(sync, snapshot).writes[0] ?? null) : null;
+  const write = dropped?.effect ?? null;
+  const effect =
+    dropped === null ? describeReceipt(sync, snapshot) : describeRollback(write, isLost);
   const namesWrite = dropped === null ? effect !== '' : write !== null;
   const hasDiverged = method === 'SNAP' && isRollback(sync);
   return {
@@ -106,10 +107,12 @@ export function describeCatchUp(
 
 function describeReceipt(
   { sync, recentTxns = [], learnerZxid }: SyncChosen,
-  labels: ClusterSnapshot['labels'],
+  snapshot: ClusterSnapshot,
 ): string {
   const writes = recentTxns.flatMap(({ zxid, path }) =>
-    zxid > learnerZxid && path !== null ? (labels.findEffect(zxid) ?? []) : [],
+    zxid > learnerZxid && path !== null
+      ? (snapshot.writes.writeAt(zxid, snapshot.atMs).effect ?? [])
+      : [],
   );
   const last = writes.at(-1);
   if (last === undefined) return '';
@@ -119,13 +122,17 @@ function describeReceipt(
     : `It received the writes that it had missed, up to ${nameWrite(last)}.`;
 }
 
-/** The last transaction that the learner has dropped, apart from those known to be a session's. */
-function findDropped(sync: SyncChosen, { txnLogs, labels }: ClusterSnapshot): Zxid | null {
-  const removed = txnLogs.logs.get(Number(sync.learner))?.removed ?? [];
-  // A leader that is cut off also logs the expiry of sessions, after the user's write.
-  let zxid: Zxid | null = sync.learnerZxid;
-  while (zxid !== null && labels.isSession(zxid)) zxid = findPrevious(removed, zxid);
-  return zxid;
+/** A leader that is cut off also logs the expiry of sessions, after the user's write. Those are left out. */
+function listDropped(sync: SyncChosen, { txnLogs, writes }: ClusterSnapshot): DroppedWrites {
+  const { learner, learnerZxid: last } = sync;
+  const removed = txnLogs.logs.get(Number(learner))?.removed ?? [];
+  // The leader may have used the same zxid for another write since.
+  const writtenMs = findRun(removed, last)?.writtenMs ?? Infinity;
+  return writes.listDropped(
+    last,
+    writtenMs,
+    isRollback(sync) ? [...removed, { first: last, last, writtenMs }] : [],
+  );
 }
 
 function describeRollback(write: TxnEffect | null, isLost: boolean): string {
@@ -138,10 +145,10 @@ function describeRollback(write: TxnEffect | null, isLost: boolean): string {
 /** Names a transaction that the leader had committed in a later epoch than the learner's last. */
 function nameDivergence(
   { recentTxns = [], learnerZxid }: SyncChosen,
-  { picture, labels }: ClusterSnapshot,
+  { picture, writes, atMs }: ClusterSnapshot,
 ): string {
   const first = recentTxns.find(({ zxid }) => epochOf(zxid) > epochOf(learnerZxid));
-  const write = first?.path ? labels.findEffect(first.zxid) : null;
+  const write = first?.path ? writes.writeAt(first.zxid, atMs).effect : null;
   if (write !== null) return `The new leader had already committed ${nameWrite(write)}.`;
   if (first?.txnType === OpCode.createSession)
     return 'The new leader had already committed a new session.';

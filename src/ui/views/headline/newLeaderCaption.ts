@@ -1,7 +1,7 @@
 /** Announces a new epoch in a room: who leads it, what made that possible, and what it has cost. Pure. */
 
 import { epochOf } from '../../../core/wire/ids.ts';
-import { type Election, findFate, type News, type VoteField } from '../../../events/model/index.ts';
+import type { Election, News, VoteField } from '../../../events/model/index.ts';
 import { joinSentences } from '../../../events/narration/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { type End, endOf, sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
@@ -145,18 +145,11 @@ function describeTakeover(
 }
 
 /** Null unless the new leader took over without its predecessor's last write. */
-function describeLostProposal({
-  picture,
-  labels,
-  txnLogs,
-  leader,
-}: ClusterSnapshot): string | null {
+function describeLostProposal({ picture, writes, atMs, leader }: ClusterSnapshot): string | null {
   const { lastWrite: zxid } = picture;
   if (zxid === null || epochOf(zxid) + 1n !== leader?.epoch) return null;
-  const write = labels.findEffect(zxid);
-  return write !== null && findFate(zxid, labels.find(zxid), txnLogs.evidence).kind === 'lost'
-    ? `It lacks ${nameWrite(write)}, so that write is lost.`
-    : null;
+  const effect = writes.listDropped(zxid, atMs).writes[0]?.effect;
+  return effect ? `It lacks ${nameWrite(effect)}, so that write is lost.` : null;
 }
 
 function describeLoss(former: SnapshotServer): string {

@@ -10,8 +10,6 @@ import {
 } from '../../../events/narration/index.ts';
 import {
   type CellState,
-  type FateEvidence,
-  findFate,
   findLast,
   lastZxid,
   type LogCell,
@@ -21,6 +19,7 @@ import {
   sliceRuns,
   type TxnLabel,
   type WriteFate,
+  type Writes,
 } from '../../../events/model/index.ts';
 import type { LogLayout, PlacedColumn } from './logLayout.ts';
 import { findRowCell, listLogs, type LogRow } from './logRows.ts';
@@ -54,13 +53,13 @@ export function describeCells(
   rows: readonly LogRow[],
   { columns, hidesCounts }: LogLayout,
   kinds: TxnKinds,
-  evidence: FateEvidence,
+  writes: Writes,
 ): readonly (readonly (ShownCell | null)[])[] {
-  const { labels, nameWrite } = kinds.names;
+  const { nameWrite } = kinds.names;
   const logs = listLogs(rows);
   /** A shortened name must not be mistaken for one of these. */
   const paths = columns.flatMap(({ column }) =>
-    column.kind === 'txn' ? (labels.find(column.zxid)?.path ?? []) : [],
+    column.kind === 'txn' ? (kinds.labelOf(column.zxid)?.path ?? []) : [],
   );
 
   function describe({ column, labelEm }: PlacedColumn, cell: LogCell, last: Zxid): ShownCell {
@@ -70,8 +69,7 @@ export function describeCells(
       const text = column.kind === 'collapsed' && !isBare ? 'earlier' : '?';
       return { state, mark: state, isFailed: false, text, title: MARK_TEXTS.unknown };
     }
-    const label = labels.find(last, writtenMs);
-    const fate = findFate(last, label, evidence, writtenMs);
+    const { label, fate } = writes.writeAt(last, writtenMs);
     const mark = chooseMark(state, fate);
     if (column.kind === 'txn') {
       const name = label === null ? undefined : nameWrite?.(label)?.text;
@@ -109,7 +107,7 @@ const hasWriteSinceSnapshot = ({ runs, snapshot }: ServerLog, kinds: TxnKinds): 
   snapshot !== NO_ZXID &&
   findLast(
     sliceRuns(runs, snapshot + 1n),
-    (zxid) => kinds.of(zxid) === 'write' && kinds.names.labels.find(zxid) !== null,
+    (zxid) => kinds.of(zxid) === 'write' && kinds.labelOf(zxid) !== null,
     1,
   ).length > 0;
 

@@ -178,7 +178,7 @@ class Layout {
     if (known !== undefined) return known;
     const { kinds, labelWidths, widthRem } = this.#options;
     const { rem, labelEm } = this.#txnColumn;
-    const label = kinds.names.labels.find(zxid);
+    const label = kinds.labelOf(zxid);
     // A phone has no tooltips, so even a narrow cell needs room for its error.
     const wantedEm =
       label !== null && (widthRem >= WIDE_REM || label.isFailed === true)

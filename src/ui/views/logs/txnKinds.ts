@@ -2,10 +2,12 @@
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import {
+  findRun,
   isPageRefusal,
   lastZxid,
   maxZxid,
   NO_ZXID,
+  type Runs,
   type TxnKind,
   type TxnLabel,
   type TxnLabels,
@@ -32,13 +34,22 @@ export class TxnKinds {
   /** The hidden transactions without which two different rows would look the same. */
   readonly differences: ReadonlySet<Zxid>;
   readonly #newestEpoch: bigint;
+  readonly #runs: Runs;
 
   /** Without `comparison`, hidden transactions stay hidden even if the rows differ in nothing else. */
   constructor(rows: readonly LogRow[], names: TxnNames, comparison: Comparison | null) {
     this.names = names;
+    this.#runs = listLogs(rows)
+      .flatMap(({ runs, removed }) => [...removed, ...runs])
+      .sort((one, other) => one.writtenMs - other.writtenMs || 0);
     const ends = listLogs(rows).map(({ runs }) => lastZxid(runs));
     this.#newestEpoch = epochOf(ends.reduce(maxZxid, NO_ZXID));
     this.differences = comparison === null ? new Set() : this.#compare(rows, comparison);
+  }
+
+  /** The label of the newest transaction with that zxid in these rows. */
+  labelOf(zxid: Zxid): TxnLabel | null {
+    return this.names.labels.find(zxid, findRun(this.#runs, zxid)?.writtenMs ?? Infinity);
   }
 
   of(zxid: Zxid): TxnKind {
@@ -49,7 +60,7 @@ export class TxnKinds {
 
   #findUsualKind(zxid: Zxid): TxnKind {
     const { labels, nameWrite } = this.names;
-    const label = labels.find(zxid);
+    const label = this.labelOf(zxid);
     if (label === null) {
       // The labels of the newest transactions may still arrive, so these keep their columns.
       const isOld = epochOf(zxid) < this.#newestEpoch || zxid < labels.reportedZxid;

@@ -8,18 +8,19 @@
     findMessageEvent,
     formatMessageLabel,
   } from '../../../events/narration/index.ts';
-  import type { MessageRow, Timeline, TimelineRow } from '../../../events/model/index.ts';
+  import type { MessageRow, Timeline, TimelineRow, Writes } from '../../../events/model/index.ts';
   import IconButton from '../../base/design/IconButton.svelte';
   import { preciseTimeOfDay } from '../../base/util/timeText.ts';
   import { parseMessage } from './messageFields.ts';
 
   interface Props {
     row: TimelineRow;
-    timeline: Pick<Timeline, 'wallTimeOf' | 'labels'>;
+    timeline: Pick<Timeline, 'wallTimeOf'>;
+    writes?: Writes | undefined;
     onclose: () => void;
   }
 
-  const { row, timeline, onclose }: Props = $props();
+  const { row, timeline, writes, onclose }: Props = $props();
 
   const MAX_SHOWN_BYTES = 64;
 
@@ -45,15 +46,15 @@
   <header>
     <strong class="grow">
       {row.type === 'mark'
-        ? describeMarkRow(row.record, timeline.labels)?.text
-        : explainMessage(row, timeline.labels)}
+        ? describeMarkRow(row.record, writes)?.text
+        : explainMessage(row, writes)}
     </strong>
     <IconButton icon={X} label="Close" class="ghost small" onclick={onclose} />
   </header>
   <p class="row small muted">
     {#if row.type === 'message'}
       <b style:color="var(--{row.kind})" translate="no">
-        {formatMessageLabel(row, timeline.labels)}
+        {formatMessageLabel(row, writes)}
       </b>
     {/if}
     {#if record !== null}<span>{preciseTimeOfDay(timeline.wallTimeOf(record))}</span>{/if}

@@ -30,6 +30,7 @@
   import { layOutReplay } from './replayLayout.ts';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';
   import ReplayTimeout from './ReplayTimeout.svelte';
+  import { Writes } from '../../../events/model/index.ts';
 
   interface Props {
     player: ReplayPlayer;
@@ -78,7 +79,7 @@
       ends: [row.from, row.to],
       kind: row.kind,
       labels: step.messages.length > MAX_LABEL_COUNT ? [] : pillLabels(row).slice(-1),
-      title: explainMessage(row, player.cluster.timeline.labels),
+      title: explainMessage(row, new Writes(player.cluster.timeline.labels, player.step.logs)),
       isDelivered,
     })),
   );

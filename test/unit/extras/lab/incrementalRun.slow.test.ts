@@ -85,7 +85,7 @@ class Page {
       commits: timeline.commits,
       sids: timeline.sids,
       membership: timeline.membership,
-      txns: zxids.map((each) => [timeline.txn(each), timeline.labels.find(each)]),
+      txns: zxids.map((each) => [timeline.txn(each), timeline.labels.find(each, Infinity)]),
       labelCount: timeline.labels.size,
     };
   }

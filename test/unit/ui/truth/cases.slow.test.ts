@@ -128,7 +128,7 @@ test('sessions do not crowd a write out of what a new tab learns', async () => {
     void new ZooKeeper(clientWorld, { addresses: ['tab-1'] }).exists('/');
   await room.room.run(2_000);
   const { timeline } = await room.open(3, { getsPast: false });
-  expect(timeline.labels.find(helloOf(room).zxid)?.path).toBe('/hello');
+  expect(timeline.labels.find(helloOf(room).zxid, Infinity)?.path).toBe('/hello');
 });
 
 test('keep-alives carry the outline to a new tab, but not after each write', async () => {

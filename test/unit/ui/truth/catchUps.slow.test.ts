@@ -9,6 +9,7 @@ import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline
 import { sampleSize } from '../../seed.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
+import { Writes } from '../../../../src/events/model/writes/writes.ts';
 
 const start = (room: WatchedRoom, viewer: number, method: SyncMethod) =>
   room.stage(viewer, method) ?? expect.fail(`tab ${viewer} offers no ${method}`);
@@ -152,7 +153,9 @@ test('a tab that missed what was rolled back still names the leader, since it ma
   await start(room, 1, 'TRUNC')();
   const { snapshot, caption } = room.page(3).read();
   expect(caption.title).toBe('Server 2 caught up by TRUNC.');
-  expect(chooseHeadline({ ...snapshot, labels: new TxnLabels() })).toMatchObject({
+  expect(
+    chooseHeadline({ ...snapshot, writes: new Writes(new TxnLabels(), snapshot.txnLogs) }),
+  ).toMatchObject({
     title: 'Server 3 is the new leader.',
     detail: 'Server 2 caught up by TRUNC. It rolled back a transaction that was never committed.',
   });

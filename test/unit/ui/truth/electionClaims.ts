@@ -94,16 +94,14 @@ function* checkScreen({ headline, caption }: Screen, room: WatchedRoom) {
 function* checkRows(room: WatchedRoom, viewer: number) {
   const { history } = room;
   const { originMs } = room.page(viewer).tab.clock;
-  for (const { text, detail, atMs } of readRows(room, viewer)) {
-    const [, named] = /Servers? ([\d, and]+) had started, and took part/.exec(detail) ?? [];
-    const epoch = BigInt(/epoch (\d+)/.exec(detail)?.[1] ?? 0);
+  for (const { text, detail, atMs, subject } of readRows(room, viewer)) {
+    const { epoch, started = [] } = subject.kind === 'election' ? subject : {};
     const end = history.list('established').find((event) => event.epoch === epoch);
     const win = end && listWins(room, end.sid).findLast((each) => each.atMs <= end.atMs);
-    for (const sid of listSids(named))
+    for (const sid of started)
       if (!win?.voters?.includes(sid)) yield `"${detail}", but server ${sid} had not voted`;
 
-    const [, looking] = /^Servers? ([\d, and]+) began looking/.exec(text) ?? [];
-    for (const sid of listSids(looking)) {
+    for (const sid of subject.kind === 'search' ? subject.sids : []) {
       const rowMs = atMs - originMs;
       const slackMs = MAX_AGE_MS / 4 + room.clockErrorMs;
       const start = [...history.list('state'), ...history.list('roundStarted')].find(

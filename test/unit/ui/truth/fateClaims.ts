@@ -5,7 +5,6 @@ import { epochOf, type Zxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
 import { describeMarkRow } from '../../../../src/events/narration/sentences/messageLabels.ts';
-import { findFate } from '../../../../src/events/model/writes/writeFate.ts';
 import { formatFate } from '../../../../src/events/narration/words/writeText.ts';
 import { LabelWidths } from '../../../../src/ui/views/logs/labelWidths.ts';
 import { describeCells } from '../../../../src/ui/views/logs/logCells.ts';
@@ -21,7 +20,7 @@ import type { WatchedRoom } from './watchedRoom.ts';
 /** The logs as a dense view of that width draws them, with one row of cells for each server. */
 export function drawLogs({ snapshot }: Screen, widthRem = 48, pinned: readonly Zxid[] = []) {
   const rows = chooseShownRows(snapshot);
-  const names = { labels: snapshot.labels, nameWrite: null };
+  const names = { labels: snapshot.writes.labels, nameWrite: null };
   const kinds = new TxnKinds(rows, names, { snapshot, isPaused: false });
   const layout = layOutLogs({
     logs: listLogs(rows),
@@ -36,7 +35,7 @@ export function drawLogs({ snapshot }: Screen, widthRem = 48, pinned: readonly Z
     hasEpochs: true,
     currentEpoch: snapshot.leader?.epoch ?? 0n,
   });
-  const cells = describeCells(rows, layout, kinds, snapshot.txnLogs.evidence);
+  const cells = describeCells(rows, layout, kinds, snapshot.writes);
   const zxids = layout.columns.map(({ column }) => (column.kind === 'txn' ? column.zxid : null));
   return { cells, zxids };
 }
@@ -62,7 +61,7 @@ export function readViews(room: WatchedRoom, viewer: number, pinned: readonly Zx
         row.type === 'mark' &&
         row.record.event.type === 'committed' &&
         row.record.event.zxid === zxid
-          ? (describeMarkRow(row.record, timeline.labels)?.text ?? [])
+          ? (describeMarkRow(row.record, screen.snapshot.writes)?.text ?? [])
           : [],
       ),
     };
@@ -154,14 +153,12 @@ export function* checkFateClaims(room: WatchedRoom, viewer: number) {
 export function watchFates(room: WatchedRoom, page: SimPage, untruths: Set<string>): void {
   let checked = '';
   page.listeners.add((screen) => {
-    const { labels, txnLogs } = screen.snapshot;
-    const { evidence } = txnLogs;
     // Older epochs are checked whenever the room has settled.
     const epoch = epochOf(listWrites(room).at(-1)?.zxid ?? (0n as Zxid));
     const writes = listWrites(room).filter(({ zxid }) => epochOf(zxid) >= epoch - 2n);
     const texts = writes.map(({ zxid }) => {
-      const label = labels.find(zxid);
-      return `${label === null ? 'transaction' : 'write'} (${formatFate(findFate(zxid, label, evidence), label)})`;
+      const { label, fate } = screen.snapshot.writes.writeAt(zxid, Infinity);
+      return `${label === null ? 'transaction' : 'write'} (${formatFate(fate, label)})`;
     });
     if (checked === (checked = [screen.headline, ...texts].join())) return;
     for (const untruth of [

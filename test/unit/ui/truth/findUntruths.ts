@@ -3,7 +3,6 @@
 import { zxid as toZxid } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { isRoomFault } from '../../../../src/events/recording/recordedFaults.ts';
-import { MAX_NEWS_DELAY_MS, mayBeLate } from '../../../../src/events/model/timeline/departures.ts';
 import { witnessOf } from '../../../../src/events/recording/past/witness.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
 import { checkLogClaims } from './logClaims.ts';
@@ -13,6 +12,10 @@ import type { WatchedRoom } from './watchedRoom.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 
 const MAX_SHIFT_MS = 100;
+/** How far the timeline may move the news of a departure or a fault. */
+const MAX_BACKDATING_MS = 3_000;
+/** The faults that a tab learns of from their server's report. */
+const REPORTED_VERBS = ['stop', 'crash', 'wipe', 'expire'];
 const REPORTED_WRITE_COUNT = 16;
 
 export function findUntruths(room: WatchedRoom, viewer: number): string[] {
@@ -97,7 +100,7 @@ function* checkLogs({ rows }: Screen, room: WatchedRoom, viewer: number) {
           ]
         : ['absent', 'removed'];
       if (!allowed.includes(stateOf(zxid))) yield `${row.name} shows ${path} as ${stateOf(zxid)}`;
-      const label = room.page(viewer).timeline.labels.find(toZxid(zxid));
+      const label = room.page(viewer).timeline.labels.find(toZxid(zxid), Infinity);
       if (label === null && isTooOldForLabel(room, viewer, zxid)) continue;
       if (reported.has(zxid) && label?.path !== path) yield `${path} has no label`;
     }
@@ -160,8 +163,11 @@ function* checkEvents(_screen: Screen, room: WatchedRoom, viewer: number) {
     const recorder = isRoomFault(record.event) ? witnessOf(record, viewer) : Number(record.sid);
     const lateMs = atMs - room.skewMsOf(viewer) - (record.timeMs - room.skewMsOf(recorder));
     // The timeline moves the news of a departure in front of its effects. `checkRowClaims` compares a fault with its command.
-    const isNews = ['presence', 'seat'].includes(record.event.type) || mayBeLate(record.event);
-    const earlyMs = -lateMs - (isNews ? MAX_NEWS_DELAY_MS : 0);
+    const { event } = record;
+    const isNews =
+      ['presence', 'seat'].includes(event.type) ||
+      (event.type === 'deed' && REPORTED_VERBS.includes(event.parsed?.verb ?? ''));
+    const earlyMs = -lateMs - (isNews ? MAX_BACKDATING_MS : 0);
     if (Math.max(lateMs, earlyMs) > MAX_SHIFT_MS + room.clockErrorMs) {
       const shift = `${Math.round(Math.abs(lateMs))} ms ${lateMs > 0 ? 'late' : 'early'}`;
       yield `"${why && wordExplanation(why).sentence}" is listed ${shift}`;

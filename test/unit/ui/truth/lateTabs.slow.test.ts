@@ -144,7 +144,7 @@ test('a reopened tab knows the transaction that deleted an ephemeral znode', asy
   await room.settle();
   const { zxid } = room.page(1).tab.seated.status();
   await reload(room, 3, false);
-  expect(room.page(3).timeline.labels.find(zxid)).toMatchObject({
+  expect(room.page(3).timeline.labels.find(zxid, Infinity)).toMatchObject({
     session: 'close',
     path: '/lease',
   });

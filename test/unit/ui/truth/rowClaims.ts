@@ -1,23 +1,14 @@
-/** Compares the rows of one tab's Events, as a user reads them, with what the servers did. */
+/** Compares the subjects of the rows of one tab's Events with what the servers did. */
 
 import { errorName } from '../../../../src/core/wire/errorCodes.ts';
 import type { EventGroup } from '../../../../src/ui/views/explain/groups/eventGroup.ts';
 import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
+import { type Zxid, zxidToString } from '../../../../src/core/wire/ids.ts';
+import { type EnsembleCommand } from '../../../../src/core/ports/command.ts';
 
 /** Things that happen closer together than a message takes between browsers may be listed in either order. */
 const SAME_TIME_MS = 300;
-
-const FAULT_VERBS: Record<string, string> = {
-  crashed: 'crash',
-  froze: 'freeze',
-  'shut down': 'stop',
-  'cut the power to': 'powerOff',
-  'wiped the disk of': 'wipe',
-  'slowed down the disk of': 'disk',
-  'filled up the disk of': 'disk',
-  'set the clock of': 'clock',
-};
 
 interface Fact {
   atMs: number;
@@ -79,85 +70,85 @@ export function checkRowClaims(room: WatchedRoom, viewer: number): string[] {
 const lastBy = <Each extends Fact>(facts: Each[], { atMs }: Fact, slackMs = 50) =>
   facts.findLast((fact) => fact.atMs <= atMs + slackMs);
 
-const checkElection: Check = function* (row, { history }) {
-  const [, winner] = /^Server (\d+) (was elected|took over|became the leader)/.exec(row.text) ?? [];
-  if (winner === undefined) return null;
-  const epoch = BigInt(/epoch (\d+)/.exec(row.detail)?.[1] ?? 0);
-  const fact = history.list('established').find((event) => event.epoch === epoch);
-  if (fact?.sid !== Number(winner)) yield `the winner was ${fact?.sid}`;
+const checkElection: Check = function* ({ subject }, { history }) {
+  if (subject.kind !== 'election') return null;
+  const fact = history.list('established').find(({ epoch }) => epoch === subject.epoch);
+  if (fact?.sid !== subject.leader) yield `the winner was ${fact?.sid}`;
   return fact;
 };
 
 const checkJoin: Check = function* (row, { history }) {
-  const [, joiner, method] =
-    /^Server (\d+) (?:joined|caught up)(?: by (\w+))?$/.exec(row.text) ?? [];
-  if (joiner === undefined) return null;
-  const syncs = history.list('syncChosen').filter(({ learner }) => learner === BigInt(joiner));
+  const { subject } = row;
+  if (subject.kind !== 'join') return null;
+  const syncs = history.list('syncChosen').filter(({ learner }) => Number(learner) === subject.sid);
   const sync = lastBy(syncs, row)?.sync;
-  const said = method ?? (/snapshot/.test(row.detail) ? 'SNAP' : '');
-  if (!sync?.startsWith(said)) yield `it got a ${sync}`;
+  if (!sync?.startsWith(subject.method ?? '')) yield `it got a ${sync}`;
   return lastBy(
-    history.list('upToDate').filter(({ sid }) => sid === Number(joiner)),
+    history.list('upToDate').filter(({ sid }) => sid === subject.sid),
     row,
   );
 };
 
 const checkDeparture: Check = function* (row, { history }) {
-  const [, closed, asLeader] = /^Server (\d+)(, the leader,)? was closed$/.exec(row.text) ?? [];
-  if (closed === undefined) return null;
+  const { subject } = row;
+  // The history has only the tabs that were closed.
+  if (subject.kind !== 'departure' || subject.end !== 'closed') return null;
   const fact = lastBy(
-    history.departures.filter(({ sid }) => sid === Number(closed)),
+    history.departures.filter(({ sid }) => sid === subject.sid),
     row,
     1_000,
   );
   if (fact === undefined) return fact;
   const { wasLeader, running, voterCount } = fact;
-  if (asLeader !== undefined && !wasLeader) yield 'it did not lead';
-  const [, count, total] = /^(\d+) of (\d+) servers/.exec(row.detail) ?? [];
-  if (count === undefined) return fact;
+  if (subject.wasLeader && !wasLeader) yield 'it did not lead';
+  const { remaining } = subject;
+  if (remaining === null) return fact;
   // Tabs that close together may be counted down in either order.
-  const tallies = history.departures
+  const isCounted = history.departures
     .filter(({ atMs }) => Math.abs(atMs - fact.atMs) < 1)
-    .map((each) => `${each.running.length} ${each.voterCount}`);
-  const isMajority = Number(count) > voterCount / 2;
-  if (
-    !tallies.includes(`${count} ${total}`) ||
-    row.detail.includes(isMajority ? 'a quorum needs' : 'still a quorum')
-  )
+    .some(
+      (each) => each.running.length === remaining.count && each.voterCount === remaining.voterCount,
+    );
+  if (!isCounted || remaining.isQuorum !== remaining.count > voterCount / 2)
     yield `[${running.join()}] of ${voterCount} voters ran`;
   return fact;
 };
 
+/** How the line of that command starts. Null for the commands whose line a room records in another form. */
+function findLineStart(command: EnsembleCommand): string | null {
+  if (command.verb === 'partition') return command.verb;
+  if ('servers' in command) return `${command.verb} ${command.servers[0]}`;
+  return command.verb === 'disk' || command.verb === 'clock'
+    ? `${command.verb} ${command.server}`
+    : null;
+}
+
 const checkFault: Check = function* (row, { history }) {
-  const [, action = '', sid] =
-    /^(?:You|The user of server \d+) (.+?) server (\d+)/.exec(row.text) ?? [];
-  const command = / cut servers? .* off from server/.test(row.text)
-    ? 'partition'
-    : FAULT_VERBS[action] && `${FAULT_VERBS[action]} ${sid}`;
-  if (command === undefined) return null;
+  const { subject } = row;
+  const start = subject.kind === 'command' && subject.command && findLineStart(subject.command);
+  if (!start) return null;
   if (row.kind !== 'fault') yield `it is shown as ${row.kind}`;
   return lastBy(
-    history.faults.filter(({ line }) => line.startsWith(command)),
+    history.faults.filter(({ line }) => line.startsWith(start)),
     row,
   );
 };
 
-const checkWrites: Check = function* (row, { history }) {
-  if (row.kind !== 'write') return null;
-  const proposals = history.list('proposed');
-  const first = proposals.find(({ zxid }) => row.id === `write ${zxid}`);
-  const isRun = /^(About )?[\d,]+ writes/.test(row.text);
-  const claims = isRun ? [...row.lines.map(({ text }) => text), row.detail] : [row.detail];
-  for (const claim of claims) {
-    const path = /create (\/[\w-]+)(?: \(|$)/.exec(claim)?.[1] ?? '';
-    const write = isRun ? proposals.find(({ paths }) => paths?.[0] === path) : first;
-    if (write === undefined) continue;
-    const outcome = history.outcomeOf(write.zxid);
-    if (/committed|Refused/i.test(claim) && outcome !== 'committed') yield `${claim} is ${outcome}`;
-    if (/rolled back/.test(claim) && outcome !== 'rolledBack') yield `${claim} is ${outcome}`;
-    const error = write.errorCode === undefined ? undefined : errorName(write.errorCode);
-    if (/^(Committed|Refused with)/.test(claim) && /Refused with (\w+)/.exec(claim)?.[1] !== error)
-      yield `its error was ${error}`;
+const checkWrites: Check = function* ({ subject }, { history }) {
+  if (subject.kind !== 'writes') return null;
+  const findProposal = (of: Zxid) => history.list('proposed').find(({ zxid }) => zxid === of);
+  for (const { zxid, label, fate } of subject.listed) {
+    const { errorCode, paths = [], refused } = findProposal(zxid) ?? {};
+    const outcome = history.outcomeOf(zxid);
+    const name = zxidToString(zxid);
+    if (fate.kind !== 'open' && outcome !== (fate.kind === 'lost' ? 'rolledBack' : 'committed'))
+      yield `${name} is ${outcome}`;
+    if (label === null) continue;
+    if (label.path !== null && ![...paths, refused?.path].includes(label.path))
+      yield `${name} wrote [${paths.join()}]`;
+    const error = errorCode === undefined ? undefined : errorName(errorCode);
+    if ((label.isFailed === true) !== (error !== undefined) || (label.error ?? error) !== error)
+      yield `the error of ${name} was ${error}`;
   }
-  return first;
+  return findProposal(subject.first);
 };

@@ -1,7 +1,7 @@
 /** The row of a tab that has closed or crashed: whether its server led, and whether a quorum remained. Pure. */
 
 import { SUSPECT_ZXID } from '../../../../core/wire/ids.ts';
-import { formatQuorum, formatTally, type Heading } from '../../../../events/narration/index.ts';
+import { formatQuorum, formatTally } from '../../../../events/narration/index.ts';
 import {
   type Entry,
   findJoinMs,
@@ -13,24 +13,37 @@ import { canElect } from '../../../snapshot/reach.ts';
 import { isMute } from '../../../snapshot/roomReports.ts';
 import { isUp, sidsOf, type SnapshotServer } from '../../../snapshot/servers.ts';
 import { snapshotBefore } from './momentBefore.ts';
+import type { EventGroup } from './eventGroup.ts';
 
 /** Null unless the entry is a departure. */
-export function describeDeparture(timeline: Timeline, entry: Entry): Heading | null {
+export function describeDeparture(
+  timeline: Timeline,
+  entry: Entry,
+): Pick<EventGroup, 'subject' | 'text' | 'detail'> | null {
   const { event } = entry.record;
   const end = readDeparture(event);
   if (event.type !== 'presence' || end === null) return null;
   const [sid, before] = [Number(event.peer), snapshotBefore(timeline, entry)];
   // Before this tab joined, even the voters are only assumed.
   const isBeforeJoining = entry.atMs < (findJoinMs(timeline) ?? -Infinity);
-  const texts = wasLeader(sid, before)
+  const hasLed = wasLeader(sid, before);
+  const running = isBeforeJoining ? null : listRemaining(sid, before);
+  const { membership } = before;
+  const remaining = running && {
+    count: membership.countVoters(sidsOf(running)),
+    voterCount: membership.voterCount,
+    isQuorum: membership.isQuorum(sidsOf(running)),
+  };
+  const texts = hasLed
     ? {
         closed: `Server ${sid}, the leader, was closed`,
         crashed: `Server ${sid}, the leader, crashed`,
       }
     : { closed: `Server ${sid} was closed`, crashed: `Server ${sid} crashed` };
   return {
+    subject: { kind: 'departure', sid, end, wasLeader: hasLed, remaining },
     text: texts[end],
-    detail: isBeforeJoining ? '' : describeRemaining(sid, before),
+    detail: running === null ? '' : describeRemaining(running, before),
   };
 }
 
@@ -64,8 +77,11 @@ function wasLeader(sid: number, before: ClusterSnapshot): boolean {
 const hasLeft = ({ facts }: SnapshotServer): boolean =>
   facts.departure !== null && !facts.hasReturned;
 
-/** Empty if the server had no vote, or this tab does not know about all voters. */
-function describeRemaining(departed: number, before: ClusterSnapshot): string {
+/** Null if the server had no vote, or this tab does not know about all voters. */
+function listRemaining(
+  departed: number,
+  before: ClusterSnapshot,
+): readonly SnapshotServer[] | null {
   const { membership, servers, picture } = before;
   const voters = membership.allVoters;
   const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
@@ -75,9 +91,13 @@ function describeRemaining(departed: number, before: ClusterSnapshot): string {
   const hasMissedChange = [...picture.seats].some(
     ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),
   );
-  if (missesEvents(before) || hasMissedChange) return '';
-  if (!voters.includes(departed) || others.some(isUnknown)) return '';
-  const running = others.filter((server) => isUp(server) && !hasLeft(server));
+  if (missesEvents(before) || hasMissedChange) return null;
+  if (!voters.includes(departed) || others.some(isUnknown)) return null;
+  return others.filter((server) => isUp(server) && !hasLeft(server));
+}
+
+function describeRemaining(running: readonly SnapshotServer[], before: ClusterSnapshot): string {
+  const { membership, picture } = before;
   const tally = formatTally(membership, sidsOf(running));
   if (!membership.isQuorum(sidsOf(running))) {
     const needed =

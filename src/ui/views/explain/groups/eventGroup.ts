@@ -7,8 +7,16 @@ import {
   type ReplaySubject,
   wordExplanation,
 } from '../../../../events/narration/index.ts';
-import { type Explained, type Explanation, readDeparture } from '../../../../events/model/index.ts';
+import {
+  type Explained,
+  type Explanation,
+  readDeparture,
+  type SyncMethod,
+  type Write,
+} from '../../../../events/model/index.ts';
 import type { MessageScope } from '../../../state/messageScope.ts';
+import { type EnsembleCommand } from '../../../../core/ports/command.ts';
+import { type Epoch, type Zxid } from '../../../../core/wire/ids.ts';
 
 /** A text, and the other views that can show what it describes. */
 export interface EventLine {
@@ -17,7 +25,40 @@ export interface EventLine {
   readonly messages?: MessageScope | undefined;
 }
 
+/** The voters that ran after a departure. */
+export interface Remaining {
+  readonly count: number;
+  readonly voterCount: number;
+  readonly isQuorum: boolean;
+}
+
+/** What a row asserts, so that nothing has to read its text. */
+export type RowSubject =
+  /** `started` are the voters that it names as having started. */
+  | {
+      readonly kind: 'election';
+      readonly leader: number;
+      readonly epoch: Epoch;
+      readonly started: readonly number[];
+    }
+  | { readonly kind: 'search'; readonly sids: readonly number[] }
+  | { readonly kind: 'join'; readonly sid: number; readonly method: SyncMethod | null }
+  | {
+      readonly kind: 'departure';
+      readonly sid: number;
+      readonly end: 'closed' | 'crashed';
+      readonly wasLeader: boolean;
+      readonly remaining: Remaining | null;
+    }
+  /** `command` is null for the end of a fault. */
+  | { readonly kind: 'command'; readonly command: EnsembleCommand | null }
+  /** `listed` are those whose fate it gives. */
+  | { readonly kind: 'writes'; readonly first: Zxid; readonly listed: readonly Write[] }
+  /** It asserts no more than the events that it quotes. */
+  | { readonly kind: 'events' };
+
 export interface EventGroup extends EventLine {
+  readonly subject: RowSubject;
   /** Stays the same while the group grows. */
   readonly id: string;
   readonly kind: 'election' | 'recovery' | 'fault' | 'write' | 'guests' | 'other';
@@ -71,6 +112,7 @@ export function summarize(
   return {
     // Ids follow the order of arrival, so a late report does not change the lowest.
     id: `event ${entries.reduce((lowest, { why }) => Math.min(lowest, why.id), Infinity)}`,
+    subject: { kind: 'events' },
     atMs: deciding.atMs,
     record: deciding.record,
     detail: '',

@@ -70,7 +70,16 @@ function listSingleEvents(
     const group = { ...summarize(entry), ...nameClient(entry, names) };
     switch (event.type) {
       case 'deed':
-        return [{ ...group, kind: landmark?.isFault === true ? 'fault' : 'recovery' }];
+        return [
+          {
+            ...group,
+            kind: landmark?.isFault === true ? 'fault' : 'recovery',
+            subject: {
+              kind: 'command',
+              command: event.by === undefined ? null : (event.parsed ?? null),
+            },
+          },
+        ];
       case 'presence':
         return [{ ...group, ...describeDeparture(timeline, entry), kind: 'fault' }];
       case 'membership': {

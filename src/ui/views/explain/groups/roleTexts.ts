@@ -54,6 +54,7 @@ export function describeElection(
   const group = {
     ...summarize(end, entries),
     kind: 'election',
+    subject: { kind: 'election', leader, epoch, started: [] },
     messages: {
       fromMs: span?.fromMs ?? entries[0]?.atMs ?? end.atMs,
       untilMs: entries.at(-1)?.atMs ?? end.atMs,
@@ -78,12 +79,15 @@ export function describeElection(
     losses.length >= end.why.membership.quorumSize &&
     !healsMs.some((atMs) => atMs > span.fromMs && atMs < end.atMs);
   // A voter that restores the quorum has no row of its own.
-  const started = (election?.voters ?? []).filter((sid) =>
-    entries.some((entry) => entry.why.sid === sid && entry.atMs <= end.atMs && isStart(entry)),
+  const started = (election?.voters ?? []).filter(
+    (sid) =>
+      epoch > 1 &&
+      entries.some((entry) => entry.why.sid === sid && entry.atMs <= end.atMs && isStart(entry)),
   );
   const slowed = slowedSuffix(entries.some(({ record }) => isSlowed(record.event)));
   return {
     ...group,
+    subject: { ...group.subject, started },
     text: isFailover
       ? `Server ${leader} took over in ${secondsText(end.atMs - span.fromMs)}${slowed}`
       : `Server ${leader} was elected`,
@@ -94,9 +98,7 @@ export function describeElection(
           ? `It became the leader of epoch ${epoch}, in place of server ${loss.leader}.`
           : `It became the leader of epoch ${epoch}, after ${secondsText(loss.timeoutMs)} of silence from server ${loss.leader}.`,
       election && victoryText(election, end.why.membership.voters),
-      epoch > 1 && started.length > 0
-        ? `${serverListTitle(started)} had started, and took part.`
-        : null,
+      started.length > 0 ? `${serverListTitle(started)} had started, and took part.` : null,
     ),
     deciding: election?.reasons[0] ?? end.why,
     replay: { kind: 'election', fromMs: span.fromMs },
@@ -115,6 +117,7 @@ export function describeJoin(
   return {
     ...summarize(end, entries),
     kind: 'recovery',
+    subject: { kind: 'join', sid, method: sync && methodOf(sync) },
     text: !isReturn
       ? `Server ${sid} joined`
       : sync === null
@@ -155,6 +158,7 @@ export function describeSearch(
   return {
     ...summarize(last, entries),
     kind: 'election',
+    subject: { kind: 'search', sids },
     text: `${serverListTitle(sids)} began looking for a leader`,
     ...(span && {
       detail: `A leader needs the votes of ${formatQuorum(last.why.membership)}.`,

@@ -378,7 +378,7 @@ test('a guest that was offline lists a crash before the election that it caused'
 const labelsOf = (room: WatchedRoom, sid = 1) => {
   const { commits, labels } = room.page(sid).timeline;
   return commits
-    .map(({ zxid }) => labels.find(zxid) ?? expect.fail())
+    .map(({ zxid }) => labels.find(zxid, Infinity) ?? expect.fail())
     .filter(({ session }) => session === null)
     .map(formatTxnLabel);
 };

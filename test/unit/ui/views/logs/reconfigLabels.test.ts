@@ -29,7 +29,7 @@ function play(steps: readonly (string | null)[], isRoom = true) {
     active = next;
     return version;
   });
-  return zxids.map((each) => labels.find(each) ?? expect.fail());
+  return zxids.map((each) => labels.find(each, Infinity) ?? expect.fail());
 }
 
 it.each([

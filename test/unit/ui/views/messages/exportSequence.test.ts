@@ -6,7 +6,6 @@ import { sid, zxid } from '../../../../../src/core/wire/ids.ts';
 import { readFilm } from '../../../../../src/events/recording/film/film.ts';
 import { Membership } from '../../../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
-import { findFate } from '../../../../../src/events/model/writes/writeFate.ts';
 import { playRun } from '../../../events/labRun.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
 import { eventsAsJsonLines } from '../../../../../src/ui/views/messages/exportSequence.ts';
@@ -52,9 +51,9 @@ test('the file replays a write that a SNAP has replaced as lost', async () => {
     ]);
   expect(readLogs(replayed)).toEqual(readLogs(run));
   const lost = zxid(0x100000003n);
-  const label = replayed.labels.find(lost);
+  const { label, fate } = replayed.writesAt(Infinity).writeAt(lost, Infinity);
   expect(label?.path).toBe('/lost');
-  expect(findFate(lost, label, replayed.logsAt(Infinity).evidence).kind).toBe('lost');
+  expect(fate.kind).toBe('lost');
 });
 
 test('the file ends where the lab’s user has got to', async () => {
