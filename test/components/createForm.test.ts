@@ -113,7 +113,7 @@ test.each([
 );
 
 test.each([
-  [[], 'Your write to /new was never committed, and was dropped.'],
+  [[], 'Your write to /new was never committed, and is lost.'],
   [[Op.create('/new')], 'The reply was lost, but /new exists now.'],
   [[Op.create('/new'), Op.delete('/new')], 'The reply was lost, and /new does not exist.'],
 ])('the next session finds out what became of a create without a reply (%#)', async (ops, text) => {

@@ -71,7 +71,7 @@ test.each([false, true])(
     expect([dropped, renewed.problem]).toEqual(
       isCommitted
         ? [[], null]
-        : [[path], `Your write to ${path} was never committed, and was dropped.`],
+        : [[path], `Your write to ${path} was never committed, and is lost.`],
     );
   },
 );

@@ -109,6 +109,8 @@ export type RoomHealth =
       readonly halt?: Halt;
       /** A fault keeps its disk full, so starting it would not help. */
       readonly isDiskFull?: boolean;
+      /** Such a fault has stopped it, so `reason` describes only that. */
+      readonly hadFullDisk?: boolean;
       /** Set if a fault halted it and the others have no quorum either. */
       readonly quorum?: RoomHealth;
       /** If this server's data was deleted: whether the voters of other browsers can still form a quorum. */
@@ -139,11 +141,13 @@ export function assessHealth(
       : member;
   });
   const wiped = servers.flatMap(({ sid, facts }) => (facts.isWiped ? sid : []));
-  return assessRoom(
+  const health = assessRoom(
     status,
     { members, membership, hasQuorum, faults: picture.faults, isObstructed, wiped },
     circumstances,
   );
+  const { hadFullDisk } = picture.facts.of(Number(status.sid));
+  return health.kind === 'stopped' && hadFullDisk ? { ...health, hadFullDisk } : health;
 }
 
 /** For a page whose views have failed to load, and which therefore has reports but no snapshot. */

@@ -111,7 +111,7 @@ test('the replay menu makes a server catch up by DIFF, TRUNC and SNAP, and offer
     await expect(headline).toContainText(`caught up by ${method}.`, { timeout: 30_000 });
     await expect(page.getByTestId('watch-join')).toBeVisible();
     if (method === 'DIFF') continue;
-    const dropped = 'Your write to /catch-up/lost was never committed, and was dropped.';
+    const dropped = 'Your write to /catch-up/lost was never committed, and is lost.';
     await expect(headline).toContainText('It rolled back the creation of /catch-up/lost');
     await expect(page.getByTestId('problem')).toContainText(dropped);
   }
@@ -133,7 +133,7 @@ test('a write that never reached the closed leader is reported as dropped', asyn
   await page.evaluate((text) => tabkeeper?.fault(text), line);
   await page.keyboard.press('Enter');
   await closeTab(leader);
-  const dropped = 'Your write to /hello was never committed, and was dropped.';
+  const dropped = 'Your write to /hello was never committed, and is lost.';
   await expect(page.getByTestId('why-now')).toContainText(dropped);
   await expect(page.getByRole('dialog')).toContainText(dropped);
   // The notice does not outlast the next outage.

@@ -4,7 +4,7 @@
  */
 
 import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
-import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
+import type { Epoch, SessionId, Zxid } from '../../../core/wire/ids.ts';
 import type { Membership } from '../../recording/membership.ts';
 import { concludeElection, leaderIn, withLatecomer } from '../elections/candidates.ts';
 import type { Explanation } from '../timeline/explainer.ts';
@@ -49,6 +49,8 @@ export class EnsembleFacts {
   leaderIndex = 0;
   /** Whether a session has expired in the latest epoch. */
   hasExpiry = false;
+  /** The sessions that a leader has expired on request. */
+  forcedExpiries: readonly SessionId[] = [];
   /** The position in the event stream of a room's last fault that cut a link or halted a server. 0 if there is none. */
   faultIndex = 0;
   /** The same for the last time that a server lost its leader, or a voter changed its state or was dropped by its leader. */
@@ -97,11 +99,18 @@ export class EnsembleFacts {
       this.epochs = append(this.epochs, { epoch: event.epoch, leader: sid });
       this.hasExpiry = false;
     } else if (event.type === 'syncChosen') this.#readSync(sid, event, membership);
-    else if (event.type === 'expired') this.hasExpiry = true;
-    else if (startsSeparation(event)) {
+    else if (event.type === 'expired') {
+      this.hasExpiry = true;
+      if (event.isForced === true)
+        this.forcedExpiries = append(this.forcedExpiries, event.sessionId);
+    } else if (startsSeparation(event)) {
       this.faultIndex = this.eventCount;
       for (const each of this.servers.keys()) this.#change(each, { catchUp: null });
     }
+  }
+
+  noteStop(sid: number, hadFullDisk: boolean): void {
+    this.#change(sid, { hadFullDisk });
   }
 
   /** For a return that only signalling has shown. A frozen tab gets no peer link to that server, and so no event. */

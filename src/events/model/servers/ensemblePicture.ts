@@ -135,7 +135,7 @@ export class EnsemblePicture {
     return isLeading ? change.ackedBy : [];
   }
 
-  /** Whether the server has won an election, but has not begun an epoch of its own. */
+  /** Whether the server has won an election or been named as a successor, but has not begun an epoch of its own. */
   isOnlyElected(sid: number): boolean {
     const [server, seat] = [this.servers.get(sid), this.seats.get(sid)];
     if (server?.state)
@@ -184,10 +184,16 @@ export class EnsemblePicture {
     this.timeouts.read(record);
     switch (event.topic) {
       case 'peer':
+        if (event.type !== 'stopped') return readPeer(this.#server(sid), event, record.timeMs);
+        this.facts.noteStop(
+          sid,
+          event.cause === 'disk' &&
+            this.faults.some(
+              (fault) => fault.server === sid && fault.kind === 'disk' && fault.state === 'full',
+            ),
+        );
         // The server may restart with a different disk, so discard everything known about it.
-        if (event.type === 'stopped') this.#stop(sid);
-        else readPeer(this.#server(sid), event, record.timeMs);
-        return;
+        return this.#stop(sid);
       case 'election':
         this.#server(sid).box = ballotBoxAfter(this.#server(sid).box, record);
         readElection(this.#server(sid), sid, event, record.timeMs);

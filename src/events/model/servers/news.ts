@@ -15,7 +15,8 @@ import { type Cut, cutsLink, findHalt, startsSeparation } from '../../recording/
 type NetworkNews =
   /** The tabs of this browser have lost their WebRTC links to each other. */
   | { readonly kind: 'network'; readonly wallTimeMs: number }
-  | { readonly kind: 'healed'; readonly cuts: readonly Cut[] };
+  /** `seekers` are the voters that had no leader at that moment, and have not found one since. */
+  | { readonly kind: 'healed'; readonly cuts: readonly Cut[]; readonly seekers: readonly number[] };
 
 export type News =
   | NetworkNews
@@ -43,6 +44,7 @@ export type News =
       readonly path: string;
       readonly count: number;
       readonly hasExpired: boolean;
+      readonly isForced: boolean;
     }
   | { readonly kind: 'write' | 'voters' };
 
@@ -118,9 +120,22 @@ function findNews(before: Before, record: ProbeRecord, self: number): News | nul
     case 'established': {
       const stayed = [...servers].flatMap(([id, server]) => (server.hasJustStarted ? [] : id));
       const isRestored = event.epoch > 1n && !membership.isQuorum(stayed.filter(isAwake(before)));
-      const after = news?.kind === 'healed' || news?.kind === 'network' ? news : undefined;
+      // A Heal has made an election possible only if one of its servers had been waiting for it.
+      const voters = [sid, ...event.supporters.map(Number)];
+      const isAwaited =
+        news?.kind === 'healed' && voters.some((voter) => news.seekers.includes(voter));
+      const after = isAwaited || news?.kind === 'network' ? news : undefined;
       return { kind: 'election', leader: sid, isRestored, after, electedWallMs: record.wallTimeMs };
     }
+    case 'upToDate':
+      return news?.kind === 'healed' && news.seekers.includes(sid)
+        ? { ...news, seekers: news.seekers.filter((seeker) => seeker !== sid) }
+        : news;
+    case 'stopped':
+      // What follows has a cause of its own.
+      return hasEffects(news) && news?.kind !== 'voters' && isLeading(before, sid)
+        ? { kind: 'server', sid }
+        : news;
     case 'syncChosen':
       // A write that is made while a server rejoins must not hide how that server catches up.
       return isAboutData(news) && membership.isVoter(event.learner)
@@ -175,7 +190,7 @@ function newsAfterLostContact(before: Before, sid: number): News | null {
 /** An election or a fault stays the news, since sessions expire as a result of it. */
 function newsAfterSessionEnd(
   before: Before,
-  { ephemerals, expired }: Extract<ProbeEvent, { topic: 'session'; type: 'closed' }>,
+  { ephemerals, expired, sessionId }: Extract<ProbeEvent, { topic: 'session'; type: 'closed' }>,
 ): News | null {
   const { news, faults, membership } = before;
   const [path] = ephemerals;
@@ -183,7 +198,13 @@ function newsAfterSessionEnd(
   if (news?.kind === 'election' || news?.kind === 'healed') return news;
   const hasFault = faults.some(cutsLink) || !membership.voters.every(isAwake(before));
   if (hasFault && !isAboutData(news)) return news;
-  return { kind: 'sessionEnd', path, count: ephemerals.length, hasExpired: expired === true };
+  return {
+    kind: 'sessionEnd',
+    path,
+    count: ephemerals.length,
+    hasExpired: expired === true,
+    isForced: before.facts.forcedExpiries.includes(sessionId),
+  };
 }
 
 function newsAfterSearch(
@@ -224,7 +245,10 @@ function newsAfterFault(before: Before, event: Extract<RoomEvent, { type: 'deed'
   // The end of a cut lets nothing through while its sender is down.
   const hasSender = cuts.some(({ from }) => (findHalt(faults, from) ?? 'frozen') === 'frozen');
   if (hasSender && !faults.some(cutsLink)) {
-    const healed = { kind: 'healed', cuts } as const;
+    const seekers = membership.allVoters.filter(
+      (voter) => before.servers.get(voter)?.serving !== true,
+    );
+    const healed = { kind: 'healed', cuts, seekers } as const;
     // A tab can hear of a Heal after the election that it has made possible.
     const isLate = news?.kind === 'election' && hasVotedAcross(before, news.leader, cuts);
     return isLate ? { ...news, after: healed } : healed;

@@ -50,6 +50,8 @@ export interface ServerFacts extends Progress {
   readonly command: PresenceVerb | null;
   /** Whether it has exited and not started again. */
   readonly hasStopped: boolean;
+  /** An injected full disk made it exit. That fault may have ended since. */
+  readonly hadFullDisk: boolean;
   /** How its tab or process ended, until it has a state again. */
   readonly departure: 'closed' | 'crashed' | null;
   /** A fault has deleted its data, and it has not caught up since. Unlike that fault, this outlives its tab. */
@@ -73,6 +75,7 @@ export const NEW_STATE = {
   supported: null,
   election: null,
   hasStopped: false,
+  hadFullDisk: false,
   departure: null,
   reason: null,
 } as const;

@@ -11,6 +11,7 @@ import { type MemberChange, Reconfigs } from './reconfigs.ts';
 import { unlessTruncated } from '../../recording/codecs/requestFacts.ts';
 import { forgetOldTxns } from './txnFacts.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
+import { MAX_PATHS_COUNT } from '../../recording/codecs/eventCodec.ts';
 
 /** `cleanup`: the leader has found an empty container or an expired TTL znode. The transaction does not say which. */
 export type DeletionCause = 'sessionEnd' | 'cleanup';
@@ -26,6 +27,8 @@ export interface TxnLabel {
   readonly excerpt?: string;
   /** The number of a multi's operations after its first write, or of a session's further ephemeral znodes. */
   readonly laterCount?: number;
+  /** The end of a session may delete more znodes than these, since this page lacks its full list. */
+  readonly mayHaveMore?: true;
   /** The leader refused the write. It is logged and committed like any other, but changes nothing. */
   readonly isFailed?: true;
   /** The name of its error, such as `NoNode`. Only the leader's event says which operation and path were refused. */
@@ -61,6 +64,8 @@ interface Version {
   readonly writeType?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly refused?: RefusedOp | undefined;
+  /** Set if the leader's `proposed` event is known: the paths that it lists. */
+  readonly proposedPaths?: readonly string[];
 }
 
 export const MAX_LABEL_COUNT = 20_000;
@@ -137,6 +142,11 @@ export class TxnLabels {
     return this.#findVersion(zxid, atMs)?.sessionId ?? null;
   }
 
+  /** Whether the page has its leader's own event of the proposal. */
+  hasProposal(zxid: Zxid, atMs: number): boolean {
+    return this.#findVersion(zxid, atMs)?.proposedPaths !== undefined;
+  }
+
   /** Counts how often the zxid had been used before its use at `atMs`. */
   countEarlierUses(zxid: Zxid, atMs: number): number {
     return Math.max(
@@ -194,7 +204,14 @@ export class TxnLabels {
     const versions = this.#versions.get(zxid) ?? [];
     const [last, path] = [versions.at(-1), paths?.[0] ?? null];
     if (last?.proposedMs === -Infinity) {
-      const fuller = { ...last, sessionId, path: last.path ?? path, errorCode, refused };
+      const fuller = {
+        ...last,
+        sessionId,
+        path: last.path ?? path,
+        errorCode,
+        refused,
+        proposedPaths: paths ?? [],
+      };
       return this.#store(record, zxid, versions.with(-1, fuller));
     }
     const version = {
@@ -205,6 +222,7 @@ export class TxnLabels {
       payload: null,
       errorCode,
       refused,
+      proposedPaths: paths ?? [],
     };
     this.#store(record, zxid, [...versions, version].slice(-MAX_VERSION_COUNT));
   }
@@ -273,8 +291,11 @@ function labelVersion(version: Version): TxnLabel {
       session: null,
     };
   const txn = decodePayload(payload);
-  const deleted = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
+  const decoded = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
   // A guest inherits the end of a session without its paths, and that still decodes.
+  const listed = txnType === OpCode.closeSession ? (version.proposedPaths ?? []) : [];
+  const deleted = decoded.length > 0 ? decoded : listed;
+  const isWhole = decoded.length > 0 || (listed.length > 0 && listed.length !== MAX_PATHS_COUNT);
   const path = (txn !== null && 'path' in txn ? txn.path : deleted[0]) ?? version.path;
   const cause = path === null ? undefined : CAUSES.get(txnType);
   return {
@@ -283,6 +304,7 @@ function labelVersion(version: Version): TxnLabel {
     value: txn?.type === OpCode.setData ? decodeShortText(txn.data) : null,
     session: SESSION_TYPES.get(txnType) ?? null,
     ...(cause !== undefined && { cause }),
+    ...(cause === 'sessionEnd' && !isWhole && { mayHaveMore: true }),
     ...(deleted.length > 1 && { laterCount: deleted.length - 1 }),
   };
 }

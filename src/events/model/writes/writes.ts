@@ -15,6 +15,8 @@ export interface Write {
   readonly effect: TxnEffect | null;
   readonly sessionId: SessionId | null;
   readonly fate: WriteFate;
+  /** It is lost, and this page heard its leader then. Without that, it may have been committed and then lost with the disks. */
+  readonly wasNeverCommitted: boolean;
 }
 
 export interface DroppedWrites {
@@ -55,11 +57,13 @@ export class Writes {
   writeAt(zxid: Zxid, atMs: number): Write {
     const { labels } = this;
     const label = labels.find(zxid, atMs);
+    const fate = findFate(zxid, label, this.#evidence, atMs);
     return {
       zxid,
       label,
       sessionId: labels.findSession(zxid, atMs),
-      fate: findFate(zxid, label, this.#evidence, atMs),
+      fate,
+      wasNeverCommitted: fate.kind === 'lost' && labels.hasProposal(zxid, atMs),
       // Few views need it, and a multi must be decoded for it.
       get effect() {
         return labels.findEffect(zxid, atMs);

@@ -84,9 +84,15 @@ const describeReconfig = (zxid: Zxid, membership: Membership): Partial<WriteWord
   }),
 });
 
-function describeDeletion({ cause, path, laterCount = 0 }: TxnLabel): Partial<WriteWords> {
+function describeDeletion({
+  cause,
+  path,
+  laterCount = 0,
+  mayHaveMore,
+}: TxnLabel): Partial<WriteWords> {
   if (cause === undefined || path === null) return {};
-  const znodes = laterCount === 0 ? pathText(path) : `${laterCount + 1} znodes`;
+  const known = laterCount === 0 ? pathText(path) : `${laterCount + 1} znodes`;
+  const znodes = mayHaveMore === true ? 'the session’s ephemeral znodes' : known;
   return {
     propose: (leader) => ({
       title:

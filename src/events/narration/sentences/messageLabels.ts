@@ -10,7 +10,7 @@ import { isMessage, type MessageEvent, packetName } from '../../model/timeline/m
 import { narrate } from './narrator.ts';
 import { requestText } from '../../recording/codecs/requestFacts.ts';
 import type { TxnLabel } from '../../model/writes/txnLabels.ts';
-import { formatRefusal, formatTxnLabel } from '../words/writeText.ts';
+import { formatFate, formatRefusal, formatTxnLabel } from '../words/writeText.ts';
 import type { MessageRow } from '../../model/timeline/rows.ts';
 import { formatCandidate } from '../words/quorumText.ts';
 import { makeSentence, type Sentence } from '../words/sentence.ts';
@@ -23,7 +23,7 @@ export function findMessageEvent({ sent, received }: MessageRow): MessageEvent |
   return event !== undefined && isMessage(event) ? event : null;
 }
 
-const ABOUT_REFUSAL: ReadonlySet<number> = new Set([
+const ABOUT_ONE_TXN: ReadonlySet<number> = new Set([
   PacketType.PROPOSAL,
   PacketType.COMMIT,
   PacketType.INFORM,
@@ -42,7 +42,7 @@ const readDesignatedLeader = ({ data }: PacketEvent): bigint | null =>
 function findWrite(record: ProbeRecord | null, writes: Writes | undefined): Write | null {
   const event = record?.event;
   if (record === null || (event?.topic !== 'txn' && event?.topic !== 'packet')) return null;
-  if (event.topic === 'packet' && !ABOUT_REFUSAL.has(event.packetType)) return null;
+  if (event.topic === 'packet' && !ABOUT_ONE_TXN.has(event.packetType)) return null;
   return writes?.writeAt(event.zxid, record.timeMs) ?? null;
 }
 
@@ -50,6 +50,14 @@ function findWrite(record: ProbeRecord | null, writes: Writes | undefined): Writ
 function findRefusal(record: ProbeRecord | null, writes: Writes | undefined): TxnLabel | null {
   const label = findWrite(record, writes)?.label;
   return label?.isFailed === true ? label : null;
+}
+
+/** Adds the fate of a lost write, since no message of the sequence ends it. */
+function withLoss(text: string, record: ProbeRecord | null, writes: Writes | undefined): string {
+  const write = findWrite(record, writes);
+  return write?.fate.kind === 'lost'
+    ? `${text} It was ${formatFate(write.fate, write.label)}.`
+    : text;
 }
 
 /** With `writes`, this and the other texts tell a refusal from a write. `PROPOSAL 0x100000006`, `REQUEST create /app` or `Vote for 3`. */
@@ -67,6 +75,8 @@ export function formatMessageLabel(row: MessageRow, writes?: Writes): string {
   if (proposesReconfig(event)) return `${name} reconfig ${zxidText(event.zxid)}`;
   const refusal = findRefusal(row.sent ?? row.received, writes);
   if (refusal !== null) return `${name} ${refusal.error ?? 'error'} ${zxidText(event.zxid)}`;
+  if (findWrite(row.sent ?? row.received, writes)?.fate.kind === 'lost')
+    return `${name} ${zxidText(event.zxid)} (lost)`;
   const hasTxn = event.zxid > 0n && counterOf(event.zxid) > 0n && row.kind !== 'ping';
   return hasTxn ? `${name} ${zxidText(event.zxid)}` : name;
 }
@@ -78,7 +88,9 @@ export function explainMessage(row: MessageRow, writes?: Writes): string {
   if (event === null) return `Server ${from} sends a message to server ${to}.`;
   if (event.topic === 'packet') {
     const refusal = findRefusal(row.sent ?? row.received, writes);
-    return refusal === null ? explainPacket(event, from, to) : explainRefusal(event, refusal, row);
+    const text =
+      refusal === null ? explainPacket(event, from, to) : explainRefusal(event, refusal, row);
+    return withLoss(text, row.sent ?? row.received, writes);
   }
   if (votesForNobody(event.vote)) return `Server ${from} asks server ${to} who the leader is.`;
   return event.state === 'LOOKING'
@@ -170,7 +182,10 @@ export function describeMarkRow(record: ProbeRecord, writes?: Writes): Sentence 
   if (event.topic !== 'txn') return narrate(record);
   const txn = zxidText(event.zxid);
   if (event.type === 'flushed') {
-    return makeSentence(`Server ${sid} wrote ${txn} to its own log.`, 'Leader');
+    return makeSentence(
+      withLoss(`Server ${sid} wrote ${txn} to its own log.`, record, writes),
+      'Leader',
+    );
   }
   if (event.type !== 'committed') return null;
   const refusal = findRefusal(record, writes);

@@ -29,6 +29,10 @@ export function formatTxnLabel(label: TxnLabel): string {
   const content = value ?? (excerpt === undefined ? null : `${excerpt}…`);
   const text = [action, path && pathText(path), content].filter((part) => part !== null).join(' ');
   if (label.isInMulti === true) return `${text} in a multi`;
+  if (label.mayHaveMore === true)
+    return laterCount === 0
+      ? `${text} and perhaps more`
+      : `${text} and at least ${laterCount} more`;
   return laterCount === 0 ? text : `${text} and ${laterCount} more`;
 }
 

@@ -9,12 +9,11 @@ import {
   isTxnZxid,
   methodOf,
   type SyncChosen,
-  type TxnEffect,
 } from '../../../events/model/index.ts';
 import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import type { Leading } from '../../snapshot/situation.ts';
 import type { Caption } from './caption.ts';
-import { nameWrite } from './writeNames.ts';
+import { isOneWrite, nameDropped, nameWrite } from './writeNames.ts';
 
 export interface CatchUpText {
   readonly sid: number;
@@ -46,6 +45,14 @@ export function describeLostWrite(
   const text = findLostWrite(situation, snapshot);
   return text && { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
 }
+
+/** Whether a server that has just rejoined has rolled back a lost write to that znode. */
+export const wasRolledBack = (path: string, snapshot: ClusterSnapshot): boolean =>
+  snapshot.picture.facts.recentSyncs.some((sync) =>
+    listDropped(sync, snapshot).writes.some(
+      ({ label, fate }) => label?.path === path && fate.kind === 'lost' && fate.isRolledBack,
+    ),
+  );
 
 export function findLostWrite(situation: Leading, snapshot: ClusterSnapshot): CatchUpText | null {
   for (const sync of snapshot.picture.facts.recentSyncs) {
@@ -82,11 +89,11 @@ export function describeCatchUp(
   // A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference.
   const isLost = hadLostTxn(sync, snapshot);
   const hasRolledBack = isLost || isRollback(sync);
-  const dropped = hasRolledBack ? (listDropped(sync, snapshot).writes[0] ?? null) : null;
-  const write = dropped?.effect ?? null;
-  const effect =
-    dropped === null ? describeReceipt(sync, snapshot) : describeRollback(write, isLost);
-  const namesWrite = dropped === null ? effect !== '' : write !== null;
+  const dropped = hasRolledBack ? listDropped(sync, snapshot) : null;
+  const name = dropped && nameDropped(dropped);
+  const hasDropped = dropped !== null && dropped.writes.length > 0;
+  const effect = hasDropped ? describeRollback(dropped, isLost) : describeReceipt(sync, snapshot);
+  const namesWrite = hasDropped ? name !== null : effect !== '';
   const hasDiverged = method === 'SNAP' && isRollback(sync);
   return {
     sid,
@@ -95,13 +102,13 @@ export function describeCatchUp(
       : `Server ${sid} caught up by ${method}.`,
     effect: isOther && hasDiverged ? `${nameDivergence(sync, snapshot)} ${effect}` : effect,
     brief:
-      isLost && write !== null
-        ? `Server ${sid} rolled back ${nameWrite(write)} (${method}).`
+      isLost && name !== null
+        ? `Server ${sid} rolled back ${name} (${method}).`
         : joinSentences(`Server ${sid} caught up by ${method}.`, effect),
     isMainNews: wanted !== null || (hasRolledBack && namesWrite),
     why: hasDiverged
       ? `${nameDivergence(sync, snapshot)} The two logs then differed across two epochs. TRUNC cannot cross an epoch, so the leader sent a copy of its whole tree (SNAP).`
-      : 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF), has it drop those that were never committed (TRUNC), or sends a snapshot (SNAP). Only then may the server answer clients.',
+      : 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF), has it drop those that the leader lacks (TRUNC), or sends a snapshot (SNAP). Only then may the server answer clients.',
   };
 }
 
@@ -135,11 +142,14 @@ function listDropped(sync: SyncChosen, { txnLogs, writes }: ClusterSnapshot): Dr
   );
 }
 
-function describeRollback(write: TxnEffect | null, isLost: boolean): string {
-  if (!isLost) return `It dropped ${write === null ? 'a transaction' : nameWrite(write)}.`;
-  return write === null
-    ? 'It rolled back a transaction that was never committed.'
-    : `It rolled back ${nameWrite(write)}, which was never committed.`;
+function describeRollback(dropped: DroppedWrites, isLost: boolean): string {
+  const name = nameDropped(dropped) ?? 'a transaction';
+  if (!isLost) return `It dropped ${name}.`;
+  if (!dropped.writes.every(({ wasNeverCommitted }) => wasNeverCommitted))
+    return `It rolled back ${name}.`;
+  return isOneWrite(dropped)
+    ? `It rolled back ${name}, which was never committed.`
+    : `It rolled back ${name}. They were never committed.`;
 }
 
 /** Names a transaction that the leader had committed in a later epoch than the learner's last. */

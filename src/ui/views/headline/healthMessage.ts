@@ -304,6 +304,7 @@ function describeStop({
   reason,
   deletedData,
   unreadableData,
+  hadFullDisk,
 }: Health<'stopped'>): NonNullable<HealthMessage['trouble']> {
   if (unreadableData === 'recoverable') {
     return {
@@ -319,7 +320,9 @@ function describeStop({
   }
   switch (deletedData) {
     case null:
-      return { text: reason, action: 'startOrReload' };
+      return hadFullDisk === true
+        ? { text: 'It stopped when its disk was full. The disk has space again.', action: 'start' }
+        : { text: reason, action: 'startOrReload' };
     case 'recoverable':
       return {
         text: 'The browser has deleted this server’s data. If you start it again, it copies the data from the leader, and cannot vote until then.',

@@ -11,7 +11,7 @@ import { findLostWrite } from './catchUpCaption.ts';
 import { explainSmallSide } from './electionReasons.ts';
 import { absentees, describeVictory, explainLeader } from './leaderCaption.ts';
 import { recentChange } from './reconfigCaption.ts';
-import { nameWrite } from './writeNames.ts';
+import { isOneWrite, nameDropped } from './writeNames.ts';
 
 export const END_VERBS: Readonly<Record<End, string>> = {
   poweredOff: 'lost power',
@@ -47,7 +47,7 @@ export function describeNewLeader(
   const explanation = explainLeader(leader, election, snapshot);
   const outcome = {
     ...explanation,
-    title: nameElection(news, election),
+    title: nameElection(news, election, snapshot),
     detail: describeVictory(election, snapshot)?.detail,
     ...(isTakeover && describeTakeover(former, leader, election.winner.zxid, snapshot)),
   };
@@ -66,13 +66,20 @@ export function describeNewLeader(
   return { ...outcome, ...unreached, why };
 }
 
+/** A link can stay slow after the last cut has ended. */
+export const isNetworkHealthy = ({ picture }: ClusterSnapshot): boolean =>
+  !picture.faults.some(({ kind }) => kind === 'delay');
+
 function nameElection(
   { leader, isRestored, after }: Extract<News, { kind: 'election' }>,
   election: Election,
+  snapshot: ClusterSnapshot,
 ): string {
   if (isRestored) return `The quorum is back, and server ${leader} is the leader.`;
   if (after?.kind === 'healed')
-    return `The network is healed, and server ${leader} has won an election.`;
+    return isNetworkHealthy(snapshot)
+      ? `The network is healed, and server ${leader} has won an election.`
+      : `The cut has ended, and server ${leader} has won an election.`;
   return nameWinner(election);
 }
 
@@ -148,8 +155,12 @@ function describeTakeover(
 function describeLostProposal({ picture, writes, atMs, leader }: ClusterSnapshot): string | null {
   const { lastWrite: zxid } = picture;
   if (zxid === null || epochOf(zxid) + 1n !== leader?.epoch) return null;
-  const effect = writes.listDropped(zxid, atMs).writes[0]?.effect;
-  return effect ? `It lacks ${nameWrite(effect)}, so that write is lost.` : null;
+  const lost = writes.listDropped(zxid, atMs);
+  const name = nameDropped(lost);
+  if (name === null) return null;
+  return isOneWrite(lost)
+    ? `It lacks ${name}, so that write is lost.`
+    : `It lacks ${name}, so they are lost.`;
 }
 
 function describeLoss(former: SnapshotServer): string {

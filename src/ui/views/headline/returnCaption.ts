@@ -9,6 +9,7 @@ import type { Outcome } from './caption.ts';
 import { type CatchUpText, describeCatchUp, describeLostWrite } from './catchUpCaption.ts';
 import { explainLatecomers } from './electionReasons.ts';
 import { explainLeader, WHY_JOINING } from './leaderCaption.ts';
+import { isNetworkHealthy } from './newLeaderCaption.ts';
 
 const WHY_UNNOTICED =
   'A server notices silence only when a timeout such as syncLimit runs out. This fault ended earlier, so the connections stayed open, and no election or catch-up was needed.';
@@ -75,7 +76,11 @@ export function describeHeal(
   snapshot: ClusterSnapshot,
 ): Outcome {
   const { leader, followers, missing } = situation;
-  const healed = (result: string): string => `The network is healed. ${result}`.trim();
+  const healed = (result: string): string =>
+    joinSentences(
+      isNetworkHealthy(snapshot) ? 'The network is healed.' : 'Messages get through again.',
+      result.trim(),
+    );
   const lost = describeLostWrite(situation, snapshot);
   if (lost !== null) return lost;
   const catchUp = describeCatchUp(situation, snapshot);

@@ -2,7 +2,7 @@
 
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { formatTxnLabel, pathText } from '../../../events/narration/index.ts';
-import type { TxnEffect, TxnLabel } from '../../../events/model/index.ts';
+import type { DroppedWrites, TxnEffect, TxnLabel } from '../../../events/model/index.ts';
 
 /** A longer path would take the headline's space. */
 export const MAX_PATH_LENGTH = 30;
@@ -34,3 +34,15 @@ export function nameWrite({ txnType, path }: TxnEffect): string {
       return `the change to ${znodes}`;
   }
 }
+
+/** The write itself, or such as `2 writes, including the creation of /b`. Null if none of them is known to write a znode. */
+export function nameDropped({ writes, isCounted }: DroppedWrites): string | null {
+  const effect = writes.find((write) => write.effect !== null)?.effect;
+  if (!effect) return null;
+  const count = writes.filter(({ label }) => label !== null).length;
+  if (count === 1) return nameWrite(effect);
+  return `${isCounted ? '' : 'at least '}${count} writes, including ${nameWrite(effect)}`;
+}
+
+export const isOneWrite = ({ writes }: DroppedWrites): boolean =>
+  writes.filter(({ label }) => label !== null).length <= 1;

@@ -157,7 +157,7 @@ test('a tab that missed what was rolled back still names the leader, since it ma
     chooseHeadline({ ...snapshot, writes: new Writes(new TxnLabels(), snapshot.txnLogs) }),
   ).toMatchObject({
     title: 'Server 3 is the new leader.',
-    detail: 'Server 2 caught up by TRUNC. It rolled back a transaction that was never committed.',
+    detail: 'Server 2 caught up by TRUNC. It rolled back a transaction.',
   });
 });
 
@@ -224,3 +224,13 @@ test.each([
     expect(chooseHeadline(snapshot).detail).toMatch(/^It rolled back the creation of \/lost/);
   },
 );
+
+test('the writer’s own headline says "rolled back" like the others, if a server has rolled the write back', async () => {
+  const room = await openRoom({ isSlow: false });
+  const { droppedPath } = await start(room, 1, 'TRUNC')();
+  const page = room.page(1);
+  page.action = { kind: 'droppedWrite', path: droppedPath ?? expect.fail() };
+  expect(page.read().caption.title).toBe(
+    `Your write to ${droppedPath} was never committed, and was rolled back.`,
+  );
+});

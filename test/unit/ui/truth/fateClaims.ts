@@ -59,7 +59,7 @@ export function readViews(room: WatchedRoom, viewer: number, pinned: readonly Zx
       ),
       messages: timeline.rows.flatMap((row) =>
         row.type === 'mark' &&
-        row.record.event.type === 'committed' &&
+        (row.record.event.type === 'committed' || row.record.event.type === 'flushed') &&
         row.record.event.zxid === zxid
           ? (describeMarkRow(row.record, screen.snapshot.writes)?.text ?? [])
           : [],

@@ -8,6 +8,7 @@ import { drawLogs, readViews } from './fateClaims.ts';
 import { readRows } from './rowClaims.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
+import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
 
 const PHONE_REM = 21;
 
@@ -41,13 +42,15 @@ export function printScreen(
   headlines: readonly string[],
 ): readonly string[] {
   const page = room.page(viewer);
-  const { headline, caption, cards } = page.read();
+  const { headline, caption, cards, snapshot } = page.read();
+  const notice = describeAdvice(snapshot)?.trouble?.text;
   const isNew = ({ atMs }: { atMs: number }) => atMs > fromMs;
   const rows = readRows(room, viewer).filter(isNew);
   const candidates = caption.comparison?.candidates.map(({ leader }) => leader) ?? [];
   return [
     ...section('On the way', headlines.at(-1) === headline ? headlines.slice(0, -1) : headlines),
     ...section('Headline', [headline]),
+    ...section('Notice', notice === undefined ? [] : [notice]),
     ...section('Why?', [
       ...(caption.why === undefined ? [] : [caption.why]),
       ...(candidates.length === 0 ? [] : [`Candidates: ${candidates.join(', ')}`]),

@@ -82,6 +82,9 @@ export class ScriptedRoom extends WatchedRoom {
       }
       case 'close':
         return this.close(Number(first));
+      case 'stopServer':
+        // Unlike the fault `stop`, as a restore or `tabkeeper.stop()` does it.
+        return void this.page(Number(first)).tab.seated.run.stop();
       case 'view':
         return this.#view(Number(first));
       case 'slowMotion':

@@ -294,5 +294,5 @@ test('a winner that closes before its epoch begins is not called the former lead
   room.close(3);
   await room.room.run(2_000);
   const [, former, winner] = room.page(1).read().cards;
-  expect([former?.line, winner?.line]).toEqual(['was the leader of epoch 1', 'had been elected']);
+  expect([former?.line, winner?.line]).toEqual(['was the leader of epoch 1', 'was about to lead']);
 });
