@@ -9,6 +9,9 @@ import {
   type ExplanationText,
   wordExplanation,
 } from '../../../src/events/narration/sentences/explanationText.ts';
+import { weigh } from '../../../src/events/model/timeline/weights.ts';
+import { narrate } from '../../../src/events/narration/sentences/narrator.ts';
+import { readFault } from '../../../src/faults/fault.ts';
 
 type Worded = Explanation & ExplanationText;
 
@@ -212,4 +215,40 @@ describe('the explanation', () => {
       expect(source, sentence).toMatch(/^[A-Z]\w+\.\w+$/);
     }
   });
+});
+
+it('an event has a weight exactly if it has a sentence', async () => {
+  const story = await wholeStory();
+  const commands = [
+    'crash 1',
+    'start 1',
+    'thaw 1',
+    'wipe 1',
+    'disk 1 full',
+    'hold 1 2',
+    'release 1 2',
+    'partition 1 | 2 3',
+    'heal',
+    'clock 1 +5',
+    'expire alice',
+    'cut alice',
+  ].flatMap((command) =>
+    [{}, { faults: [] }, { faults: [], by: 1 }].map((origin): ProbeRecord => ({
+      sid: sid(1),
+      timeMs: 0,
+      wallTimeMs: 0,
+      sequence: 0,
+      event: {
+        topic: 'room',
+        type: 'deed',
+        command,
+        parsed: readFault(command, [1, 2, 3]),
+        ...origin,
+      },
+    })),
+  );
+  const odd = [...story, ...commands].filter(
+    (record) => (weigh(record) === null) !== (narrate(record) === null),
+  );
+  expect(odd).toEqual([]);
 });
