@@ -283,7 +283,6 @@ test('in a low window, a write’s replay shows every log, and the warning about
     );
     await expect(page.getByTestId('room-warning')).toBeVisible();
     expect(await leaderCard(page).boundingBox(), `at ${width} px`).toEqual(before);
-    await page.screenshot({ path: `/tmp/ex/shot${width}.png` }); // TEMP
     await fault('heal');
     await expect(page.getByTestId('room-warning')).toBeHidden();
   }

@@ -20,6 +20,15 @@
   ];
 
   const { evidence, servers, logs, method } = $derived(player.step);
+  /** The most logs that a step shows with their headings. */
+  const logCount = $derived(
+    Math.max(
+      0,
+      ...player.replay.steps.map(({ evidence: each }) =>
+        each.kind === 'logs' && each.reason === undefined ? each.sids.length : 0,
+      ),
+    ),
+  );
 </script>
 
 {#snippet methodName()}
@@ -35,7 +44,11 @@
   {/if}
 {/snippet}
 
-<div class={['evidence', { beside: isBeside }]} data-testid="replay-evidence">
+<div
+  class={['evidence', { beside: isBeside }]}
+  style:--log-count={logCount}
+  data-testid="replay-evidence"
+>
   {#if evidence.kind === 'logs'}
     {#if evidence.reason !== undefined}
       <div class="reason">
@@ -140,7 +153,7 @@
   .evidence {
     display: flex;
     flex-direction: column;
-    height: 10rem;
+    height: max(10rem, 5.25rem + var(--log-count) * 1.9375rem);
     min-height: 0;
     overflow-y: auto;
     margin-top: -1px;
