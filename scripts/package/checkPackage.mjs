@@ -331,10 +331,11 @@ function withPlaywrightDefaults() {
 }
 
 /** Runs the Playwright specs in a folder of the scratch project. */
-function runSpecs(testDir, { filters = [], report } = {}) {
+function runSpecs(testDir, { filters = [], report, projects } = {}) {
   const executablePath = preferHeadlessShell(process.env.CHROMIUM_PATH);
   const config = {
     testDir,
+    projects,
     timeout: 90_000,
     // These specs check acknowledged writes, and so are never retried. A second room would compete for the cores.
     workers: 1,
@@ -346,6 +347,12 @@ function runSpecs(testDir, { filters = [], report } = {}) {
     `export default ${JSON.stringify(config)};`,
   );
   console.log(run(process.execPath, [playwrightCli, 'test', ...filters]).trim());
+}
+
+function releasedSpecs(_, filters) {
+  // The examples find their applications in their own test directory.
+  const projects = [{ testIgnore: 'examples/*' }, { testDir: `released/${LAST_RELEASE}/examples` }];
+  runSpecs('released', { filters, projects, report: process.env.TEST_REPORT });
 }
 
 function pageRecipe() {
@@ -431,10 +438,7 @@ const SUITES = {
   ],
   released: [
     ['the scripts of the pages', compilePages],
-    [
-      'specs of the last release, and stored data of all',
-      (_, filters) => runSpecs('released', { filters, report: process.env.TEST_REPORT }),
-    ],
+    ['specs of the last release, and stored data of all', releasedSpecs],
   ],
   firefox: [['the fixtures in a stock Firefox', inFirefox]],
   languages: [

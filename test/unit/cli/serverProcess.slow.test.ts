@@ -428,12 +428,12 @@ test.skipIf(process.platform === 'win32')(
     await until('it is ready', () => Promise.resolve(/http:\S+/.test(text)));
     const [address = ''] = /(?<=http:)\S+/.exec(text) ?? [];
     const tabs = ['1', '2'].map((room) => new RoomTab(`ws:${address}signal/${room.repeat(32)}`));
-    for (const tab of tabs) expect(await tab.welcome).toMatch(/^welcome 0 /);
+    for (const tab of tabs) expect(await tab.welcome).toBe('welcome 0');
 
     server.kill('SIGUSR2');
     for (const tab of tabs) expect(await tab.closeCode).toBe(SERVICE_RESTART);
     const again = new RoomTab(`ws:${address}signal/${'1'.repeat(32)}`);
-    expect(await again.welcome).toMatch(/^welcome 0 /);
+    expect(await again.welcome).toBe('welcome 0');
 
     server.kill('SIGTERM');
     expect(await again.closeCode).toBe(SERVICE_RESTART);
@@ -556,13 +556,15 @@ test('a lost log volume loses only the writes since the last start, and is diagn
   const [own, lines] = [seat(null), ['dataLogDir=DIR/logs']];
   let log = await runWhile(own, lines, (zk) => zk.create('/early'));
   log += await runWhile(own, lines, (zk) => zk.create('/late'));
-  expect((await findingOf(log)).outcome).toBe('nothingWrong');
+  const findKinds = async () => new Set((await findingOf(log)).causes.map(({ kind }) => kind));
+  // Each run ends with SIGKILL.
+  expect(await findKinds()).toEqual(new Set(['crashedServer']));
   rmSync(join(own, 'logs'), { recursive: true });
   log += await runWhile(own, lines, async (zk) => {
     expect((await zk.getChildren('/')).children.toSorted()).toEqual(['early', 'zookeeper']);
   });
   expect(log.match(/Snapshot taken .* snapshot\.3/g)).toHaveLength(1);
-  expect((await findingOf(log)).causes).toMatchObject([{ kind: 'lostData' }]);
+  expect(await findKinds()).toEqual(new Set(['crashedServer', 'lostData']));
 });
 
 describe('a used data directory', () => {

@@ -134,7 +134,7 @@ test.each([
   const file = join(folder, 'tabkeeper-films', 'no-such-lock.film.gz');
   expect(said).toHaveBeenCalledWith(expect.stringContaining(filmCommand(file)));
   expect(said).toHaveBeenCalledWith(
-    expect.stringMatching(/^What happened:\n +[\d.]+ s  start 1\n$/),
+    expect.stringMatching(/^What happened:\n +[\d.]+ s  start 1\nLast writes: none\n$/),
   );
   expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });

@@ -73,6 +73,7 @@ test('a lab run as text', async ({ page, tabkeeperUrl }) => {
 test('a lab run with data, as a zip', async ({ page, tabkeeperUrl }) => {
   await dropOnLab(page, tabkeeperUrl, 'run.zip');
   // At the saved moment server 1 has not started, unlike in the run that the lab opens with.
+  await page.getByTestId('tab-script').click();
   await soon(page.getByText('start 2 3')).toBeVisible();
   await soon(members(page, 'LEADING')).toHaveAttribute('data-sid', '3');
   await soon(members(page, 'FOLLOWING')).toHaveAttribute('data-sid', '2');

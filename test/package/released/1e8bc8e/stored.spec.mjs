@@ -35,7 +35,7 @@ test('a room keeps its reused seats, and its demo goes on where it was', async (
   const folder = testInfo.outputPath('join');
   cpSync(new URL('data/join', import.meta.url), folder, { recursive: true });
   const host = await reopen(profiles.host, fragment, 1);
-  const args = ['join', tabkeeperUrl + viewerFragment, '--data', folder];
+  const args = ['join', `${tabkeeperUrl}${viewerFragment}&observer`, '--data', folder];
   const member = await startCommand(program, args, /Joined as server (\d+)/);
   try {
     expect(Number(member.match[1])).toBe(memberSid);

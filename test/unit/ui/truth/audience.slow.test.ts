@@ -257,6 +257,7 @@ test('a room without rights has no watchers', async () => {
 /** Returns what a watcher sees while another one comes, writes, follows a failover and leaves. */
 async function watchClassmate(showsWatchers: boolean) {
   const room = await openRoom({ isSlow: false, frameMs: 100 });
+  void room.page(1).tab.seated.control.setViewersCannotEdit(false);
   const own = room.openWatcher();
   await room.room.run(3_000);
   const page = new SimPage(own, true, 100, ['packet', 'txn']);
