@@ -12,7 +12,7 @@ import { Inspection } from '../../../src/inspect/data/inspection.ts';
 import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import { openRoom, openSingleServer, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { openInLab } from '../harness/lab.ts';
-import { openWithoutViews, serving } from '../harness/room.ts';
+import { openWithoutViews, readLink, serving } from '../harness/room.ts';
 import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
@@ -190,6 +190,9 @@ test('the downloaded zip is a complete data directory, and each restore of it ke
   expect(files.map(({ path }) => path)).toEqual(
     expect.arrayContaining(['myid', 'version-2/acceptedEpoch', 'version-2/snapshot.0']),
   );
+  const secret = /control=([\w-]+)/.exec(await readLink(page))?.[1] ?? '';
+  const content = Buffer.concat(files.map(({ bytes }) => bytes));
+  expect([content.includes(secret), content.includes(secret, 'base64url')]).toEqual([false, false]);
   const [set] = groupFilesByServer(files);
   if (set === undefined) throw new Error('the zip is empty');
   const inspection = new Inspection(set);

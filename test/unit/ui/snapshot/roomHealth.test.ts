@@ -227,3 +227,13 @@ it('the headline blames a second WebSocket that does not open, and not the other
   expect(read(true)).toContain('second WebSocket');
   expect(read(false)).toContain('must be awake');
 });
+
+it('offers no reload to a server whose data was deleted, because that would cost its vote', () => {
+  const findAction = (disk: Member['disk']) => {
+    const others = { disk: 'elsewhere' } as const;
+    const status = { stopped: 'It failed.', serving: false };
+    return describeAdvice(roomOf([{ isSelf: true, disk }, others, others], { status }))?.trouble
+      ?.action;
+  };
+  expect([findAction('elsewhere'), findAction('here')]).toEqual(['start', 'startOrReload']);
+});
