@@ -98,12 +98,14 @@ test('a recording opens from a file at its start, and tells the fate of a lost w
     'It rolled back the creation of /catch-up/lost',
   );
   const events = page.getByTestId('reasons');
-  await expect(events).toContainText('create /<img src=x>');
+  await expect(events).toContainText(/create \/catch-up\/lost\s*Proposed as \w+, and rolled back/);
   await expect(events).toContainText(/The user of server \d crashed server \d/);
-  await expect(
-    page.getByTestId('log-cell').and(page.getByLabel('/catch-up/lost')),
-  ).toHaveAccessibleName(/lost.*(lost|rolled back)/i);
-  expect(await page.locator('main').innerHTML()).not.toMatch(/\b(you|your|this tab)\b|<img/i);
+  await expect(page.locator('[data-testid=log-cell][data-state=removed]')).toHaveText(
+    'create /catch-up/lost',
+  );
+  await expect(page.getByTestId('logs')).toContainText('create /<img src=x>');
+  await expect(page.locator('img')).toHaveCount(0);
+  expect(await page.locator('main').innerHTML()).not.toMatch(/\b(you|your|this tab)\b/i);
   await expectAccessible(page);
   await page.getByTestId('replay-menu').click();
   await page.getByRole('menuitem', { name: 'Last election' }).click();
@@ -114,7 +116,7 @@ test('a recording opens from a file at its start, and tells the fate of a lost w
 
   await page.setViewportSize({ width: 375, height: 630 });
   await page.getByTestId('tab-events').click();
-  await expect(events.getByRole('listitem').nth(-4)).toBeInViewport();
+  await expect(events.locator('summary').nth(-3)).toBeInViewport();
   await expect(page.getByTestId('play')).toBeInViewport();
   expect(problems).toEqual([]);
 });
