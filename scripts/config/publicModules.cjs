@@ -108,6 +108,7 @@ const PUBLIC_MODULES = {
   events: ['*/index'],
   'inspect/data': [
     'aclText',
+    'backupFiles',
     'byteFields',
     'dataFiles',
     'directoryFiles',
