@@ -56,6 +56,9 @@ function play(lab: LabState, slowdown: number): void {
 test('in fast playback the clock changes in every frame, and the views ten times a second', async () => {
   await page.viewport(1366, 768);
   const lab = await openAt(await showLab(), 500);
+  await page.getByTestId('tab-script').click();
+  await page.getByTestId('tab-data').click();
+  expect(currentCommand()).toBeDefined();
   play(lab, 1);
   expect(countChanges(lab, 15, () => textOf('time'))).toBe(15);
   expect(countChanges(lab, 15, () => textOf('logs'))).toBe(3);
@@ -73,6 +76,7 @@ test('a pause between two updates shows the exact moment in every view', async (
   flushSync();
   expect(textOf('logs')).toContain('create /n16');
   expect(textOf('client-status')).toBe('create /n16 16: done');
+  await page.getByTestId('tab-script').click();
   expect(currentCommand()).toBe('create Alice /n16 16');
 });
 

@@ -148,7 +148,7 @@ test('the Partition dialog', async () => {
 
 test.each([null, 'Bob'])('the poll, with the holder %s beside the leader', (holderWithLeader) => {
   const props = {
-    speaker: { question: LEADER_QUESTION, counts: [1, 2], isOpen: true },
+    speaker: { question: LEADER_QUESTION, counts: [1, 2], isOpen: true, unasked: null },
     status: { serving: true, leader: 2n },
     members: readMoment('succession').members,
     isInviting: false,

@@ -15,18 +15,22 @@ const options = (): readonly HTMLElement[] => [
   ...document.querySelectorAll<HTMLElement>('[data-testid=sequence-rows] [role=option]'),
 ];
 
-async function showElection(width: string, height: string, isActive = true) {
+async function showElection(width: string, height: string) {
   const fake = await FakeStage.listening();
-  const { host, change } = show(MessagesPanel, { cluster: fake.cluster, isActive });
+  const { host } = show(MessagesPanel, { cluster: fake.cluster, isActive: true });
   Object.assign(host.style, { display: 'flex', width, height });
   await fake.addEvents(await electionOfThree());
   await expect.element(page.getByTestId('sequence-count'), TIMEOUT).toHaveTextContent(/^[1-9]/);
   await drawn();
-  return { cluster: fake.cluster, host, change };
+  return { cluster: fake.cluster, host };
 }
 
-test('an inactive tab only counts messages, and shows the newest when it is opened', async () => {
-  const { change } = await showElection('29rem', '20rem', false);
+test('an inactive tab lists no messages, and shows the newest when it is opened', async () => {
+  const fake = await FakeStage.listening();
+  const { host, change } = show(MessagesPanel, { cluster: fake.cluster, isActive: false });
+  Object.assign(host.style, { display: 'flex', width: '29rem', height: '20rem' });
+  await fake.addEvents(await electionOfThree());
+  await drawn();
   expect(options()).toEqual([]);
   change({ isActive: true });
   await expect.poll(() => options().length).toBeGreaterThan(3);
