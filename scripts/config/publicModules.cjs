@@ -215,6 +215,7 @@ const PUBLIC_MODULES = {
     'storagePersistence',
     'storedDirectory',
     'storedRooms',
+    'strandedDisks',
   ],
   'platform/browser/guest': ['consent', 'guestAcceptor'],
   'platform/browser/net': [

@@ -9,7 +9,7 @@ import { JuteError } from '../../core/wire/jute.ts';
 
 /** Far above any usual `jute.maxbuffer`, and below the length that a four-letter word claims. */
 const MAX_FRAME_BYTES = 256 * 1024 * 1024;
-export const MAX_WAITING_BYTES = 1024 * 1024;
+const MAX_WAITING_BYTES = 1024 * 1024;
 
 /** `drop` also drops all that follows. */
 export type Verdict = 'pass' | 'passAndPause' | 'drop';

@@ -90,7 +90,8 @@ export function isVisit(value: unknown): value is Visit {
   );
 }
 
-const rankRights = (url: string): number => RIGHTS.findLastIndex((part) => url.includes(part));
+const rankRights = (url: string): number =>
+  RIGHTS.map((part) => url.includes(part)).lastIndexOf(true);
 const readKey = (url: string): string | undefined => /&servers=\d&key=[\w-]*/.exec(url)?.[0];
 
 function writeVisit(visit: Visit): boolean {
