@@ -143,7 +143,8 @@ test('sessions are hidden until they are unfolded, unless their end deletes a zn
   ]);
   const texts = () =>
     select('[data-sid="1"] [data-testid=log-cell]').map(({ textContent }) => textContent.trim());
-  await expect.poll(texts).toEqual(['create /lock', 'delete /lock']);
+  // An `applied` event names only the first of a session's znodes.
+  await expect.poll(texts).toEqual(['create /lock', 'delete /lock +?']);
   expect(host.textContent).toMatch(/Epoch 1.*0x100000003/s);
   host.querySelector<HTMLElement>('header button')?.click();
   await expect
