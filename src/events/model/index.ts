@@ -91,7 +91,6 @@ export {
 export { isPageRefusal } from './writes/pageWrites.ts';
 export { QuietSessions } from './writes/quietSessions.ts';
 export { compareMembers } from './writes/reconfigs.ts';
-export { decodeProposalFacts } from './writes/txnFacts.ts';
 export { type TxnEffect, type TxnLabel, TxnLabels } from './writes/txnLabels.ts';
 export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs.ts';
 export { WriteEvents } from './writes/writeEvents.ts';

@@ -90,7 +90,8 @@ it('steady writes leave little behind once the timeline is full', () => {
   }
   expect(timeline.countAt(timeline.thinnedUntilMs - 1)).toBeLessThanOrEqual(20);
   expect(timeline.labels.size).toBeLessThanOrEqual(2_500);
-  expect([timeline.txn(nth(5_000)), timeline.txn(nth(11_000))?.paths]).toEqual([null, ['/x']]);
+  const pathsOf = (index: number) => timeline.labels.findFacts(nth(index), Infinity)?.paths;
+  expect([pathsOf(5_000), pathsOf(11_000)]).toEqual([undefined, ['/x']]);
 });
 
 it('the pings and quorum checks of an idle room push out no writes', () => {

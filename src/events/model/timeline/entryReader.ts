@@ -11,7 +11,6 @@ import type { Explanation } from './explainer.ts';
 import { isRoomFault } from '../../recording/recordedFaults.ts';
 import { isMark, type TimelineRow } from './rows.ts';
 import type { TimelineMessages } from './timelineMessages.ts';
-import { KnownTxns } from '../writes/txnFacts.ts';
 import { TxnLabels } from '../writes/txnLabels.ts';
 import { UndoLog } from './undoLog.ts';
 
@@ -20,7 +19,6 @@ const CONTEXT_INTERVAL_COUNT = 256;
 
 export class EntryReader {
   readonly labels: TxnLabels;
-  readonly txns: KnownTxns;
   /** Every server that has a row. */
   readonly sids = new Set<number>();
   /** The number of missing events of each server. */
@@ -47,7 +45,6 @@ export class EntryReader {
     this.#context = this.#initialContext.copy();
     this.#undoLog = isLab ? new UndoLog() : null;
     this.labels = new TxnLabels(this.#undoLog);
-    this.txns = new KnownTxns(this.#undoLog);
   }
 
   get membership(): Membership {
@@ -73,7 +70,6 @@ export class EntryReader {
   read(record: ProbeRecord, count: number): Entry | null {
     this.#messages.readClock(record);
     this.failedAttempts.read(record);
-    this.txns.read(record);
     this.labels.read(record);
     const why = this.#context.read(record);
     const end = classifyMessageEvent(record);

@@ -6,7 +6,7 @@
 import { countLeading } from '../../../core/base/binarySearch.ts';
 import type { RuleId } from '../../../core/base/ruleSwitches.ts';
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import type { Sid, Zxid } from '../../../core/wire/ids.ts';
+import type { Sid } from '../../../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 import { backdateDepartures, isDeparture, MAX_NEWS_DELAY_MS, mayBeLate } from './departures.ts';
 import { EnsemblePicture } from '../servers/ensemblePicture.ts';
@@ -19,7 +19,6 @@ import type { Explanation } from './explainer.ts';
 import { findIndexAtTime, type MessageRow, type TimelineRow } from './rows.ts';
 import { TimelineMessages } from './timelineMessages.ts';
 import { type Commit, type Gap, TimelineTracks } from './timelineTracks.ts';
-import type { TxnFacts } from '../../recording/codecs/requestFacts.ts';
 import type { TxnLabels } from '../writes/txnLabels.ts';
 import type { TxnLogs } from '../writes/txnLogs.ts';
 import type { ReportedTimeout, Timeout } from '../servers/timeouts.ts';
@@ -108,9 +107,7 @@ export class Timeline {
         messages.dropFreshUntil(fromMs);
         // The lab can be rewound, and its runs are bounded.
         const oldest = isLab ? undefined : this.#tracks.commits.find(({ atMs }) => atMs >= fromMs);
-        if (oldest === undefined) return;
-        this.#reader.txns.forgetBefore(oldest.zxid);
-        this.labels.forgetBefore(oldest.zxid);
+        if (oldest !== undefined) this.labels.forgetBefore(oldest.zxid);
       },
       droppedUntil: (fromMs) => this.#reader.forgetUntil(fromMs),
     });
@@ -229,10 +226,6 @@ export class Timeline {
     return (backdated?.clockMs ?? this.#messages.clockMs(record)) + lagMs;
   }
 
-  txn(zxid: Zxid): TxnFacts | null {
-    return this.#reader.txns.of(zxid);
-  }
-
   add(batch: Batch): void {
     this.#version++;
     if (batch.missedCount > 0) this.#reader.noteMissed(Number(batch.sid), batch.missedCount);
@@ -304,7 +297,7 @@ export class Timeline {
     if (atMs >= this.#tracks.thinnedUntilMs) return;
     // Some of the removed events had been evicted already, so their effects could not be undone one by one.
     this.#tracks.endThinnedAt(atMs);
-    this.#reader.txns.clear();
+    this.labels.forgetAfter(atMs);
   }
 
   /** Returns the ensemble's state at `atMs`. */

@@ -5,7 +5,7 @@ import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { Membership } from '../../recording/membership.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
-import { forgetOldTxns } from './txnFacts.ts';
+import { forgetOldTxns } from './oldTxns.ts';
 
 /** The servers whose place in the membership a reconfiguration changes. */
 export interface MemberChange {

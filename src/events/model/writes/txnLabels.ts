@@ -5,11 +5,17 @@ import { errorName } from '../../../core/wire/errorCodes.ts';
 import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
-import { decodeTxn, findTxnError, peekTxnType, type Txn } from '../../../core/wire/txns.ts';
+import {
+  decodeTxn,
+  findTxnError,
+  peekTxnType,
+  type Txn,
+  txnPaths,
+} from '../../../core/wire/txns.ts';
 import { type FirstWrite, peekDeletion, peekFirstWrite } from './multiWrites.ts';
 import { type MemberChange, Reconfigs } from './reconfigs.ts';
-import { unlessTruncated } from '../../recording/codecs/requestFacts.ts';
-import { forgetOldTxns } from './txnFacts.ts';
+import { type TxnFacts, unlessTruncated } from '../../recording/codecs/requestFacts.ts';
+import { forgetOldTxns } from './oldTxns.ts';
 import type { UndoLog } from '../timeline/undoLog.ts';
 import { MAX_PATHS_COUNT } from '../../recording/codecs/eventCodec.ts';
 
@@ -97,6 +103,7 @@ export class TxnLabels {
   readonly #versions = new Map<Zxid, readonly Version[]>();
   /** Views ask for the same labels in every drawing, and decoding a truncated payload throws, which is slow. */
   readonly #labels = new WeakMap<Version, TxnLabel>();
+  readonly #facts = new WeakMap<Version, TxnFacts | null>();
   readonly #undoLog: UndoLog | null;
   /** The newest transaction in a server's report. An older one without a label will not get one. */
   reportedZxid = 0n;
@@ -142,6 +149,14 @@ export class TxnLabels {
     return this.#findVersion(zxid, atMs)?.sessionId ?? null;
   }
 
+  /** The session and every path that events have revealed, for searches. Null if the session is unknown. */
+  findFacts(zxid: Zxid, atMs: number): TxnFacts | null {
+    const version = this.#findVersion(zxid, atMs);
+    if (version === undefined) return null;
+    if (!this.#facts.has(version)) this.#facts.set(version, readFacts(version));
+    return this.#facts.get(version) ?? null;
+  }
+
   /** Whether the page has its leader's own event of the proposal. */
   hasProposal(zxid: Zxid, atMs: number): boolean {
     return this.#findVersion(zxid, atMs)?.proposedPaths !== undefined;
@@ -163,6 +178,14 @@ export class TxnLabels {
   forgetBefore(oldest: Zxid): void {
     forgetOldTxns(this.#versions, oldest);
     this.reconfigs.forgetBefore(oldest);
+  }
+
+  forgetAfter(atMs: number): void {
+    for (const [zxid, versions] of this.#versions) {
+      const kept = versions.filter(({ proposedMs }) => proposedMs <= atMs);
+      if (kept.length === 0) this.#versions.delete(zxid);
+      else this.#versions.set(zxid, kept);
+    }
   }
 
   read(record: ProbeRecord): void {
@@ -276,6 +299,13 @@ export class TxnLabels {
 }
 
 const toPlainOp = (txnType: number): number => PLAIN_OPS.get(txnType) ?? txnType;
+
+function readFacts({ sessionId, path, payload, proposedPaths = [] }: Version): TxnFacts | null {
+  const decoded = payload && unlessTruncated(() => decodeTxn(payload));
+  const session = sessionId ?? decoded?.header.clientId;
+  const paths = [path ?? [], proposedPaths, decoded === null ? [] : txnPaths(decoded.txn)].flat();
+  return session === undefined ? null : { sessionId: session, paths: [...new Set(paths)] };
+}
 
 function labelVersion(version: Version): TxnLabel {
   const { txnType, payload, writeType, errorCode } = version;

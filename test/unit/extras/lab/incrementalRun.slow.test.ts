@@ -85,7 +85,10 @@ class Page {
       commits: timeline.commits,
       sids: timeline.sids,
       membership: timeline.membership,
-      txns: zxids.map((each) => [timeline.txn(each), timeline.labels.find(each, Infinity)]),
+      txns: zxids.map((each) => [
+        timeline.labels.findFacts(each, Infinity),
+        timeline.labels.find(each, Infinity),
+      ]),
       labelCount: timeline.labels.size,
     };
   }
@@ -186,7 +189,7 @@ describe('a run that is built one command at a time', () => {
     const lastOf = ({ timeline }: Page): Zxid =>
       lastZxid(timeline.logsAt(Infinity).logs.get(3)?.runs ?? []);
     expect(lastOf(page)).toBe(lastOf(replayed));
-    expect(page.timeline.txn(zxid(lastOf(page) + 1n))).toBeNull();
+    expect(page.timeline.labels.findFacts(zxid(lastOf(page) + 1n), Infinity)).toBeNull();
   });
 
   it('plays as far as the page asks while a command still waits', () => {

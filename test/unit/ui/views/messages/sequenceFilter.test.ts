@@ -109,6 +109,31 @@ test('the filter finds the end of a session by each ephemeral node that it delet
   expect(packetsAbout('/members/b', records)).toEqual([PacketType.PROPOSAL, PacketType.COMMIT]);
 });
 
+test('the filter tells apart two writes with the same zxid', () => {
+  const zxid = zxidOf(1);
+  const write = (path: string, at: number): ProbeRecord[] => {
+    const txn: Txn = { type: OpCode.multi, txns: [encodeSubTxn(remove(path))] };
+    const proposal = sent(PacketType.PROPOSAL, zxid, proposed(zxid, txn), at + 1);
+    const facts = { zxid, sessionId: SESSION, txnType: txn.type, paths: [path] };
+    return [
+      {
+        ...proposal,
+        timeMs: at,
+        sequence: at,
+        event: { topic: 'txn', type: 'proposed', ...facts },
+      },
+      proposal,
+    ];
+  };
+  const records = [
+    ...write('/lost', 1),
+    ...write('/kept', 10),
+    sent(PacketType.COMMIT, zxid, null, 12),
+  ];
+  expect(packetsAbout('/lost', records)).toEqual([PacketType.PROPOSAL]);
+  expect(packetsAbout('/kept', records)).toEqual([PacketType.PROPOSAL, PacketType.COMMIT]);
+});
+
 test('a proposal reported only in part matches no znode', () => {
   const txn: Txn = { type: OpCode.multi, txns: [encodeSubTxn(remove('/cart/1'))] };
   const beginning = proposed(zxidOf(1), txn).subarray(0, 40);
@@ -141,7 +166,7 @@ test('the messages that open a session appear only on request', () => {
       .sort();
   expect(list(false).sort()).toEqual(writesAt(6));
   expect(list(true).sort()).toEqual(writesAt(4, 5, 6));
-  const alice = timeline.txn(zxidOf(1))?.sessionId.toString(16);
+  const alice = timeline.labels.findSession(zxidOf(1), Infinity)?.toString(16);
   expect(list(false, alice).sort()).toEqual(writesAt(4));
 });
 
