@@ -70,3 +70,19 @@ it('Stop sharing ends the links of viewers in other browsers, until the host sha
   await room.run(30_000);
   await serve(viewer, late);
 });
+
+it('a voting guest gets the settings over its peer link, once the room server is closed to it', async () => {
+  const { room, host, voter, viewer, hostsBrowser, write } = await roomWithViewer();
+  void host.seated.control.setViewersCannotEdit(false);
+  await room.run(2_000);
+  expect(voter.seated.control.viewersCannotEdit).toBe(false);
+  room.setSharing(hostsBrowser, false);
+  await room.run(2_000);
+  void host.seated.control.setViewersCannotEdit(true);
+  void host.seated.control.setShared(false);
+  await room.run(2_000);
+  expect(voter.seated.control).toMatchObject({ viewersCannotEdit: true, isShared: false });
+  await write(voter);
+  await room.run(2_000);
+  expect(viewer.seated.status().zxid).toBeLessThan(voter.seated.status().zxid);
+});

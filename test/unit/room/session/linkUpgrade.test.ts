@@ -61,6 +61,7 @@ describe('the links of server 3', () => {
       linkChanged: (_tab, _sid, _state, _via, reason) => tab.reasons.push(reason),
       goodbye: () => {},
       reported: () => {},
+      settings: () => {},
       events: () => {},
     });
     links.setSid(3);
