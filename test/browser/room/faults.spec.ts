@@ -71,7 +71,7 @@ test.describe('in a room of three', () => {
 
     await room.powerOff(sid);
     await expect(leader.getByTestId('faults')).toContainText(
-      new RegExp(`Server ${sid} has no power\\s+by (you|the user at server)`),
+      new RegExp(`Server ${sid} has no power\\s+\\(caused by (you|the user at server)`),
     );
     await sees(leader, sid, 'silent');
     await expect(victim.getByTestId('member').filter({ hasText: 'this tab' })).toContainText(
