@@ -130,7 +130,7 @@ test('a run of writes is one row, which keeps its id and admits a sample', async
   for (let count = 0; count < 400; count++) void client.setData('/hello', 'x');
   await room.room.run(5_000);
   await room.write(1, 'last');
-  expect(rowsOf(room).slice(2)).toMatchObject([{ id, text: 'About 403 writes' }]);
+  expect(rowsOf(room).slice(2)).toMatchObject([{ id, text: 'About 400 writes' }]);
 });
 
 test('an expired znode has one row, and the demo’s workers appear by name', async () => {
