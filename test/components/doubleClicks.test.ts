@@ -1,8 +1,11 @@
 /** A double click is one action, but quick clicks on an unchanged control all count. */
 
+import { createRawSnippet } from 'svelte';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
+import Dialog from '../../src/ui/base/design/Dialog.svelte';
 import { ignoreStrayDoubleClicks } from '../../src/ui/base/util/doubleClicks.ts';
+import { show } from './harness/shown.svelte.ts';
 
 beforeEach(ignoreStrayDoubleClicks);
 
@@ -58,4 +61,17 @@ test('a link that opens a tab ignores the second click', async () => {
   );
   await control.dblClick();
   expect(onclick).toHaveBeenCalledTimes(1);
+});
+
+test('a dialog that the first click has opened stays open, until a separate click beside it', async () => {
+  const onclose = vi.fn();
+  const children = createRawSnippet(() => ({ render: () => '<p>Text</p>' }));
+  const { control } = showControl(BUTTON, () =>
+    show(Dialog, { title: 'Invite', onclose, children }),
+  );
+  await control.dblClick({ delay: 100 });
+  await expect.element(page.getByRole('dialog')).toBeVisible();
+  expect(onclose).not.toHaveBeenCalled();
+  await control.click({ force: true });
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
 });

@@ -44,10 +44,11 @@
 
 <Dialog.Root bind:open={() => true, onclose}>
   <Dialog.Portal>
-    <Dialog.Overlay>
+    <!-- The library closes on `pointerdown`, which cannot be told from the second half of a double click. -->
+    <Dialog.Overlay onclick={isSticky ? undefined : onclose}>
       {#snippet child({ props })}<div {...props} class="overlay"></div>{/snippet}
     </Dialog.Overlay>
-    <Dialog.Content interactOutsideBehavior={isSticky ? 'ignore' : 'close'} {onCloseAutoFocus}>
+    <Dialog.Content interactOutsideBehavior="ignore" {onCloseAutoFocus}>
       {#snippet child({ props })}
         <div {...props} class={['dialog', { isWide, growsDown }]} data-testid={testid}>
           <Dialog.Title level={2} class="title">{title}</Dialog.Title>
