@@ -160,6 +160,19 @@ test.each([null, 'Bob'])('the poll, with the holder %s beside the leader', (hold
   expect(textOf(host)).toMatchSnapshot();
 });
 
+test('without a quorum, the poll calls no phone connected', () => {
+  const props = {
+    speaker: { question: LEADER_QUESTION, counts: [1, 2], isOpen: true, unasked: null },
+    status: { serving: false, leader: null },
+    members: readMoment('succession').members,
+  };
+  const { host } = show(SpeakerPanel, {
+    ...(props as unknown as ComponentProps<typeof SpeakerPanel>),
+  });
+  expect(textOf(host)).toContain('Who will lead next?');
+  expect(textOf(host)).not.toContain('connected');
+});
+
 test.each([
   ['no question', null],
   ['a question', LEADER_QUESTION],

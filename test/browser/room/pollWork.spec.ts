@@ -71,3 +71,14 @@ test('a question that is asked without a quorum stays in its form, also after a 
   await expect(host.getByRole('heading', { name: 'Tea?' })).toBeVisible();
   await expect(questionField(host)).toBeHidden();
 });
+
+test('a question that is not asked yet stays in its own room', async ({ context, appUrl }) => {
+  const host = await openSingleServer(context, appUrl);
+  await typeQuestion(host, 'Tea?');
+  await host.goto('about:blank');
+  await host.goto(appUrl + newLink(1));
+  await ready(host);
+  await showPolls(host);
+  await button(host, 'Ask something else').click();
+  await expect(questionField(host)).toHaveValue('');
+});

@@ -73,10 +73,13 @@
 {/snippet}
 
 <div class="scroll padded" data-testid="speaker">
-  <p class="muted">
-    <Smartphone />
-    {phoneCount === 1 ? '1 phone connected' : `${phoneCount} phones connected`}
-  </p>
+  <!-- Without a quorum, phones keep their links but have no connection to a server. -->
+  {#if isServing}
+    <p class="muted">
+      <Smartphone />
+      {phoneCount === 1 ? '1 phone connected' : `${phoneCount} phones connected`}
+    </p>
+  {/if}
   {#if error !== null}<ErrorText ondismiss={() => (error = null)}>{error}</ErrorText>{/if}
   {#if unasked !== null}
     <AskForm

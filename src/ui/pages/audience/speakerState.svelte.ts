@@ -9,7 +9,8 @@ import { type PollQuestion } from '../../../room/audience/question.ts';
 import type { TabServerStatus } from '../../../room/membership/admin.ts';
 import type { RoomSecret } from '../../../room/membership/invites/roomLink.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
-import { type UnaskedQuestion, unaskedQuestion } from './unaskedQuestion.ts';
+import type { StoredValue } from '../../base/util/storedValue.ts';
+import { storedQuestion, type UnaskedQuestion } from './unaskedQuestion.ts';
 
 export class SpeakerState {
   /** Somebody has invited an audience to this room. */
@@ -18,7 +19,8 @@ export class SpeakerState {
   counts: readonly number[] = $state.raw([]);
   /** A question is waiting for a majority. */
   isAsking = $state(false);
-  #unasked: UnaskedQuestion | null = $state.raw(unaskedQuestion.read());
+  #unasked: UnaskedQuestion | null = $state.raw(null);
+  readonly #stored: StoredValue<UnaskedQuestion>;
   readonly #clients: TabClients;
   readonly #sid: number;
   readonly #secret: RoomSecret;
@@ -28,7 +30,9 @@ export class SpeakerState {
   #zk: ZooKeeper | null = null;
 
   /** `sid`: this page's server. */
-  constructor(clients: TabClients, sid: number, secret: RoomSecret) {
+  constructor(clients: TabClients, sid: number, room: string, secret: RoomSecret) {
+    this.#stored = storedQuestion(room);
+    this.#unasked = this.#stored.read();
     this.#clients = clients;
     this.#sid = sid;
     this.#secret = secret;
@@ -41,7 +45,7 @@ export class SpeakerState {
 
   set unasked(question: UnaskedQuestion | null) {
     this.#unasked = question;
-    unaskedQuestion.update(() => question);
+    this.#stored.update(() => question);
   }
 
   /** Call after each change of the room, which may have replaced the page's client or the leader. */

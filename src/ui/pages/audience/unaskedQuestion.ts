@@ -1,7 +1,7 @@
 /** The question that the speaker is writing. The tab keeps it until it has been asked or cancelled. */
 
 import { anyText, shape } from '../../../core/wire/fieldCodec.ts';
-import { storedJson } from '../../base/util/storedValue.ts';
+import { storedJson, type StoredValue } from '../../base/util/storedValue.ts';
 
 export interface UnaskedQuestion {
   readonly text: string;
@@ -11,8 +11,9 @@ export interface UnaskedQuestion {
 
 export const NEW_QUESTION: UnaskedQuestion = { text: '', lines: 'Yes\nNo' };
 
-export const unaskedQuestion = storedJson(
-  'tabkeeper.poll.1.draft',
-  shape<UnaskedQuestion>({ text: anyText, lines: anyText }),
-  'sessionStorage',
-);
+export const storedQuestion = (room: string): StoredValue<UnaskedQuestion> =>
+  storedJson(
+    `tabkeeper/${room}/question.1`,
+    shape<UnaskedQuestion>({ text: anyText, lines: anyText }),
+    'sessionStorage',
+  );
