@@ -138,7 +138,7 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   ],
   [/\*\*(.+?)\*\*/, (talk, name = '') => talk.press(name)],
   [/\[challenge\]\(.+?\) _(.+?)_/, (talk, name = '') => talk.solveChallenge(name)],
-  [/tabkeeper mark/, (talk) => talk.markAnswer()],
+  [/\[Mark the answers\]/, (talk) => talk.markAnswer()],
   // These have their own tests.
   [/The plan for 10 minutes|\[The same in a test\]/, () => {}],
   [/^(Questions\.|"[^"*]+")/, () => {}],
