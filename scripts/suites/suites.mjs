@@ -103,7 +103,7 @@ const TABLE = {
   },
   durability: {
     purpose: 'browser tests of acknowledged writes and of large rooms, and a short chaos run',
-    tiers: { ...TAGGED, release: '--grep @release' },
+    tiers: TAGGED,
     needs: BROWSER,
     command: playwright('--project=durability --project=demanding'),
     isAlone: true,
