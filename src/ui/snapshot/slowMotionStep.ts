@@ -45,9 +45,13 @@ function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
   if (voters.every(({ facts }) => facts.cause?.kind === 'reconfigured')) return null;
   // This tab gets no events of such a server, and so none of its votes.
   if (voters.some(({ isLastKnown }) => isLastKnown)) return null;
-  // The vote of a server that is in sync, or from before its current epoch, is of an earlier election.
-  const casts = voters.flatMap(({ sid, epoch, facts: { vote, isSynced } }) =>
-    vote !== null && isCounted(vote) && !isSynced && vote.peerEpoch >= (epoch ?? 0n)
+  // The vote of a server that has joined a leader or is in sync, or from before its current epoch, is of an earlier election.
+  const casts = voters.flatMap(({ sid, epoch, facts: { vote, isSynced, cause } }) =>
+    vote !== null &&
+    isCounted(vote) &&
+    !isSynced &&
+    cause?.kind !== 'joined' &&
+    vote.peerEpoch >= (epoch ?? 0n)
       ? { sid, vote }
       : [],
   );

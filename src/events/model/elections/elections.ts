@@ -248,6 +248,8 @@ function findJoinSpans(
       /** Null until its first vote shows whether it has started with data. */
       isReturn: boolean | null;
       isElector: boolean;
+      /** The epoch in the vote by which it decided. An election leads to a later one. */
+      votedEpoch?: Epoch;
       isObserver?: boolean;
       /** The last transaction that its leader had committed when it chose how to synchronize it. */
       committed?: Zxid;
@@ -283,6 +285,7 @@ function findJoinSpans(
     else if (event.type === 'state') {
       search.isObserver = event.state === 'OBSERVING';
       search.isElector = event.cause.kind !== 'joined' && event.state !== 'OBSERVING';
+      if ('vote' in event.cause) search.votedEpoch = event.cause.vote.peerEpoch;
     } else if (event.type === 'upToDate') {
       searches.delete(sid);
       const { fromMs, isReturn, isElector, isObserver, lost, committed } = search;
@@ -301,7 +304,7 @@ function findJoinSpans(
       const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
       const isJoin =
         electedMs === undefined
-          ? !isElector || (lost === null && hadServed)
+          ? !isElector || search.votedEpoch === event.epoch || (lost === null && hadServed)
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
             : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));

@@ -70,6 +70,9 @@ const byTime = (one: Entry, other: Entry): number =>
 const isReport = ({ record: { event } }: Entry): boolean =>
   event.type === 'presence' || event.type === 'seat';
 
+const hasLeft = (reports: readonly Entry[] = []): boolean =>
+  reports.some(({ record }) => isDeparture(record.event));
+
 const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
   event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
 
@@ -128,6 +131,9 @@ export function backdateDepartures(
     if (lost !== undefined && !breaks.has(lost)) {
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
     }
+    // Its tab has outlived that break.
+    if (event.type === 'link' && event.state === 'up' && !hasLeft(breaks.get(event.peer)?.reports))
+      breaks.delete(event.peer);
     if (event.type !== 'presence' && event.type !== 'seat') continue;
     const first = breaks.get(event.peer);
     if (first === undefined || entry.clockMs - first.atMs > MAX_NEWS_DELAY_MS) continue;
@@ -141,7 +147,7 @@ export function backdateDepartures(
       continue;
     }
     // A seat without a state may also be the server's next tab.
-    if (event.type === 'seat' && reports.some(({ record }) => isDeparture(record.event))) continue;
+    if (event.type === 'seat' && hasLeft(reports)) continue;
     // Outdated reports move too, or they would bring the server back.
     reports.push(entry);
     if (!isDeparture(event)) continue;

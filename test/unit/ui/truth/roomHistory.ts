@@ -13,6 +13,7 @@ export class RoomHistory {
     wasLeader: boolean;
     running: number[];
     voterCount: number;
+    isQuorum: boolean;
   }[] = [];
   readonly faults: { line: string; atMs: number; isApplied: boolean }[] = [];
   readonly #events = new Map<string, object[]>();
@@ -72,12 +73,17 @@ export class RoomHistory {
   noteDeparture(tab: SimTab): void {
     const { sid } = tab.seated;
     const voters = tab.session.roster.voters.sids;
+    const runs = (other: number) => other !== sid && this.#room.peer(other) !== null;
+    const hasMajority = (of: readonly number[]) => of.filter(runs).length > of.length / 2;
+    // An unfinished change of voters needs a majority of the new voters too.
+    const next = this.list('membership').at(-1)?.next?.voters.map(Number);
     this.departures.push({
       sid,
       atMs: this.#nowMs,
       wasLeader: tab.isLeader,
-      running: voters.filter((other) => other !== sid && this.#room.peer(other) !== null),
+      running: voters.filter(runs),
       voterCount: voters.length,
+      isQuorum: hasMajority(voters) && hasMajority(next ?? voters),
     });
   }
 }

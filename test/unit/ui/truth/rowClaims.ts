@@ -107,10 +107,12 @@ const checkDeparture: Check = function* (row, { history }) {
   const isCounted = history.departures
     .filter(({ atMs }) => Math.abs(atMs - fact.atMs) < 1)
     .some(
-      (each) => each.running.length === remaining.count && each.voterCount === remaining.voterCount,
+      (each) =>
+        each.running.length === remaining.count &&
+        each.voterCount === remaining.voterCount &&
+        each.isQuorum === remaining.isQuorum,
     );
-  if (!isCounted || remaining.isQuorum !== remaining.count > voterCount / 2)
-    yield `[${running.join()}] of ${voterCount} voters ran`;
+  if (!isCounted) yield `[${running.join()}] of ${voterCount} voters ran`;
   return fact;
 };
 

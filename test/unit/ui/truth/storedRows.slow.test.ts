@@ -547,3 +547,97 @@ test('a reloaded leader’s UPTODATE is not paired with a receipt from its earli
       ['write', 3, 'w1'],
     ],
   ));
+
+test('a server that rejoins by left-over votes does not date an election that this tab has missed', () =>
+  replay(
+    {
+      seed: 435876799,
+      voterCount: 3,
+      tabCount: 3,
+      guests: [],
+      linkDelayMs: 0,
+      skewMs: 0,
+      isSlow: false,
+    },
+    [
+      ['stall', 3, { afterMs: 470, durationMs: 4400 }],
+      ['check'],
+      ['startCatchUp', 2, 'SNAP'],
+      ['wait', 6107],
+      ['fault', 3, 'heal'],
+      ['finishCatchUp'],
+      ['check'],
+      ['fault', 2, 'powerOff 3'],
+      ['write', 3, 'w0'],
+      ['check'],
+      ['stall', 3, { afterMs: 133, durationMs: 1300 }],
+      ['check'],
+      ['close', 1],
+      ['open', 1, { getsPast: false }],
+      ['write', 2, 'w1'],
+      ['close', 2],
+      ['write', 1, 'w2'],
+      ['check'],
+      ['followAdvice', 1],
+      ['check'],
+    ],
+  ));
+
+test('a link that broke and came back does not date the later closing of its tab', () =>
+  replay(
+    {
+      seed: 435876803,
+      voterCount: 3,
+      tabCount: 5,
+      guests: [2, 3],
+      linkDelayMs: 0,
+      skewMs: 40,
+      isSlow: false,
+    },
+    [
+      ['stall', 2, { afterMs: 95, durationMs: 4400 }],
+      ['check'],
+      ['fault', 1, 'hold 5 2'],
+      ['write', 2, 'w0'],
+      ['check'],
+      ['unavailable', ['fault', 4, 'thaw 3']],
+      ['write', 2, 'w1'],
+      ['dropGuests', 4000],
+      ['write', 2, 'w2'],
+      ['close', 2],
+      ['write', 5, 'w3'],
+      ['check'],
+    ],
+  ));
+
+test('a tab gets the past from another voter if the first never finishes catching up', () =>
+  replay(
+    {
+      seed: 435876882,
+      voterCount: 3,
+      tabCount: 4,
+      guests: [4],
+      linkDelayMs: 0,
+      skewMs: -3600000,
+      isSlow: true,
+    },
+    [
+      ['close', 4],
+      ['write', 2, 'w0'],
+      ['check'],
+      ['fault', 1, 'hold 3 > 1'],
+      ['write', 2, 'w1'],
+      ['check'],
+      ['open', 4, { getsPast: true }],
+      ['write', 2, 'w2'],
+      ['check'],
+      ['close', 2],
+      ['write', 4, 'w3'],
+      ['check'],
+      ['fault', 3, 'stop 4'],
+      ['write', 1, 'w4'],
+      ['open', 2, { getsPast: true }],
+      ['write', 3, 'w5'],
+      ['check'],
+    ],
+  ));

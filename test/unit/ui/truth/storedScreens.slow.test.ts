@@ -343,3 +343,31 @@ test('a former leader that returns during the election does not follow the winne
       ['write', 2, 'w1'],
     ],
   ));
+
+test('in slow motion, a server that was joining when its leader stepped down has not changed its vote', () =>
+  replay(
+    {
+      seed: 435876806,
+      voterCount: 3,
+      tabCount: 3,
+      guests: [2],
+      linkDelayMs: 120,
+      skewMs: 40,
+      isSlow: true,
+    },
+    [
+      ['stall', 1, { afterMs: 211, durationMs: 4400 }],
+      ['check'],
+      ['close', 1],
+      ['open', 1, { getsPast: false }],
+      ['write', 2, 'w0'],
+      ['close', 1],
+      ['write', 2, 'w1'],
+      ['open', 1, { getsPast: false }],
+      ['write', 2, 'w2'],
+      ['fault', 2, 'disk 3 full'],
+      ['write', 2, 'w3'],
+      ['write', 2, 'first'],
+      ['check'],
+    ],
+  ));
