@@ -199,8 +199,11 @@ async function recover(room: SimRoom): Promise<number> {
       if (isIdle && browser.tabs.length < 2 * room.link.servers + 4) room.open(browser);
     }
     await room.run(1_500);
-    for (const facts of viable())
-      for (const tab of serversOf(facts).slice(-1)) void room.write(tab);
+    for (const facts of viable()) {
+      // A watch-only guest's write is refused by design.
+      const writer = serversOf(facts).findLast(({ link }) => link.secret !== null);
+      if (writer !== undefined) void room.write(writer);
+    }
     await room.run(200);
   } while (!viable().every(isWritable) && room.time.nowMs < endMs);
   if (!viable().every(isWritable))
