@@ -2,7 +2,7 @@
 
 import { type Zxid, zxid } from './ids.ts';
 import type { JuteReader, JuteWriter } from './jute.ts';
-import { readStrings, writeStrings } from './jute.ts';
+import { malformedRecordError, readVector, writeStrings } from './jute.ts';
 
 /** A client's watches, which it resends after reconnecting. */
 export interface SetWatches {
@@ -39,12 +39,19 @@ export interface WatcherEvent {
   readonly path: string;
 }
 
+/** ZooKeeper answers a null list with MarshallingError. */
+function readPaths(reader: JuteReader): string[] {
+  const paths = readVector(reader, () => reader.requiredString());
+  if (paths === null) throw malformedRecordError('a list of watched paths is null');
+  return paths;
+}
+
 export function readSetWatches(reader: JuteReader): SetWatches {
   return {
     relativeZxid: zxid(reader.long()),
-    dataWatches: readStrings(reader),
-    existWatches: readStrings(reader),
-    childWatches: readStrings(reader),
+    dataWatches: readPaths(reader),
+    existWatches: readPaths(reader),
+    childWatches: readPaths(reader),
   };
 }
 
@@ -58,8 +65,8 @@ export function writeSetWatches(writer: JuteWriter, watches: SetWatches): void {
 export function readSetWatches2(reader: JuteReader): SetWatches2 {
   return {
     ...readSetWatches(reader),
-    persistentWatches: readStrings(reader),
-    persistentRecursiveWatches: readStrings(reader),
+    persistentWatches: readPaths(reader),
+    persistentRecursiveWatches: readPaths(reader),
   };
 }
 

@@ -48,6 +48,7 @@ interface Pattern {
     | 'in a batch'
     | 'the path has a watch of another mode'
     | 'the znode may become unreadable'
+    | 'a znode of a quota gets null data'
     | 'the flags are not those of its record';
 }
 
@@ -140,6 +141,7 @@ interface MatchFields {
   /** Whether it is a write whose body cannot be decoded. */
   readonly isUnreadable?: boolean;
   readonly path?: string | null;
+  readonly data?: unknown;
   readonly paths?: readonly (readonly (string | null)[])[];
   readonly parts?: readonly MatchFields[];
 }
@@ -164,6 +166,8 @@ function matches(pattern: Pattern, looked: MatchFields, circumstances: Circumsta
   if (when === 'damaged') return circumstances.damage.kind !== 'none';
   if (when === 'unreadable') return looked.isUnreadable === true;
   if (when === 'in a batch') return circumstances.batch;
+  if (when === 'a znode of a quota gets null data')
+    return looked.data === null && /\/zookeeper_(limits|stats)$/.test(looked.path ?? '');
   if (when === 'the znode may become unreadable') {
     return circumstances.damage.kind === 'patch' || !isReadableByAll(looked.acl ?? null);
   }

@@ -11,6 +11,7 @@ import {
 } from '../../../../src/core/wire/connectRecords.ts';
 import { JuteError, JuteReader, toBytes } from '../../../../src/core/wire/jute.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
+import { readSetWatches } from '../../../../src/core/wire/watchRecords.ts';
 import { fromHex, goldenFiles, plain, toHex } from './goldenFiles.ts';
 import { type Recode, eventCodec, requestCodecs, responseCodecs } from './recordCodecs.ts';
 
@@ -183,4 +184,11 @@ describe('the checked-in frames', () => {
       new Set(['connectRequest', 'connectResponse', 'request', 'reply', 'event']),
     );
   });
+});
+
+it('a null list of watched paths makes setWatches unreadable, as in ZooKeeper', () => {
+  const read = (secondLength: string) =>
+    readSetWatches(new JuteReader(fromHex(`${'00'.repeat(12)}${secondLength}00000000`)));
+  expect(read('00000000').existWatches).toEqual([]);
+  expect(() => read('ffffffff')).toThrow(JuteError);
 });
