@@ -10,6 +10,7 @@ import { type Browser, chromium, type Page } from '@playwright/test';
 import { expect } from 'vitest';
 import {
   newLink,
+  openTab,
   PATIENCE_MS,
   servesWithout,
   status,
@@ -46,17 +47,14 @@ export class NetworkRoom {
     const machines = [...new Set(hosts)];
     const browsers = await Promise.all(machines.map(launchOn));
     const profiles = await Promise.all(browsers.map((browser) => browser.newContext()));
-    const pages = await Promise.all(
-      hosts.flatMap((host) => profiles[machines.indexOf(host)]?.newPage() ?? []),
-    );
-    const room = new NetworkRoom(browsers, pages);
     try {
       const link = url + newLink(3);
-      await Promise.all(pages.map((page) => page.goto(link)));
+      const contexts = hosts.flatMap((host) => profiles[machines.indexOf(host)] ?? []);
+      const pages = await Promise.all(contexts.map((context) => openTab(context, link)));
       await ready(...pages);
-      return room;
+      return new NetworkRoom(browsers, pages);
     } catch (error) {
-      await room.close();
+      await Promise.all(browsers.map((browser) => browser.close()));
       throw error;
     }
   }
