@@ -200,8 +200,10 @@ async function recover(room: SimRoom): Promise<number> {
     }
     await room.run(1_500);
     for (const facts of viable()) {
-      // A watch-only guest's write is refused by design.
-      const writer = serversOf(facts).findLast(({ link }) => link.secret !== null);
+      // A watch-only guest's write is refused by design. A hand-made room has no secret, so all may write.
+      const writer = serversOf(facts).findLast(
+        ({ link }) => link.secret !== null || room.link.secret === null,
+      );
       if (writer !== undefined) void room.write(writer);
     }
     await room.run(200);
