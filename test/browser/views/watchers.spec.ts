@@ -106,6 +106,9 @@ for (const [voterCount, znodeCount] of [
       url,
       pages: [host],
     } = await openRoom(context, appUrl, voterCount);
+    if (host === undefined) throw new Error('The room has no tab.');
+    // Before the guest comes, because an open tree scrolls to a new znode.
+    for (const path of ['/a', '/b', '/c']) await write(host, path, 'value');
     await using guests = await browser.newContext({
       viewport: { width: 390, height: 664 },
       hasTouch: true,
@@ -113,8 +116,6 @@ for (const [voterCount, znodeCount] of [
     });
     const guest = await openTab(guests, invitationUrl(url, toObserverLink));
     await ready(guest);
-    if (host === undefined) throw new Error('The room has no tab.');
-    for (const path of ['/a', '/b', '/c']) await write(host, path, 'value');
     await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
     await expect(guest.getByTestId('my-state')).toHaveText('Observer');
     await expect(guest.getByTestId('my-state')).toHaveAttribute('data-state', 'OBSERVING');
