@@ -1,7 +1,8 @@
 /** Starts the built room server, a browser and tabs for the benchmarks. */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { mkdtempSync, statfsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keepWriting, recordClosing } from './inPage.mjs';
@@ -51,7 +52,8 @@ export async function openBrowser() {
     context,
     close: async () => {
       await context.close();
-      rmSync(profile, { recursive: true, force: true });
+      // Chromium's last processes can still write to the profile.
+      await rm(profile, { recursive: true, force: true, maxRetries: 5 });
     },
   };
 }
