@@ -248,7 +248,7 @@ function findJoinSpans(
       /** Null until its first vote shows whether it has started with data. */
       isReturn: boolean | null;
       isElector: boolean;
-      /** The epoch in the vote by which it decided. An election leads to a later one. */
+      /** The epoch in its deciding vote. An election starts a later epoch, so syncing to this one means that it joined. */
       votedEpoch?: Epoch;
       isObserver?: boolean;
       /** The last transaction that its leader had committed when it chose how to synchronize it. */

@@ -131,7 +131,7 @@ export function backdateDepartures(
     if (lost !== undefined && !breaks.has(lost)) {
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
     }
-    // Its tab has outlived that break.
+    // The link is up again, so the earlier break was not caused by a departure.
     if (event.type === 'link' && event.state === 'up' && !hasLeft(breaks.get(event.peer)?.reports))
       breaks.delete(event.peer);
     if (event.type !== 'presence' && event.type !== 'seat') continue;
