@@ -149,6 +149,18 @@ describe.each([
     expect(client).toMatchObject({ receivedBytes: 0, isClosed: true });
   });
 
+  it('a handshake that waits through a cut is answered after the cut ends', async () => {
+    delay(Infinity);
+    const { client, server } = await request(SESSION, 40_000);
+    faults.apply({ ...HEALTHY, cutOff: [SESSION] });
+    transport.connections.cutOffChanged();
+    faults.apply(HEALTHY);
+    await elapse(1_000);
+    server.connection?.write(new Uint8Array(3));
+    await elapse(100);
+    expect(client).toMatchObject({ receivedBytes: 3, isClosed: false });
+  });
+
   it('a slow client gets the delay in each direction', async () => {
     const { client, server } = await openSession();
     delay(1_000);
