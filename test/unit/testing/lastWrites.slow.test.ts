@@ -28,6 +28,23 @@ create /jobs/job-0000000001 (app)
 ^ possibly a retry: the same request as create /jobs/job-0000000000
 `;
 
+test.each([
+  ['loseReply', 2],
+  ['loseRequest', 1],
+] as const)('%s skips a SASL login, and a retry leaves %d jobs', async (lose, jobCount) => {
+  const jaas = { Server: { user_alice: 'secret' } };
+  const ensemble = await Ensemble.start({ settings: { jaas, sessionRequireClientSASLAuth: true } });
+  onTestFinished(() => ensemble.close());
+  const options = { sasl: { username: 'alice', password: 'secret' } };
+  await (await ensemble.connect(options)).create('/jobs');
+  const lost = await ensemble[lose]();
+  const zk = await ensemble.connect(options);
+  await expect(submit(zk)).rejects.toThrow('ConnectionLoss');
+  await lost.reached();
+  await submit(zk);
+  expect((await zk.getChildren('/jobs')).children).toHaveLength(jobCount);
+});
+
 test('marks a lost reply and its first repeat, even if many writes follow', async () => {
   const { ensemble, zk, report } = await start();
   await ensemble.loseReply({ path: '/jobs' });
