@@ -161,7 +161,7 @@ test('the donor is the voter with the most commits, and a follower rather than t
   expect(room.page(4).tab.seated.past.offer).toBeUndefined();
 });
 
-test('a tab that makes no offer, like one of 1.8.0, gets no message that it does not know', async () => {
+test('without an offer, no part of the past is sent', async () => {
   const room = await open();
   const texts: string[] = [];
   room.passNoPastOn();

@@ -297,7 +297,7 @@ test('a refused write or multi names its error, alone and in a run', async () =>
   });
 });
 
-test('a multi reads as refused also if its leader reports no error, as in 1.8.0', async () => {
+test('a multi reads as refused also if its events name no error, as in an old recording', async () => {
   const room = await open();
   await room.fault(1, 'crash 3');
   const multi = connect(room).multi([Op.create('/a'), Op.delete('/absent')]);
