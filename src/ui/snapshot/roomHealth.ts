@@ -150,20 +150,22 @@ export function assessHealth(
   return health.kind === 'stopped' && hadFullDisk ? { ...health, hadFullDisk } : health;
 }
 
-/** For a page whose views have failed to load, and which therefore has reports but no snapshot. */
-export function assessReports({
-  status,
-  members,
-  faults: listed,
-}: Pick<RoomInput, 'status' | 'members' | 'faults'>): RoomHealth {
+type Reported = Pick<RoomInput, 'status' | 'members' | 'faults'>;
+
+/** What the reports alone show. It is cheaper than a snapshot, which first reads all new events. */
+export function readReportedRoom({ status, members, faults: listed }: Reported): Room {
   const faults = listActiveFaults(listed);
   const membership = readMembership({ status, members });
   const voting = members.filter(
     (one) => isVoting(one) && findHalt(faults, Number(one.sid)) === null,
   );
   const hasQuorum = canElect(voting, { membership, reaches: reachUnder(faults) });
-  return assessRoom(status, { members, membership, hasQuorum, faults }, {});
+  return { members, membership, hasQuorum, faults };
 }
+
+/** For a page whose views have failed to load, and which therefore has reports but no snapshot. */
+export const assessReports = (reported: Reported): RoomHealth =>
+  assessRoom(reported.status, readReportedRoom(reported), {});
 
 const OBSTRUCTED: RoomHealth = { kind: 'electing', isObstructed: true };
 
