@@ -36,6 +36,8 @@ export interface ServerFacts extends Progress {
   readonly leader: number | null;
   /** Whether it has established its epoch, or synced with its leader, since it entered its current state. */
   readonly isSynced: boolean;
+  /** It has stopped serving in its current state, which it is about to leave. */
+  readonly hasStoppedServing: boolean;
   /** The leader that has established its epoch with this server's support, since this server's last change of state. */
   readonly supported: number | null;
   /** Its part in the election that is running. */
@@ -72,6 +74,7 @@ export const NO_PROGRESS: Progress = { vote: null, proposedEpoch: null, syncMeth
 export const NEW_STATE = {
   cause: null,
   isSynced: false,
+  hasStoppedServing: false,
   supported: null,
   election: null,
   hasStopped: false,
@@ -152,6 +155,8 @@ export function findFactChanges(
         }),
       };
     }
+    case 'serving':
+      return facts.isSynced && !event.serving ? { hasStoppedServing: true } : null;
     case 'stopped':
       return { hasStopped: true, reason };
     case 'loaded':

@@ -58,6 +58,12 @@ describe('a server’s state line', () => {
     expect(lines.slice(-2)).toEqual(['syncing with the leader', 'epoch 1 · in sync']);
   });
 
+  it('does not say that a follower syncs when it has lost its leader', () => {
+    const lines = linesOf(record('crash 3'), 1);
+    const later = lines.slice(lines.indexOf('epoch 1 · in sync'));
+    expect(later.slice(1, 4)).toEqual(['epoch 1', 'stopped serving', 'empty log']);
+  });
+
   it('counts the ACKs that the leader has received, not those still in flight', () => {
     const timeline = record('client Alice 3', 'hold 1 > 3', 'hold 2 > 3', 'create Alice /x 1');
     expect(statusesAt(timeline)[2]?.line).toBe('cut off · 1 of 2 ACKs');
