@@ -13,6 +13,7 @@ const VERSIONS = {
   '155b5f3': '1.10.0',
   '46e806b': '1.11.0',
   '7500b523': '1.12.0',
+  '619d2a16': '2.0.0',
 };
 const soon = expect.configure({ timeout: 45_000 });
 
