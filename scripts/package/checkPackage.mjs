@@ -39,7 +39,7 @@ const PROGRAM_LIMIT_MS = 30_000;
 const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
 /** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
-const LAST_RELEASE = '7500b523';
+const LAST_RELEASE = '619d2a16';
 const RECIPES = 'docs/testing-with-tabkeeper.md';
 const API_PAGES = ['docs/api.md', 'docs/all-events.md', 'docs/formats.md'];
 const IN_NODE = 'An ensemble in Node';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 
-const BUILD = new URL('../../package/released/7500b523/build.json.br', import.meta.url);
+const BUILD = new URL('../../package/released/619d2a16/build.json.br', import.meta.url);
 
 export interface Release {
   readonly appFolder: string;
@@ -16,14 +16,27 @@ export interface Release {
   remove(): void;
 }
 
-export function unpackLastRelease(): Release {
+/** Finds the name of the constant `PROTOCOL`, which is minified in the page's code. */
+const ENVELOPE = /\.\.\.\w+,\s*protocol: ?([\w$]+)\s*\}/;
+
+/** Gives the code a protocol number that no release has. */
+function changeProtocol(code: string): string {
+  const name = ENVELOPE.exec(code)?.[1];
+  if (name === undefined) return code;
+  const definition = new RegExp(`(?<=[ ,]${name.replaceAll('$', '\\$')} ?= ?)\\d+(?=[,;])`);
+  if (!definition.test(code)) throw new Error(`The recorded build does not define ${name}.`);
+  return code.replace(definition, '0');
+}
+
+/** With `hasOtherProtocol`, its members cannot talk to those of this build, even if the real release can. */
+export function unpackLastRelease({ hasOtherProtocol = false } = {}): Release {
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-release-'));
   const files: [string, string][] = JSON.parse(
     brotliDecompressSync(readFileSync(BUILD)).toString(),
   );
   for (const [path, text] of files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    writeFileSync(join(folder, path), hasOtherProtocol ? changeProtocol(text) : text);
   }
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'), 'junction');
   return {

@@ -1,4 +1,7 @@
-/** A room goes from the last release to this version, one member at a time. The two cannot talk to each other. */
+/**
+ * A room goes from the last release to this version, one member at a time. That release gets another protocol number
+ * here, so that the two cannot talk to each other.
+ */
 
 import { cpSync, rmSync } from 'node:fs';
 import type { Page } from '@playwright/test';
@@ -15,7 +18,7 @@ import { blockWebRtc } from '../../../src/testing/playwright/contexts.ts';
 const OTHER_VERSION = 'runs a different version of Tabkeeper';
 
 let release: Release;
-test.beforeEach(() => (release = unpackLastRelease()));
+test.beforeEach(() => (release = unpackLastRelease({ hasOtherProtocol: true })));
 test.afterEach(() => release.remove());
 
 /** Serves the last release until `deploy`, which waits for these tabs to reconnect. */
@@ -26,6 +29,9 @@ async function startOldSite() {
     await server.stop();
     await server.start(built('app'));
     await reconnected;
+    // A file that this build shares with that release has the same name, although its protocol number was changed.
+    for (const tab of tabs)
+      await (await tab.context().newCDPSession(tab)).send('Network.clearBrowserCache');
   };
   return { url: server.url + newLink(3), deploy, [Symbol.asyncDispose]: () => server.stop() };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a follower that acknowledges NEWLEADER has the history on disk', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   await ensemble.closeTab(1);
   const zk = await ensemble.connect({ server: await ensemble.leader() });
   await zk.create('/missed');

@@ -2,7 +2,7 @@ import { ErrorCode } from 'tabkeeper/client';
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a leader in the minority cannot commit', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const former = await ensemble.leader();
   const minority = await ensemble.connect({ name: 'minority', server: former });
   const zk = await ensemble.connect({ name: 'majority', sessionTimeoutMs: 30_000 }); // outlasts the failover

@@ -2,7 +2,7 @@ import { ErrorCode } from 'tabkeeper/client';
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a write that a quorum has logged survives without its COMMIT', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const leader = await ensemble.leader();
   const zk = await ensemble.connect({ server: leader });
 

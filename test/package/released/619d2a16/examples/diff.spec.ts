@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a server that has missed a write gets a DIFF', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   await ensemble.kill(1);
   const zk = await ensemble.connect({ server: await ensemble.leader() });
   await zk.create('/missed');

@@ -19,7 +19,7 @@ const test = base.extend<object, { site: string }>({
 const SLOW = { timeout: 30_000 };
 
 test('a web page keeps its watch through a failover', async ({ openEnsemble, page, site }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const zk = await ensemble.connect({ sessionTimeoutMs: 30_000 });
   await zk.create('/banner', 'Open');
 

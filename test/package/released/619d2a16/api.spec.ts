@@ -1,5 +1,5 @@
 /**
- * Uses every function, method, address and test id that docs/api.md names for tabs in release 7500b523 (1.12.0). The `guest-*`
+ * Uses every function, method, address and test id that docs/api.md names for tabs in release 619d2a16 (2.0.0). The `guest-*`
  * buttons are in `page.spec.ts`. Change it only by the changelog's upgrade steps.
  */
 
@@ -371,6 +371,20 @@ test('waits with their own timeouts, and the standing of a frozen tab', async ({
   expect(await seated(reopened, LONG)).toBe(former);
   expect((await serving(reopened, LONG)).sid).toBe(former);
   await ensemble.waitForQuorum(LONG);
+});
+
+test.describe('with ensembleOptions', () => {
+  test.use({ ensembleOptions: { servers: 1, ui: false } });
+
+  test('a named session, waitForServing, and the link of a tab', async ({ openEnsemble }) => {
+    const ensemble = await openEnsemble();
+    await ensemble.waitForServing(1, LONG);
+    ensemble.nameSession((await ensemble.connect()).sessionId, 'billing');
+    const tab = ensemble.tab(1);
+    expect(await tab.evaluate(() => window.tabkeeper?.link)).toContain('&control=');
+    expect(tab.url()).not.toContain('&control=');
+    expect(await status(tab)).toMatchObject({ sid: 1, server: 1, servers: [1] });
+  });
 });
 
 test('the roles and settings in Invite', async ({ openEnsemble }) => {

@@ -1,4 +1,4 @@
-/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 1.12.0. Change it only by the changelog's upgrade steps. */
+/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 2.0.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -200,6 +200,25 @@ async function failpoints(): Promise<void> {
   }
 }
 
+async function losses(): Promise<void> {
+  const ensemble = await Ensemble.start({ servers: 1 });
+  try {
+    const zk = await connect(ensemble.connectString);
+    ensemble.nameSession(zk.sessionId, 'billing');
+    for (const loss of ['loseReply', 'loseRequest'] as const) {
+      const lost = await ensemble[loss]({ path: `/${loss}` });
+      await assert.rejects(zk.create(`/${loss}`), { code: ErrorCode.ConnectionLoss });
+      await lost.reached();
+      assert.equal((await zk.exists(`/${loss}`)) !== null, loss === 'loseReply');
+    }
+    await zk.close();
+    await assert.rejects(zk.exists('/'), { code: ErrorCode.SessionExpired });
+    await assert.rejects(Ensemble.start({ settings: { tickTime: 200 } as never }), TypeError);
+  } finally {
+    await ensemble.close();
+  }
+}
+
 export async function run(): Promise<void> {
-  for (const part of [faultsAndFilms, waits, clientFaults, failpoints]) await part();
+  for (const part of [faultsAndFilms, waits, clientFaults, failpoints, losses]) await part();
 }

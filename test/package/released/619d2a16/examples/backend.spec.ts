@@ -25,7 +25,7 @@ const SLOW = { timeout: 30_000 };
 test('a backend keeps its lock through a failover, and loses it with its session', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const zk = await ensemble.connect({ sessionTimeoutMs: 30_000 });
   await zk.create('/last-order');
   const contenders = async () => {
@@ -72,7 +72,7 @@ async function silenceTheHolder(ensemble: TabEnsemble, program: string) {
 test('the bug: a backend that ignores Disconnected works on after losing its lock', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const { first, second } = await silenceTheHolder(ensemble, 'carelessBackend.mjs');
   // Both accept orders.
   expect(await first.order('tea')).toBe('saved');
@@ -82,7 +82,7 @@ test('the bug: a backend that ignores Disconnected works on after losing its loc
 test('the fix: a backend that pauses while disconnected stops before the other takes over', async ({
   openEnsemble,
 }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const { first, second } = await silenceTheHolder(ensemble, 'backend.mjs');
   expect(await first.order('tea')).toBe('standby');
   expect(await second.order('coffee')).toBe('saved');

@@ -7,7 +7,7 @@ const serving = (tab) => tab.waitForFunction(() => window.tabkeeper?.status().se
 const first = await context.newPage();
 await first.goto('http://127.0.0.1:8080/');
 await first.getByTestId('open-room').click();
-await first.waitForFunction(() => window.tabkeeper); // the address bar has the room's link
+await first.waitForFunction(() => window.tabkeeper); // the room is open
 const second = await context.newPage();
 await second.goto(first.url());
 await Promise.all([first, second].map(serving)); // two of three are a quorum

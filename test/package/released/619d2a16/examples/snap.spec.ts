@@ -2,7 +2,7 @@ import { expect, test } from 'tabkeeper/playwright';
 
 test('a server catches up from a snapshot', async ({ openEnsemble }) => {
   const settings = { forceSnapshotSync: true };
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false, settings });
+  const ensemble = await openEnsemble({ servers: 3, ui: false, settings });
   await ensemble.kill(1);
   const zk = await ensemble.connect({ server: await ensemble.leader() });
   await zk.create('/missed');

@@ -1,4 +1,4 @@
-/** The commands `ensemble`, with its HTTP routes, `server` and `diagnose` in 1.12.0. Change it only by the changelog's upgrade steps. */
+/** The commands `ensemble`, with its HTTP routes, `server`, `diagnose` and `mark` in 2.0.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { deflateRawSync } from 'node:zlib';
 import { connect, ErrorCode } from 'tabkeeper/client';
 import { freePort, startCommand } from '../helpers.mjs';
 
@@ -78,6 +79,24 @@ async function ensembleDelaysClients() {
   }
 }
 
+async function ensembleLosesReplies() {
+  const { match, stop } = await startCommand(program, ['ensemble', '--servers', '1'], /^.*\n/);
+  try {
+    const { connectString, faults } = JSON.parse(match[0]);
+    const zk = await connect(connectString);
+    for (const loss of ['loseReply', 'loseRequest']) {
+      const armed = await fetch(`${faults}/${loss}?path=/${loss}`, { method: 'POST' });
+      const { failpoint } = await armed.json();
+      await assert.rejects(zk.create(`/${loss}`), { code: ErrorCode.ConnectionLoss });
+      assert.equal((await fetch(faults + failpoint)).status, 200);
+      assert.equal((await zk.exists(`/${loss}`)) !== null, loss === 'loseReply');
+    }
+    await zk.close();
+  } finally {
+    await stop();
+  }
+}
+
 async function ensembleTakesSettings() {
   const args = ['ensemble', '--servers', '3', '--port', '0', '--set', 'reconfigEnabled=true'];
   const { match, stop } = await startCommand(program, args, /^.*\n/);
@@ -143,12 +162,25 @@ function diagnosePrintsJson() {
   assert.equal(diagnose([]).status, 2);
 }
 
+function markPrintsNames() {
+  const file = join(scratch, 'answers.csv');
+  const run = 'tabkeeper run 1\nensemble 4 seed=7\n@0 start 1 2 3 4\n@1000 partition 1 2 | 3 4\n';
+  const link = `https://lab.example/#challenge=one-cut&run=${deflateRawSync(run).toString('base64url')}`;
+  writeFileSync(file, `First name,Last name,Link\nAnna,Müller,${link}\n`);
+  const { stdout } = spawnSync(process.execPath, [program, 'mark', file, '--csv'], {
+    encoding: 'utf8',
+  });
+  assert.match(stdout, /^Anna Müller,One cut,solved/m);
+}
+
 try {
   await ensembleTakesFaults();
   await ensembleDelaysClients();
+  await ensembleLosesReplies();
   await ensembleTakesSettings();
   await serverHasSaslAndMonitoring();
   diagnosePrintsJson();
+  markPrintsNames();
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a new server replaces the leader', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const added = await ensemble.addServer({ observer: true });
   await expect(added).toHaveRole('observer');
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('a write that only the leader has logged is truncated', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const former = ensemble.id(await ensemble.leader());
   const others = await ensemble.followers();
   const zk = await ensemble.connect({ server: former });

@@ -4,7 +4,6 @@ test('data survives a restart of every server', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble({
     servers: 3,
     separateContexts: true,
-    autoHeal: false,
     ui: false,
   });
   const zk = await ensemble.connect();

@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('only the higher id keeps an election connection that it opens', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   await ensemble.kill(2);
   await expect(ensemble).toHaveLeader();
   await ensemble.clearEvents();

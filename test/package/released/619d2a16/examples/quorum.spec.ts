@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('two of three servers are a quorum, and one is not', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   await ensemble.kill(1);
   await expect(ensemble).toHaveQuorum();
 

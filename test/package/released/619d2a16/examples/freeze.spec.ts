@@ -1,7 +1,7 @@
 import { expect, test } from 'tabkeeper/playwright';
 
 test('writes continue while the leader is frozen', async ({ openEnsemble }) => {
-  const ensemble = await openEnsemble({ servers: 3, autoHeal: false, ui: false });
+  const ensemble = await openEnsemble({ servers: 3, ui: false });
   const former = await ensemble.leader();
   // A client of the frozen server would wait for it, and lose its next write.
   const server = ensemble.id(former) === 1 ? 2 : 1;
