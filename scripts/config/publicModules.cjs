@@ -209,6 +209,7 @@ const PUBLIC_MODULES = {
     'testContract',
   ],
   'platform/browser/disk': [
+    'databaseLock',
     'diskRecords',
     'roomData',
     'storageHealth',

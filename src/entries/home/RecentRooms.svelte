@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import Lazy from '../../ui/base/design/Lazy.svelte';
-  import { restoreVisits } from '../../ui/base/util/linkCopies.ts';
+  import { type ListedRoom, loadRoomList } from '../../ui/base/util/linkCopies.ts';
   import { formatRoomName, listRecentRooms } from '../../ui/base/util/recentRooms.ts';
 
   const VISIT_TIME = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'short' });
@@ -10,21 +10,23 @@
 
   const loadDialog = () => import('./DeleteRoomDialog.svelte');
 
-  let linked = $state.raw(listRecentRooms());
-  let roomsWithData: readonly string[] = $state.raw([]);
+  /** IndexedDB answers later, and adds to these. */
+  let rooms: readonly ListedRoom[] = $state.raw(
+    listRecentRooms().map((visit) => ({ room: visit.room, visit })),
+  );
   let showsAll = $state(false);
   let roomToDelete: string | null = $state(null);
 
-  const rooms = $derived([
-    ...linked,
-    ...roomsWithData
-      .filter((id) => !linked.some(({ room }) => room === id))
-      .map((room) => ({ room, url: null })),
-  ]);
+  const entryToDelete = $derived(rooms.find(({ room }) => room === roomToDelete));
 
   async function refresh(): Promise<void> {
-    roomsWithData = await restoreVisits();
-    linked = listRecentRooms();
+    rooms = await loadRoomList();
+  }
+
+  /** The room may have changed since the list was read. */
+  function openDialog(room: string): void {
+    roomToDelete = room;
+    void refresh();
   }
 
   function closeDialog(): void {
@@ -41,16 +43,23 @@
     {#each showsAll ? rooms : rooms.slice(0, SHORT_COUNT) as entry (entry.room)}
       {const name = $derived(formatRoomName(entry.room))}
       <div class="room">
-        <svelte:element this={entry.url === null ? 'span' : 'a'} class="label" href={entry.url}>
+        <svelte:element
+          this={entry.visit === null ? 'span' : 'a'}
+          class="label"
+          href={entry.visit?.url}
+        >
           <span>Room <span class="mono" translate="no">{name}</span></span>
+          {#if entry.isRestored}<span class="small">Restored copy</span>{/if}
           <span class="muted small">
-            {entry.url === null ? 'Data without a link' : VISIT_TIME.format(entry.lastVisitedMs)}
+            {entry.visit === null
+              ? 'Data without a link'
+              : VISIT_TIME.format(entry.visit.lastVisitedMs)}
           </span>
         </svelte:element>
         <button
           class="ghost small"
           aria-label="Delete room {name}…"
-          onclick={() => (roomToDelete = entry.room)}
+          onclick={() => openDialog(entry.room)}
         >
           Delete…
         </button>
@@ -63,11 +72,11 @@
     {/if}
   </section>
 {/if}
-{#if roomToDelete !== null}
-  {const room = $derived(roomToDelete)}
+{#if entryToDelete !== undefined}
+  {const entry = $derived(entryToDelete)}
   <Lazy name="the dialog" load={loadDialog}>
     {#snippet children({ default: DeleteRoomDialog })}
-      <DeleteRoomDialog {room} onclose={closeDialog} />
+      <DeleteRoomDialog {entry} onclose={closeDialog} />
     {/snippet}
   </Lazy>
 {/if}

@@ -4,7 +4,7 @@
  */
 
 import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
-import type { RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { getRoomRight, type RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
 import { detectOwnDevice } from './detectDevice.ts';
@@ -50,6 +50,8 @@ export interface JoinOptions {
   readonly deviceStore: TabParts['deviceStore'];
   /** This tab has just created the link. */
   readonly isNewRoom?: boolean;
+  /** The page was reloaded, and not opened with a link. */
+  readonly isReload?: boolean;
   /** Called repeatedly while the tab waits for a seat. `serverProblem` says why the room server is unusable. */
   readonly waiting?: (reason: WaitReason, serverProblem: string | null) => void;
 }
@@ -141,18 +143,18 @@ async function openMember(
 async function takeSeat(
   joining: JoiningMember,
   link: RoomLink,
-  { sidStorage, isNewRoom }: JoinOptions,
+  { sidStorage, isNewRoom, isReload }: JoinOptions,
   wantsNewObserver = false,
 ): Promise<ClaimedSeat> {
   const { knownServers, knowsAnotherKey } = joining.session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  const result = await joining.claimSeat(
-    readLastSid(link, sidStorage),
-    isNewRoom,
-    wantsNewObserver,
-  );
+  // A reload gains a vote if another tab has stored one meanwhile, but keeps its seat.
+  const lastSid =
+    readLastSid(link, sidStorage) ??
+    (isReload === true ? readLastSid({ ...link, secret: null }, sidStorage) : null);
+  const result = await joining.claimSeat(lastSid, isNewRoom, wantsNewObserver);
   if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
   preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;
@@ -174,14 +176,14 @@ function readLastSid(link: RoomLink, sidStorage: Storage | null): number | null 
 
 /**
  * The `sessionStorage` key that keeps the tab's sid across reloads. A duplicated tab inherits the value, but finds the
- * sid taken.
+ * sid taken. Watching has its own key, so that a link that can vote does not return to an observer's seat.
  */
 function lastSidKey(link: RoomLink): string {
-  return `tabkeeper/${link.room}/sid`;
+  return `tabkeeper/${link.room}/${getRoomRight(link) === 'watch' ? 'watchingSid' : 'sid'}`;
 }
 
 function startOver(link: RoomLink, sidStorage: Storage | null): void {
-  sidStorage?.removeItem(lastSidKey(link));
+  for (const secret of [link.secret, null]) sidStorage?.removeItem(lastSidKey({ ...link, secret }));
   location.reload();
 }
 

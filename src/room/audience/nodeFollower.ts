@@ -1,6 +1,6 @@
-/** Watches one znode and reports its data, initially and after each change, at a limited rate. */
+/** Repeats a read whenever its watch fires, at a limited rate. Usually it reads one znode's data. */
 
-import type { ZooKeeper } from '../../client/zooKeeper.ts';
+import type { Watcher, ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
 import { EventType } from '../../core/wire/watchTypes.ts';
@@ -17,28 +17,25 @@ export interface WatchedZnode {
   readonly mzxid: bigint;
 }
 
-export class NodeFollower {
-  readonly #zk: ZooKeeper;
+export class WatchFollower<Value> {
+  readonly #readValue: (watch: Watcher) => Promise<Value>;
   readonly #clock: Clock;
-  readonly #path: string;
   readonly #intervalMs: number;
-  readonly #onData: (node: WatchedZnode | null) => void;
+  readonly #onValue: (value: Value) => void;
   #timer: Timer | null = null;
   #isStopped = false;
 
-  /** `intervalMs` is the minimum time between reads. `onData` receives null while the znode does not exist. */
+  /** `intervalMs` is the minimum time between reads. */
   constructor(
-    zk: ZooKeeper,
+    read: (watch: Watcher) => Promise<Value>,
     clock: Clock,
-    path: string,
     intervalMs: number,
-    onData: (node: WatchedZnode | null) => void,
+    onValue: (value: Value) => void,
   ) {
-    this.#zk = zk;
+    this.#readValue = read;
     this.#clock = clock;
-    this.#path = path;
     this.#intervalMs = intervalMs;
-    this.#onData = onData;
+    this.#onValue = onValue;
     void this.#read();
   }
 
@@ -55,24 +52,11 @@ export class NodeFollower {
         this.#scheduleRead(fromMs + this.#intervalMs - this.#clock.now());
     };
     try {
-      const node = await this.#node(watch);
-      if (!this.#isStopped) this.#onData(node);
+      const value = await this.#readValue(watch);
+      if (!this.#isStopped) this.#onValue(value);
     } catch (error) {
       if (!(error instanceof KeeperError)) throw error;
       if (!FATAL_CODES.has(error.code)) this.#scheduleRead(RETRY_MS);
-    }
-  }
-
-  async #node(watch: (event: { readonly type: EventType }) => void): Promise<WatchedZnode | null> {
-    for (;;) {
-      try {
-        const { data, stat } = await this.#zk.getData(this.#path, watch);
-        const text = new TextDecoder().decode(data ?? new Uint8Array());
-        return { text, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
-      } catch (error) {
-        if (!(error instanceof KeeperError) || error.code !== ErrorCode.NoNode) throw error;
-      }
-      if ((await this.#zk.exists(this.#path, watch)) === null) return null;
     }
   }
 
@@ -80,6 +64,36 @@ export class NodeFollower {
     if (this.#isStopped) return;
     this.#timer?.cancel();
     this.#timer = this.#clock.after(Math.max(0, delayMs), () => void this.#read());
+  }
+}
+
+export class NodeFollower extends WatchFollower<WatchedZnode | null> {
+  /** `onData` receives null while the znode does not exist. */
+  constructor(
+    zk: ZooKeeper,
+    clock: Clock,
+    path: string,
+    intervalMs: number,
+    onData: (node: WatchedZnode | null) => void,
+  ) {
+    super((watch) => readZnode(zk, path, watch), clock, intervalMs, onData);
+  }
+}
+
+async function readZnode(
+  zk: ZooKeeper,
+  path: string,
+  watch: Watcher,
+): Promise<WatchedZnode | null> {
+  for (;;) {
+    try {
+      const { data, stat } = await zk.getData(path, watch);
+      const text = new TextDecoder().decode(data ?? new Uint8Array());
+      return { text, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
+    } catch (error) {
+      if (!(error instanceof KeeperError) || error.code !== ErrorCode.NoNode) throw error;
+    }
+    if ((await zk.exists(path, watch)) === null) return null;
   }
 }
 

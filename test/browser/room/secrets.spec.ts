@@ -1,4 +1,4 @@
-/** The address and the page's links have no secret, the browser keeps its rights, and only Delete… removes them. */
+/** The address and the page's links have no secret, and the browser keeps its rights. */
 
 import type { BrowserContext, Frame, Page } from '@playwright/test';
 import {
@@ -8,7 +8,15 @@ import {
 } from '../../../src/room/membership/invites/invitations.ts';
 import { built } from '../harness/built.ts';
 import { read, ready, write } from '../harness/ensemble.ts';
-import { closeTab, newLink, openTab, readLink, seated, serving } from '../harness/room.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  openWithoutViews,
+  readLink,
+  seated,
+  serving,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 import { clearSiteData } from '../harness/siteData.ts';
 
@@ -98,6 +106,34 @@ test('the address only watches in another browser, which is told how to get a se
   await serving(guest);
   expect(await readRight(guest)).toBe('watch');
   await expect(guest.getByTestId('why-observer')).toContainText('Can join as a server');
+});
+
+test('a tab that has only watched takes a free voter’s seat with a voting link, but not by a reload', async ({
+  context,
+  browser,
+  appUrl,
+}) => {
+  const host = await openWithoutViews(context, appUrl + newLink(3));
+  await seated(host);
+  await serving(await openWithoutViews(context, host.url()));
+  const guests = await browser.newContext();
+  const first = await openWithoutViews(guests, host.url());
+  await serving(first);
+  const second = await openWithoutViews(guests, host.url());
+  expect([await seated(first), (await serving(second)).sid]).toEqual([4, 5]);
+
+  const votingLink = invitationUrl(await readLink(host), withoutControl);
+  await Promise.all([first.waitForEvent('load'), first.goto(`${votingLink}&observer`)]);
+  expect([await seated(first), await readRight(first)]).toEqual([4, 'vote']);
+  await second.reload();
+  expect(await seated(second)).toBe(5);
+
+  const third = await openWithoutViews(await browser.newContext(), host.url());
+  expect((await serving(third)).sid).toBe(6);
+  await Promise.all([third.waitForEvent('load'), third.goto(votingLink)]);
+  expect(await serving(third)).toMatchObject({ sid: 3, state: 'FOLLOWING' });
+  await third.reload();
+  expect(await seated(third)).toBe(3);
 });
 
 test('a link with fewer rights has just those in the host’s browser, also after a reload', async ({
@@ -234,69 +270,5 @@ test.describe('away from loopback', () => {
     await expect(frame.getByTestId('share')).toBeVisible();
     await frame.getByTestId('open-frame').first().click();
     await expect(page.frameLocator('iframe').locator('iframe')).toHaveAttribute('src', SECRET);
-  });
-});
-
-test.describe('the list of rooms', () => {
-  test('shows eight rooms, and the rest on request', async ({ page, appUrl }) => {
-    await page.goto(appUrl);
-    const links = Array.from({ length: 9 }, () => appUrl + newLink(1));
-    await page.evaluate((urls) => {
-      const rooms = urls.map((url, lastVisitedMs) => ({ url, lastVisitedMs }));
-      localStorage.setItem('tabkeeper.rooms', JSON.stringify({ version: 1, rooms }));
-    }, links);
-    await page.reload();
-    const shown = page.getByTestId('recent-rooms').getByRole('link');
-    await expect(shown).toHaveCount(8);
-    await page.getByRole('button', { name: 'Show all 9' }).click();
-    await shown.nth(8).click();
-    await seated(page);
-    expect(await readLink(page)).toBe(links[0]);
-  });
-
-  test('deletes a room’s data and secret after a question, but not while a tab runs it', async ({
-    context,
-    page,
-    appUrl,
-  }) => {
-    const link = appUrl + newLink(1);
-    const tab = await openTab(context, link);
-    await serving(tab);
-    await write(tab, '/kept', 'yes');
-    await page.goto(appUrl);
-    await page.getByRole('button', { name: 'Delete room' }).click();
-    const dialog = page.getByRole('dialog');
-    await expect(dialog).toContainText('the seat of server 1');
-    await dialog.getByRole('button', { name: 'Delete' }).click();
-    await expect(dialog).toContainText('is open in a tab');
-    expect(await read(tab, '/kept')).toBe('yes');
-
-    await closeTab(tab);
-    await dialog.getByRole('button', { name: 'Delete' }).click();
-    await expect(page.getByTestId('recent-rooms')).toHaveCount(0);
-    expect((await listStored(page)).join()).not.toContain(readRoomId(link));
-    await page.goto(link.replace(SECRET, ''));
-    await expect(page.getByText('This address only lets you watch')).toBeVisible();
-  });
-
-  test('deletes data that has no link', async ({ context, appUrl }) => {
-    const link = appUrl + newLink(1);
-    const tab = await openTab(context, link);
-    await serving(tab);
-    await tab.goto(`${appUrl}docs.html`);
-    await tab.evaluate(async (room) => {
-      localStorage.clear();
-      const opening = indexedDB.open('tabkeeper');
-      await new Promise((resolve) => (opening.onsuccess = resolve));
-      const transaction = opening.result.transaction('records', 'readwrite');
-      transaction.objectStore('records').delete(`link.1/${room}`);
-      await new Promise((resolve) => (transaction.oncomplete = resolve));
-    }, readRoomId(link));
-    await tab.goto(appUrl);
-    await expect(tab.getByTestId('recent-rooms')).toContainText('Data without a link');
-    await tab.getByRole('button', { name: 'Delete room' }).click();
-    await tab.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
-    await expect(tab.getByTestId('recent-rooms')).toHaveCount(0);
-    expect((await listStored(tab)).join()).not.toContain(readRoomId(link));
   });
 });

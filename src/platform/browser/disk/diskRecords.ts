@@ -78,12 +78,16 @@ export function createDurableStore(databaseName: string): UseStore {
 /** A page that was left gets no more answers, as if it had been closed. */
 const untilReload = (): Promise<never> => new Promise(() => {});
 
+/** Chromium tells the first page that opens a database after it has deleted damaged ones. Other browsers report nothing. */
+export function noteDataLoss(upgrade: IDBVersionChangeEvent): void {
+  if ('dataLoss' in upgrade && upgrade.dataLoss === 'total') reportStorageDamage('deleted');
+}
+
 async function openDatabase(name: string, closed: () => void): Promise<IDBDatabase> {
   const request = indexedDB.open(name);
   request.onupgradeneeded = (event) => {
     request.result.createObjectStore(STORE);
-    // Chromium tells the first page that reopens a database. Other browsers report nothing.
-    if ('dataLoss' in event && event.dataLoss === 'total') reportStorageDamage('deleted');
+    noteDataLoss(event);
   };
   const opened = await promisifyRequest(request);
   // The database is being deleted. Close it, so that the next use reopens it and finds it empty.

@@ -7,7 +7,7 @@ import { readRoomRecord } from '../../../room/membership/seats/storedRecord.ts';
 import { VOTER_COUNTS } from '../../../room/membership/invites/roomLink.ts';
 import { diskDatabaseName } from './diskRecords.ts';
 import { deleteJournal } from './journalAccess.ts';
-import { linkCopyKey, roomsStore } from './storedRooms.ts';
+import { linkCopyKey, roomsStore, summaryKey } from './storedRooms.ts';
 
 /** The voters whose seats are bound to a disk in this browser. */
 export async function listHeldVoters(room: string): Promise<readonly number[]> {
@@ -30,5 +30,5 @@ export async function deleteRoomData(room: string): Promise<void> {
       deleteJournal(name),
     ]),
   );
-  await delMany([room, linkCopyKey(room)], roomsStore);
+  await delMany([room, linkCopyKey(room), summaryKey(room)], roomsStore);
 }

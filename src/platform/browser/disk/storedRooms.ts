@@ -1,15 +1,39 @@
 /**
- * The rooms that have something in this browser's IndexedDB, and the second copy of their links. That copy is in no data
- * directory and in no room's record, so nothing that exports those can include it.
+ * The rooms that have something in this browser's IndexedDB, their summaries, and the second copy of their links. That
+ * copy is in no data directory and in no room's record, so nothing that exports those can include it.
  */
 
 import { entries, get, update, type UseStore } from 'idb-keyval';
+import {
+  anyText,
+  flag,
+  listOf,
+  maybe,
+  nonNegative,
+  readOrNull,
+  shape,
+} from '../../../core/wire/fieldCodec.ts';
 import { createDurableStore, ROOMS_DATABASE } from './diskRecords.ts';
 
 /** No room's id has a slash. The number is the format's version. */
 const LINK_PREFIX = 'link.1/';
+const SUMMARY_PREFIX = 'summary.1/';
 
 export const linkCopyKey = (room: string): string => LINK_PREFIX + room;
+export const summaryKey = (room: string): string => SUMMARY_PREFIX + room;
+
+/** What tells a room from the others in the list. */
+export interface RoomSummary {
+  /** This browser has made the room from a backup, or from another room's data. */
+  readonly isRestored?: boolean | undefined;
+  /** The first few top-level znodes when this browser last saw the room, and how many there were. */
+  readonly topLevel?: { readonly paths: readonly string[]; readonly count: number } | undefined;
+}
+
+const summaryField = shape<RoomSummary>({
+  isRestored: maybe(flag),
+  topLevel: maybe(shape({ paths: listOf(anyText, Infinity), count: nonNegative })),
+});
 
 /** Each connection closes once its transaction has finished. */
 export const roomsStore: UseStore = (mode, callback) =>
@@ -23,19 +47,30 @@ export const readLinkCopy = (room: string): Promise<unknown> => get(linkCopyKey(
 export const updateLinkCopy = (room: string, change: (copy: unknown) => unknown): Promise<void> =>
   update(linkCopyKey(room), change, roomsStore);
 
+export const updateSummary = (room: string, change: RoomSummary): Promise<void> =>
+  update<unknown>(
+    summaryKey(room),
+    (old) => ({ ...readOrNull(summaryField, old), ...change }),
+    roomsStore,
+  );
+
 export interface StoredRooms {
   readonly linkCopies: readonly unknown[];
+  readonly summaries: ReadonlyMap<string, RoomSummary | null>;
   /** The ids of the rooms of which this browser has a server's data. */
   readonly roomsWithData: readonly string[];
 }
 
 export async function readStoredRooms(): Promise<StoredRooms> {
   const linkCopies: unknown[] = [];
+  const summaries = new Map<string, RoomSummary | null>();
   const roomsWithData: string[] = [];
   for (const [key, value] of await entries<string, unknown>(roomsStore)) {
     const { held }: { held?: unknown } = Object(value);
     if (key.startsWith(LINK_PREFIX)) linkCopies.push(value);
+    else if (key.startsWith(SUMMARY_PREFIX))
+      summaries.set(key.slice(SUMMARY_PREFIX.length), readOrNull(summaryField, value));
     else if (Object.keys(Object(held)).length > 0) roomsWithData.push(key);
   }
-  return { linkCopies, roomsWithData };
+  return { linkCopies, summaries, roomsWithData };
 }

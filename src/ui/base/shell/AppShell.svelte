@@ -14,7 +14,7 @@
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
   import { listSkipTargets } from './skipTargets.svelte.ts';
-  import { isRoomOpen } from '../util/openRooms.ts';
+  import { readRoomLock } from '../util/openRooms.ts';
   import Notice from '../design/Notice.svelte';
 
   interface Props {
@@ -75,7 +75,7 @@
   /** A room's link would start one more server, or revive the one that a presenter has just closed. */
   async function goToRoom(): Promise<void> {
     const [latest] = listRecentRooms();
-    isRoomElsewhere = latest !== undefined && (await isRoomOpen(latest.room));
+    isRoomElsewhere = latest !== undefined && (await readRoomLock(latest.room)) !== 'free';
     if (!isRoomElsewhere) open(latest?.url ?? roomUrl, target ?? '_self');
   }
 

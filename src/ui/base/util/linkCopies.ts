@@ -6,13 +6,16 @@
 import {
   readLinkCopy,
   readStoredRooms,
+  type RoomSummary,
   updateLinkCopy,
 } from '../../../platform/browser/disk/storedRooms.ts';
 import {
   findVisit,
   isVisit,
+  listRecentRooms,
   mergeVisits,
   parseRoomId,
+  type RecentRoom,
   rememberVisit,
   type Visit,
 } from './recentRooms.ts';
@@ -36,11 +39,22 @@ export async function copyVisit(visit: Visit): Promise<void> {
   );
 }
 
-/** Restores the whole list. Returns the ids of the rooms of which this browser has data. */
-export async function restoreVisits(): Promise<readonly string[]> {
+export interface ListedRoom extends RoomSummary {
+  readonly room: string;
+  /** Null if this browser has data of the room, but no link. */
+  readonly visit: RecentRoom | null;
+}
+
+/** The rooms of which this browser has a link or data, newest first. Restores the links that `localStorage` has lost. */
+export async function loadRoomList(): Promise<readonly ListedRoom[]> {
   const stored = await ifStorageWorks(readStoredRooms);
-  for (const copy of stored?.linkCopies ?? []) if (isVisit(copy)) rememberVisit(copy);
-  return stored?.roomsWithData ?? [];
+  const refused = (stored?.linkCopies ?? []).filter(isVisit).filter((copy) => !rememberVisit(copy));
+  const visits = new Map(listRecentRooms(refused).map((visit) => [visit.room, visit]));
+  return [...new Set([...visits.keys(), ...(stored?.roomsWithData ?? [])])].map((room) => ({
+    ...stored?.summaries.get(room),
+    room,
+    visit: visits.get(room) ?? null,
+  }));
 }
 
 /** Null if IndexedDB is missing or fails. A server needs it too, so the room's page explains that when it joins. */

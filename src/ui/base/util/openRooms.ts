@@ -1,40 +1,51 @@
-/** Lets a page ask whether another tab of this browser runs a room. */
+/** A lock for each room. The pages that run it share the lock, and a page that deletes it holds the lock alone. */
 
-/** A tab answers within milliseconds, unless it is busy. */
-const ANSWER_MS = 500;
+import {
+  ifDatabaseLockFree,
+  type LockState,
+  shareDatabaseLock,
+} from '../../../platform/browser/disk/databaseLock.ts';
 
 const nameOf = (room: string): string => `tabkeeper/open/${room}`;
-/** A lock needs no answer from a busy or frozen tab, but exists only on HTTPS and localhost. */
+/** Web Locks exist only on HTTPS and localhost. */
 const findLocks = (): LockManager | undefined => navigator.locks;
 
-/** Marks the room as open for as long as this page exists, or until the returned function is called. */
-export function markRoomOpen(room: string): () => void {
+/** Waits for a deletion to end. The room then counts as open until this page is left, or calls the returned function. */
+export async function markRoomOpen(room: string): Promise<() => void> {
+  const closed = new AbortController();
+  const markClosed = (): void => closed.abort();
+  // A page in the back-forward cache still exists, but has left its room.
+  addEventListener('pagehide', markClosed, { signal: closed.signal });
   const locks = findLocks();
-  if (locks !== undefined) {
-    let release = (): void => {};
-    const released = new Promise<void>((resolve) => (release = resolve));
-    locks.request(nameOf(room), { mode: 'shared' }, () => released).catch(reportError);
-    return release;
-  }
-  const channel = new BroadcastChannel(nameOf(room));
-  channel.addEventListener('message', ({ data }) => {
-    if (data === 'ask') channel.postMessage('open');
-  });
-  return () => channel.close();
+  if (locks === undefined) await shareDatabaseLock(nameOf(room), closed.signal);
+  else await shareWebLock(locks, nameOf(room), closed.signal);
+  return markClosed;
 }
 
-export async function isRoomOpen(room: string): Promise<boolean> {
+/** Runs `work` only if no page of this browser has the room open. None can open it meanwhile. */
+export function ifRoomClosed(room: string, work: () => Promise<void>): Promise<LockState> {
   const locks = findLocks();
-  if (locks !== undefined) {
-    const { held = [] } = await locks.query();
-    return held.some(({ name }) => name === nameOf(room));
-  }
-  const channel = new BroadcastChannel(nameOf(room));
-  return new Promise<boolean>((resolve) => {
-    channel.addEventListener('message', ({ data }) => {
-      if (data === 'open') resolve(true);
-    });
-    channel.postMessage('ask');
-    setTimeout(resolve, ANSWER_MS, false);
-  }).finally(() => channel.close());
+  // No room runs without IndexedDB, but its link may be listed.
+  if (typeof indexedDB !== 'object') return work().then(() => 'free');
+  if (locks === undefined) return ifDatabaseLockFree(nameOf(room), work);
+  return locks.request(nameOf(room), { ifAvailable: true }, async (lock) => {
+    if (lock === null) return 'held';
+    await work();
+    return 'free';
+  });
+}
+
+export const readRoomLock = (room: string): Promise<LockState> =>
+  ifRoomClosed(room, () => Promise.resolve());
+
+function shareWebLock(locks: LockManager, name: string, released: AbortSignal): Promise<void> {
+  const whenReleased = new Promise((resolve) => released.addEventListener('abort', resolve));
+  return new Promise((resolve) => {
+    const hold = (): Promise<unknown> => {
+      resolve();
+      return whenReleased;
+    };
+    // The seats' locks then fail too, and the page explains why.
+    locks.request(name, { mode: 'shared' }, hold).catch(reportError).finally(resolve);
+  });
 }

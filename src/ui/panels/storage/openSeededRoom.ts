@@ -2,6 +2,7 @@
 
 import { assert } from '../../../core/base/assert.ts';
 import { majorityOf } from '../../../events/recording/index.ts';
+import { updateSummary } from '../../../platform/browser/disk/storedRooms.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { ControlKey, newRoomLink } from '../../../room/membership/invites/control.ts';
 import {
@@ -50,6 +51,7 @@ export async function openSeededRoom(
   assert(link.secret !== null, 'a new room has a control secret');
   const choices = { isClosed, viewersCannotEdit };
   await seed(link, signFirstSettings(new ControlKey(link.secret.seed), choices));
+  await updateSummary(link.room, { isRestored: true });
   // The new page runs the rest of the quorum in frames, so that the data shows without another step.
   const framed = voterSids(majorityOf(servers)).slice(1);
   saveFrames(link.room, Object.fromEntries(framed.map((sid) => [sid, 'starting'] as const)));
