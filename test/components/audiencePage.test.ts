@@ -50,8 +50,45 @@ test('a right-to-left override in a poll reverses neither its verdict nor its an
     options: ['\u202eon', 'yes'],
     reader: 'speaker',
     leaderAfter: null,
+    closing: null,
     outcome: { right: 0, counts: [0, 0] },
   };
   await expect.element(page.getByTestId('verdict')).toHaveTextContent(String.raw`is: \u202eon.`);
   expect(host.innerHTML).not.toContain('\u202e');
+});
+
+function showPoll(): AudienceState {
+  closeSockets(1006, '');
+  const parsed = parseRoomLink(LINK);
+  if (parsed.kind !== 'room') throw new Error('not a room link');
+  const audience = new AudienceState(parsed.link, null);
+  show(AudiencePage, { audience });
+  audience.question = {
+    id: '0'.repeat(32),
+    text: 'Ready?',
+    options: ['Yes', 'No'],
+    reader: 'speaker',
+    leaderAfter: null,
+    closing: null,
+    outcome: null,
+  };
+  return audience;
+}
+
+test.each([
+  ['stored', 'Your answer is stored', 'You were right!'],
+  ['unconfirmed', 'Sending your answer', 'The answer is: Yes. No server confirmed your answer'],
+  ['full', 'This poll is full', 'The answer is: Yes. The poll was full'],
+  ['refused', 'The leader refused your answer', 'The answer is: Yes. The leader refused'],
+] as const)('only a stored answer counts as given: %s', async (state, whileOpen, verdict) => {
+  const audience = showPoll();
+  audience.own = { option: 0, state };
+  await expect.element(page.getByTestId('own-answer')).toHaveTextContent(whileOpen);
+  const option = page.getByRole('button', { name: 'Yes' });
+  await expect.element(option).toHaveAttribute('aria-pressed', String(state === 'stored'));
+  audience.question = audience.question && {
+    ...audience.question,
+    outcome: { right: 0, counts: [0, 0] },
+  };
+  await expect.element(page.getByTestId('verdict')).toHaveTextContent(verdict);
 });

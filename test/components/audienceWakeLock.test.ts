@@ -16,6 +16,7 @@ const QUESTION: PollQuestion = {
   options: ['1', '2'],
   reader: '',
   leaderAfter: null,
+  closing: null,
   outcome: null,
 };
 

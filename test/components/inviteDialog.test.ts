@@ -173,7 +173,9 @@ test('polls start only on request, after the dialog has named the znodes that th
   const onstartpolls = vi.fn<() => void>();
   invite(`${LAN}/${ROOM}&control=${SECRET}`, { onstartpolls });
   await choose('Audience');
-  await expect.element(page.getByRole('dialog')).toHaveTextContent('/hall and /hall/counter');
+  await expect
+    .element(page.getByRole('dialog'))
+    .toHaveTextContent('/tabkeeper-polls and /tabkeeper-polls/counter');
   expect(onstartpolls).not.toHaveBeenCalled();
   await page.getByRole('button', { name: 'Start polls' }).click();
   expect(onstartpolls).toHaveBeenCalledOnce();

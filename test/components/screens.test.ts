@@ -188,7 +188,7 @@ test.each([
     server: 1,
     leadership: { leader: 2, formerLeader: null },
     question,
-    chosen: null,
+    own: null,
     count: 4,
   };
   const audience = { ...polls, room: 'room', demoRun: '1', clientWorld: worldOf(live) };

@@ -121,7 +121,8 @@ async function giveTalk(
   await expect
     .poll(() =>
       front.evaluate(
-        async () => (await globalThis.tabkeeper?.client.exists('/hall/counter'))?.version,
+        async () =>
+          (await globalThis.tabkeeper?.client.exists('/tabkeeper-polls/counter'))?.version,
       ),
     )
     .toBe(1);

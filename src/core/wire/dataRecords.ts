@@ -18,7 +18,7 @@ export interface ACL {
 
 export const Perms = { READ: 1, WRITE: 2, CREATE: 4, DELETE: 8, ADMIN: 16, ALL: 31 } as const;
 
-export const ANYONE_ID: Id = { scheme: 'world', id: 'anyone' };
+const ANYONE_ID: Id = { scheme: 'world', id: 'anyone' };
 /** Placeholder for the identities of the client that sets the ACL. */
 const AUTH_ID: Id = { scheme: 'auth', id: '' };
 export const OPEN_ACL_UNSAFE: readonly ACL[] = [{ perms: Perms.ALL, id: ANYONE_ID }];

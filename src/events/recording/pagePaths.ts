@@ -16,7 +16,7 @@ export const PROBLEM = '/problem';
 /** The number of suggestions that have been tried. */
 export const STEP = '/step';
 
-export const AUDIENCE_PATH = '/hall';
+export const AUDIENCE_PATH = '/tabkeeper-polls';
 export const QUESTION_PATH = `${AUDIENCE_PATH}/question`;
 /** Anyone can write this znode. Its version is the counter's value. */
 export const COUNTER_PATH = `${AUDIENCE_PATH}/counter`;

@@ -4,6 +4,7 @@
  */
 
 import { type Remote, wrap } from 'comlink';
+import type { WriteRights } from '../../room/membership/admin.ts';
 import type { FailpointTarget } from '../../faults/failpoints.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { Clock } from '../../core/ports/clock.ts';
@@ -39,7 +40,7 @@ export class ServerWorker implements MemberServer {
   readonly #mux: PipeMux;
   #handler: ServerHandler | null = null;
   #resolveBroken = (_reason: string): void => {};
-  #editors: readonly number[] | null = null;
+  #writeRights: WriteRights | null = null;
   #isSlowed = false;
   /** Why the current run has broken down. */
   #breakdown: string | null = null;
@@ -93,10 +94,10 @@ export class ServerWorker implements MemberServer {
     return this.#reportFailure(this.#remote.setCondition(condition));
   }
 
-  setEditors(editors: readonly number[] | null): void {
-    if (editors?.join() === this.#editors?.join()) return;
-    this.#editors = editors;
-    void this.#reportFailure(this.#remote.setEditors(editors));
+  setWriteRights(rights: WriteRights | null): void {
+    if (JSON.stringify(rights) === JSON.stringify(this.#writeRights)) return;
+    this.#writeRights = rights;
+    void this.#reportFailure(this.#remote.setWriteRights(rights));
   }
 
   setSlowMotion(isOn: boolean): void {

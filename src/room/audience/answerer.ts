@@ -11,19 +11,34 @@ import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, Perms } from '../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import { EventType } from '../../core/wire/watchTypes.ts';
 import { COUNTER_PATH, DEMO_PATH, QUESTION_PATH, STEP } from '../../events/recording/index.ts';
 import { DEMO_READ_INTERVAL_MS } from '../demo/layout.ts';
 import { NodeFollower } from './nodeFollower.ts';
-import { answersPath, type PollQuestion, readQuestion, RECEIPT_SUFFIX } from './question.ts';
+import {
+  answersPath,
+  MAX_CHILD_COUNT,
+  type PollQuestion,
+  readQuestion,
+  RECEIPT_SUFFIX,
+} from './question.ts';
 
 /** Minimum time between reads of the counter. Otherwise 200 people would each read every tap. */
 const COUNTER_INTERVAL_MS = 1_000;
 
-/** The answer that this device has stored. */
+/** The option that was chosen last on this device. */
 export interface GivenAnswer {
   readonly question: string;
   readonly option: number;
+  /** The servers have acknowledged it, so it counts. */
+  readonly isStored?: boolean | undefined;
+}
+
+/** `unconfirmed`: no server has acknowledged it yet. `full` and `refused`: the leader has not taken it. */
+export type AnswerState = 'unconfirmed' | 'stored' | 'full' | 'refused';
+
+export interface OwnAnswer {
+  readonly option: number;
+  readonly state: AnswerState;
 }
 
 export class Answerer {
@@ -37,6 +52,9 @@ export class Answerer {
   #isWriting = false;
   #question: PollQuestion | null = null;
   #questionZxid = 0n;
+  #questionVersion = -1;
+  /** Why the leader has not taken `given`. */
+  #refusal: 'full' | 'refused' | null = null;
   /** When the demo last moved on to another suggestion. */
   #stepZxid = 0n;
 
@@ -59,6 +77,7 @@ export class Answerer {
       new NodeFollower(zk, clock, QUESTION_PATH, 0, (node) => {
         this.#question = node === null ? null : readQuestion(node.text);
         this.#questionZxid = node?.mzxid ?? 0n;
+        this.#questionVersion = node?.version ?? -1;
         this.#changed();
         void this.#write();
       }),
@@ -78,21 +97,23 @@ export class Answerer {
     return this.#question?.outcome && this.#questionZxid < this.#stepZxid ? null : this.#question;
   }
 
-  /** The option chosen on this device, or null. */
-  get chosen(): number | null {
-    return this.given !== null && this.given.question === this.question?.id
-      ? this.given.option
-      : null;
+  /** This device's answer to the question, or null. */
+  get own(): OwnAnswer | null {
+    const { given } = this;
+    if (given === null || given.question !== this.question?.id) return null;
+    const state = given.isStored === true ? 'stored' : (this.#refusal ?? 'unconfirmed');
+    return { option: given.option, state };
   }
 
   answer(option: number): void {
-    if (this.question === null || this.question.outcome !== null) return;
+    if (!isOpen(this.question)) return;
     this.adopt({ question: this.question.id, option });
   }
 
   /** Takes over an answer, such as one that another tab of this browser has given. */
   adopt(given: GivenAnswer | null): void {
     this.given = given;
+    this.#refusal = null;
     this.#changed();
     void this.#write();
   }
@@ -113,50 +134,65 @@ export class Answerer {
     if (this.#isWriting) return;
     this.#isWriting = true;
     let finished: GivenAnswer | null = null;
-    while (finished !== this.given) {
-      const { question, chosen, given } = this;
-      if (question === null || chosen === null || question.outcome !== null) break;
-      const result = await this.#put(question, String(chosen));
-      if (result !== 'retry') finished = given;
+    let finishedZxid = 0n;
+    while (finished !== this.given || finishedZxid !== this.#questionZxid) {
+      const { question, given } = this;
+      const zxid = this.#questionZxid;
+      if (!isOpen(question) || given?.question !== question.id) break;
+      const result = await this.#put(question, this.#questionVersion, String(given.option));
+      if (result === 'retry' || given !== this.given) continue;
+      if (result !== 'abandoned') this.#conclude(given, result);
+      [finished, finishedZxid] = [this.given, zxid];
     }
     this.#isWriting = false;
   }
 
-  async #put(question: PollQuestion, text: string): Promise<WriteResult> {
+  #conclude(given: GivenAnswer, state: Exclude<AnswerState, 'unconfirmed'>): void {
+    const isStored = state === 'stored';
+    this.#refusal = isStored ? null : state;
+    if (isStored !== (given.isStored === true)) this.given = { ...given, isStored };
+    this.#changed();
+  }
+
+  /** Each write requires that version of the question, so that none is acknowledged after the last count has begun. */
+  async #put(question: PollQuestion, version: number, text: string): Promise<WriteResult> {
     const name = bytesToHex(deriveSecret(this.#secret, `answer ${question.id}`, 16));
     const credential = `${name}:${bytesToHex(deriveSecret(this.#secret, `sign ${question.id}`, 16))}`;
     const path = `${answersPath(question)}/${name}`;
     const acl = answerAcl(generateDigest(credential), question.reader);
+    const check = Op.check(QUESTION_PATH, version);
     try {
       await this.#zk.addAuth('digest', credential);
       const stored = await this.#read(path);
       if (stored === null) {
+        if (await this.#isFull(question)) return 'full';
         const receipt = Op.create(path + RECEIPT_SUFFIX, '', { mode: CreateMode.EPHEMERAL, acl });
-        const created = this.#zk.multi([receipt, Op.create(path, text, { acl })]);
+        const created = this.#zk.multi([check, receipt, Op.create(path, text, { acl })]);
         // Another tab of this browser may have been faster.
-        if (await succeeds(created, ErrorCode.NodeExists)) return 'written';
+        if (await succeeds(created, ErrorCode.NodeExists)) return 'stored';
       }
-      if (stored !== text) await this.#zk.setData(path, text);
-      return 'written';
+      if (stored !== text) await this.#zk.multi([check, Op.setData(path, text)]);
+      return 'stored';
     } catch (error) {
       if (!(error instanceof KeeperError)) throw error;
-      return error.code === ErrorCode.ConnectionLoss ? this.#whenConnected() : 'abandoned';
+      if (error.code === ErrorCode.ConnectionLoss) return this.#whenConnected();
+      return error.code === ErrorCode.NoAuth ? 'refused' : 'abandoned';
     }
   }
 
   /** Null if this device has no answer yet. A refused write would tell that too, but appear in every log. */
   async #read(path: string): Promise<string | null> {
-    const stat = await this.#zk.exists(path);
-    if (stat === null) return null;
-    if (stat.ephemeralOwner !== 0n) {
-      // A room's disks can hold an answer in the earlier format, which ends with its session.
-      const left = await this.#zk.exists(path, ({ type }) => {
-        if (type === EventType.NodeDeleted) void this.#write();
-      });
-      if (left === null) return null;
-    }
+    // This server may lack an earlier write whose reply was lost.
+    await this.#zk.sync(path);
+    if ((await this.#zk.exists(path)) === null) return null;
     const { data } = await this.#zk.getData(path);
     return new TextDecoder().decode(data ?? new Uint8Array());
+  }
+
+  /** Whether the leader would refuse another answer with its receipt. */
+  async #isFull(question: PollQuestion): Promise<boolean> {
+    const parent = await this.#zk.exists(answersPath(question));
+    return (parent?.numChildren ?? 0) + 2 > MAX_CHILD_COUNT;
   }
 
   #whenConnected(): Promise<WriteResult> {
@@ -167,8 +203,11 @@ export class Answerer {
   }
 }
 
-/** `abandoned` means that the question or the session is gone. A new session gets a new `Answerer`. */
-type WriteResult = 'written' | 'retry' | 'abandoned';
+/** `abandoned` means that the question has changed, or the session is gone. A new session gets a new `Answerer`. */
+type WriteResult = Exclude<AnswerState, 'unconfirmed'> | 'retry' | 'abandoned';
+
+const isOpen = (question: PollQuestion | null): question is PollQuestion =>
+  question?.outcome === null && question.closing === null;
 
 /** Resolves to false if the promise rejects with `code`. Other errors are rethrown. */
 const succeeds = (promise: Promise<unknown>, code: number): Promise<boolean> =>

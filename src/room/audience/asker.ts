@@ -12,17 +12,17 @@ import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import { newId } from '../membership/signalling/signalling.ts';
 import { votingSecret } from '../membership/invites/votingRight.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
-import { type ACL, ANYONE_ID, Perms } from '../../core/wire/dataRecords.ts';
-import { ErrorCode, hasCode, KeeperError } from '../../core/wire/errorCodes.ts';
-import type { MultiOp } from '../../core/wire/multiRecords.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { NodeFollower } from './nodeFollower.ts';
+import { AUDIENCE_PATH, COUNTER_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
+import { deleteEndedAnswers, deletePolls } from './deletePolls.ts';
 import {
-  ANSWERS_PREFIX,
-  AUDIENCE_PATH,
-  COUNTER_PATH,
-  QUESTION_PATH,
-} from '../../events/recording/index.ts';
-import { answersPath, type PollQuestion, serializeQuestion, readQuestion } from './question.ts';
+  answersPath,
+  type PollQuestion,
+  POLLS_MARK,
+  serializeQuestion,
+  readQuestion,
+} from './question.ts';
 import { AnswerTally, ignoreKeeperError } from './tally.ts';
 
 export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter'>;
@@ -56,6 +56,8 @@ export class Asker {
   #fallback: Timer | null = null;
   /** The question that this page is settling or has settled. Its znode is read again only afterwards. */
   #settledId: string | null = null;
+  /** An open question of the room that this one was restored from. Its answers are unreadable with our secret. */
+  #inherited: PollQuestion | null = null;
   /** Of the question's znode, or -1 if it does not exist. */
   #version = -1;
   /** Resolves once that znode has been read. */
@@ -80,7 +82,7 @@ export class Asker {
     this.#reader = generateDigest(this.#credential);
     this.#authenticated = zk.addAuth('digest', this.#credential);
     this.#stopListening = zk.on('state', (state) => {
-      if (state === 'connected') void this.#settleLeaderQuestion();
+      if (state === 'connected') this.#resume();
     });
     let onloaded = (): void => {};
     this.#loaded = new Promise((resolve) => (onloaded = resolve));
@@ -99,8 +101,13 @@ export class Asker {
   /** Creates the shared znodes if they do not exist. */
   async open(): Promise<void> {
     await this.#authenticated;
-    await this.#ensure(AUDIENCE_PATH, Perms.READ);
-    await this.#ensure(COUNTER_PATH, Perms.READ | Perms.WRITE);
+    await this.#ensure(AUDIENCE_PATH, POLLS_MARK);
+    const { data } = await this.#zk.getData(AUDIENCE_PATH);
+    if (new TextDecoder().decode(data ?? new Uint8Array()) !== POLLS_MARK)
+      throw new Error(
+        `${AUDIENCE_PATH} has other data than polls of this version. Delete it first.`,
+      );
+    await this.#ensure(COUNTER_PATH, '');
   }
 
   /** @throws PollConflictError instead of replacing an open poll, or a question that this page has not seen */
@@ -108,34 +115,40 @@ export class Asker {
     // Unlike `#loaded`, this fails if the session ends.
     await Promise.all([this.#loaded, this.open()]);
     if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
-    const question: PollQuestion = {
-      ...draft,
-      id: newId(this.#random),
-      reader: this.#reader,
-      outcome: null,
-    };
-    const text = serializeQuestion(question);
-    const write =
-      this.#version < 0
-        ? Op.create(QUESTION_PATH, text, { acl: this.#aclFor(Perms.READ) })
-        : Op.setData(QUESTION_PATH, text, this.#version);
-    await this.#zk.multi([write, this.#createAnswers(question)]).catch((error: unknown) => {
+    await this.#publish(this.#createQuestion(draft)).catch((error: unknown) => {
       if (!hasCode(error, ErrorCode.BadVersion) && !hasCode(error, ErrorCode.NodeExists))
         throw error;
       throw new PollConflictError('Another tab has changed the poll.', { cause: error });
     });
   }
 
-  /** Closes the question. If several pages do so, the first one wins. */
+  /**
+   * Closes the question. If several pages do so, the first one wins. The first write shuts the phones out, so that the
+   * count has every answer that was acknowledged.
+   */
   async settle(right: number | null): Promise<void> {
     // The version must be this question's, because another one may replace it while the answers are read.
-    const [question, tally, version] = [this.question, this.#tally, this.#version];
+    const [question, tally] = [this.question, this.#tally];
     if (question === null || tally === null) return;
-    await tally.read();
-    if (version !== this.#version) return;
-    const settled = serializeQuestion({ ...question, outcome: { right, counts: tally.counts } });
-    await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, settled, version));
-    await this.#deleteEndedAnswers().catch(ignoreKeeperError);
+    const closing = question.closing ?? { right };
+    const store = (change: Partial<PollQuestion>, version: number) =>
+      this.#zk.setData(QUESTION_PATH, serializeQuestion({ ...question, ...change }), version);
+    this.#settledId = question.id;
+    try {
+      const { version } =
+        question.closing === null
+          ? await store({ closing }, this.#version)
+          : { version: this.#version };
+      await store(
+        { closing: null, outcome: { ...closing, counts: await tally.recount() } },
+        version,
+      );
+    } catch (error) {
+      this.#settledId = null;
+      if (!hasCode(error, ErrorCode.BadVersion)) throw error;
+      return;
+    }
+    await deleteEndedAnswers(this.#zk).catch(ignoreKeeperError);
   }
 
   /** Removes the question from every page, unless another has replaced it. */
@@ -144,13 +157,19 @@ export class Asker {
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
   }
 
+  /** Deletes the polls' znodes, with the counter. */
+  async remove(): Promise<void> {
+    await this.#authenticated;
+    await deletePolls(this.#zk, this.#reader);
+  }
+
   /** Records a new leader, which may decide an open "who will lead next?" question. `ownSid` is this page's server. */
   ledBy(sid: number, epoch: number, ownSid: number): Promise<void> {
     if (this.#leaders.at(-1)?.epoch !== epoch)
       this.#leaders = [...this.#leaders, { sid, epoch }].slice(-MAX_LEADER_COUNT);
     this.#delayMs =
       sid === ownSid ? 0 : FALLBACK_DELAY_MS + (ownSid % FALLBACK_STEP_COUNT) * FALLBACK_STEP_MS;
-    return this.#settleLeaderQuestion();
+    return this.#settleIfDecided();
   }
 
   stop(): void {
@@ -160,31 +179,50 @@ export class Asker {
     this.#tally?.stop();
   }
 
-  /** Closes a "who will lead next?" question once a new leader is known. */
-  async #settleLeaderQuestion(delayMs = this.#delayMs): Promise<void> {
-    const { id = null, leaderAfter, outcome } = this.question ?? {};
-    if (!leaderAfter || outcome !== null || this.#settledId === id) return;
+  /** The result of a question that a page has started to close, or of "who will lead next?" once that is known. */
+  #findDecision({ closing, leaderAfter }: PollQuestion): PollQuestion['closing'] {
+    if (closing !== null || leaderAfter === null) return closing;
     const next = this.#leaders.find(({ epoch }) => epoch > leaderAfter.epoch);
-    if (next === undefined) return;
-    if (delayMs > 0) {
+    if (next === undefined) return null;
+    const right = leaderAfter.sids.indexOf(next.sid);
+    return { right: right < 0 ? null : right };
+  }
+
+  async #settleIfDecided(hasWaited = false): Promise<void> {
+    const { question } = this;
+    if (question === null || question.outcome !== null || this.#settledId === question.id) return;
+    const decision = this.#findDecision(question);
+    if (decision === null) return;
+    // The page that started to close it normally finishes too.
+    const delayMs = Math.max(this.#delayMs, question.closing === null ? 0 : FALLBACK_DELAY_MS);
+    if (delayMs > 0 && !hasWaited) {
       this.#fallback ??= this.#clock.after(delayMs, () => {
         this.#fallback = null;
-        void this.#settleLeaderQuestion(0);
+        void this.#settleIfDecided(true);
       });
       return;
     }
-    this.#settledId = id;
-    const right = leaderAfter.sids.indexOf(next.sid);
-    try {
-      await this.settle(right < 0 ? null : right);
-    } catch (error) {
-      // Elections drop client connections. This is retried after reconnecting.
-      this.#settledId = null;
-      if (!(error instanceof KeeperError)) throw error;
-    }
+    // Elections drop client connections. This is retried after reconnecting.
+    await this.settle(decision.right).catch(ignoreKeeperError);
   }
 
-  #setQuestion(question: PollQuestion | null): void {
+  /** Does the work that a lost connection may have interrupted. Another page may be faster. */
+  #resume(): void {
+    void this.#settleIfDecided();
+    if (this.#inherited !== null) this.#replace(this.#inherited).catch(ignoreKeeperError);
+  }
+
+  /** Asks an inherited question again, unless it was about to end, or about the old room's election. */
+  async #replace(inherited: PollQuestion): Promise<void> {
+    if (inherited.leaderAfter === null && inherited.closing === null)
+      await this.#publish(this.#createQuestion(inherited));
+    else await this.#zk.setData(QUESTION_PATH, '', this.#version);
+  }
+
+  #setQuestion(stored: PollQuestion | null): void {
+    const isInherited = stored?.outcome === null && stored.reader !== this.#reader;
+    const question = isInherited ? null : stored;
+    this.#inherited = isInherited ? stored : null;
     const isSame = question?.id === this.question?.id;
     this.question = question;
     if (!isSame || question?.outcome !== null) {
@@ -194,53 +232,35 @@ export class Asker {
     if (question !== null && question.outcome === null && this.#tally === null) {
       this.#tally = new AnswerTally(this.#zk, this.#clock, question, {
         changed: this.#changed,
-        missing: () => void this.#reopen(question).catch(ignoreKeeperError),
+        // The question is written too, so that the phones answer again.
+        missing: () => {
+          if (this.question?.closing === null) this.#publish(question).catch(ignoreKeeperError);
+        },
       });
     }
     this.#changed();
-    void this.#settleLeaderQuestion();
+    this.#resume();
   }
 
-  /** Recreates the parent of an open poll's answers. The question is written too, so that the phones answer again. */
-  async #reopen(question: PollQuestion): Promise<void> {
-    const rewrite = Op.setData(QUESTION_PATH, serializeQuestion(question), this.#version);
-    await this.#zk.multi([rewrite, this.#createAnswers(question)]);
+  #createQuestion({ text, options, leaderAfter }: QuestionDraft): PollQuestion {
+    const id = newId(this.#random);
+    return { id, text, options, leaderAfter, reader: this.#reader, closing: null, outcome: null };
   }
 
-  /** Also deletes those that an interrupted page has left behind. */
-  async #deleteEndedAnswers(): Promise<void> {
-    // In this order, because another page may ask a question in between.
-    const { children } = await this.#zk.getChildren(AUDIENCE_PATH);
-    const { data } = await this.#zk.getData(QUESTION_PATH);
-    const latest = readQuestion(new TextDecoder().decode(data ?? new Uint8Array()));
-    const openPath = latest?.outcome === null ? answersPath(latest) : null;
-    for (const parent of children.map((name) => `${AUDIENCE_PATH}/${name}`)) {
-      if (!parent.startsWith(ANSWERS_PREFIX) || parent === openPath) continue;
-      const { children: names } = await this.#zk.getChildren(parent);
-      const paths = [...names.map((name) => `${parent}/${name}`), parent];
-      await this.#zk.multi(paths.map((path) => Op.delete(path)));
-    }
+  /** Writes the question, and creates the parent of its answers. */
+  async #publish(question: PollQuestion): Promise<void> {
+    const text = serializeQuestion(question);
+    const write =
+      this.#version < 0
+        ? Op.create(QUESTION_PATH, text)
+        : Op.setData(QUESTION_PATH, text, this.#version);
+    await this.#zk.multi([write, Op.create(answersPath(question))]);
   }
 
-  #createAnswers(question: PollQuestion): MultiOp {
-    return Op.create(answersPath(question), '', { acl: this.#aclFor(Perms.CREATE) });
-  }
-
-  /** The speaker's pages have all permissions, and everyone else has `perms`. */
-  #aclFor(perms: number): readonly ACL[] {
-    return [
-      { perms: Perms.ALL, id: { scheme: 'digest', id: this.#reader } },
-      { perms, id: ANYONE_ID },
-    ];
-  }
-
-  async #ensure(path: string, perms: number): Promise<void> {
+  async #ensure(path: string, text: string): Promise<void> {
     // A refused create would take a zxid, and appear in every log.
     if ((await this.#zk.exists(path)) !== null) return;
-    await ignoreError(
-      ErrorCode.NodeExists,
-      this.#zk.create(path, '', { acl: this.#aclFor(perms) }),
-    );
+    await ignoreError(ErrorCode.NodeExists, this.#zk.create(path, text));
   }
 }
 
@@ -249,6 +269,6 @@ async function ignoreError(code: number, promise: Promise<unknown>): Promise<voi
   try {
     await promise;
   } catch (error) {
-    if (!(error instanceof KeeperError) || error.code !== code) throw error;
+    if (!hasCode(error, code)) throw error;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The znodes below `/hall` through which a speaker and an audience communicate. Everyone can read the question; only
- * pages with a voting link can write it. Pure.
+ * The znodes through which a speaker and an audience communicate. Only the answers have an ACL, because an ACL that
+ * depends on the room's secret would lock a restored room out. The leader protects the rest (`viewerPolicy.ts`). Pure.
  */
 
 import {
@@ -17,6 +17,11 @@ import {
 } from '../../core/wire/fieldCodec.ts';
 import { ANSWERS_PREFIX } from '../../events/recording/index.ts';
 
+/** The data of the polls' top znode. The number is the version of their format. */
+export const POLLS_MARK = 'Tabkeeper polls 2';
+
+/** Answers and receipts of one poll, which is enough for 1,000 phones. */
+export const MAX_CHILD_COUNT = 2_000;
 export const MAX_OPTION_COUNT = 7;
 /** Maximum length of a question or an option, so that it fits on a phone. */
 export const MAX_TEXT_LENGTH = 160;
@@ -31,7 +36,9 @@ export interface PollQuestion {
   readonly reader: string;
   /** Set if the question asks which server will lead after `epoch`. `sids` holds the server id for each option. */
   readonly leaderAfter: { readonly epoch: number; readonly sids: readonly number[] } | null;
-  /** Null while the question is open. */
+  /** Set while the answers are counted for the last time. Phones can no longer answer then. */
+  readonly closing: Pick<PollOutcome, 'right'> | null;
+  /** Null until that count is done. */
   readonly outcome: PollOutcome | null;
 }
 
@@ -70,12 +77,13 @@ const questionField = where(
     options: where(listOf(shortText, MAX_OPTION_COUNT), 'an option', ({ length }) => length > 0),
     reader: shortText,
     leaderAfter: nullable(shape({ epoch: whole, sids: numbers })),
+    closing: nullable(shape({ right: nullable(nonNegative) })),
     outcome: nullable(shape<PollOutcome>({ right: nullable(nonNegative), counts: numbers })),
   }),
   'an outcome that fits the options',
-  ({ options, outcome }) =>
-    outcome === null ||
-    (outcome.counts.length === options.length && (outcome.right ?? 0) < options.length),
+  ({ options, closing, outcome }) =>
+    ((outcome ?? closing)?.right ?? 0) < options.length &&
+    (outcome === null || outcome.counts.length === options.length),
 );
 
 /** Returns null if the text is not a valid question. Any client with a voting link can write the znode. */

@@ -52,8 +52,15 @@ export class AnswerTally {
     return counts;
   }
 
+  /** Reads every answer, so that the result does not depend on a read that is still under way. */
+  async recount(): Promise<readonly number[]> {
+    const names = await this.#listAnswers();
+    await Promise.all(names.map((name) => this.#readAnswer(name)));
+    return this.counts;
+  }
+
   /** Reads new and changed answers. */
-  async read(): Promise<void> {
+  async #read(): Promise<void> {
     const names = await this.#listAnswers();
     const changed = this.#changedNames;
     this.#changedNames = new Set();
@@ -77,7 +84,7 @@ export class AnswerTally {
       });
       this.#isWatching = true;
     }
-    await this.read();
+    await this.#read();
   }
 
   #readSoon(): void {

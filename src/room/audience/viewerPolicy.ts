@@ -1,12 +1,13 @@
-/** Enforces "Viewers cannot edit", and the limits of a poll's answers, on the leader. Pure. */
+/** Enforces "Viewers cannot edit", and who may change what of a poll, on the leader. Pure. */
 
 import type { WriteFacts, WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
+import type { WriteRights } from '../membership/admin.ts';
 import { isDemoWrite } from '../demo/viewerWrites.ts';
 import { TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
-import { ANSWERS_PREFIX, COUNTER_PATH } from '../../events/recording/index.ts';
-import { ANSWER_NAME, RECEIPT_SUFFIX } from './question.ts';
+import { ANSWERS_PREFIX, AUDIENCE_PATH, COUNTER_PATH } from '../../events/recording/index.ts';
+import { ANSWER_NAME, MAX_CHILD_COUNT, RECEIPT_SUFFIX } from './question.ts';
 
 /** The source id of a server's own page. */
 const OWN_PAGE = 0;
@@ -16,22 +17,22 @@ const MAX_DATA_BYTES = 1;
 /** An answer's ACL names its author and the speaker. */
 const MAX_ACL_COUNT = 2;
 const DIGEST_ID = /^(speaker|[0-9a-f]{32}):[A-Za-z0-9+/]{27}=$/;
-/** Answers and receipts of one poll, which is enough for 1,000 phones. */
-const MAX_CHILD_COUNT = 2_000;
 
 /**
- * `editors` returns the seats whose holders have proven `vote`, or null while viewers may edit.
+ * `readRights` returns null in a room without roles.
  *
  * Addresses in a room come from peer links, not from the bytes on them. A server's word on its client counts only if
  * that server is an editor itself, so nothing that a viewer's observer forwards can add a right.
  */
 export const createViewerPolicy =
-  (editors: () => readonly number[] | null): WritePolicy =>
+  (readRights: () => WriteRights | null): WritePolicy =>
   ({ learner, client }, write, facts) => {
     // This holds for editors too, because the count relies on it.
     if (write.op === 'create' && IN_POLL.test(write.path)) return isFirstAnswer(write, facts);
-    const seats = editors();
-    if (seats === null || isAudienceUpdate(write) || isDemoWrite(write, facts)) return true;
+    const rights = readRights();
+    if (rights === null || isAudienceUpdate(write) || isDemoWrite(write, facts)) return true;
+    if (rights.viewersMayEdit && !`${write.path}/`.startsWith(`${AUDIENCE_PATH}/`)) return true;
+    const seats = rights.editors;
     if (learner !== null && !seats.some((sid) => remoteOf(sid) === learner)) return false;
     return [OWN_PAGE, TRUSTED_SEATLESS, ...seats].some((source) => remoteOf(source) === client);
   };

@@ -9,6 +9,7 @@ import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import { ServerHost } from '../../faults/serverHost.ts';
 import { createViewerPolicy } from '../audience/viewerPolicy.ts';
+import type { WriteRights } from '../membership/admin.ts';
 import { loopback } from '../transport/loopback.ts';
 import { TICK_MS } from '../transport/peerLink.ts';
 import { type Pipe, type PipeHandler, refusePipe } from '../transport/pipe.ts';
@@ -27,7 +28,7 @@ export class HostedServer implements MemberServer {
   /** True from a start until the handler has been notified of the stop. */
   #isActive = false;
   #failure: string | null = null;
-  #editors: readonly number[] | null = null;
+  #writeRights: WriteRights | null = null;
   #isSlowed = false;
   #watched: Parameters<MemberServer['watch']> = [[], 0];
   #ticking: Timer | null = null;
@@ -99,8 +100,8 @@ export class HostedServer implements MemberServer {
     return Promise.resolve();
   }
 
-  setEditors(editors: readonly number[] | null): void {
-    this.#editors = editors;
+  setWriteRights(rights: WriteRights | null): void {
+    this.#writeRights = rights;
   }
 
   setSlowMotion(isOn: boolean): void {
@@ -129,13 +130,15 @@ export class HostedServer implements MemberServer {
   #createRun(options: RunOptions, platform: RunPlatform, faults: ServerFaults): HostedRun {
     assert(this.#handler !== null, 'a member listens to its server');
     this.#failure = null;
-    const policy = createViewerPolicy(() => this.#editors);
+    const policy = createViewerPolicy(() => this.#writeRights);
+    const isReadOnlyViewer = (): boolean =>
+      this.#writeRights?.editors.length === 0 && !this.#writeRights.viewersMayEdit;
     const run: HostedRun = new HostedRun(options, platform, {
       clock: this.#clock,
       random: this.#random,
       faults,
       // A viewer's server never leads, but its events must not repeat its own page's requests either.
-      writePolicy: (...write) => this.#editors?.length !== 0 && policy(...write),
+      writePolicy: (...write) => !isReadOnlyViewer() && policy(...write),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,
       isFrozen: () => this.host.condition.isFrozen,

@@ -4,7 +4,7 @@ import type { ConfigView, ProbeRecord, ProbeTopic } from '../../core/ports/probe
 import type { SessionId } from '../../core/wire/ids.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { reconfigureRoom } from '../control/reconfigurer.ts';
-import type { TabFault } from '../membership/admin.ts';
+import type { TabFault, WriteRights } from '../membership/admin.ts';
 import type { OwnStatus } from '../membership/signalling/serverReport.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import type { PipeHeader } from '../transport/pipeMux.ts';
@@ -30,8 +30,8 @@ export interface MemberServer {
   fault(fault: ServerFault): void;
   /** Resolves when the condition is in force. */
   setCondition(condition: ServerCondition): Promise<void>;
-  /** See `RoomControl.editors`. */
-  setEditors(editors: readonly number[] | null): void;
+  /** See `RoomControl.writeRights`. */
+  setWriteRights(rights: WriteRights | null): void;
   /** Delays the messages of elections and synchronizations. */
   setSlowMotion(isOn: boolean): void;
   /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */

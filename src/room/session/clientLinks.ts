@@ -14,7 +14,7 @@ import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import type { ChannelKind } from '../membership/signalling/signalling.ts';
 import { StallDetector } from '../transport/stallDetector.ts';
 import { LinkPair, type LinkPairWorld } from '../transport/linkPair.ts';
-import { GOODBYE } from '../transport/peerLink.ts';
+import { GOODBYE, SHUT_OUT } from '../transport/peerLink.ts';
 import type { Pipe, PipeHandler } from '../transport/pipe.ts';
 import { SEATLESS, TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import type { ClientHub } from './clientHub.ts';
@@ -125,7 +125,11 @@ export class ClientLinks {
     this.#shutsOutViewers = isOn;
     for (const [tab, { pair, isTrusted, isNearby }] of isOn ? [...this.#clients] : []) {
       if (isTrusted || isNearby) continue;
-      pair.sayGoodbye();
+      // Both ways, because the room server is about to close, and a relayed link closes with it.
+      this.#signal(tab, { kind: 'shutOut' });
+      pair.sayGoodbye(SHUT_OUT);
+      // This keeps a WebRTC connection open until the goodbye has left.
+      pair.peerGone('sharing has ended');
       this.#drop(tab, 'sharing has ended');
     }
   }
@@ -143,7 +147,10 @@ export class ClientLinks {
   ): Client | null {
     if (this.count >= MAX_CLIENT_COUNT) return null;
     const isTrusted = proof !== undefined && proof === clientProof(this.#world.secret, tab);
-    if (this.#shutsOutViewers && !isTrusted && via !== 'broadcast') return null;
+    if (this.#shutsOutViewers && !isTrusted && via !== 'broadcast') {
+      this.#world.signal(tab, { kind: 'shutOut' }, via);
+      return null;
+    }
     const relay = wanted === 'shared' && !this.#world.hub.isPossible ? undefined : wanted;
     const client: Client = {
       pair: this.#pair(tab, isTrusted, relay),

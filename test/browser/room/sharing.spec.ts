@@ -135,6 +135,7 @@ test('Stop sharing ends the WebRTC links of a viewer and a phone, until the host
   await press(page, 'Stop sharing');
   await expect(guest.getByTestId('shut-out')).toContainText('stopped sharing');
   await expect(phoneState).not.toHaveAttribute('data-server', '1');
+  await expect(phone.getByRole('heading', { name: 'stopped sharing' })).toBeVisible();
   await write(page, '/afterwards', '');
   expect((await status(guest)).serving).toBe(false);
   await press(page, 'Let viewers back');

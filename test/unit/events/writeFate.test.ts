@@ -75,7 +75,9 @@ it('does not pass its commit on to another write that gets the same zxid', () =>
 it('knows the paths of the polls, and no others', () => {
   const { AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH } = paths;
   const ofPolls = [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH, answersPath({ id: 'a' })];
-  expect([...ofPolls, '/hallway', '/hall/mine'].filter(isPollPath)).toEqual(ofPolls);
+  expect([...ofPolls, '/tabkeeper-polls2', '/tabkeeper-polls/mine'].filter(isPollPath)).toEqual(
+    ofPolls,
+  );
 });
 
 describe('a refused write', () => {
@@ -111,9 +113,9 @@ describe('a refused write', () => {
     ['/demo/workers', 'NotEmpty'],
     ['/demo/jobs', 'BadVersion'],
     ['/demo/step', 'NoNode'],
-    ['/hall', 'NotEmpty'],
-    ['/hall/question', 'NoAuth'],
-    ['/hall/mine', 'NodeExists'],
+    ['/tabkeeper-polls', 'NotEmpty'],
+    ['/tabkeeper-polls/question', 'NoAuth'],
+    ['/tabkeeper-polls/mine', 'NodeExists'],
   ])('shows if only a user makes it: %s, %s', (path, error) => {
     expect(isHidden(path, error)).toBe(false);
   });

@@ -1,6 +1,7 @@
 /** The Worker's side of a tab's server: carries out the page's requests on a {@link HostedServer} with an IndexedDB disk. */
 
 import { expose } from 'comlink';
+import type { WriteRights } from '../../../room/membership/admin.ts';
 import type { Timer } from '../../../core/ports/clock.ts';
 import type { ServerInside } from '../../../core/ports/inside.ts';
 import type { ProbeTopic } from '../../../core/ports/probe.ts';
@@ -124,8 +125,8 @@ class WorkerHost implements WorkerApi {
     this.#server.host.setCondition(condition);
   }
 
-  setEditors(editors: readonly number[] | null): void {
-    this.#server.setEditors(editors);
+  setWriteRights(rights: WriteRights | null): void {
+    this.#server.setWriteRights(rights);
   }
 
   setSlowMotion(isOn: boolean): void {

@@ -26,7 +26,7 @@ export interface WorkerPorts {
 
 export interface WorkerApi extends Pick<
   MemberServer,
-  'stop' | 'fault' | 'setEditors' | 'setSlowMotion' | 'learnMembers' | 'watch'
+  'stop' | 'fault' | 'setWriteRights' | 'setSlowMotion' | 'learnMembers' | 'watch'
 > {
   start(options: ServerStartOptions): void;
   setCondition(condition: ServerCondition): void;

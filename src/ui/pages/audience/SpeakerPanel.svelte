@@ -132,6 +132,14 @@
       <p class="muted small">{candidates.problem}</p>
     {/if}
   {/if}
+  {#if speaker.isOpen && speaker.mayRemove && question?.outcome !== null && unasked === null}
+    <p class="muted small">
+      <button class="link" disabled={!isServing} onclick={() => report(speaker.remove())}>
+        Remove polls
+      </button>
+      deletes their znodes and the counter, also from the phones.
+    </p>
+  {/if}
 </div>
 
 <style>

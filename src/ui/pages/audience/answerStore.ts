@@ -3,7 +3,14 @@
 import type { GivenAnswer } from '../../../room/audience/answerer.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { fromBase64Url, toBase64Url } from '../../../room/membership/invites/encoding.ts';
-import { anyText, nonNegative, nullable, shape } from '../../../core/wire/fieldCodec.ts';
+import {
+  anyText,
+  flag,
+  maybe,
+  nonNegative,
+  nullable,
+  shape,
+} from '../../../core/wire/fieldCodec.ts';
 import { SECRET_BYTES } from '../../../room/membership/invites/roomLink.ts';
 import { storedJson, type StoredValue } from '../../base/util/storedValue.ts';
 
@@ -14,7 +21,9 @@ interface StoredPhone {
 
 const phoneField = shape<StoredPhone>({
   secret: anyText,
-  given: nullable(shape<GivenAnswer>({ question: anyText, option: nonNegative })),
+  given: nullable(
+    shape<GivenAnswer>({ question: anyText, option: nonNegative, isStored: maybe(flag) }),
+  ),
 });
 
 export class AnswerStore {

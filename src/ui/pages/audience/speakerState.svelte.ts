@@ -5,9 +5,9 @@ import { ZooKeeper } from '../../../client/zooKeeper.ts';
 import { Asker, type QuestionDraft } from '../../../room/audience/asker.ts';
 import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
 import { AUDIENCE_PATH } from '../../../events/recording/index.ts';
-import { type PollQuestion } from '../../../room/audience/question.ts';
+import { type PollQuestion, POLLS_MARK } from '../../../room/audience/question.ts';
 import type { TabServerStatus } from '../../../room/membership/admin.ts';
-import type { RoomSecret } from '../../../room/membership/invites/roomLink.ts';
+import { mayDeleteData, type RoomSecret } from '../../../room/membership/invites/roomLink.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import type { StoredValue } from '../../base/util/storedValue.ts';
 import { storedQuestion, type UnaskedQuestion } from './unaskedQuestion.ts';
@@ -55,7 +55,7 @@ export class SpeakerState {
       this.#pageClient = pageClient;
       this.#follower?.stop();
       this.#follower = new NodeFollower(pageClient, clientWorld.clock, AUDIENCE_PATH, 0, (node) => {
-        this.isOpen = node !== null;
+        this.isOpen = node?.text === POLLS_MARK;
         if (this.isOpen) this.#openAsker();
       });
     }
@@ -86,6 +86,15 @@ export class SpeakerState {
 
   async clear(): Promise<void> {
     await this.#asker?.clear();
+  }
+
+  /** As with any other znode, deleting needs full control. */
+  get mayRemove(): boolean {
+    return mayDeleteData(this.#secret.right);
+  }
+
+  remove(): Promise<void> {
+    return this.#openAsker().remove();
   }
 
   close(): void {

@@ -1,6 +1,5 @@
 /** A speaker and phones on real servers in virtual time: who may answer, read and change something. */
 
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { describe, expect, it, vi } from 'vitest';
 import { Op, ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { Answerer, type GivenAnswer } from '../../../../src/room/audience/answerer.ts';
@@ -12,11 +11,16 @@ import type { World } from '../../../../src/core/ports/world.ts';
 import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { Perms } from '../../../../src/core/wire/dataRecords.ts';
-import { deriveSecret } from '../../../../src/room/membership/invites/derive.ts';
+import type { WritePolicy } from '../../../../src/core/config/writePolicy.ts';
+import { remoteOf } from '../../../../src/room/transport/pipeNetwork.ts';
+import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { ErrorCode, KeeperError } from '../../../../src/core/wire/errorCodes.ts';
+import type { RoomSecret } from '../../../../src/room/membership/invites/roomLink.ts';
 import { testRandom } from '../membership/testWorld.ts';
 
 const SECRET = { right: 'control', seed: new Uint8Array(16).fill(7) } as const;
+/** A restored room has the same znodes, and another secret. */
+const RESTORED = { right: 'control', seed: new Uint8Array(16).fill(8) } as const;
 const COLOURS: QuestionDraft = {
   text: 'Which colour?',
   options: ['Red', 'Blue'],
@@ -31,13 +35,18 @@ interface Phone {
 class TestHall {
   readonly #ensemble: SimEnsemble;
 
-  private constructor(hasPolicy: boolean) {
-    const config = hasPolicy ? { writePolicy: createViewerPolicy(() => null) } : {};
-    this.#ensemble = new SimEnsemble({ seed: 1, participantCount: 3, config });
+  readonly #speakers = new Set<string | null>();
+
+  /** Viewers may edit, which is when a poll is least protected. */
+  private constructor(seed: number) {
+    const policy = createViewerPolicy(() => ({ editors: [1], viewersMayEdit: true }));
+    const writePolicy: WritePolicy = ({ client }, write, facts) =>
+      policy({ learner: null, client: remoteOf(this.#speakers.has(client) ? 1 : 4) }, write, facts);
+    this.#ensemble = new SimEnsemble({ seed, participantCount: 3, config: { writePolicy } });
   }
 
-  static async open({ hasPolicy = true } = {}): Promise<TestHall> {
-    const hall = new TestHall(hasPolicy);
+  static async open(seed = 1): Promise<TestHall> {
+    const hall = new TestHall(seed);
     hall.#ensemble.startAll();
     await hall.#ensemble.untilServing();
     return hall;
@@ -72,9 +81,11 @@ class TestHall {
     this.#ensemble.crash(sid);
   }
 
-  async client(sids: readonly number[] = [1, 2, 3]): Promise<[ZooKeeper, World]> {
-    const world = this.#ensemble.clientMachine().boot();
-    const addresses = sids.map((sid) => this.#ensemble.clientAddress(sid));
+  async client({ isSpeaker = false } = {}): Promise<[ZooKeeper, World]> {
+    const machine = this.#ensemble.clientMachine();
+    if (isSpeaker) this.#speakers.add(machine.name);
+    const world = machine.boot();
+    const addresses = [1, 2, 3].map((sid) => this.#ensemble.clientAddress(sid));
     const zk = new ZooKeeper(world, { addresses, sessionTimeoutMs: 4_000 });
     await this.settle(zk.connected());
     return [zk, world];
@@ -86,9 +97,9 @@ class TestHall {
   }
 
   /** A speaker, and its client, which has the speaker's rights. */
-  async speakerWithClient(): Promise<[Asker, ZooKeeper]> {
-    const [zk, { clock, random }] = await this.client();
-    return [new Asker(zk, clock, random, SECRET, () => {}), zk];
+  async speakerWithClient(secret: RoomSecret = SECRET): Promise<[Asker, ZooKeeper]> {
+    const [zk, { clock, random }] = await this.client({ isSpeaker: true });
+    return [new Asker(zk, clock, random, secret, () => {}), zk];
   }
 
   async phone(seed: number, given: GivenAnswer | null = null): Promise<Phone> {
@@ -142,7 +153,7 @@ describe('a question to the audience', () => {
     await hall.until(() => two.part.question?.outcome !== null);
     expect(two.part.question?.outcome).toEqual({ right: 0, counts: [1, 1] });
     two.part.answer(0);
-    expect(two.part.chosen).toBe(1);
+    expect(two.part.own).toEqual({ option: 1, state: 'stored' });
   });
 
   it('leaves the phones and the other pages when it is cleared', async () => {
@@ -171,8 +182,7 @@ describe('a question to the audience', () => {
 
   it('is not replaced by an older question that was still being closed', async () => {
     const { hall, speaker } = await answered();
-    const [zk, { clock, random }] = await hall.client();
-    const slow = new Asker(zk, clock, random, SECRET, () => {});
+    const [slow, zk] = await hall.speakerWithClient();
     await hall.until(() => slow.counts[1] === 2);
     const getChildren = zk.getChildren.bind(zk);
     let resume = (): void => {};
@@ -182,12 +192,13 @@ describe('a question to the audience', () => {
       return getChildren(path);
     });
     const closing = slow.settle(0);
+    await hall.until(() => Boolean(speaker.question?.closing));
     await end(hall, speaker);
     await hall.settle(speaker.ask({ ...COLOURS, text: 'And now?' }));
     await hall.until(() => slow.question?.text === 'And now?');
     resume();
     await hall.settle(closing);
-    const { data } = await hall.settle(zk.getData('/hall/question'));
+    const { data } = await hall.settle(zk.getData('/tabkeeper-polls/question'));
     const stored = readQuestion(new TextDecoder().decode(data ?? new Uint8Array()));
     expect(stored).toMatchObject({ text: 'And now?', outcome: null });
   });
@@ -210,9 +221,7 @@ describe('a question to the audience', () => {
   });
 
   it('hides each answer from other phones, which cannot change or delete it either', async () => {
-    const { hall, one, two, question } = await answered();
-    const answers = answersPath(question);
-    expect(await hall.codeOf(two.zk.getChildren(answers))).toBe(ErrorCode.NoAuth);
+    const { hall, one, two } = await answered();
     const path = (await hall.settle(one.zk.getEphemerals()))[0]?.replace('-receipt', '');
     if (path === undefined) throw new Error('the first phone has no answer');
     expect(await hall.codeOf(two.zk.getData(path))).toBe(ErrorCode.NoAuth);
@@ -220,7 +229,9 @@ describe('a question to the audience', () => {
     expect(await hall.codeOf(two.zk.setData(path, '0'))).toBe(ErrorCode.NoAuth);
     expect(await hall.codeOf(two.zk.setACL(path, []))).not.toBe(0);
     expect(await hall.codeOf(two.zk.delete(path))).toBe(ErrorCode.NoAuth);
-    expect(await hall.codeOf(two.zk.setData('/hall/question', 'mine'))).toBe(ErrorCode.NoAuth);
+    expect(await hall.codeOf(two.zk.setData('/tabkeeper-polls/question', 'mine'))).toBe(
+      ErrorCode.NoAuth,
+    );
     expect(await hall.codeOf(one.zk.getData(path))).toBe(0);
   });
 
@@ -254,7 +265,7 @@ describe('a question to the audience', () => {
     const { hall, speaker, one } = await answered();
     one.part.stop();
     const again = await hall.phone(1, one.part.given);
-    await hall.until(() => again.part.chosen === 1);
+    await hall.until(() => again.part.own?.option === 1);
     again.part.answer(0);
     await hall.until(() => speaker.counts.join() === '1,1');
   });
@@ -278,7 +289,7 @@ describe('a question to the audience', () => {
   it('leaves no answers in the tree once it has ended', async () => {
     const { hall, speaker, zk } = await answered();
     await end(hall, speaker);
-    const { children } = await hall.settle(zk.getChildren('/hall'));
+    const { children } = await hall.settle(zk.getChildren('/tabkeeper-polls'));
     expect(children.toSorted()).toEqual(['counter', 'question']);
   });
 
@@ -306,51 +317,187 @@ describe('a question to the audience', () => {
   );
 });
 
-describe('a poll that was stored with ephemeral answers in a container', () => {
-  /** Replaces the answers' parent by a container, or deletes it as the leader does with an empty container. */
-  async function stored(hasContainer: boolean) {
-    const hall = await TestHall.open();
-    const [asker, zk] = await hall.speakerWithClient();
-    await hall.settle(asker.ask(COLOURS));
-    await hall.until(() => asker.question !== null);
-    asker.stop();
-    const question = asker.question ?? expect.fail();
-    await hall.settle(zk.delete(answersPath(question)));
-    if (hasContainer)
-      await hall.settle(zk.create(answersPath(question), '', { mode: CreateMode.CONTAINER }));
-    return { hall, question };
-  }
+describe('a phone’s answer', () => {
+  it('is unconfirmed without a quorum, and stored once it is acknowledged', async () => {
+    const { hall, speaker, one } = await answered();
+    await hall.until(() => one.part.own?.state === 'stored');
+    hall.crash(hall.leader);
+    one.part.answer(0);
+    expect(one.part.own).toEqual({ option: 0, state: 'unconfirmed' });
+    await hall.until(() => one.part.own?.state === 'stored');
+    expect(await end(hall, speaker)).toEqual([1, 1]);
+  });
 
-  it.each([true, false])(
-    'takes answers and can be ended (container exists: %s)',
-    async (hasContainer) => {
-      const { hall, question } = await stored(hasContainer);
-      const phone = await hall.phone(1, { question: question.id, option: 0 });
-      await hall.until(() => phone.part.chosen === 0);
-      await hall.sleep(1_000);
-      const speaker = await hall.speaker();
-      await hall.until(() => speaker.counts[0] === 1);
-      expect(await end(hall, speaker)).toEqual([1, 0]);
+  it.each(Array.from({ length: sampleSize(25, 500) }, (_, index) => TEST_SEED + index))(
+    'is in the result if it is called stored, whenever the poll ends (seed %i)',
+    async (seed) => {
+      const hall = await TestHall.open(seed);
+      const [draws, speaker] = [testRandom(seed).bytes(64).values(), await hall.speaker()];
+      const draw = (count: number): number => (draws.next().value ?? 0) % count;
+      await hall.settle(speaker.ask(COLOURS));
+      const phones: Answerer[] = [];
+      while (phones.length < 6) phones.push((await hall.phone(phones.length + 1)).part);
+      await hall.until(() => phones.every(({ question }) => question !== null));
+      const [endStep, crashStep] = [draw(12), draw(36)];
+      let ending: Promise<unknown> = Promise.resolve();
+      for (let step = 0; step < 12; step++) {
+        phones[draw(6)]?.answer(draw(2));
+        if (step === endStep) ending = speaker.settle(0).catch((error: unknown) => error);
+        if (step === crashStep) hall.crash(hall.leader);
+        await hall.sleep(draw(4));
+      }
+      // The speaker presses the button again after an error.
+      if ((await hall.settle(ending)) !== undefined) await hall.settle(speaker.settle(0));
+      await hall.until(() => phones.every(({ question }) => Boolean(question?.outcome)));
+      await hall.sleep(3_000);
+
+      const counts = phones[0]?.question?.outcome?.counts ?? [];
+      const stored = phones.flatMap(({ own }) => (own?.state === 'stored' ? [own.option] : []));
+      const unsure = phones.filter(({ own }) => own?.state === 'unconfirmed').length;
+      for (const [option, count] of counts.entries()) {
+        const certain = stored.filter((one) => one === option).length;
+        expect(count).toBeGreaterThanOrEqual(certain);
+        expect(count).toBeLessThanOrEqual(certain + unsure);
+      }
+      expect(counts).toHaveLength(2);
     },
   );
 
-  it('keeps an answer whose ephemeral znode ends with its old session', async () => {
-    const hall = await TestHall.open({ hasPolicy: false });
-    const [speaker, zk] = await hall.speakerWithClient();
-    await hall.settle(speaker.ask(COLOURS));
-    await hall.until(() => speaker.question !== null);
-    const question = speaker.question ?? expect.fail();
-    const name = bytesToHex(deriveSecret(testRandom(1).bytes(16), `answer ${question.id}`, 16));
-    const path = `${answersPath(question)}/${name}`;
-    const [old] = await hall.client();
-    await hall.settle(old.create(path, '1', { mode: CreateMode.EPHEMERAL }));
-    await hall.phone(1, { question: question.id, option: 1 });
-    await hall.sleep(1_000);
-    await hall.settle(old.close());
-    await hall.sleep(1_000);
-    expect((await hall.settle(zk.exists(path)))?.ephemeralOwner).toBe(0n);
-    expect(await end(hall, speaker)).toEqual([0, 1]);
+  it('is not taken by a full poll, and the phone knows why', async () => {
+    const { hall, question } = await answered();
+    const [filler] = await hall.client();
+    const acl = [{ perms: Perms.READ, id: { scheme: 'digest', id: question.reader } }];
+    const path = `${answersPath(question)}/${'0'.repeat(32)}`;
+    const receipt = Op.create(`${path}-receipt`, '', { mode: CreateMode.EPHEMERAL, acl });
+    await hall.settle(filler.multi([receipt]));
+    const { zk, part } = await hall.phone(3);
+    const exists = zk.exists.bind(zk);
+    vi.spyOn(zk, 'exists').mockImplementation(async (...args) => {
+      const stat = await exists(...args);
+      return stat && { ...stat, numChildren: stat.numChildren + 1_994 };
+    });
+    await hall.until(() => part.question !== null);
+    part.answer(0);
+    await hall.until(() => part.own?.state !== 'unconfirmed');
+    expect(part.own?.state).toBe('full');
   });
+
+  it('is written again if the answers were deleted while the poll was open', async () => {
+    const { hall, speaker, zk, question } = await answered();
+    const parent = answersPath(question);
+    const { children } = await hall.settle(zk.getChildren(parent));
+    const paths = [...children.map((name) => `${parent}/${name}`), parent];
+    await hall.settle(zk.multi(paths.map((path) => Op.delete(path))));
+    await hall.sleep(2_000);
+    expect((await hall.settle(zk.getChildren(parent))).children).toHaveLength(4);
+    expect(await end(hall, speaker)).toEqual([0, 2]);
+  });
+});
+
+it('a poll is ended by another page if the page that started to end it has gone', async () => {
+  const { hall, speaker, zk, one } = await answered();
+  await hall.speaker();
+  vi.spyOn(zk, 'getChildren').mockReturnValue(new Promise(() => {}));
+  void speaker.settle(1);
+  await hall.until(() => Boolean(one.part.question?.outcome));
+  expect(one.part.question?.outcome).toEqual({ right: 1, counts: [0, 2] });
+});
+
+describe('in a restored room', () => {
+  async function answerIn(hall: TestHall, speaker: Asker): Promise<readonly number[]> {
+    const { part } = await hall.phone(3);
+    await hall.until(() => speaker.question?.outcome === null);
+    await hall.until(() => part.question?.id === speaker.question?.id);
+    part.answer(0);
+    await hall.until(() => part.own?.state === 'stored');
+    return end(hall, speaker);
+  }
+
+  async function restore(hall: TestHall, old: Asker, ...phones: readonly Phone[]) {
+    for (const part of [old, ...phones.map(({ part }) => part)]) part.stop();
+    return hall.speakerWithClient(RESTORED);
+  }
+
+  it('a new poll works', async () => {
+    const { hall, speaker: old, one, two } = await answered();
+    await end(hall, old);
+    const [speaker] = await restore(hall, old, one, two);
+    await hall.settle(speaker.ask(COLOURS));
+    expect(await answerIn(hall, speaker)).toEqual([1, 0]);
+  });
+
+  it('an open poll is asked again, and its unreadable answers go when it ends', async () => {
+    const { hall, speaker: old, one, two } = await answered();
+    const [speaker, zk] = await restore(hall, old, one, two);
+    expect(await answerIn(hall, speaker)).toEqual([1, 0]);
+    expect(speaker.question?.text).toBe(COLOURS.text);
+    const { children } = await hall.settle(zk.getChildren('/tabkeeper-polls'));
+    expect(children.toSorted()).toEqual(['counter', 'question']);
+  });
+
+  it('an open question about the old room’s next leader leaves the phones', async () => {
+    const hall = await TestHall.open();
+    const [old, { part }] = [await hall.speaker(), await hall.phone(1)];
+    await hall.settle(old.ask({ ...COLOURS, leaderAfter: { epoch: 1, sids: [1, 2] } }));
+    await hall.until(() => part.question !== null);
+    await restore(hall, old);
+    await hall.until(() => part.question === null);
+  });
+
+  it.each([
+    ['of the same room are removed too', SECRET, false],
+    ['of a backup stay, since their ACL names the old room', RESTORED, true],
+  ])('polls work beside those of 2.0.0, which %s', async (_, secret, stays) => {
+    const { hall, speaker: old, zk, one, two, question } = await answered();
+    const withAnyone = (perms: number) => ({
+      acl: [
+        { perms: Perms.ALL, id: { scheme: 'digest', id: question.reader } },
+        { perms, id: { scheme: 'world', id: 'anyone' } },
+      ],
+    });
+    const answers = `/hall/answers-${question.id}`;
+    await hall.settle(old.remove());
+    await hall.settle(
+      zk.multi([
+        Op.create('/hall', '', withAnyone(Perms.READ)),
+        Op.create('/hall/counter', '', withAnyone(Perms.READ | Perms.WRITE)),
+        Op.create('/hall/question', JSON.stringify(question), withAnyone(Perms.READ)),
+        Op.create(answers, '', withAnyone(Perms.CREATE)),
+        Op.create(`${answers}/${'0'.repeat(32)}`, '1', withAnyone(0)),
+      ]),
+    );
+    for (const part of [old, one.part, two.part]) part.stop();
+    const [speaker] = await hall.speakerWithClient(secret);
+    await hall.settle(speaker.ask(COLOURS));
+    expect(await answerIn(hall, speaker)).toEqual([1, 0]);
+    await hall.settle(speaker.remove());
+    const { children } = await hall.settle(zk.getChildren('/'));
+    expect(children.toSorted()).toEqual(stays ? ['hall', 'zookeeper'] : ['zookeeper']);
+  });
+});
+
+describe('removing the polls', () => {
+  it('deletes their znodes, even during a poll, and the phones show nothing of them', async () => {
+    const { hall, speaker, zk, one } = await answered();
+    await hall.settle(speaker.remove());
+    await hall.until(() => one.part.question === null && one.part.count === null);
+    await hall.sleep(5_000);
+    expect((await hall.settle(zk.getChildren('/'))).children).toEqual(['zookeeper']);
+  });
+
+  it('keeps a znode that a user has put among them', async () => {
+    const { hall, speaker, zk } = await answered();
+    await hall.settle(zk.create('/tabkeeper-polls/notes'));
+    expect(await hall.codeOf(speaker.remove())).toBe(ErrorCode.NotEmpty);
+    expect((await hall.settle(zk.getChildren('/tabkeeper-polls'))).children).toEqual(['notes']);
+  });
+});
+
+it('polls do not start below a znode of another format', async () => {
+  const hall = await TestHall.open();
+  const [speaker, zk] = await hall.speakerWithClient();
+  await hall.settle(zk.create('/tabkeeper-polls', 'Tabkeeper polls 3'));
+  await expect(hall.settle(speaker.ask(COLOURS))).rejects.toThrow('other data than polls');
 });
 
 it('a second question and a changed answer take no zxid for a refused create', async () => {
@@ -364,10 +511,10 @@ it('a second question and a changed answer take no zxid for a refused create', a
   phone.part.answer(1);
   await hall.until(() => speaker.counts[1] === 1);
   expect(hall.txnCount - before).toBe(1);
-  // The result, the deletion of the answers, and the next question.
+  // The closing, the result, the deletion of the answers, and the next question.
   await end(hall, speaker);
   await hall.settle(speaker.ask(COLOURS));
-  expect(hall.txnCount - before).toBe(4);
+  expect(hall.txnCount - before).toBe(5);
 });
 
 describe('the question who will lead next', () => {
@@ -391,8 +538,8 @@ describe('the question who will lead next', () => {
     }
     expect(first.question?.outcome !== null).toBe(hasLeaderPage);
     await hall.sleep(10_000);
-    // The result, and the deletion of the answers.
-    expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 2]);
+    // The closing, the result, and the deletion of the answers.
+    expect([first.question?.outcome?.right, hall.txnCount - before]).toEqual([0, 3]);
   });
 
   it('names the next leader, even if another has followed it before a page settles it', async () => {
@@ -450,6 +597,7 @@ describe('the node of a question', () => {
       options: ['One'],
       reader: 'speaker:x',
       leaderAfter: null,
+      closing: null,
       outcome: null,
     };
     expect(readQuestion(JSON.stringify(good))).toEqual(good);

@@ -1,4 +1,4 @@
-/** Whose writes the leader accepts while viewers cannot edit. */
+/** Whose writes the leader accepts. */
 
 import { expect, it } from 'vitest';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
@@ -6,6 +6,7 @@ import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.t
 import { remoteOf } from '../../../../src/room/transport/pipeNetwork.ts';
 
 const [PAGE, EDITOR, VIEWER] = [remoteOf(0), remoteOf(2), remoteOf(4)];
+const RIGHTS = { editors: [1, 2], viewersMayEdit: false };
 const FACTS = {
   exists: () => true,
   dataOf: () => null,
@@ -20,7 +21,7 @@ it.each([
   ['a viewer’s page', VIEWER, PAGE, false],
   ['a viewer’s observer that names an editor as its client', VIEWER, EDITOR, false],
 ])('a write from %s', (_who, learner, client, isAllowed) => {
-  const policy = createViewerPolicy(() => [1, 2]);
+  const policy = createViewerPolicy(() => RIGHTS);
   expect(policy({ learner, client }, { op: 'delete', path: '/app' }, FACTS)).toBe(isAllowed);
 });
 
@@ -28,9 +29,30 @@ it.each([
   [1_999, true],
   [2_000, false],
 ])('a new session may answer a poll with %i znodes: %s', (childCount, isAllowed) => {
-  const path = `/hall/answers-${'a'.repeat(32)}/${'b'.repeat(32)}-receipt`;
+  const path = `/tabkeeper-polls/answers-${'a'.repeat(32)}/${'b'.repeat(32)}-receipt`;
   const write = { op: 'create', path, flags: CreateMode.EPHEMERAL, acl: [] } as const;
   const facts = { ...FACTS, childCountOf: () => childCount };
-  const policy = createViewerPolicy(() => [1, 2]);
+  const policy = createViewerPolicy(() => RIGHTS);
   expect(policy({ learner: VIEWER, client: PAGE }, write, facts)).toBe(isAllowed);
+});
+
+const ANSWERS = `/tabkeeper-polls/answers-${'a'.repeat(32)}`;
+
+it.each([
+  ['setData', '/tabkeeper-polls/counter', true],
+  ['setData', `${ANSWERS}/${'b'.repeat(32)}`, true],
+  ['setData', '/tabkeeper-polls-of-mine', true],
+  ['setData', '/tabkeeper-polls', false],
+  ['setData', '/tabkeeper-polls/question', false],
+  ['setData', ANSWERS, false],
+  ['create', '/tabkeeper-polls', false],
+  ['create', ANSWERS, false],
+  ['delete', '/tabkeeper-polls/counter', false],
+  ['delete', `${ANSWERS}/${'b'.repeat(32)}`, false],
+  ['setACL', '/tabkeeper-polls/counter', false],
+] as const)('a viewer that may edit can %s %s: %s', (op, path, isAllowed) => {
+  const policy = createViewerPolicy(() => ({ ...RIGHTS, viewersMayEdit: true }));
+  const write = { op, path, data: new Uint8Array(1) };
+  expect(policy({ learner: VIEWER, client: PAGE }, write, FACTS)).toBe(isAllowed);
+  expect(policy({ learner: EDITOR, client: PAGE }, write, FACTS)).toBe(true);
 });

@@ -74,3 +74,20 @@ it('phones move to WebRTC without losing a connection', async () => {
   expect(transports()).toEqual(new Set(['webrtc']));
   expect(phones.flatMap(({ closed }) => closed)).toEqual([]);
 });
+
+it.each([true, false])(
+  'phones know that sharing has stopped, until it resumes (WebRTC: %s)',
+  async (hasWebRtc) => {
+    const { hall, servers, phones } = await openHall({ hasWebRtc });
+    const readStates = () => new Set(phones.map(({ member }) => member.isShutOut));
+    for (const { session } of servers) session.shutOutViewers(true);
+    await hall.run(200);
+    expect(readStates()).toEqual(new Set([true]));
+    phones.push(new TestClient(hall));
+    await hall.run(5_000, 20);
+    expect(readStates()).toEqual(new Set([true]));
+    for (const { session } of servers) session.shutOutViewers(false);
+    await hall.run(30_000, 20);
+    expect(readStates()).toEqual(new Set([false]));
+  },
+);

@@ -85,15 +85,15 @@ test('a run of writes counts its refusals', async () => {
 
 test('a poll’s writes and the page’s refusals replace no headline, and those refusals have no cell or row', async () => {
   const { room, after, client } = await open();
-  await after(client.create('/hall'));
-  await after(client.create('/hall/question'));
+  await after(client.create('/tabkeeper-polls'));
+  await after(client.create('/tabkeeper-polls/question'));
   await room.fault(1, 'crash 2');
   await room.room.run(3_000);
   const { headline } = room.page(1).read();
   expect(headline).toContain('took over');
   const page = new ZooKeeper(room.page(1).tab.seated.clientWorld, { addresses: ['tab-1'] });
-  await after(page.setData('/hall/question', 'x'));
-  await after(page.setData('/hall/question', 'x', 0));
+  await after(page.setData('/tabkeeper-polls/question', 'x'));
+  await after(page.setData('/tabkeeper-polls/question', 'x', 0));
   await after(page.create('/demo/workers/Carol'));
   const screen = room.page(1).read();
   expect(screen.headline).toBe(headline);
@@ -102,7 +102,7 @@ test('a poll’s writes and the page’s refusals replace no headline, and those
       .cells.flat()
       .filter((cell) => cell?.isFailed),
   ).toEqual([]);
-  expect(readRowTexts(room, 1).at(-1)).toMatch(/^set \/hall\/question x \| Committed/);
+  expect(readRowTexts(room, 1).at(-1)).toMatch(/^set \/tabkeeper-polls\/question x \| Committed/);
 });
 
 test('under a leader of 1.11.0, a refusal has its error, and a forced expiry its cause', async () => {

@@ -1,0 +1,46 @@
+/** Deletes what polls have left in the tree. Deleting needs no access to an answer itself, only to its parent. */
+
+import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
+import { ANSWERS_PREFIX, AUDIENCE_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
+import { answersPath, readQuestion } from './question.ts';
+
+/** The top znode of the first format. Its ACL lets only the speaker of the room that created it delete anything. */
+const FIRST_FORMAT_PATH = '/hall';
+const OWN_CHILD = /^(question|counter|answers-[0-9a-f]{32})$/;
+
+/** Also deletes those that an interrupted page has left behind. */
+export async function deleteEndedAnswers(zk: ZooKeeper): Promise<void> {
+  // In this order, because another page may ask a question in between.
+  const { children } = await zk.getChildren(AUDIENCE_PATH);
+  const { data } = await zk.getData(QUESTION_PATH);
+  const latest = readQuestion(new TextDecoder().decode(data ?? new Uint8Array()));
+  const openPath = latest?.outcome === null ? answersPath(latest) : null;
+  for (const path of children.map((name) => `${AUDIENCE_PATH}/${name}`))
+    if (path.startsWith(ANSWERS_PREFIX) && path !== openPath) await deleteWithChildren(zk, path);
+}
+
+/** `speaker` is the digest id with which `zk` is signed in. Rejects with NotEmpty if a user has added other znodes. */
+export async function deletePolls(zk: ZooKeeper, speaker: string): Promise<void> {
+  if ((await zk.exists(FIRST_FORMAT_PATH)) !== null) {
+    const { acl } = await zk.getACL(FIRST_FORMAT_PATH);
+    if (acl?.some(({ id }) => id.id === speaker) === true) await deleteTop(zk, FIRST_FORMAT_PATH);
+  }
+  await deleteTop(zk, AUDIENCE_PATH);
+}
+
+async function deleteTop(zk: ZooKeeper, top: string): Promise<void> {
+  const { children } = await zk.getChildren(top);
+  // The question goes first. Without it no phone answers, and no page recreates the answers' parent.
+  const names = children
+    .filter((name) => OWN_CHILD.test(name))
+    .sort()
+    .reverse();
+  for (const name of names) await deleteWithChildren(zk, `${top}/${name}`);
+  await zk.delete(top);
+}
+
+async function deleteWithChildren(zk: ZooKeeper, parent: string): Promise<void> {
+  const { children } = await zk.getChildren(parent);
+  const paths = [...children.map((name) => `${parent}/${name}`), parent];
+  await zk.multi(paths.map((path) => Op.delete(path)));
+}
