@@ -96,3 +96,4 @@ export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs
 export { WriteEvents } from './writes/writeEvents.ts';
 export type { WriteFate } from './writes/writeFate.ts';
 export { type DroppedWrites, type Write, Writes } from './writes/writes.ts';
+export { findMissedWrite } from './elections/missedWrite.ts';

@@ -16,7 +16,7 @@ export { BY_TEST } from './sentences/commandSentences.ts';
 export { explainServerState, type StateAnswer } from './sentences/explainServerState.ts';
 export { type ExplanationText, wordExplanation } from './sentences/explanationText.ts';
 export { findOpening, isCrashOf } from './sentences/filmOpening.ts';
-export { findLandmarks, type Landmark } from './sentences/landmarks.ts';
+export { findLandmarks, type Landmark, listTimelineMarks } from './sentences/landmarks.ts';
 export {
   describeMarkRow,
   explainMessage,

@@ -35,6 +35,19 @@ export function findHalt(active: readonly ActiveFault[], server: number): Halt |
   return state === 'running' ? null : state;
 }
 
+/** Whether a room's command resets or heals the link to a server that has crashed, which only completes that crash. */
+export function isOnDeadLink(event: ProbeEvent): boolean {
+  if (event.type !== 'deed') return false;
+  const { parsed, faults = [] } = event;
+  const ends =
+    parsed?.verb === 'release'
+      ? [parsed.way.from, parsed.way.to]
+      : parsed?.verb === 'break'
+        ? parsed.between
+        : [];
+  return ends.some((sid) => findHalt(faults, sid) === 'crashed');
+}
+
 export type Cut = Extract<ActiveFault, { readonly from: number }>;
 
 /** Whether the fault holds all messages from one server to another. */

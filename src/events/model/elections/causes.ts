@@ -6,7 +6,7 @@ import type { Outages } from '../servers/outages.ts';
 import { select, sidOf } from '../timeline/select.ts';
 
 /** No timeout of a room or the lab is longer, so an older fault is not the cause. */
-const MAX_NOTICE_MS = 30_000;
+export const MAX_NOTICE_MS = 30_000;
 /** A server may learn only after a repair that the other side has given up. A leader checks once per tick. */
 const MAX_AFTERMATH_MS = 2_500;
 /** A shorter time between a fault and its first effect is not worth a step, and a shorter delay causes no election. */

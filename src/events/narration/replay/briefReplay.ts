@@ -1,4 +1,4 @@
-/** Shortens the replay of an election or a join to three steps in plain words, for somebody new to ZooKeeper. Pure. */
+/** Shortens the replay of an election or a join to a few steps in plain words, for somebody new to ZooKeeper. Pure. */
 
 import type { Replay, ReplayStep, StepKind } from './replay.ts';
 
@@ -20,8 +20,13 @@ export function briefReplay(replay: Replay): Replay {
     evidence: { kind: 'note', heading: '', text: '' },
   });
   if (won !== undefined) {
+    const voteIndex = replay.steps.findIndex(({ kind }) => kind !== 'missed' && kind !== 'fault');
+    const opening =
+      first.kind === 'missed'
+        ? replay.steps.slice(0, voteIndex).map((step) => retell(step, step.title, step.detail))
+        : [retell(first, first.title, 'Without a leader, nothing can be written.')];
     const steps = [
-      retell(first, first.title, 'Without a leader, nothing can be written.'),
+      ...opening,
       retell(won, `A majority elects server ${leader.sid}`, 'None of them has newer data.'),
       retell(last, 'Writes continue', 'Every committed write is still there.'),
     ];

@@ -12,6 +12,8 @@ import type { Timeline } from '../../model/timeline/timeline.ts';
 import { formatTxnLabel } from '../words/writeText.ts';
 import { zxidText } from '../words/zxidText.ts';
 import { findCause, MIN_WAIT_MS } from '../../model/elections/causes.ts';
+import { findMissedWrite } from '../../model/elections/missedWrite.ts';
+import { mergeEarlyOutages, missedWriteKey } from './openingSteps.ts';
 import { buildFateStep, findNextEpoch, summarizeWrite } from './fateSteps.ts';
 import { findFaultKeys, findLossKeys, stepsDown, withWaitStep } from './faultSteps.ts';
 import { withClient } from './clientSteps.ts';
@@ -145,9 +147,10 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
     (entry) => span.synced.includes(entry),
   );
   const needed = [sidOf(first), leader ?? sidOf(first)];
+  const missed = findMissedWrite(recording.timeline, span);
   const excerpt = cutExcerpt(
     recording,
-    fromMs,
+    Math.min(fromMs, missed?.commit.atMs ?? fromMs),
     finished.at(-1)?.atMs ?? endMs,
     Math.min(decidedMs, during.at(-1)?.atMs ?? fromMs),
     needed,
@@ -164,8 +167,9 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
   const isEarly = (entry: Entry): boolean =>
     syncs.some(({ record }) => record.event.learner === entry.record.sid);
   const faults = findFaultKeys(excerpt).filter(({ entry }) => entry.atMs < endMs);
-  const steps = buildSteps(excerpt, [
-    ...faults,
+  const allSteps = buildSteps(excerpt, [
+    ...(missed === null ? [] : [missedWriteKey(excerpt, missed)]),
+    ...mergeEarlyOutages(excerpt, faults, fromMs),
     ...findLossKeys(voting),
     ...findFirstVoteKeys(excerpt, voting),
     ...findLoadKeys(excerpt, voting),
@@ -184,6 +188,9 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
       .map((entry) => joinedKey(excerpt, entry)),
   ]);
 
+  // Durations count from the cause.
+  const opening = allSteps.filter(({ atMs }) => atMs < fromMs);
+  const steps = allSteps.slice(opening.length);
   const cause = decision?.record.event.cause;
   const won = steps.findLast(({ kind }) => kind === 'won');
   const supporters =
@@ -230,7 +237,7 @@ function replayElection(recording: Recording, nearMs: number): Replay | null {
             )
           : 'A partly recorded election',
     voters: membership.allVoters,
-    steps: withWaitStep(steps, excerpt, first),
+    steps: [...opening, ...withWaitStep(steps, excerpt, first)],
     caveats: describeMissing(
       isLeaderReported && !(hasGap && fault !== first)
         ? unreported

@@ -3,6 +3,7 @@
 import type { StateCause } from '../../../core/ports/probe.ts';
 import type { EnsemblePicture } from '../../model/servers/ensemblePicture.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../model/timeline/causalOrder.ts';
+import { isOnDeadLink } from '../../recording/recordedFaults.ts';
 import { idList, serverListTitle } from '../words/sentence.ts';
 import { MIN_WAIT_MS } from '../../model/elections/causes.ts';
 import type { Absence, Outage } from '../../model/servers/outages.ts';
@@ -47,7 +48,7 @@ export function findFaultKeys(excerpt: Excerpt): readonly KeyEvent[] {
       };
     }
     const text = describeNetwork(entry, sids);
-    if (text === null) return [];
+    if (text === null || (isOnDeadLink(entry.record.event) && entry !== entries[0])) return [];
     const earlier = entry === entries[0] ? describeEarlierCuts(excerpt, entry) : null;
     return {
       entry,

@@ -28,6 +28,7 @@ export interface Replay {
 }
 
 export type StepKind =
+  | 'missed'
   | 'fault'
   | 'wait'
   | 'lost'

@@ -7,6 +7,7 @@ import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
 import { CATCH_UP_PATH, type OwnAction } from '../../snapshot/ownAction.ts';
 import type { SnapshotServer } from '../../snapshot/servers.ts';
+import { describeError } from '../../views/znodes/problemText.ts';
 import { type FaultControl, StagedFaults } from './stagedFaults.ts';
 
 export interface StagedRoom {
@@ -25,6 +26,12 @@ export const READING_MS = 3_000;
 const CLAIM_CHECK_COUNT = 3;
 /** The session must not expire on the way, since that would be a transaction. This is the longest that a room grants. */
 const SESSION_TIMEOUT_MS = 40_000;
+
+/** The usual texts for these would speak of the user's own write or session. */
+const CLIENT_PROBLEMS: Readonly<Partial<Record<number, string>>> = {
+  [ErrorCode.ConnectionLoss]: 'A server that it needs has left or lost its leader.',
+  [ErrorCode.SessionExpired]: 'A server that it needs was away for too long.',
+};
 
 export class Staging {
   readonly room: StagedRoom;
@@ -47,7 +54,8 @@ export class Staging {
       this.room.setAction(null);
       // Heal is no failure: the headline goes on to tell what the servers really do.
       if (this.faults.wereHealed()) return null;
-      throw error;
+      if (!(error instanceof KeeperError)) throw error;
+      throw new Error(CLIENT_PROBLEMS[error.code] ?? describeError(error), { cause: error });
     } finally {
       await this.faults
         .end()

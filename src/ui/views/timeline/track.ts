@@ -5,6 +5,7 @@ import {
   findBurstBoundaries,
   findIndexAtTime,
   findJoinMs,
+  findMissedWrite,
   type JoinSpan,
   listElections,
   MIN_EVENT_GAP_MS,
@@ -12,7 +13,11 @@ import {
   type Timeline,
   TimelineScale,
 } from '../../../events/model/index.ts';
-import { findLandmarks, type Landmark } from '../../../events/narration/index.ts';
+import {
+  findLandmarks,
+  type Landmark,
+  listTimelineMarks,
+} from '../../../events/narration/index.ts';
 import { type FaultSpan, findFaultSpans } from '../../../events/recording/index.ts';
 
 /** Ticks of one kind are at least this fraction of the track apart. */
@@ -82,13 +87,17 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
     else gaps.push({ at, until });
   }
 
-  const landmarks = findLandmarks(explained, self);
+  const shownElections = spaceOut(elections, ({ fromMs }) => fromMs);
+  const missedWrites = shownElections.flatMap(
+    (election) => findMissedWrite(timeline, election) ?? [],
+  );
+  const landmarks = listTimelineMarks(findLandmarks(explained, self), missedWrites).filter(isShown);
   return {
     scale,
     toMs,
     gaps,
     joinMs: findJoinMs(timeline),
-    elections: spaceOut(elections, ({ fromMs }) => fromMs),
+    elections: shownElections,
     lastJoin: joins.at(-1) ?? null,
     landmarks: [false, true].flatMap((isFault) =>
       spaceOut(

@@ -3,6 +3,9 @@
 import { expect, test } from 'vitest';
 import { describeStep, findDoneSteps } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { chooseCast } from '../../../../src/ui/panels/staging/stagingPlan.ts';
+import { briefReplay } from '../../../../src/events/narration/replay/briefReplay.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
+import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -53,6 +56,41 @@ test.each([
   await checkElection(await openRoom({ servers, isSlow }), 2);
 });
 
+test.each([
+  [3, ['Server 3 misses a write', 'Server 2 crashes'], 'Server 2 crashes'],
+  [
+    5,
+    ['Servers 4 and 5 miss a write', 'Server 2 crashes', 'Server 3 crashes'],
+    'Servers 2 and 3 crash',
+  ],
+] as const)(
+  'with %i voters, every tab’s replay and timeline tell the scene, and not its staging',
+  async (servers, opening, crashMark) => {
+    const room = await openRoom({ servers, isSlow: false });
+    await start(room, 1)();
+    await room.room.run(2_000);
+    for (const { timeline } of room.pages.values()) {
+      const track = buildTrack(timeline, timeline.span?.toMs ?? 0) ?? expect.fail();
+      const { fromMs } = track.elections.at(-1) ?? expect.fail();
+      const replay = buildReplay(timeline, { kind: 'election', fromMs });
+      const titles = replay.steps.map(({ title }) => title);
+      expect(titles.slice(0, opening.length)).toEqual(opening);
+      expect(titles.join()).not.toMatch(/link|connections between/);
+      expect(titles).toContain('Server 1 wins with a majority');
+      expect(replay.steps[0]?.detail).toContain('“create /catch-up/kept”');
+      expect(replay.summary).toMatch(/^\d+ ms until a leader was serving/);
+      expect(briefReplay(replay).steps.map(({ title }) => title)).toEqual([
+        ...opening,
+        'A majority elects server 1',
+        'Writes continue',
+      ]);
+      const marks = track.landmarks.map(({ label }) => label);
+      expect(marks.slice(-2)).toEqual([opening[0], crashMark]);
+      expect(marks.join()).not.toMatch(/reset|healed/);
+    }
+  },
+);
+
 test('it asks who will win, and the result stays until Heal', async () => {
   const room = await openRoom({ servers: 5, isSlow: false });
   const read = recordStory(room.page(1));
@@ -101,6 +139,16 @@ test('it is cancelled, and leaves no fault, if a voter closes during the first w
   expect(room.page(1).tab.seated.control.faults).toEqual([]);
 });
 
+test('it names the cause if its client’s server closes', async () => {
+  const room = await openRoom({ isSlow: false });
+  const finish = start(room, 3);
+  await room.room.run(500);
+  room.close(1);
+  expect(await finish()).toEqual({
+    failure: 'A server that it needs has left or lost its leader.',
+  });
+});
+
 test('the entry says why the room cannot afford it', async () => {
   const room = await openRoom({ servers: 5, isSlow: false });
   const ask = (hasDemo = false) => chooseCast(room.page(1).read().snapshot, hasDemo);
@@ -131,3 +179,26 @@ test('the guide offers it, asks for Heal afterwards, and then goes on', async ()
   await heal(room);
   expect(read().isDone).toBe(true);
 });
+
+test.each([false, true])(
+  'meanwhile no tab’s hint asks for anything (slow motion %s)',
+  async (isSlow) => {
+    const room = await openRoom({ isSlow });
+    const view = {
+      right: 'control',
+      mayEdit: true,
+      hasDemo: false,
+      isInFrame: () => false,
+    } as const;
+    const texts = new Set<string | undefined>();
+    for (const page of room.pages.values()) {
+      page.listeners.add(({ snapshot }) => {
+        if (snapshot.picture.faults.length === 0) return;
+        const hint = describeStep('newestLog', { ...view, snapshot });
+        if (!hint?.title.includes('beat a higher id')) texts.add(hint?.text);
+      });
+    }
+    await start(room, 1)();
+    expect([...texts]).toEqual(['Watch the headline. Heal, below the diagram, ends the faults.']);
+  },
+);
