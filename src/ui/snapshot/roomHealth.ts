@@ -216,9 +216,11 @@ function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
     majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  // Without a cut, only a voter's report is outdated.
-  if (suffice(...members.filter(isVoting)))
-    return { kind: 'electing', ...(faults.some(cutsLink) && { isSplit: true }) };
+  // Unless the cuts separate them, only a voter's report is outdated.
+  if (suffice(...members.filter(isVoting))) {
+    const isSplit = faults.some(cutsLink) && !canElect(members.filter(isVoting), rules);
+    return { kind: 'electing', ...(isSplit && { isSplit }) };
+  }
 
   const shortage = {
     upCount: voters.filter(isVoting).length,

@@ -3,6 +3,7 @@
 import { counterOf, epochOf } from '../../../core/wire/ids.ts';
 import type { Election } from '../../../events/model/index.ts';
 import {
+  joinSentences,
   serverList,
   serverListTitle,
   victoryText,
@@ -165,14 +166,17 @@ function joiners(situation: Leading, { scene, disabledRule }: ClusterSnapshot): 
   const syncing = skipsSync ? [] : followers.filter(({ isSynced }) => !isSynced);
   const about = [...joining, ...syncing];
   if (about.length === 0) return null;
-  const names = serverListTitle(sidsOf(about));
-  const isOne = about.length === 1;
-  const catchingUp = isOne ? `${names} is catching up.` : `${names} are catching up.`;
-  const notYet = isOne ? `${names} does not follow it yet.` : `${names} do not follow it yet.`;
+  const say = (voters: readonly Voter[], one: string, many: string): string | null =>
+    voters.length === 0
+      ? null
+      : (voters.length === 1 ? one : many).replace('{Servers}', serverListTitle(sidsOf(voters)));
   return {
     topic: 'joining',
     sids: sidsOf(about),
-    detail: joining.length === 0 ? catchingUp : notYet,
+    detail: joinSentences(
+      say(syncing, '{Servers} is catching up.', '{Servers} are catching up.'),
+      say(joining, '{Servers} does not follow it yet.', '{Servers} do not follow it yet.'),
+    ),
     why: WHY_JOINING,
     reasons: reasonsOf(about),
   };

@@ -237,3 +237,20 @@ it('offers no reload to a server whose data was deleted, because that would cost
   };
   expect([findAction('elsewhere'), findAction('here')]).toEqual(['start', 'startOrReload']);
 });
+
+it('the minority’s tab advises no Heal if only its news of the majority is outdated', () => {
+  const faults = [2, 3].flatMap((other) => [
+    { kind: 'partition', from: 1, server: other } as const,
+    { kind: 'partition', from: other, server: 1 } as const,
+  ]);
+  const link = { state: 'down', via: null } as Member['link'];
+  const found = roomOf(
+    [
+      { isSelf: true, epoch: epoch(1) },
+      { state: 'FOLLOWING', serving: true, epoch: epoch(1), link },
+      { epoch: epoch(2) },
+    ],
+    { faults },
+  );
+  expect([found.hasQuorum, found.room.health]).toEqual([false, { kind: 'electing' }]);
+});

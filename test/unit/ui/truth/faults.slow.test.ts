@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { summarizeFaults } from '../../../../src/ui/views/cluster/faults.ts';
 import { ScriptedRoom } from './scriptedRoom.ts';
+import { openRoom, recordStory } from './stories.ts';
 
 test('a clock’s offset is given in hours', async () => {
   const room = await ScriptedRoom.open();
@@ -32,4 +33,15 @@ test('the hint asks for Heal, and not for Start, while the disk is full', async 
     'First create a znode that it will miss. Then start it.',
     'It is not running. Press Start on its card.',
   ]);
+});
+
+test('no tab advises Heal while the majority of a partition is slow to elect', async () => {
+  const room = await openRoom({ isSlow: false });
+  const stories = [...room.pages.values()].map(recordStory);
+  Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: 1_700 });
+  await room.fault(1, 'partition 2 | 1 3');
+  await room.room.run(20_500);
+  expect(room.page(2).read().snapshot.leader).toBeNull();
+  await room.room.until(() => room.page(1).tab.isServing, 30_000);
+  for (const read of stories) expect(JSON.stringify(read())).not.toContain('Heal');
 });

@@ -95,6 +95,12 @@ describe('in the lab', () => {
     }
   });
 
+  it('a follower that is syncing is not said not to follow, although another server does not yet', () => {
+    const run = playRun(['@500 crash 1 2', '@600 start 1 2'], { voterCount: 5 });
+    const all = eventTimes(run).map((atMs) => headlineAt(run, atMs));
+    expect(all.join('\n')).toMatch(/Server \d is catching up. Server \d does not follow it yet./);
+  });
+
   it('the wait for a timeout is described, not the DIFF before it', () => {
     const run = playRun([
       ...WRITES,
