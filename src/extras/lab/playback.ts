@@ -103,6 +103,11 @@ export class Playback {
     return true;
   }
 
+  /** Plays the next command or event. Returns false, and plays nothing, if none is due by `timeMs`. */
+  stepBy(timeMs: number): boolean {
+    return this.#nextMs() <= timeMs && this.#next();
+  }
+
   /**
    * Executes a command now, and drops the run's later commands.
    * @throws RunTextError if the command is invalid

@@ -16,6 +16,7 @@ import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
 const WRITE_TIMEOUT_MS: Readonly<Record<Pace, number>> = { quick: 1_000, real: 10_000 };
 /** Number of majorities to try per seed. Each seed needs a replay of the run, which is the main cost. */
 const GROUPS_PER_SEED_COUNT = 3;
+const FIRST_SALT = 'seed0';
 
 export interface WriteTimingQuery {
   readonly run: Run;
@@ -39,7 +40,7 @@ export function* measureWriteTimings({
   count,
 }: WriteTimingQuery): Generator<WriteTiming | null, void> {
   if (run.commands[at] === undefined) throw new RangeError(`the run has no command ${at}`);
-  let trace = yield* traceWrite(run, at, 'seed0');
+  let trace = yield* traceWrite(run, at, FIRST_SALT);
   const groups = listSurvivorGroups(trace.world);
   const groupCount = Math.min(groups.length, GROUPS_PER_SEED_COUNT);
   for (let index = 0; index < count; index++) {
@@ -72,28 +73,30 @@ interface WriteTrace {
 }
 
 /**
- * Records the disk states that follow a write. It reseeds when the request is sent and plays for twice the reply's
- * latency, because with a rule disabled the reply can arrive before the write is durable.
+ * Records the disk states that follow a write, under the run's later commands, which may be what loses it. It reseeds when
+ * the request is sent, and plays for twice the reply's latency, because with a rule disabled the reply can arrive before
+ * the write is durable.
  */
 function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteTrace> {
   const write = new WriteTracker(run, at);
-  const playback = new Playback({ ...run, commands: run.commands.slice(0, at + 1) }, write);
+  const playback = new Playback(run, write);
   yield* playTo(playback, { eventCount: 0, commandCount: at + 1, timeMs: 0 });
   const { world } = playback;
   const { time } = world;
   const sentMs = time.nowMs;
-  world.reroll(salt);
+  // One trace keeps the run's own timing, so that the result never contradicts the run.
+  if (salt !== FIRST_SALT) world.reroll(salt);
   const changed = watchDisks(world);
   let disks = world.durableDisks();
   const moments: DiskSample[] = [{ afterMs: 0, disks }];
   let replyAfterMs: number | null = null;
   let endMs = sentMs + WRITE_TIMEOUT_MS[run.setup.pace];
-  while (time.nextEventMs() <= endMs) {
-    time.step();
+  while (playback.stepBy(endMs)) {
     const afterMs = time.nowMs - sentMs;
     if (replyAfterMs === null && write.outcome !== null) {
       replyAfterMs = afterMs;
-      endMs = sentMs + 2 * afterMs;
+      // After a lost connection, the next leader decides.
+      if (write.outcome.kind !== 'unknown') endMs = sentMs + 2 * afterMs;
     }
     if (changed.size === 0) continue;
     disks = new Map([...disks, ...world.durableDisks(changed)]);
@@ -119,17 +122,20 @@ function watchDisks({ ensemble }: LabWorld): Set<Sid> {
 }
 
 /**
- * Finds the first disk state from which the write is recovered. A durable write stays durable, so a binary search needs
- * only a few power cuts.
+ * Finds the first disk state from which the write is recovered. A write that a new leader has dropped never comes back,
+ * so if the last state has it, a binary search needs only a few power cuts.
  */
 function safeAfterMs(
   { world, salt, write, moments }: WriteTrace,
   survivors: readonly number[],
 ): number | null {
-  if (write === null) return null;
-  const first = countLeading(moments, ({ disks }) => {
+  const last = moments.at(-1);
+  if (write === null || last === undefined) return null;
+  const isLost = ({ disks }: DiskSample): boolean => {
     const { ensemble, leader } = restartFromDisks(world, disks, survivors, salt);
     return leader === null || !hasWrite(ensemble, leader, write);
-  });
-  return moments[first]?.afterMs ?? null;
+  };
+  return isLost(last)
+    ? null
+    : (moments[countLeading(moments.slice(0, -1), isLost)]?.afterMs ?? null);
 }

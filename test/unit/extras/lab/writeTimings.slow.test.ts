@@ -17,7 +17,7 @@ function survives(afterMs: number, survivors: readonly number[], salt: string): 
   const playback = new Playback(RUN, write);
   playback.playTo({ eventCount: 0, commandCount: WRITE + 1, timeMs: 0 });
   const askedMs = playback.position.timeMs;
-  playback.world.reroll(salt);
+  if (salt !== 'seed0') playback.world.reroll(salt);
   playback.playUntil(askedMs + afterMs);
   const { world } = playback;
   world.inject({ verb: 'powerOff', servers: [1, 2, 3] });
@@ -71,6 +71,19 @@ describe('The point of no return', () => {
       );
       expect(computeDurabilityCurves(all).durableAfterMs).toBeNull();
     }
+  });
+
+  it('never comes for a write that a later fault of the run has lost', () => {
+    const lost = [
+      writing(0.01, 'crash 1').run,
+      writing(0.01, 'partition 1 3 | 2', 'hold 3 > 1').run,
+    ];
+    for (const run of lost) {
+      const { durableAfterMs } = computeDurabilityCurves(timings(run, WRITE, 6));
+      expect(durableAfterMs).toBeNull();
+    }
+    const kept = writing(50, 'crash 3').run;
+    expect(computeDurabilityCurves(timings(kept, WRITE, 6)).durableAfterMs).toBeLessThan(3);
   });
 
   it('is separate for each write, even if a client sends two at once', () => {
