@@ -63,6 +63,12 @@ test('a link that opens a tab ignores the second click', async () => {
   expect(onclick).toHaveBeenCalledTimes(1);
 });
 
+test('a button with data-single-click ignores the second click', async () => {
+  const { onclick, control } = showControl(BUTTON.replace('>', ' data-single-click>'));
+  await control.dblClick();
+  expect(onclick).toHaveBeenCalledTimes(1);
+});
+
 test('a dialog that the first click has opened stays open, until a separate click beside it', async () => {
   const onclose = vi.fn();
   const children = createRawSnippet(() => ({ render: () => '<p>Text</p>' }));

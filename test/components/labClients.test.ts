@@ -1,9 +1,10 @@
 /** The lab's Data tab: clients send requests, and the table compares the servers' data. */
 
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Locator, page } from 'vitest/browser';
 import { parseRun } from '../../src/extras/lab/runText.ts';
 import type { LabState } from '../../src/extras/lab/pages/lab/labState.svelte.ts';
+import { ignoreStrayDoubleClicks } from '../../src/ui/base/util/doubleClicks.ts';
 import { showLab } from './harness/playedLab.ts';
 
 const clients = page.getByTestId('clients');
@@ -100,4 +101,21 @@ test('the table marks the server that lacks a znode, at any moment', async () =>
   await expect.element(hello).not.toHaveClass('differs');
   lab.show(405);
   await expect.element(hello).not.toBeInTheDocument();
+});
+
+test('a double click adds one client, sends one request and injects one fault', async () => {
+  onTestFinished(ignoreStrayDoubleClicks());
+  const lab = await showRun(...THREE);
+  const execute = vi.spyOn(lab, 'executeAndPlay').mockImplementation(() => {});
+  const buttons = [
+    page.getByTestId('add-client'),
+    client('Alice').getByRole('button', { name: 'Create' }),
+    page.getByTestId('crash-leader'),
+  ];
+  for (const button of buttons) await button.dblClick();
+  expect(execute.mock.calls.map(([line]) => line.split(' ')[0])).toEqual([
+    'client',
+    'create',
+    'crash',
+  ]);
 });

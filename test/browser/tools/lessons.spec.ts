@@ -237,6 +237,25 @@ test('a double click on Next does not skip a lesson’s last step', async ({ pag
   await expect(page).toHaveURL(new RegExp(`lesson=${id}&step=${lesson.steps.length}$`));
 });
 
+test('a double click moves a lesson by one step', async ({ page, appUrl }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const found = LESSONS.find(({ lesson }) =>
+    lesson.steps.slice(0, 4).every(({ question }) => question === null),
+  );
+  if (found === undefined) throw new Error('every lesson starts with a question');
+  await page.goto(`${appUrl}learn#lesson=${found.id}&step=3`);
+  const progress = page.getByRole('progressbar', { name: 'Step' });
+  for (const [button, step] of [
+    ['lesson-back', '2'],
+    ['lesson-next', '3'],
+  ] as const) {
+    await stopped(page);
+    await page.getByTestId(button).dblclick();
+    await stopped(page);
+    await expect(progress).toHaveAttribute('aria-valuenow', step);
+  }
+});
+
 /** The short example in docs/lessons.md. */
 const EXAMPLE_LESSON = /```\n(tabkeeper lesson[\s\S]*?)```/.exec(
   readFileSync('docs/lessons.md', 'utf8'),

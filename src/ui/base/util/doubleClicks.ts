@@ -1,6 +1,7 @@
 /**
  * Makes a double click one action. The first click often puts another button under the pointer, or changes what the
- * button does, and the second click was not meant for that. Quick clicks on an unchanged control all count.
+ * button does, and the second click was not meant for that. Quick clicks on an unchanged control all count, unless
+ * it opens a tab or has `data-single-click`, as the lab's commands do.
  */
 
 const CONTROLS =
@@ -18,8 +19,8 @@ function describeClick({ target }: MouseEvent): Click {
   return { control, label: control?.getAttribute('aria-label') ?? control?.textContent ?? null };
 }
 
-const opensTab = (control: Element | null): boolean =>
-  control instanceof HTMLAnchorElement && control.target === '_blank';
+const actsOnce = (control: Element | null): boolean =>
+  control?.matches('a[target="_blank"], [data-single-click]') === true;
 
 /** Call it before any other click listener is added to the window. Returns a function that undoes it. */
 export function ignoreStrayDoubleClicks(): () => void {
@@ -30,7 +31,7 @@ export function ignoreStrayDoubleClicks(): () => void {
     if (event.detail === 1) first = click;
     if (event.detail <= 1) return;
     const isSame = click.control === first.control && click.label === first.label;
-    if (isSame && !opensTab(click.control)) return;
+    if (isSame && !actsOnce(click.control)) return;
     event.preventDefault();
     event.stopImmediatePropagation();
   }

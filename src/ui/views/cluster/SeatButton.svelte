@@ -37,7 +37,13 @@
     {@render content()}
   </a>
 {:else}
-  <button class={classes} {title} onclick={action.onselect} data-testid={action.testid}>
+  <button
+    class={classes}
+    {title}
+    data-single-click
+    onclick={action.onselect}
+    data-testid={action.testid}
+  >
     {@render content()}
   </button>
 {/if}

@@ -88,6 +88,7 @@
     class={{ small }}
     disabled={leader === undefined}
     onclick={() => leader && inject({ verb: 'crash', servers: [leader.sid] })}
+    data-single-click
     data-testid={leader === undefined ? null : 'crash-leader'}
   >
     <Zap />{isStandalone ? 'Crash the server' : 'Crash the leader'}
@@ -101,13 +102,21 @@
     <button
       class={{ small }}
       onclick={() => inject({ verb: 'start', servers: down })}
+      data-single-click
       data-testid="start-all"
     >
       Start all
     </button>
   {/if}
   <FaultList faults={networkFaults}>
-    <button class="small" onclick={() => inject({ verb: 'heal' })} data-testid="heal">Heal</button>
+    <button
+      class="small"
+      onclick={() => inject({ verb: 'heal' })}
+      data-single-click
+      data-testid="heal"
+    >
+      Heal
+    </button>
   </FaultList>
   {#if lab.error !== null}<ErrorText>{lab.error}</ErrorText>{/if}
 {/snippet}

@@ -94,7 +94,9 @@
 </script>
 
 {#snippet request(label: string, { server }: ClientView, words: readonly string[])}
-  <button class="small" disabled={server === null} onclick={() => send(...words)}>{label}</button>
+  <button class="small" disabled={server === null} data-single-click onclick={() => send(...words)}>
+    {label}
+  </button>
 {/snippet}
 
 <section class="padded stack" aria-labelledby={id} data-testid="clients">
@@ -105,6 +107,7 @@
         class={{ primary: isPrimary && names.length === 0 }}
         disabled={newServer === undefined}
         onclick={() => send('client', newName, String(newServer?.sid))}
+        data-single-click
         data-testid="add-client"
       >
         <Plus />Add a client
@@ -151,7 +154,9 @@
       <p class="row small">
         <span class="status" data-testid="client-status">{clientStatus(client)}</span>
         {#if retry !== null && client.server !== null}
-          <button class="link" onclick={() => lab.executeAndPlay(retry)}>Retry</button>
+          <button class="link" data-single-click onclick={() => lab.executeAndPlay(retry)}>
+            Retry
+          </button>
         {/if}
         {#if client.hasLock}<span class="tag accent">holds the lock</span>{/if}
         {#if underLoad.includes(name)}<span class="tag">keeps writing</span>{/if}

@@ -137,6 +137,7 @@
       class="ghost"
       disabled={stepIndex === 0}
       onclick={() => void move('back')}
+      data-single-click
       data-testid="lesson-back"
     >
       <ChevronLeft /> Back
@@ -168,6 +169,7 @@
         class="primary"
         disabled={reader.needsAnswer || reader.isCorrecting}
         onclick={() => void move('next')}
+        data-single-click
         data-testid="lesson-next"
       >
         <span class="truncate">{nextLabel}</span>
