@@ -14,8 +14,11 @@ const MARKS: readonly (readonly [mark: readonly number[], encoding: string])[] =
 ];
 
 /** Throws the system's error if the file cannot be read, and a `ConfigError` if it is not text. */
-export function readTextFile(file: string): string {
-  const text = decode(readFileSync(file));
+export const readTextFile = (file: string): string => decodeTextFile(file, readFileSync(file));
+
+/** Throws a `ConfigError` if the bytes are not text. */
+export function decodeTextFile(file: string, bytes: Buffer): string {
+  const text = decode(bytes);
   if (text.includes('\0')) {
     throw new ConfigError(null, `${file} is not plain text: save it again as UTF-8`);
   }

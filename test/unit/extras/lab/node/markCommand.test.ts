@@ -1,5 +1,6 @@
 /** `tabkeeper mark` reads a class's answers from a file, and prints which students solved which challenge. */
 
+import { zipSync } from 'fflate';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,6 +56,46 @@ test('mark refuses a file without answers and an unknown challenge, and says wha
   await expect(runMark([file])).rejects.toThrow('has no link to a run');
   await expect(runMark([file, '--challenge', 'none'])).rejects.toThrow('There are: one-cut,');
   await expect(runMark([])).rejects.toThrow('takes one file');
+});
+
+test('mark numbers the rows of a form without a plain name, and --name chooses the columns', async () => {
+  const link = await answerTo('one-cut', '@600 partition 1 2 | 3 4');
+  await writeFile(file, `Timestamp,Email,Who are you?,Answer\n9:00,anna@example.org,Anna,${link}`);
+  const table = String(await printed());
+  expect(table).toMatch(/^Row 2 +One cut .*solved$/m);
+  expect(table).toMatch(/--name 1.*\n {2}1 {2}Timestamp\n {2}2 {2}Email\n {2}3 {2}Who are you\?/);
+  expect(table).not.toMatch(/anna/i);
+  expect(await printed('--name', '3')).toMatch(/^Anna +One cut/m);
+  expect(await printed('--name', '3,1')).toMatch(/^Anna 9:00 +One cut/m);
+  await expect(runMark([file, '--name', '5'])).rejects.toThrow(/the last column of .* is 4/);
+  await expect(runMark([file, '--name', 'Who'])).rejects.toThrow(
+    'takes the numbers of the columns',
+  );
+});
+
+test('a name keeps its letters, or a message names the encoding', async () => {
+  const link = await answerTo('one-cut', '@600 partition 1 2 | 3 4');
+  const errors = vi.spyOn(console, 'error').mockImplementation(() => {});
+  const text = `Name;Comment;Link\r\nAnna Müller;don\x92t;${link}\r\n`;
+  for (const bytes of [Buffer.from(`\ufeff${text}`, 'utf16le'), Buffer.from(text, 'latin1')]) {
+    await writeFile(file, bytes);
+    expect(await printed()).toMatch(/^Anna Müller +One cut/m);
+  }
+  expect(errors.mock.calls).toEqual([[expect.stringContaining('it was read as Latin-1')]]);
+  errors.mockRestore();
+  await writeFile(file, Buffer.from(`${text}\x8aimon;;${link}`, 'latin1'));
+  expect(await printed()).toMatch(
+    /^Anna Müller .*\nRow 3 [^]*encoding, such as Š in Windows-1252/m,
+  );
+});
+
+test.each([
+  ['is a zip. Unpack it', zipSync({ 'answers.csv': new Uint8Array(1) })],
+  ['is a workbook. Save it', zipSync({ 'xl/workbook.xml': new Uint8Array(1) })],
+  ['is a workbook. Save it', Buffer.from('d0cf11e0a1b11ae100', 'hex')],
+])('mark says that a file %s', async (message, bytes) => {
+  await writeFile(file, bytes);
+  await expect(runMark([file])).rejects.toThrow(message);
 });
 
 const linkTo = async (run: string): Promise<string> =>

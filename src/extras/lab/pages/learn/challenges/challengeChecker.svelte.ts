@@ -21,9 +21,15 @@ export class ChallengeChecker {
   checkedRun: Run | null = $state.raw(null);
   /** The status changes of that run. They stay until the next result arrives. */
   #statuses: readonly ChallengeStatus[] = $state.raw([]);
-  readonly #worker = new OwnWorker<typeof checkChallenge>(startWorker);
-  /** Only the result of the latest request is used. */
-  #requestCount = 0;
+  readonly #worker: OwnWorker<typeof checkChallenge>;
+  /** The newest request that the Worker has not started. A check can take seconds, so older ones are dropped. */
+  #waiting: readonly [Challenge, Run] | null = null;
+  #isChecking = false;
+  #isClosed = false;
+
+  constructor(makeWorker: ConstructorParameters<typeof OwnWorker>[0] = startWorker) {
+    this.#worker = new OwnWorker<typeof checkChallenge>(makeWorker);
+  }
 
   /** The status at `seenMs`, so that it does not give away what happens later. */
   getStatus(seenMs: number): ChallengeStatus | undefined {
@@ -31,21 +37,33 @@ export class ChallengeChecker {
   }
 
   check(challenge: Challenge, run: Run): void {
-    const request = ++this.#requestCount;
-    this.#worker.answer(this.#worker.remote(challenge, run)).then(
-      (statuses) => {
-        if (request !== this.#requestCount) return;
-        this.#statuses = statuses;
-        this.checkedRun = run;
-      },
-      () => {
-        if (request === this.#requestCount) this.hasFailed = true;
-      },
-    );
+    this.#waiting = [challenge, run];
+    if (!this.#isChecking) void this.#checkWaiting();
   }
 
   close(): void {
-    this.#requestCount++;
+    this.#isClosed = true;
     this.#worker.end();
+  }
+
+  async #checkWaiting(): Promise<void> {
+    this.#isChecking = true;
+    while (this.#waiting !== null && !this.#isClosed) {
+      const [challenge, run] = this.#waiting;
+      this.#waiting = null;
+      try {
+        const statuses = await this.#worker.answer(this.#worker.remote(challenge, run));
+        if (this.#isSuperseded) continue;
+        this.#statuses = statuses;
+        this.checkedRun = run;
+      } catch {
+        if (!this.#isSuperseded) this.hasFailed = true;
+      }
+    }
+    this.#isChecking = false;
+  }
+
+  get #isSuperseded(): boolean {
+    return this.#waiting !== null || this.#isClosed;
   }
 }
