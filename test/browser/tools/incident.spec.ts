@@ -7,6 +7,7 @@ import type { Locator, Page } from '@playwright/test';
 import { zipSync } from 'fflate';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pack } from '../../unit/inspect/archives.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { expect, test } from '../harness/servers.ts';
 
@@ -87,6 +88,70 @@ test('the inspector finds the cause of an incident in the logs, with the lines t
   await page.getByTestId('tab-files').click();
   await page.getByTestId('open-data').click();
   await expect(page.getByTestId('inspect-verdict')).toContainText('No damage found.');
+});
+
+test('an archive for each server gives three servers, whose transactions lead back to the diagnosis', async ({
+  page,
+  appUrl,
+}) => {
+  const archives = await Promise.all(
+    (['.zip', '.tar.gz', '.zip'] as const).map((suffix, at) =>
+      pack(`zk${at + 1}`, suffix, {
+        'logs/server.txt': readFileSync(
+          `${INCIDENT_LOGS}/apache-killed-leader/server.${at + 1}.log.gz`,
+        ),
+        'conf/zoo.cfg': Buffer.from('tickTime=2000\n'),
+        'data/myid': Buffer.from(`${at + 1}\n`),
+        ...Object.fromEntries(
+          readdirSync(DATA).map((name) => [
+            `${name.startsWith('log.') ? 'datalog' : 'data'}/version-2/${name}`,
+            readFileSync(join(DATA, name)),
+          ]),
+        ),
+      }),
+    ),
+  );
+  await page.setViewportSize(LAPTOP);
+  await page.goto(`${appUrl}inspect`);
+  await page
+    .getByTestId('inspect-files')
+    .setInputFiles(
+      archives
+        .flatMap((files) => Object.entries(files))
+        .map(([name, bytes]) => ({
+          name,
+          mimeType: 'application/octet-stream',
+          buffer: Buffer.from(bytes),
+        })),
+    );
+  await page.getByTestId('tab-files').click();
+  const clock = page.getByLabel('Server 1: seconds to add to its clock');
+  await clock.fill('0.002');
+  await page.keyboard.press('Tab');
+  await expect(page.getByTestId('incident-clock').first()).toContainText('Set by you');
+
+  await page.getByTestId('open-data').click();
+  const choices = page.getByTestId('drop').getByRole('button', { name: /^Server/ });
+  await expect(choices).toHaveText([
+    'Server 1: zk1.zip/data',
+    'Server 2: zk2.tar.gz/data',
+    'Server 3: zk3.zip/data',
+  ]);
+  await choices.first().click();
+  await expect(page.getByTestId('inspect-verdict')).toContainText('digests match the tree');
+  const list = page.getByTestId('inspect-server');
+  await list.selectOption({ index: 1 });
+  await page.getByTestId('tab-files').click();
+  await expect(page.getByTestId('files')).toContainText('zk2.tar.gz/data');
+  await expect(list).toHaveValue('1');
+  await page.getByTestId('try-in-lab').click();
+  await expect(page.getByTestId('taken-data')).toContainText('the data of servers 1, 2, and 3');
+  await page.keyboard.press('Escape');
+
+  await page.getByTestId('back-to-diagnosis').click();
+  await expect(page.getByTestId('cause').first()).toHaveAttribute('data-kind', 'stoppedServer');
+  await page.getByTestId('tab-files').click();
+  await expect(clock).toHaveValue('0.002');
 });
 
 test('a user can correct which server a log is from and its clock, and cancel a long read', async ({

@@ -66,6 +66,45 @@ function young(type: typeof OpCode.setData | typeof OpCode.reconfig): readonly F
   );
 }
 
+/** Young servers in these folders, each with that `myid` or none. */
+const youngIn = (ids: Readonly<Record<string, number | null>>): readonly FileSet[] =>
+  Object.entries(ids).flatMap(([folder, id]) =>
+    young(OpCode.setData).map((set) => ({
+      ...set,
+      folder,
+      epochs: [
+        { name: 'currentEpoch', text: folder },
+        ...(id === null ? [] : [{ name: 'myid', text: `${id}\n` }]),
+      ],
+    })),
+  );
+
+test.each<[string, Record<string, number | null>, readonly string[]]>([
+  ['the order of the folders does not matter', { a: 3, b: 1, c: 2 }, ['1 b', '2 c', '3 a']],
+  ['a missing server’s id stays free', { a: 1, b: 3 }, ['1 a', '3 b']],
+  ['a directory without a myid gets the free id', { a: 3, b: null, c: 1 }, ['1 c', '2 b', '3 a']],
+  ['large ids are renumbered', { a: 30, b: 10, c: 20 }, ['1 b', '2 c', '3 a']],
+  ['an old history is no server', { a: 1, 'a/superseded-1': null }, ['1 a']],
+  ['a backup within a directory is no server', { a: 1, 'a/version-2.bak': null }, ['1 a']],
+])('if the voters are unknown, %s', (_, ids, expected) => {
+  const { servers } = identifyEnsemble(youngIn(ids));
+  expect(
+    servers.map(({ sid, files }) => `${sid} ${new TextDecoder().decode(files[0]?.bytes)}`),
+  ).toEqual(expected);
+});
+
+test('a server that has only its myid starts empty', () => {
+  const wiped = youngIn({ c: 3 }).map((set) => ({ ...set, logs: [], snapshots: [] }));
+  expect(importDirectories([...youngIn({ a: 1, b: 2 }), ...wiped])).toMatchObject({
+    sids: [1, 2],
+    missing: [3],
+  });
+});
+
+test('a second directory of one server is refused, and not copied as another server', () => {
+  expect(() => identifyEnsemble(youngIn({ a: 1, b: 1 }))).toThrow('a and b both have the myid 1');
+});
+
 const withLater = (type: Parameters<typeof young>[0]): readonly FileSet[] =>
   dropped([1, 3]).map((set) => ({
     ...set,
@@ -88,7 +127,7 @@ test('ordinary writes since the snapshots leave the voters known', () => {
 });
 
 test('a transaction that only one of three known voters has is kept', async () => {
-  const sets = [...withLater(OpCode.setData).slice(0, 1), ...dropped([1, 3])];
+  const sets = [...withLater(OpCode.setData).slice(0, 1), ...dropped([1], false), ...dropped([3])];
   const { pieces, ...notes } = importDirectories(sets);
   expect(notes).toMatchObject({
     missing: [],
