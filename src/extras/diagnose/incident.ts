@@ -159,6 +159,8 @@ export interface Cause {
   readonly evidence: readonly Clue[];
   /** The ensemble has repaired it by itself, so it comes after all other causes. */
   readonly isRecovered?: true;
+  /** The server that did not come back only fell silent, so it may be frozen. */
+  readonly isSilent?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];
 }

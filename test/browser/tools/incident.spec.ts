@@ -113,17 +113,15 @@ test('an archive for each server gives three servers, whose transactions lead ba
   );
   await page.setViewportSize(LAPTOP);
   await page.goto(`${appUrl}inspect`);
-  await page
-    .getByTestId('inspect-files')
-    .setInputFiles(
-      archives
-        .flatMap((files) => Object.entries(files))
-        .map(([name, bytes]) => ({
-          name,
-          mimeType: 'application/octet-stream',
-          buffer: Buffer.from(bytes),
-        })),
-    );
+  await page.getByTestId('inspect-files').setInputFiles(
+    archives
+      .flatMap((files) => Object.entries(files))
+      .map(([name, bytes]) => ({
+        name,
+        mimeType: 'application/octet-stream',
+        buffer: Buffer.from(bytes),
+      })),
+  );
   await page.getByTestId('tab-files').click();
   const clock = page.getByLabel('Server 1: seconds to add to its clock');
   await clock.fill('0.002');

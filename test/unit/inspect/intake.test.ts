@@ -111,7 +111,7 @@ describe('a tar', () => {
     ['.tar', (tar: Uint8Array) => tar],
     ['.tar.gz', (tar: Uint8Array) => gzipSync(tar)],
   ])('that is cut short gives the files before the cut, and says so: %s', async (_, compress) => {
-    const names = [...'abcdefgh'];
+    const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     const files = { ...Object.fromEntries(names.map((name) => [name, TEXT])), z: noise(50_000) };
     const found = await read(input('all', compress(await tarOf(files)).subarray(0, 40_000)));
     expect(Object.keys(found)).toEqual([...names, 'z'].map((name) => `all/${name}`).concat('all'));

@@ -173,6 +173,9 @@ function causeOf(server: LostServer, mayBeShutdown: boolean, log: MergedLog): Ca
     ...explain(server, log),
     servers: lane === null ? [] : [lane.server],
     span: computeTimeSpan([noticed]),
+    ...(isSilence(noticed) &&
+      lane !== null &&
+      findLastShutdown(lane, log) === null && { isSilent: true }),
     evidence: [createLineClue(`${noticed.lane.name} loses its connection to ${name}.`, noticed)],
     against,
   };

@@ -40,6 +40,7 @@ export class IncidentReplay extends RecordingControls {
     const cluster: ClusterState = new ClusterState(0, membership, endMs, endMs, false);
     for (const batch of film) cluster.addEvents(batch);
     for (const cause of causes) if (cause.kind === 'pause') markPaused(cluster, cause);
+    for (const cause of causes) if (cause.isSilent) markSilent(cluster, cause);
     super(cluster.playhead, fromMs, endMs());
     this.cluster = cluster;
     this.#causes = causes;
@@ -54,7 +55,8 @@ export class IncidentReplay extends RecordingControls {
     const serving = cluster.timeline.explained.findLast(
       ({ record }) => record.event.type === 'serving',
     );
-    this.show(causes[0]?.span.fromMs ?? serving?.atMs ?? fromMs);
+    const [cause] = causes;
+    this.show(cause === undefined ? (serving?.atMs ?? fromMs) : findStartMs(cluster, cause));
   }
 
   override show(atMs: number): void {
@@ -109,6 +111,20 @@ export class IncidentReplay extends RecordingControls {
   }
 }
 
+/**
+ * The timeline puts each event a little after its millisecond. So if a cause starts with a server's stop, this is the time
+ * of that event. Otherwise the server would still be drawn as running.
+ */
+function findStartMs({ timeline }: ClusterState, { servers, span }: Cause): number {
+  const stop = timeline.explained.findLast(
+    ({ record }) =>
+      record.event.type === 'stopped' &&
+      servers.includes(Number(record.sid)) &&
+      Math.abs(record.timeMs - span.fromMs) < 1,
+  );
+  return Math.max(span.fromMs, stop?.atMs ?? span.fromMs);
+}
+
 /** A paused server logs nothing, so its pause has to be added to the events. */
 function markPaused(cluster: ClusterState, { servers, span }: Cause): void {
   const records = servers.flatMap((server) => [
@@ -116,6 +132,13 @@ function markPaused(cluster: ClusterState, { servers, span }: Cause): void {
     seatRecord(server, span.fromMs - 1, SILENT),
     seatRecord(server, span.toMs, null),
   ]);
+  cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
+}
+
+/** A server that fell silent for good may be frozen, so it must not be drawn as stopped. */
+function markSilent(cluster: ClusterState, { servers, span, certainty }: Cause): void {
+  if (certainty === 'possible') return;
+  const records = servers.map((server) => seatRecord(server, span.fromMs - 1, SILENT));
   cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
 }
 
