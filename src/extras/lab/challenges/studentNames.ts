@@ -36,8 +36,8 @@ export function classifyTitle(title: string): TitleKind {
 
 const MAX_NAME_LENGTH = 80;
 const MAX_WORD_COUNT = 8;
-/** Controls are escaped when they are printed, and those of a wrong encoding are reported. */
-const NAME_CHARACTERS = /^[\p{L}\p{M}\p{N}\p{Cf}\x80-\x9f\ufffd '’‘`´.,&+/_·・-]+$/u;
+/** Names from a chat can have emoji. Controls are escaped when they are printed, and those of a wrong encoding are reported. */
+const NAME_CHARACTERS = /^[\p{L}\p{M}\p{N}\p{Cf}\p{Emoji}\x80-\x9f\ufffd '’‘`´.,&+/_·・-]+$/u;
 /** Such as `van`, `de` and `and`. */
 const PARTICLE_LENGTH = 3;
 
