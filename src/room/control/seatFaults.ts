@@ -25,6 +25,7 @@ import {
   describeExpiry,
   describeFault,
   type FaultLabel,
+  keyOfFault,
   listSharedFaults,
 } from './faultText.ts';
 import { outlivesTab } from './faultCommands.ts';
@@ -97,14 +98,14 @@ export class SeatFaults {
     if (this.#shared.inForce.length > 0) this.#publish();
   }
 
-  /** The faults to display, one per component. */
+  /** The faults to display: one per component, and the notices. */
   get list(): readonly TabFault[] {
     const all = [
       ...[...this.#notices.values()].map(({ shown }) => shown),
       ...listSharedFaults(this.#shared, this.#server.sid),
       ...(this.#process === null ? [] : [this.#process.shown]),
     ];
-    return [...new Map(all.map((shown) => [shown.part, shown])).values()];
+    return [...new Map(all.map((shown) => [keyOfFault(shown), shown])).values()];
   }
 
   /** Whether the server is frozen or powered off, in which case its tab must not send keep-alives either. */

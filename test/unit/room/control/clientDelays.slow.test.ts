@@ -59,3 +59,15 @@ it.each([Infinity, 0, 50])(
     expect(activeFaultField.read(json)).toEqual(fault);
   },
 );
+
+it.each(['cut', 'hold'])('every tab records an expiry between "%s" and its heal', async (verb) => {
+  const { room, host, leader, third, viewer, give, id } = await roomWithClient();
+  const lines = [`${verb} ${id}`, `expire ${id}`, 'heal'];
+  for (const line of lines) expect((await give(line)).answer).toBeNull();
+  await room.run(15_000);
+  for (const { records } of [host, leader, third, viewer]) {
+    expect(records.flatMap(({ event }) => (event.type === 'deed' && event.command) || [])).toEqual(
+      lines,
+    );
+  }
+});
