@@ -238,6 +238,7 @@ const PUBLIC_MODULES = {
     'isAlive',
     'keptSurvey',
     'listenError',
+    'listenerErrors',
     'nodeClock',
     'oracleFile',
     'readJaas',

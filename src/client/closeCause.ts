@@ -4,9 +4,11 @@ export type CloseCause =
   /** A recipe treats the session as expired. */
   | 'givenUp'
   /** A recipe must not replace the session. */
-  | 'testEnded';
+  | 'testEnded'
+  /** On an error: its request failed because the client was closed. */
+  | 'clientClosed';
 
-/** A client can have both causes. */
+/** A client can have several causes. */
 const keyOf = (cause: CloseCause): symbol => Symbol.for(`tabkeeper.${cause}`);
 
 export const setCloseCause = (client: object, cause: CloseCause): void =>

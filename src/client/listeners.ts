@@ -4,18 +4,14 @@ import { badArgument } from './arguments.ts';
 
 export type ErrorReporter = (error: unknown) => void;
 
-/** Reports the error as an uncaught one, which a browser logs and passes to `onerror`. */
+/** Taken early, because a test's fake timers may replace it. */
+const { queueMicrotask } = globalThis;
+
+/** Reports the error as an uncaught one. A browser logs it and passes it to `onerror`, and Node exits. */
 export const reportAsUncaught: ErrorReporter = (error) =>
   queueMicrotask(() => {
     throw error;
   });
-
-/**
- * Logs the error. Used in Node, where an uncaught error would end the process. The Java client also logs and continues.
- */
-export const reportToConsole: ErrorReporter = (error) =>
-  // oxlint-disable-next-line no-console -- the only place that the user will see
-  console.error('Tabkeeper: a watcher or listener threw an error:', error);
 
 export class Listeners<A extends unknown[]> {
   readonly #listeners = new Set<(...args: A) => void>();

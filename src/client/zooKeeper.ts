@@ -31,7 +31,7 @@ import {
   readWhoAmIResponse,
 } from '../core/wire/clientResponses.ts';
 import { type ACL, type ClientInfo, type Stat, readStat } from '../core/wire/dataRecords.ts';
-import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { keeperError } from '../core/wire/errorMeanings.ts';
 import type { SessionId, Zxid } from '../core/wire/ids.ts';
 import { JuteError, type JuteReader, type JuteWriter } from '../core/wire/jute.ts';
@@ -58,7 +58,7 @@ import { Chroot } from './chroot.ts';
 import { ClientCnxn, type ReceivedEvent, type ClientState, type Session } from './clientCnxn.ts';
 import { checkedOps } from './checkedOps.ts';
 import { type ClientOptions, resolveClientOptions } from './clientOptions.ts';
-import { hasCloseCause } from './closeCause.ts';
+import { hasCloseCause, setCloseCause } from './closeCause.ts';
 import { waitUntilConnected } from './connecting.ts';
 import type { CreateOptions } from './createOptions.ts';
 import { HostProvider, type HostResolver } from './hostProvider.ts';
@@ -128,6 +128,7 @@ export class ZooKeeper {
   readonly #watchListeners: Listeners<[event: WatchedEvent]>;
   /** The watcher used when a caller passes `true`. */
   readonly #defaultWatcher: Watcher = (event) => this.#watchListeners.emit(event);
+  readonly #rethrow = (error: unknown): never => throwWithCallers(this.#noteClose(error));
 
   /** Starts to connect at once. Throws for a bad option or an empty list of addresses. */
   constructor(world: Pick<World, 'clock' | 'network' | 'random'>, options: ZooKeeperOptions) {
@@ -502,7 +503,16 @@ export class ZooKeeper {
 
   #sessionError(code: number): KeeperError {
     const { closedReason } = this.#cnxn;
-    return closedReason === null ? keeperError(code) : new KeeperError(code, null, closedReason);
+    if (closedReason === null) return keeperError(code);
+    return this.#noteClose(new KeeperError(code, null, closedReason));
+  }
+
+  /** In Node, a listener's error ends the process, unless it only says that the client was closed. */
+  #noteClose<Thrown>(error: Thrown): Thrown {
+    const isEnd =
+      hasCode(error, ErrorCode.SessionExpired) || hasCode(error, ErrorCode.ConnectionLoss);
+    if (isEnd && this.#cnxn.closedReason !== null) setCloseCause(error, 'clientClosed');
+    return error;
   }
 
   #create<T>(op: CreateOp, read: (body: JuteReader) => T): Promise<T> {
@@ -575,7 +585,7 @@ export class ZooKeeper {
       };
       this.#cnxn.submit({ type, path, write, done });
       this.#pendingCount++;
-    }).catch(throwWithCallers);
+    }).catch(this.#rethrow);
   }
 
   #readRequest(path: string, watch: Watch): { path: string; watch: boolean } {

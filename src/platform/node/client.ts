@@ -7,12 +7,12 @@ import {
 } from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
 import { parseConnectString } from '../../client/connectString.ts';
-import { reportToConsole } from '../../client/listeners.ts';
 import { rebalance } from '../../client/rebalance.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
 import { checkKnownOptions } from '../../client/unknownOptions.ts';
 import { CHANGE_SERVERS, ZooKeeper as Client } from '../../client/zooKeeper.ts';
+import { reportListenerError } from './listenerErrors.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
 import { ResolvingNetwork } from './resolvingNetwork.ts';
 import { clientSecurity } from './tls/clientSecurity.ts';
@@ -65,7 +65,7 @@ export class ZooKeeper extends Client {
         addresses,
         resolver: network,
         chroot: options.chroot ?? chroot,
-        reportError: reportToConsole,
+        reportError: (error) => reportListenerError(error, addresses),
       },
     );
   }

@@ -13,9 +13,22 @@ test('connect names missing and invalid arguments', async () => {
   await expect(twice).rejects.toThrow('names a chroot, and so does the option');
 });
 
-test('errors of watchers and listeners are logged, and the client carries on', async () => {
-  const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
-  onTestFinished(() => logged.mockRestore());
+/** Collects the uncaught errors in place of Vitest, and the logged ones. */
+function collectErrors(): { uncaught: string[]; logged: string[] } {
+  const errors = { uncaught: [] as string[], logged: [] as string[] };
+  const spy = vi
+    .spyOn(console, 'error')
+    .mockImplementation((_, error) => void errors.logged.push(String(error)));
+  process.setUncaughtExceptionCaptureCallback((error) => errors.uncaught.push(String(error)));
+  onTestFinished(() => {
+    process.setUncaughtExceptionCaptureCallback(null);
+    spy.mockRestore();
+  });
+  return errors;
+}
+
+test('errors of watchers and listeners are uncaught, and the client carries on', async () => {
+  const { uncaught, logged } = collectErrors();
   const ensemble = await Ensemble.start();
   onTestFinished(() => ensemble.close());
   const zk = await ensemble.connect();
@@ -36,7 +49,8 @@ test('errors of watchers and listeners are logged, and the client carries on', a
   await zk.close();
 
   expect(heard).toEqual(['NodeCreated']);
-  expect(logged.mock.calls.map(([, error]) => String(error))).toEqual([
+  expect(logged).toEqual([]);
+  expect(uncaught).toEqual([
     'Error: watcher',
     'Error: watch listener',
     'Error: async watcher',
@@ -44,17 +58,56 @@ test('errors of watchers and listeners are logged, and the client carries on', a
   ]);
 });
 
-test('an error in an ensemble’s onEvent is logged, and the server keeps serving', async () => {
-  const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
-  onTestFinished(() => logged.mockRestore());
-  const error = new Error('onEvent');
+test('an error in an ensemble’s onEvent is uncaught, and the server keeps serving', async () => {
+  const { uncaught } = collectErrors();
   const ensemble = await Ensemble.start({
     onEvent: () => {
-      throw error;
+      throw new Error('onEvent');
     },
   });
   const created = await (await ensemble.connect()).create('/a');
   await ensemble.close();
   expect(created).toBe('/a');
-  expect(logged).toHaveBeenCalledWith(expect.any(String), error);
+  expect(uncaught).toContain('Error: onEvent');
+});
+
+type Act = (ensemble: Ensemble, zk: ZooKeeper) => Promise<unknown>;
+
+/** Runs `act` in a watcher of a client that the ensemble does not close, and returns how its error is reported. */
+async function reportOf(act: Act): Promise<string> {
+  const { uncaught, logged } = collectErrors();
+  const ensemble = await Ensemble.start({ servers: 1 });
+  onTestFinished(() => ensemble.close());
+  const zk = await connect(ensemble.connectString, { maxReconnectPauseMs: 10 });
+  onTestFinished(() => zk.close());
+  // oxlint-disable-next-line typescript/no-misused-promises -- an async watcher is the case under test
+  await zk.exists('/a', () => act(ensemble, zk));
+  await Promise.allSettled([zk.create('/a')]);
+  await vi.waitUntil(() => uncaught.length + logged.length > 0, 10_000);
+  return uncaught.length > 0 ? 'uncaught' : 'logged';
+}
+
+test.each<[string, Act]>([
+  ['its client', (_, zk) => zk.close().then(() => zk.getData('/a'))],
+  ['its client, in a wait', (_, zk) => zk.close().then(() => zk.connected())],
+  [
+    'its client, as the cause of another error',
+    (_, zk) =>
+      zk
+        .close()
+        .then(() => zk.getData('/a'))
+        .catch((cause: unknown) => Promise.reject(new Error('wrapped', { cause }))),
+  ],
+  ['its ensemble', (ensemble, zk) => ensemble.close().then(() => zk.getData('/a'))],
+  ['its ensemble, in connect()', (ensemble) => ensemble.close().then(() => ensemble.connect())],
+])('a watcher’s request is only logged after the close of %s', async (_, act) => {
+  expect(await reportOf(act)).toBe('logged');
+});
+
+test.each<[string, Act]>([
+  ['a crash', (ensemble, zk) => ensemble.kill(1).then(() => zk.getData('/a'))],
+  ['a missing znode', (_, zk) => zk.getData('/missing')],
+  ['its own assertion after a close', (_, zk) => zk.close().then(() => expect(1).toBe(2))],
+])('a watcher that fails because of %s is uncaught', async (_, act) => {
+  expect(await reportOf(act)).toBe('uncaught');
 });

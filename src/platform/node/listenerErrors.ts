@@ -1,0 +1,36 @@
+/**
+ * Reports the errors of watchers and listeners in Node. They are uncaught, as for an `EventEmitter`, so that a failed
+ * assertion fails its test. A request that a test's cleanup has interrupted is only logged.
+ */
+
+import { hasCloseCause } from '../../client/closeCause.ts';
+import { reportAsUncaught } from '../../client/listeners.ts';
+import type { Address } from '../../core/ports/network.ts';
+import { ErrorCode } from '../../core/wire/errorCodes.ts';
+
+const MAX_CAUSE_DEPTH = 10;
+const CLOSED_ADDRESSES = Symbol.for('tabkeeper.closedAddresses');
+
+/** A client cannot tell a closed ensemble from a crashed one. The set is global, since the two can come from different bundles. */
+const closedAddresses = ((globalThis as { [CLOSED_ADDRESSES]?: Set<Address> })[CLOSED_ADDRESSES] ??=
+  new Set());
+
+/** Call when an ensemble in this process closes a client address, and when one opens it. */
+export function setAddressClosed(address: Address, isClosed: boolean): void {
+  if (isClosed) closedAddresses.add(address);
+  else closedAddresses.delete(address);
+}
+
+/** `addresses` are those of the client whose listener has thrown the error. */
+export function reportListenerError(error: unknown, addresses: readonly Address[] = []): void {
+  const isEnsembleClosed = addresses.some((address) => closedAddresses.has(address));
+  if (!isCausedByClose(error, isEnsembleClosed)) return reportAsUncaught(error);
+  console.error('Tabkeeper: a watcher or listener was interrupted by a close:', error);
+}
+
+function isCausedByClose(error: unknown, isEnsembleClosed: boolean, depth = 0): boolean {
+  if (typeof error !== 'object' || error === null || depth > MAX_CAUSE_DEPTH) return false;
+  if (hasCloseCause(error, 'clientClosed') || 'isEnsembleClosed' in error) return true;
+  if (isEnsembleClosed && 'code' in error && error.code === ErrorCode.ConnectionLoss) return true;
+  return 'cause' in error && isCausedByClose(error.cause, isEnsembleClosed, depth + 1);
+}
