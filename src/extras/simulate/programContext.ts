@@ -31,8 +31,11 @@ export function createProgramContext(run: Run): ProgramContext {
       if (typeof client !== 'function') {
         throw invalid('The second argument of clients()', 'a function', client);
       }
+      const names = namesFor(run, countOrNames);
+      const site = captureSite();
+      for (const name of names) run.unattended.set(name, site);
       const results = await Promise.all(
-        namesFor(run, countOrNames).map((name, index) => runClient(run, name, index, client)),
+        names.map((name, index) => runClient(run, name, index, client)),
       );
       // Continues in the program's process, not in that of the last client.
       await program.wait(0);
@@ -51,6 +54,7 @@ export function createProgramContext(run: Run): ProgramContext {
       await program.wait(Math.max(0, run.faults.endMs - run.time.nowMs));
       while (run.stableLeader() === null) await program.wait(POLL_MS);
       await program.wait(run.settings.sessionTimeoutMs + RECOVERY_MS);
+      run.unattended.clear();
     },
   };
 }
@@ -62,12 +66,15 @@ function createHelpers(run: Run, actor: Actor): Helpers {
       if (!Number.isFinite(durationMs) || durationMs < 0) {
         throw invalid('The argument of sleep()', 'a number of milliseconds', durationMs);
       }
-      const { owner } = run;
+      const { owner, program, caller, faults } = run;
+      // A client can be the caller because it has woken the program, but not while the program waits for `admin`.
+      const isOfProgram = actor === program && (caller === program || faults.adminCount === 0);
       return actor.call('sleep', 'sleep', null, [durationMs], (call) => {
         run.faults.reached(call, null);
         // A client may use the program's `sleep`, which must not wake it once it has been killed.
         return new Promise((resolve) =>
           actor.after(durationMs, () => {
+            if (isOfProgram) run.unattended.clear();
             if (owner?.isKilled !== true) resolve();
           }),
         );

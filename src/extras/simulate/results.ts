@@ -98,7 +98,7 @@ export interface AccountStep {
 /** Why a run failed. */
 export type FailureKind =
   | 'assertion'
-  /** The program, a client, a watcher or a timer threw, or a rejection was never handled. */
+  /** The program, a client, a watcher or a timer threw, a rejection was never handled, or `clients()` was not awaited. */
   | 'error'
   | 'deadlock'
   /** The program was still busy after `timeLimitMs`. */

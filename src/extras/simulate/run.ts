@@ -49,6 +49,8 @@ export class Run {
   readonly faults: FaultInjector;
   readonly program: Actor;
   readonly clients = new Map<string, Actor>();
+  /** The clients that have started since the program last awaited `sleep` or `stopFaults`, with the site of that call. */
+  readonly unattended = new Map<string, unknown>();
   readonly sessions = new Map<SessionId, TracedSession>();
   /** The sessions that the ensemble has expired or closed. */
   readonly endedSessions = new Set<SessionId>();
@@ -247,6 +249,10 @@ export class Run {
     try {
       await program(createProgramContext(this));
       this.progress();
+      const forgotten = [...this.unattended].filter(([name]) => this.trace.running.has(name));
+      const names = forgotten.map(([name]) => name);
+      if (names.length > 0)
+        this.fail('error', messages.missingAwait(names), forgotten[0]?.[1], null);
       this.#isOver = true;
     } catch (error) {
       this.failWith(error, 'program', null);

@@ -67,6 +67,11 @@ export function deadlock(clients: readonly string[]): string {
   return `Deadlock: ${formatNames(clients)} wait forever`;
 }
 
+export function missingAwait(clients: readonly string[]): string {
+  const running = clients.length === 1 ? `${clients[0]} was` : `${formatNames(clients)} were`;
+  return `The program returned while ${running} still running. Is an await missing before clients()? To leave clients running, await sleep() or stopFaults() after starting them.`;
+}
+
 export const timeout = (limitMs: number): string =>
   `The program did not finish within ${formatDuration(limitMs)} of virtual time. If it needs longer, raise the option timeLimitMs.`;
 

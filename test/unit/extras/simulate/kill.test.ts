@@ -64,9 +64,10 @@ test('a killed process runs no timer or finally block, and its remote call stays
 
 test('a timer of code that the killed client woke up still fires', async () => {
   const { faults } = await passOf(
-    async ({ clients }) => {
+    async ({ clients, sleep }) => {
       await new Promise<void>((ready) => void clients(1, ({ zk }) => (ready(), zk.exists('/'))));
       await new Promise((resolve) => setTimeout(resolve, 100));
+      await sleep(0);
     },
     { replay: 'v1 seed 1; kill Alice exists#1 for 1000ms' },
   );

@@ -151,3 +151,34 @@ test('a deadlock stays a deadlock if the program prints', async () => {
   });
   expect(failure.kind).toBe('deadlock');
 });
+
+test.each<[string, Program]>([
+  ['at once', ({ clients }) => void clients(2, boom)],
+  [
+    'after a check',
+    async ({ clients, admin, sleep }) => {
+      await sleep(10);
+      // Only the program's own sleep counts.
+      void clients(2, () => sleep(0).then(never));
+      await admin((zk) => zk.create('/a'));
+    },
+  ],
+  [
+    'with a sleep that it does not await either',
+    ({ clients, sleep }) => void [clients(2, never), sleep(100)],
+  ],
+])('a program that forgets to await clients() and returns %s fails', async (_, program) => {
+  const { message, account } = await failureOf(program, { runs: 1 });
+  expect(message).toContain('while Alice and Bob were still running. Is an await missing');
+  expect(codeAt(account.at(-1)?.source)).toContain('clients(2, ');
+});
+
+test.each(['sleep', 'stopFaults'] as const)(
+  'a program may leave its clients running after %s',
+  async (wait) => {
+    await passOf(async (context) => {
+      await new Promise<void>((ready) => void context.clients(1, () => (ready(), never())));
+      await context[wait](10);
+    });
+  },
+);
