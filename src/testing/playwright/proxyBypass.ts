@@ -7,20 +7,28 @@ import type { Browser, BrowserContextOptions, BrowserType } from '@playwright/te
 
 /** Chromium's rule that sends loopback requests to the proxy. */
 const PROXY_LOOPBACK = '<-loopback>';
-const LOOPBACK_RULES = [
+/** With one of these, newer versions of Playwright keep all loopback requests away from the proxy. */
+const LOOPBACK_RULES = ['localhost', '127.0.0.1', '::1', '[::]', '[::1]', '<loopback>'];
+/** What Chromium does not send to a proxy without {@link PROXY_LOOPBACK}. */
+const IMPLICIT_RULES = [
   'localhost',
-  '127.0.0.1',
-  '::1',
-  '[::]',
+  '*.localhost',
+  '127.0.0.0/8',
   '[::1]',
-  '<loopback>',
-  PROXY_LOOPBACK,
+  '169.254.0.0/16',
+  'fe80::/10',
 ];
 
-/** Whether Playwright adds {@link PROXY_LOOPBACK} to these rules. */
-const wouldProxyLoopback = (rules: readonly string[]): boolean =>
-  !process.env['PLAYWRIGHT_DISABLE_FORCED_CHROMIUM_PROXIED_LOOPBACK'] &&
-  !rules.some((rule) => LOOPBACK_RULES.includes(rule));
+/**
+ * At a launch, Playwright can add {@link PROXY_LOOPBACK} last, where it overrides our rule. No version does so if that
+ * rule is there already. Returns the rules to put before the project's own, with which all versions act like the newest.
+ */
+function findLeadingRules(own: readonly string[]): readonly string[] {
+  const isDisabled = process.env['PLAYWRIGHT_DISABLE_FORCED_CHROMIUM_PROXIED_LOOPBACK'];
+  if (isDisabled || own.includes(PROXY_LOOPBACK)) return [];
+  const namesLoopback = own.some((rule) => LOOPBACK_RULES.includes(rule));
+  return [PROXY_LOOPBACK, ...(namesLoopback ? IMPLICIT_RULES : [])];
+}
 
 type Proxy = BrowserContextOptions['proxy'];
 
@@ -43,8 +51,7 @@ export class ProxyBypass {
         ?.split(',')
         .map((rule) => rule.trim())
         .filter((rule) => rule !== '' && rule !== this.host) ?? [];
-    // At a launch, Playwright would add this rule last, where it overrides ours.
-    const first = launchesChromium && wouldProxyLoopback(own) ? [PROXY_LOOPBACK] : [];
+    const first = launchesChromium ? findLeadingRules(own) : [];
     return { ...options, proxy: { ...proxy, bypass: [...first, ...own, this.host].join(',') } };
   }
 
