@@ -2,6 +2,7 @@
 
 import type { Page, Response } from '@playwright/test';
 import { errorMessage } from '../../core/base/errors.ts';
+import { evaluate } from './evaluate.ts';
 import { explainTimeout } from './pageText.ts';
 import { within } from './within.ts';
 
@@ -22,7 +23,7 @@ export async function loadRoom(page: Page, url: string): Promise<void> {
   if (response === null || !(await isProxiedLoopback(response))) return;
   if (!response.ok()) throw proxyError(response.url(), `it answered with ${response.status()}`);
   // A proxy on this machine may work.
-  if ((await within(PROBE_TIMEOUT_MS, page.evaluate(reachesRoomServer))) !== true)
+  if ((await within(PROBE_TIMEOUT_MS, evaluate(page, reachesRoomServer))) !== true)
     throw proxyError(response.url(), 'no WebSocket gets through it');
 }
 

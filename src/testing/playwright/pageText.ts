@@ -2,6 +2,7 @@
 
 import type { Frame, Page } from '@playwright/test';
 import { withStackOf } from '../shared/waits.ts';
+import { evaluate } from './evaluate.ts';
 import { within } from './within.ts';
 
 const READ_TIMEOUT_MS = 1_000;
@@ -19,7 +20,7 @@ function readInPage(): { sid: number | undefined; text: string } {
 }
 
 export async function describePage(tab: Page | Frame): Promise<{ name: string; quote: string }> {
-  const page = await within(READ_TIMEOUT_MS, tab.evaluate(readInPage));
+  const page = await within(READ_TIMEOUT_MS, evaluate(tab, readInPage));
   const sid = (page instanceof Error ? undefined : page.sid) ?? expectedSids.get(tab);
   const name = sid === undefined ? 'a new tab' : `server ${sid}`;
   if (page instanceof Error) return { name, quote: `The page of ${name} does not answer.` };

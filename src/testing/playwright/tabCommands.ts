@@ -1,5 +1,6 @@
 /** Sends a test's faults and settings to its room, through one of the tabs, once the room is ready for them. */
 
+import { evaluate } from './evaluate.ts';
 import { assessReadiness, expectsLeader, type Needs, readNeeds } from './readiness.ts';
 import { agreesOnVoters, findQuorum, type RoomState } from './roomState.ts';
 import type { RoomTabs } from './roomTabs.ts';
@@ -31,7 +32,8 @@ export async function sendCommand(tabs: RoomTabs, command: Command): Promise<voi
     if (unconfirmed !== undefined && !(await isServing(tabs, unconfirmed))) continue;
     let outcome: Outcome;
     try {
-      outcome = (await tabs.find(sender)?.evaluate(runInPage, command)) ?? 'unsent';
+      const tab = tabs.find(sender);
+      outcome = tab === undefined ? 'unsent' : await evaluate(tab, runInPage, command);
     } catch (cause) {
       throw new Error(
         `The tab of server ${sender} closed, crashed or reloaded while it was sending ${name}, which may have been applied.`,
