@@ -20,10 +20,11 @@ export function findSession(name: string, open: Iterable<SessionId>): SessionId 
 export function parseSessionId(text: string): SessionId {
   const id = tryParseSessionId(text);
   if (id !== null) return id;
-  throw new FaultError(
-    `"${text}" is not a session id. Write it in hex or decimal with all its digits, such as kazoo's client_id[0], Java's getSessionId() or node-zookeeper-client's getSessionId().toString('hex').`,
-  );
+  throw new FaultError(describeWrongSessionId(text));
 }
+
+export const describeWrongSessionId = (text: string): string =>
+  `"${text}" is not a session id. Write it in hex or decimal with all its digits, such as kazoo's client_id[0], Java's getSessionId() or node-zookeeper-client's getSessionId().toString('hex').`;
 
 /**
  * Parses a session id in hex or decimal. Returns null for any other text. Hex needs no `0x` if it is a whole id: the top

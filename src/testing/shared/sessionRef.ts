@@ -5,7 +5,10 @@ import { type SessionId, sessionId, sessionIdToString } from '../../core/wire/id
 import { parseSessionId } from '../../faults/sessionNames.ts';
 import { ArgumentError, wrongArgument } from './arguments.ts';
 
-/** A session id: a bigint, text in hex or decimal, or the eight bytes that node-zookeeper-client's `getSessionId()` returns. */
+/**
+ * A session id: a bigint, text in hex or decimal, or the eight bytes that node-zookeeper-client's `getSessionId()` returns.
+ * Faults also take a client's name.
+ */
 export type SessionRef = string | bigint | Uint8Array;
 
 const ID_BYTES = 8;

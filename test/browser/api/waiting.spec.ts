@@ -134,7 +134,8 @@ test('a timeout names its server and quotes its page, and the history omits a cl
   await ensemble.closeTab(2);
   const tab = ensemble.tab(1);
   await expect(tab).toHaveRole('looking');
-  expect(roomsByOwner.get(ensemble)?.channel.describeHistory(0)).not.toContain('expired');
+  const history = roomsByOwner.get(ensemble)?.channel.history(0);
+  expect(history?.map(({ text }) => text).join()).not.toContain('expired');
 
   await expect(ensemble.leader({ timeout: 1 })).rejects.toThrow('The page of server 1 says: "');
   await expect(serving(tab, { timeout: 50 })).rejects.toThrow(

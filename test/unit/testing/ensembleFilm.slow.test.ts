@@ -11,7 +11,8 @@ import { Ensemble, type RunningTest } from '../../../src/testing/ensemble.ts';
 import { EnsembleFilm } from '../../../src/testing/ensembleFilm.ts';
 import { ArmedLosses } from '../../../src/testing/shared/armedLosses.ts';
 import type { TapWorld } from '../../../src/testing/shared/clientTap.ts';
-import { ReplyLog } from '../../../src/testing/shared/replyLog.ts';
+import { ClientLog } from '../../../src/testing/shared/clientLog.ts';
+import { SessionLabels } from '../../../src/testing/shared/sessionLabels.ts';
 import { filmCommand } from '../../../src/platform/node/filmCommand.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
@@ -76,7 +77,7 @@ test.each([
 });
 
 test('a film has at most 10 MB, and keeps the newest events', async () => {
-  const film = new EnsembleFilm(3, true, noTaps());
+  const film = new EnsembleFilm(3, true, noTaps(), new SessionLabels());
   const lastMs = 60_000;
   for (let timeMs = 0; timeMs <= lastMs; timeMs++) {
     const data = randomBytes(256);
@@ -94,7 +95,7 @@ test('a film has at most 10 MB, and keeps the newest events', async () => {
 });
 
 test('a film drops its oldest rare events if they alone exceed 10 MB', async () => {
-  const film = new EnsembleFilm(3, false, noTaps());
+  const film = new EnsembleFilm(3, false, noTaps(), new SessionLabels());
   for (let count = 0; count < 7_200; count++) film.note(randomBytes(1_500).toString('base64'));
   film.note('the newest');
   const file = join(folder, 'a.film.gz');
@@ -134,7 +135,7 @@ test.each([
   const file = join(folder, 'tabkeeper-films', 'no-such-lock.film.gz');
   expect(said).toHaveBeenCalledWith(expect.stringContaining(filmCommand(file)));
   expect(said).toHaveBeenCalledWith(
-    expect.stringMatching(/^What happened:\n +[\d.]+ s  start 1\nLast writes: none\n$/),
+    expect.stringMatching(/^What happened:\n +[\d.]+ s  start 1\n$/),
   );
   expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });
@@ -144,6 +145,9 @@ test('starting an ensemble fails if its test option is not a test’s context, a
 });
 
 function noTaps(): TapWorld {
-  const losses = new ArmedLosses({ until: () => expect.unreachable(), lost: () => {} });
-  return { losses, replies: new ReplyLog() };
+  const losses = new ArmedLosses({
+    until: () => expect.unreachable(),
+    labels: new SessionLabels(),
+  });
+  return { losses, clients: new ClientLog(() => 0) };
 }

@@ -5,7 +5,9 @@ import type { ProbeEvent } from '../../../src/core/ports/probe.ts';
 import { epoch, sessionId, sid } from '../../../src/core/wire/ids.ts';
 import { readFault } from '../../../src/faults/fault.ts';
 import { describeFaults } from '../../../src/testing/playwright/roomState.ts';
-import { TestHistory } from '../../../src/testing/shared/testHistory.ts';
+import { reportClients } from '../../../src/testing/shared/clientReport.ts';
+import { SessionLabels } from '../../../src/testing/shared/sessionLabels.ts';
+import { formatTime, TestHistory } from '../../../src/testing/shared/testHistory.ts';
 
 const fault = (command: string): ProbeEvent => ({
   topic: 'room',
@@ -31,7 +33,9 @@ function describeAfter(
   for (const [timeMs, event] of reports) {
     history.add({ sid: sid(2), timeMs, wallTimeMs: 0, sequence: 0, event });
   }
-  return history.describe(startMs).split(/\n */);
+  return history
+    .since(startMs)
+    .map(({ timeMs, text }) => (formatTime(timeMs - startMs) + text).trim());
 }
 
 it('lists the faults, elections and expiries of this test in order, each once', () => {
@@ -47,7 +51,6 @@ it('lists the faults, elections and expiries of this test in order, each once', 
     [3_000, { topic: 'zab', type: 'established', epoch: epoch(4), supporters: [] }],
   ]);
   expect(lines).toEqual([
-    'What happened:',
     '1.0 s  hold 0x7',
     '2.0 s  server 2 became the leader of epoch 4',
     '7.0 s  session 0x7 expired, which deleted /lock/a, /owner',
@@ -57,13 +60,25 @@ it('lists the faults, elections and expiries of this test in order, each once', 
 });
 
 it('stays short after many faults and znodes', () => {
+  const history = new TestHistory();
   const paths = Array.from({ length: 100 }, (_, index) => `/${index}`);
-  const faults = paths.map((_, index) => [index, fault('break 1 2')] as const);
-  const lines = describeAfter(0, [...faults, [1_000, closed(7n, true, paths)]]);
+  for (const [timeMs, event] of [
+    ...paths.map(() => fault('break 1 2')),
+    closed(7n, true, paths),
+  ].entries())
+    history.add({ sid: sid(2), timeMs, wallTimeMs: 0, sequence: 0, event });
+  const lines = reportClients({
+    log: { steps: [], completeFromMs: -Infinity },
+    records: [],
+    history: history.since(0),
+    labels: new SessionLabels(),
+    startMs: 0,
+    endMs: 100,
+  }).text.split(/\n */);
   expect([lines.length, lines[0], lines.at(-1)]).toEqual([
     21,
-    'What happened (the last 20; the film has more):',
-    '1.0 s  session 0x7 expired, which deleted /0, /1, /2, /3, /4 and 95 more',
+    'What happened (the last 20 faults and elections):',
+    '0.1 s  session 0x7 expired, which deleted /0, /1, /2, /3, /4 and 95 more',
   ]);
 });
 
@@ -87,7 +102,7 @@ it.each(['release 0x7', 'heal'])(
       [5_000, fault(end)],
       [6_000, opened(11n)],
     ]);
-    expect(lines.slice(1)).toEqual([
+    expect(lines).toEqual([
       '1.0 s  hold 0x7',
       '2.0 s  session 0x8 opened during a hold, and is not held',
       '3.0 s  session 0x7 expired, without ephemeral znodes',

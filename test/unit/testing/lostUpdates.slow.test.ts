@@ -1,11 +1,9 @@
-/** The hints about lost updates, for real clients of a simulated server. */
+/** The marks on lost updates, for real clients. */
 
-import { beforeEach, expect, test } from 'vitest';
-import { Op, ZooKeeper } from '../../../../src/client/zooKeeper.ts';
-import { zxid } from '../../../../src/core/wire/ids.ts';
-import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
-import { LostUpdates } from '../../../../src/testing/playwright/lostUpdates.ts';
-import { watchUpdates } from '../../../../src/testing/playwright/watchUpdates.ts';
+import { expect, test } from 'vitest';
+import { Op, type ZooKeeper } from '../../../src/platform/node/client.ts';
+import { Ensemble } from '../../../src/testing/ensemble.ts';
+import { marksOf } from './reportOf.ts';
 
 const PATH = '/stock';
 const OVERWROTE = 'till read version 0, then overwrote version 1 without passing a version';
@@ -13,30 +11,14 @@ const DELETED = 'till read version 0, then deleted version 1 or later without pa
 
 type Act = (till: ZooKeeper, shop: ZooKeeper) => Promise<unknown>;
 
-let ensemble: SimEnsemble;
-beforeEach(async () => {
-  ensemble = new SimEnsemble({ seed: 1, participantCount: 3 });
-  ensemble.startAll();
-  await ensemble.untilServing();
-});
-
-/** The hints after these steps. */
+/** The marks after these steps. */
 async function hintsAfter(...steps: readonly Act[]): Promise<readonly string[]> {
-  const updates = new LostUpdates();
-  const connect = (name: string): ZooKeeper => {
-    const addresses = [ensemble.clientAddress(1)];
-    const client = new ZooKeeper(ensemble.clientMachine().boot(), {
-      addresses,
-      sessionTimeoutMs: 4_000,
-    });
-    watchUpdates(client, name, updates);
-    return client;
-  };
-  const [till, shop] = [connect('till'), connect('shop')];
-  await ensemble.simulation.settle(Promise.all([till.connected(), shop.connected()]));
-  await ensemble.simulation.settle(shop.create(PATH));
-  for (const step of steps) await ensemble.simulation.settle(step(till, shop));
-  return updates.last.map(({ text }) => text);
+  await using ensemble = await Ensemble.start({ servers: 1 });
+  const till = await ensemble.connect({ name: 'till' });
+  const shop = await ensemble.connect({ name: 'shop' });
+  await shop.create(PATH);
+  for (const step of steps) await step(till, shop);
+  return marksOf(ensemble).map((mark) => mark.replace(`possibly a lost update of ${PATH}: `, ''));
 }
 
 const read: Act = (till) => till.getData(PATH);
@@ -96,32 +78,16 @@ test.each<[string, readonly Act[]]>([
     'a write to a znode that was created again',
     [read, (_, shop) => shop.multi([Op.delete(PATH), Op.create(PATH)]), otherWrite, write],
   ],
+  [
+    'a deletion of a znode that was created again',
+    [
+      read,
+      otherWrite,
+      (_, shop) => shop.multi([Op.delete(PATH), Op.create(PATH)]),
+      (till) => till.delete(PATH),
+    ],
+  ],
   ['a call with bad arguments', [read, otherWrite, failing((till) => till.multi([null] as never))]],
 ])('%s is no lost update', async (_, steps) => {
   expect(await hintsAfter(...steps)).toEqual([]);
-});
-
-const at = (version: number) => ({ czxid: zxid(5n), mzxid: zxid(9n), version });
-
-test('a deletion is reported once, even if the reply to the lost write comes later', () => {
-  const updates = new LostUpdates();
-  updates.deleted({ client: 'till', path: PATH, ...at(0) });
-  expect(updates.last).toEqual([]);
-  updates.set('shop', PATH, at(1), undefined);
-  updates.read('shop', PATH, at(1));
-  expect(updates.last).toEqual([{ path: PATH, czxid: 5n, zxid: null, text: DELETED }]);
-});
-
-test('only the last hints and reads are kept', () => {
-  const updates = new LostUpdates();
-  for (let count = 0; count <= 10_000; count++) updates.read('till', `/${count}`, at(0));
-  for (let count = 0; count <= 10_000; count++)
-    updates.set('till', `/${count}`, at(2), updates.takeRead('till', `/${count}`));
-  expect(updates.last.map(({ path }) => path)).toEqual([
-    '/9996',
-    '/9997',
-    '/9998',
-    '/9999',
-    '/10000',
-  ]);
 });
