@@ -112,7 +112,18 @@ function rulesFor(versions) {
   };
 }
 
+/** A recording's player has its scripts inside its HTML file. Its data is a script element too, but empty. */
+const inlineScripts = {
+  preprocess: (html) =>
+    [...html.matchAll(/<script\b[^>]*>(.*?)<\/script>/gs)].map(([, text], index) => ({
+      text,
+      filename: `${index}.js`,
+    })),
+  postprocess: (messages) => messages.flat(),
+};
+
 export default [
+  { files: ['**/recording-player.html'], processor: inlineScripts },
   {
     languageOptions: { ecmaVersion: 2022 },
     linterOptions: { reportUnusedDisableDirectives: 'off' },

@@ -5,4 +5,7 @@ import { startPage } from '../ui/base/shell/startPage.ts';
 import RecordingPage from '../ui/pages/film/RecordingPage.svelte';
 
 const data = document.querySelector('#recording')?.textContent ?? '';
-startPage(async (target) => void mount(RecordingPage, { target, props: { data } }));
+startPage(async (target) => {
+  target.replaceChildren();
+  mount(RecordingPage, { target, props: { data } });
+});

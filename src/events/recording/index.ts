@@ -14,7 +14,13 @@ export { departureField, lastRoleField, logEndField } from './codecs/statusCodec
 export type { ClientNames } from './film/clientNames.ts';
 export { type Film, formatFilmNote, formatFilmRecord, readFilm } from './film/film.ts';
 export { FilmRecorder } from './film/filmRecorder.ts';
-export { DAMAGED, PLAYER_FILE, readRecording, writeRecordingFile } from './film/recordingFile.ts';
+export {
+  DAMAGED,
+  PLAYER_FILE,
+  readRecording,
+  type SceneCaption,
+  writeRecordingFile,
+} from './film/recordingFile.ts';
 export { majorityOf, Membership } from './membership.ts';
 export { copyPacketPayload } from './ownBytes.ts';
 export {

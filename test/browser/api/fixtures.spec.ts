@@ -185,15 +185,30 @@ test('a failed toHaveZnode lists who wrote the znode, and names a held client', 
   await alice.create('/counter', '0');
   await other.setData('/counter', '1');
   await alice.setData('/counter', '1');
-  await ensemble.holdClient(alice.sessionId);
+  await ensemble.holdClient('alice');
   const writes = [
-    'create /counter, version 0 \\(alice',
-    'setData /counter, version 1 \\(client 2',
-    'setData /counter, version 2 \\(alice',
-  ].map((text) => `\\n +[\\d.]+ s  ${text}, session 0x\\w+\\)`);
+    'alice: create /counter',
+    'client 2: setData /counter: version 1',
+    'alice: setData /counter: version 2',
+  ].map((text) => `\\n +[\\d.]+ s  ${text}`);
   await expect(expect(ensemble).toHaveZnode('/counter', '2', BRIEFLY)).rejects.toThrow(
-    new RegExp(`Last writes:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`),
+    new RegExp(
+      `writes to /counter in this test:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`,
+    ),
   );
+});
+
+test('a shared room forgets names, and a release by name ends the hold of an older session', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble(SHARED);
+  await expect(ensemble.cut('alice')).rejects.toThrow('Named clients: none.');
+  const held = await ensemble.connect({ name: 'w1', sessionTimeoutMs: 30_000 });
+  await ensemble.holdClient('w1');
+  const answered = held.exists('/');
+  await ensemble.connect({ name: 'w1' });
+  await ensemble.releaseClient('w1');
+  expect(await answered).not.toBeNull();
 });
 
 test('toHaveZnode finds a protected znode, but says nothing of its data', async ({

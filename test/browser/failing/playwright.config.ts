@@ -15,11 +15,13 @@ export default defineConfig<object, TabkeeperWorkerFixtures>({
   testDir: '.',
   testMatch: [
     'blindRetry.mjs',
+    'expiredOwner.ts',
     'heldLock.ts',
     'lostFault.ts',
     'lostQuorum.ts',
     'lostSession.ts',
     'lostUpdate.ts',
+    'missingAwait.ts',
     'ownContext.ts',
     'secret.ts',
     'sharedRoom.ts',

@@ -2,10 +2,12 @@
 
 import type { Browser, Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inflateRawSync } from 'node:zlib';
 import { invitationUrl, toObserverLink } from '../../../src/room/membership/invites/invitations.ts';
 import { expectAccessible } from '../harness/axe.ts';
+import { built } from '../harness/built.ts';
 import { openAtFollower, openSingleServer, ready, write } from '../harness/ensemble.ts';
 import { openTab, readLink } from '../harness/room.ts';
 import { expect } from '../harness/servers.ts';
@@ -55,7 +57,7 @@ async function openOffline(browser: Browser, path: string) {
   return { page, problems };
 }
 
-test('a recording opens from a file at its start, and tells the fate of a lost write @gate', async ({
+test('a recording opens from a file on all that has happened, and tells the fate of a lost write @gate', async ({
   browser,
   context,
   appUrl,
@@ -85,19 +87,30 @@ test('a recording opens from a file at its start, and tells the fate of a lost w
 
   const { page, problems } = await openOffline(browser, path);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(MARKUP);
-  await expect(page.getByTestId('time')).toHaveText('0.00 ms');
-  await expect(page.getByTestId('why-now')).toContainText('Press Play');
+  await expect(page.getByTestId('why-now')).toContainText(/2 elections, \d+ faults, 1 lost write/);
   await page.getByRole('button', { name: 'About' }).click();
   await expect(page.getByTestId('about-recording')).toContainText('no pings, znode values or ACLs');
   await page.keyboard.press('Escape');
-  await page.getByTestId('play').click();
-  await expect(page.getByTestId('reasons')).toContainText('elected');
+  await page.screenshot({ path: test.info().outputPath('opening.png') });
 
-  await page.getByTestId('moment').fill('1');
+  // A row leads to its moment, and the list stays whole.
+  const events = page.getByTestId('reasons');
+  const election = events.getByTestId('reason').filter({ hasText: 'elected' }).first();
+  await election.locator('summary').click();
+  await expect(page.getByTestId('time')).toHaveText(await election.locator('time').innerText());
+  await expect(election).toContainText('In ZooKeeper');
+  await expect(page.locator('a[href]')).toHaveCount(0);
+  await election.locator('summary').click();
+  await events.locator('summary').filter({ hasText: 'create /catch-up/lost' }).click();
+  await page.getByTestId('play').click();
+  await expect(page.getByTestId('why-now')).toContainText(
+    /Only server \d has logged the next write/,
+  );
+
+  await page.getByTestId('moment').fill('0.999');
   await expect(page.getByTestId('why-now')).toContainText(
     'It rolled back the creation of /catch-up/lost',
   );
-  const events = page.getByTestId('reasons');
   await expect(events).toContainText(/create \/catch-up\/lost\s*Proposed as \w+, and rolled back/);
   await expect(events).toContainText(/The user of server \d crashed server \d/);
   await expect(page.locator('[data-testid=log-cell][data-state=removed]')).toHaveText(
@@ -116,9 +129,20 @@ test('a recording opens from a file at its start, and tells the fate of a lost w
 
   await page.setViewportSize({ width: 375, height: 630 });
   await page.getByTestId('tab-events').click();
-  await expect(events.locator('summary').nth(-3)).toBeInViewport();
+  await expect(events.locator('summary').first()).toBeInViewport();
   await expect(page.getByTestId('play')).toBeInViewport();
   expect(problems).toEqual([]);
+});
+
+test('where a policy forbids its script, a recording says to download it', async ({ page }) => {
+  const body = await readFile(join(built('app'), 'recording-player.html'));
+  // The first is Jenkins' default for archived artifacts.
+  for (const policy of ["sandbox allow-same-origin; default-src 'none'", "default-src 'self'"]) {
+    const headers = { 'Content-Type': 'text/html', 'Content-Security-Policy': policy };
+    await page.route('**/artifact.html', (route) => route.fulfill({ headers, body }));
+    await page.goto('http://127.0.0.1/artifact.html');
+    await expect(page.getByText('Download this file, and open it in a browser.')).toBeVisible();
+  }
 });
 
 test('a watch-only guest can save a recording, but not with values', async ({

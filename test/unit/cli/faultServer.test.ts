@@ -3,6 +3,7 @@ import type { EventEmitter } from 'node:events';
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { serveFaults } from '../../../src/cli/faultServer.ts';
+import { connect } from '../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 
 const LIMIT_MS = 60_000;
@@ -54,6 +55,16 @@ describe('Faults by HTTP', { timeout: LIMIT_MS }, () => {
     });
     expect(body['faults']).toContain('heal');
     await client.close();
+  });
+
+  it('opens ports for a name, which faults and losses then take', async () => {
+    const { body } = await post('/clients/w1');
+    await using zk = await connect(String(body['connectString']), { maxReconnectPauseMs: 50 });
+    expect((await post('/loseRequest?client=w1')).status).toBe(200);
+    await expect(zk.create('/named')).rejects.toThrow('ConnectionLoss');
+    expect((await post('/sessions/w2/expire')).body['error']).toContain('Named clients: w1.');
+    expect((await post('/sessions/w1/expire')).status).toBe(200);
+    await vi.waitUntil(() => zk.state === 'expired', LIMIT_MS);
   });
 
   it('freezes and thaws a server, by number or as the leader', async () => {

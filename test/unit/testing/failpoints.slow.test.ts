@@ -236,7 +236,9 @@ describe('a failpoint', () => {
     onTestFinished(() => rmSync(folder, { recursive: true }));
     await ensemble.saveFilm(join(folder, 'film'));
     const film = readFilm(gunzipSync(readFileSync(join(folder, 'film'))).toString());
-    const { atMs, fault } = findOpening(film);
+    // With the steps of its clients, a film opens at the failure.
+    const records = film.records.filter(({ event }) => event.type !== 'note' || !event.client);
+    const { atMs, fault } = findOpening({ ...film, records });
     expect(fault).toBe(`Server ${leader} reached the failpoint afterProposal.`);
     const lost = film.records.find(
       ({ event }) => event.type === 'state' && event.cause.kind === 'leaderLost',

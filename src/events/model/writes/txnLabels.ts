@@ -39,7 +39,7 @@ export interface TxnLabel {
   readonly isFailed?: true;
   /** The name of its error, such as `NoNode`. Only the leader's event says which operation and path were refused. */
   readonly error?: string;
-  /** The refused operation is one of a multi. */
+  /** The operation is one of a multi that was refused, or whose payload is missing. */
   readonly isInMulti?: true;
   /** Set if it deletes a znode that no client asked to delete. */
   readonly cause?: DeletionCause;
@@ -300,10 +300,15 @@ export class TxnLabels {
 
 const toPlainOp = (txnType: number): number => PLAIN_OPS.get(txnType) ?? txnType;
 
-function readFacts({ sessionId, path, payload, proposedPaths = [] }: Version): TxnFacts | null {
+function readFacts(version: Version): TxnFacts | null {
+  const { sessionId, path, payload, refused, proposedPaths = [] } = version;
   const decoded = payload && unlessTruncated(() => decodeTxn(payload));
   const session = sessionId ?? decoded?.header.clientId;
-  const paths = [path ?? [], proposedPaths, decoded === null ? [] : txnPaths(decoded.txn)].flat();
+  const paths = [
+    path ?? refused?.path ?? [],
+    proposedPaths,
+    decoded === null ? [] : txnPaths(decoded.txn),
+  ].flat();
   return session === undefined ? null : { sessionId: session, paths: [...new Set(paths)] };
 }
 
@@ -313,13 +318,18 @@ function labelVersion(version: Version): TxnLabel {
   if (errorCode !== undefined || [txnType, writeType, write?.txnType].includes(OpCode.error))
     return labelRefusal(version);
   if (write !== null) return labelFirstWrite(write);
-  if (txnType === OpCode.multi)
+  if (txnType === OpCode.multi) {
+    const count = version.proposedPaths?.length ?? 0;
     return {
       op: toPlainOp(writeType ?? txnType),
       path: version.path,
       value: null,
       session: null,
+      ...(count > 0 && writeType !== undefined && { isInMulti: true }),
+      ...(count > 1 && { laterCount: count - 1 }),
+      ...(count === MAX_PATHS_COUNT && { mayHaveMore: true }),
     };
+  }
   const txn = decodePayload(payload);
   const decoded = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
   // A guest inherits the end of a session without its paths, and that still decodes.

@@ -81,7 +81,11 @@ export interface ReplayStep extends StepText {
   readonly connections: ReadonlyMap<string, readonly OpenConnection[]>;
   readonly logs: TxnLogs;
   /** The client that asked for the write, if it is known. */
-  readonly client?: { readonly server: number; readonly hasReply: boolean };
+  readonly client?: {
+    readonly server: number;
+    readonly hasReply: boolean;
+    readonly isReplyLost?: true;
+  };
   /** In a `wait` step: how long each server kept its role after the fault. */
   readonly waitsMs?: ReadonlyMap<number, number>;
 }

@@ -28,12 +28,10 @@ export function formatTxnLabel(label: TxnLabel): string {
   if (change !== undefined) return `${action}: ${change}`;
   const content = value ?? (excerpt === undefined ? null : `${excerpt}…`);
   const text = [action, path && pathText(path), content].filter((part) => part !== null).join(' ');
-  if (label.isInMulti === true) return `${text} in a multi`;
-  if (label.mayHaveMore === true)
-    return laterCount === 0
-      ? `${text} and perhaps more`
-      : `${text} and at least ${laterCount} more`;
-  return laterCount === 0 ? text : `${text} and ${laterCount} more`;
+  const more = laterCount === 0 ? '' : ` and ${laterCount} more`;
+  const atLeast = laterCount === 0 ? ' and perhaps more' : ` and at least ${laterCount} more`;
+  const all = text + (label.mayHaveMore === true ? atLeast : more);
+  return label.isInMulti === true ? `${all} in a multi` : all;
 }
 
 /** `refused with NoNode` */

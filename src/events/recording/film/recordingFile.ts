@@ -5,6 +5,7 @@ import {
   flag,
   isObject,
   listOf,
+  maybe,
   nonNegative,
   number,
   readOrNull,
@@ -28,6 +29,15 @@ export interface Saver {
   readonly wallTimeMs: number;
 }
 
+/** A headline of a staged scene. No event reveals it, so only the tab that staged the scene can save it. */
+export interface SceneCaption {
+  /** By the events' clock. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly title: string;
+  readonly detail?: string;
+}
+
 /** Bytes are in unpadded base64url. */
 export type Recording =
   /** `past`: the parts from `writeSavedPast`. */
@@ -37,6 +47,8 @@ export type Recording =
       readonly saver: Saver;
       readonly hasValues: boolean;
       readonly past: readonly string[];
+      /** Absent in older recordings. */
+      readonly captions?: readonly SceneCaption[];
     }
   /** `film`: a failed test's film, compressed with gzip. */
   | { readonly kind: 'test'; readonly title: string; readonly film: string };
@@ -47,6 +59,17 @@ const recordingField = variants<'kind', Recording>('kind', {
     saver: shape<Saver>({ self: nonNegative, timeMs: number, wallTimeMs: number }),
     hasValues: flag,
     past: listOf(anyText, Infinity),
+    captions: maybe(
+      listOf(
+        shape<SceneCaption>({
+          fromMs: number,
+          untilMs: number,
+          title: anyText,
+          detail: maybe(anyText),
+        }),
+        Infinity,
+      ),
+    ),
   },
   test: { title: anyText, film: anyText },
 });

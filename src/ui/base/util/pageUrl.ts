@@ -1,6 +1,8 @@
 /** The addresses of the app's pages. In the single offline file, the fragment selects the page. */
 
 export const IS_ONE_FILE = import.meta.env.MODE === 'file';
+/** A saved recording is one page, without the others beside it. */
+export const HAS_OTHER_PAGES = import.meta.env.MODE !== 'player';
 
 export type PageName = 'learn' | 'lab' | 'code' | 'inspect' | 'docs';
 

@@ -1,16 +1,18 @@
-<!-- A room's saved past, for a reader who was not there. It opens at the start, and says what it lacks. -->
+<!-- A room's saved past, for a reader who was not there. It opens at the end, with all that has happened, and says what it lacks. -->
 <script lang="ts">
   import Popover from '../../base/design/Popover.svelte';
-  import { dateAndTime, roughDurationText, virtualTimeText } from '../../base/util/timeText.ts';
+  import { dateAndTime } from '../../base/util/timeText.ts';
   import { listOmissions } from './omissions.ts';
   import { ClusterState } from '../../state/clusterState.svelte.ts';
+  import { groupEvents } from '../../views/explain/groups/groupEvents.ts';
   import type { SavedRoom } from './openRecording.ts';
   import Player from './Player.svelte';
+  import { summarizeRoom } from './roomSummary.ts';
 
   const { room }: { room: SavedRoom } = $props();
 
   // svelte-ignore state_referenced_locally (the file has one recording)
-  const { title, timeline, hasValues, savedWallMs } = room;
+  const { title, timeline, hasValues, savedWallMs, captions } = room;
   const { fromMs, toMs } = timeline.span ?? { fromMs: 0, toMs: 0 };
   const end = (): number => toMs;
   const cluster = new ClusterState(timeline.self, timeline.membership, end, end);
@@ -18,10 +20,12 @@
   cluster.playhead.slowdown = 1;
   for (const count of timeline.missed.values()) cluster.missedCount += count;
 
-  const opening = {
-    title: `${roughDurationText(toMs - fromMs)} in a ZooKeeper ensemble.`,
-    detail: 'Press Play, or choose a moment on the timeline below.',
-  };
+  const summary = summarizeRoom(groupEvents(timeline, Infinity, cluster), toMs - fromMs);
+  const message = $derived.by(() => {
+    const { atMs } = cluster.playhead;
+    if (atMs === toMs) return summary;
+    return captions.findLast((caption) => caption.fromMs <= atMs && atMs < caption.untilMs);
+  });
 </script>
 
 <Player
@@ -30,10 +34,9 @@
   {title}
   startMs={fromMs}
   endMs={toMs}
-  openingMs={fromMs}
+  openingMs={toMs}
   hasLogs
-  message={cluster.playhead.atMs === fromMs ? opening : undefined}
-  timeText={(atMs) => virtualTimeText(atMs - fromMs)}
+  {message}
 >
   <Popover label="About this recording" align="end" testid="about-recording">
     {#snippet trigger(props)}<button class="link" {...props}>About</button>{/snippet}

@@ -1,6 +1,11 @@
 /** Unpacks the data of a saved recording. */
 
-import { DAMAGED, type Film, readRecording } from '../../../events/recording/index.ts';
+import {
+  DAMAGED,
+  type Film,
+  readRecording,
+  type SceneCaption,
+} from '../../../events/recording/index.ts';
 import { openSavedPast, type Timeline } from '../../../events/model/index.ts';
 import { BY_TEST } from '../../../events/narration/index.ts';
 import { fromBase64Url } from '../../../room/membership/invites/encoding.ts';
@@ -12,6 +17,7 @@ export interface SavedRoom {
   readonly timeline: Timeline;
   readonly hasValues: boolean;
   readonly savedWallMs: number;
+  readonly captions: readonly SceneCaption[];
 }
 
 interface SavedTest {
@@ -29,10 +35,10 @@ export async function openRecording(data: string): Promise<SavedRoom | SavedTest
     const film = await openFilm({ path, file: new File([decode(recording.film)], path) });
     return { kind, title, film: withFaultsByTest(film) };
   }
-  const { past, saver, hasValues } = recording;
+  const { past, saver, hasValues, captions = [] } = recording;
   const timeline = openSavedPast(past.map(decode), saver);
   if (timeline === null) throw new Error(DAMAGED);
-  return { kind, title, timeline, hasValues, savedWallMs: saver.wallTimeMs };
+  return { kind, title, timeline, hasValues, savedWallMs: saver.wallTimeMs, captions };
 }
 
 function decode(text: string): Uint8Array<ArrayBuffer> {

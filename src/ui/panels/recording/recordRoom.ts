@@ -1,6 +1,11 @@
 /** Puts a room's past into the player, which is fetched only now. */
 
-import { PLAYER_FILE, type Sliced, writeRecordingFile } from '../../../events/recording/index.ts';
+import {
+  PLAYER_FILE,
+  type SceneCaption,
+  type Sliced,
+  writeRecordingFile,
+} from '../../../events/recording/index.ts';
 import { type Timeline, writeSavedPast } from '../../../events/model/index.ts';
 import { toBase64Url } from '../../../room/membership/invites/encoding.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
@@ -11,6 +16,7 @@ interface Options {
   readonly hasValues: boolean;
   /** By the events' clock. */
   readonly nowMs: number;
+  readonly captions: readonly SceneCaption[];
 }
 
 /** A host that sleeps does not refuse the request. This is enough for the player on a slow link. */
@@ -19,7 +25,7 @@ const FETCH_TIMEOUT_MS = 30_000;
 /** Resolves with the text of the file. Rejects with a message for the user, or when cancelled. */
 export async function recordRoom(
   timeline: Timeline,
-  { title, hasValues, nowMs }: Options,
+  { title, hasValues, nowMs, captions }: Options,
   work: LongWork,
 ): Promise<string> {
   const saver = { self: timeline.self, timeMs: nowMs, wallTimeMs: Date.now() };
@@ -33,7 +39,7 @@ export async function recordRoom(
   await inSlices(encode(), work, () => undefined);
   const player = await fetchPlayer();
   work.signal.throwIfAborted();
-  return writeRecordingFile(player, { kind: 'room', title, saver, hasValues, past });
+  return writeRecordingFile(player, { kind: 'room', title, saver, hasValues, past, captions });
 }
 
 async function fetchPlayer(): Promise<string> {

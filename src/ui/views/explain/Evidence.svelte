@@ -10,6 +10,7 @@
   } from '../../../events/narration/index.ts';
   import GlossaryText from '../../base/design/GlossaryText.svelte';
   import { findInsideLesson } from '../inside/insideLessons.ts';
+  import { HAS_OTHER_PAGES } from '../../base/util/pageUrl.ts';
   import LessonLink from '../inside/LessonLink.svelte';
 
   interface Props {
@@ -52,7 +53,7 @@
         <dt>In ZooKeeper</dt>
         <dd><code translate="no" data-testid="source">{source}</code></dd>
       {/if}
-      {#if lesson !== null}
+      {#if lesson !== null && HAS_OTHER_PAGES}
         <dt>Lesson</dt>
         <dd><LessonLink id={lesson} /></dd>
       {/if}

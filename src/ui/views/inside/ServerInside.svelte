@@ -6,6 +6,7 @@
   import ErrorText from '../../base/design/ErrorText.svelte';
   import { describeQueues } from './chains.ts';
   import type { InsideReader } from './insideReader.ts';
+  import { HAS_OTHER_PAGES } from '../../base/util/pageUrl.ts';
   import LessonLink from './LessonLink.svelte';
   import ProcessorChain from './ProcessorChain.svelte';
 
@@ -77,7 +78,9 @@
             ? 'The lengths of its queues are not reported here.'
             : describeQueues(processors)}
       </p>
-      <span class="small">Lesson: <LessonLink id="request-processors" /></span>
+      {#if HAS_OTHER_PAGES}
+        <span class="small">Lesson: <LessonLink id="request-processors" /></span>
+      {/if}
     </header>
     {#if processors !== null}
       <ProcessorChain queues={processors} hasCounts={reader !== undefined} />
@@ -88,7 +91,9 @@
       <header>
         <h3>Election connections</h3>
         <p class="muted grow">Only the connection from the higher id is kept.</p>
-        <span class="small">Lesson: <LessonLink id="election-port" /></span>
+        {#if HAS_OTHER_PAGES}
+          <span class="small">Lesson: <LessonLink id="election-port" /></span>
+        {/if}
       </header>
       <table class="small">
         <tbody>

@@ -17,10 +17,11 @@
     row: TimelineRow;
     timeline: Pick<Timeline, 'wallTimeOf'>;
     writes?: Writes | undefined;
+    timeText?: ((atMs: number) => string) | undefined;
     onclose: () => void;
   }
 
-  const { row, timeline, writes, onclose }: Props = $props();
+  const { row, timeline, writes, timeText, onclose }: Props = $props();
 
   const MAX_SHOWN_BYTES = 64;
 
@@ -57,7 +58,9 @@
         {formatMessageLabel(row, writes)}
       </b>
     {/if}
-    {#if record !== null}<span>{preciseTimeOfDay(timeline.wallTimeOf(record))}</span>{/if}
+    {#if record !== null}
+      <span>{timeText?.(row.atMs) ?? preciseTimeOfDay(timeline.wallTimeOf(record))}</span>
+    {/if}
     {#if row.type === 'message'}<span>{describeLatency(row)}</span>{/if}
   </p>
   {#if content !== null}

@@ -85,8 +85,14 @@ function packetContent(event: Extract<MessageEvent, { topic: 'packet' }>): Messa
   fields.add('zxid', zxidToString(zxid), 8);
   fields.add('payload length', data === null ? 'none' : String(dataBytes), 4);
   const cut = data !== null && dataBytes > data.length;
+  // The decoder takes the end of a payload that was cut for damage.
+  const payload = (data === null ? [] : payloadFields(packetType, data)).map((field) =>
+    cut && field.name === 'unreadable'
+      ? { ...field, name: 'left out', text: 'not recorded' }
+      : field,
+  );
   return {
-    fields: data === null ? fields.list : [...fields.list, ...payloadFields(packetType, data)],
+    fields: [...fields.list, ...payload],
     bytes,
     missingText: cut
       ? `Only the first ${data.length} of ${dataBytes} payload bytes were recorded.`

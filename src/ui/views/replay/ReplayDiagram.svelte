@@ -261,7 +261,11 @@
           style={boxStyle(client.box)}
           data-testid="replay-client"
         >
-          {client.hasReply ? 'Client has reply' : 'Client waits'}
+          {client.hasReply
+            ? 'Client has reply'
+            : client.isReplyLost
+              ? 'Reply lost'
+              : 'Client waits'}
         </span>
       {/if}
       <div aria-hidden="true">

@@ -1,11 +1,6 @@
 /** `tabkeeper/recipes` on an Apache ZooKeeper server, alone and together with Curator's recipes. */
 
-import { spawn } from 'node:child_process';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
-import { downloadJars, jarFolder } from '../../../../../scripts/setup/mavenJars.mjs';
+import { expect, test } from 'vitest';
 import { getLeader, runForLeader, withLock } from '../../../../../src/client/recipes/recipes.ts';
 import {
   eventually,
@@ -16,32 +11,12 @@ import {
 import { mixedEnsemble } from '../../../frame/ensemble.ts';
 import { until } from '../../../frame/patience.ts';
 import { missingForCurator } from '../curatorSession.ts';
-
-const HERE = fileURLToPath(new URL('.', import.meta.url));
+import { startCurator } from './contender.ts';
 
 async function startApache(): Promise<string> {
   const ensemble = await mixedEnsemble({ 1: 'apache' });
   await until('the server serves', () => ensemble.server(1).mode());
   return ensemble.addresses(1).join();
-}
-
-/** Returns a function that sends a command to Contender.java and resolves with its reply. */
-function startCurator(connectString: string): (command: string) => Promise<string> {
-  const pom = join(HERE, 'pom.xml');
-  expect(downloadJars(pom)).toBeUndefined();
-  const classPath = join(jarFolder(pom), '*');
-  const child = spawn('java', ['-cp', classPath, join(HERE, 'Contender.java'), connectString]);
-  onTestFinished(() => void child.kill());
-  let errors = '';
-  child.stderr.on('data', (chunk) => (errors += String(chunk)));
-  child.stdin.on('error', (error) => (errors += error.message));
-  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  return async (command) => {
-    child.stdin.write(`${command}\n`);
-    const line = await lines.next();
-    if (line.done === true) throw new Error(`Curator exited:\n${errors}`);
-    return line.value;
-  };
 }
 
 test('every recipe works on Apache ZooKeeper', async () => {

@@ -1,0 +1,24 @@
+/** The headline with which a saved room opens. Pure. */
+
+import { counted } from '../../../events/narration/index.ts';
+import { roughDurationText } from '../../base/util/timeText.ts';
+import type { EventGroup } from '../../views/explain/groups/eventGroup.ts';
+import type { HeadlineMessage } from '../../views/headline/caption.ts';
+
+/** `groups` are the rows of Events. */
+export function summarizeRoom(groups: readonly EventGroup[], durationMs: number): HeadlineMessage {
+  const lost = groups.flatMap(({ subject }) =>
+    subject.kind === 'writes' ? subject.listed.filter(({ fate }) => fate.kind === 'lost') : [],
+  );
+  const counts = [
+    [groups.filter(({ subject }) => subject.kind === 'election').length, 'election'],
+    [groups.filter(({ kind }) => kind === 'fault').length, 'fault'],
+    [lost.length, 'lost write'],
+  ] as const;
+  const found = counts.flatMap(([count, noun]) => (count === 0 ? [] : counted(count, noun)));
+  const duration = `${roughDurationText(durationMs)} in a ZooKeeper ensemble`;
+  return {
+    title: found.length === 0 ? `${duration}.` : `${duration}: ${found.join(', ')}.`,
+    detail: 'Choose a row of Events to see its moment, or press Play.',
+  };
+}

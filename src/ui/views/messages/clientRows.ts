@@ -1,0 +1,58 @@
+/** The rows of a test's film that its chart of clients shows: their steps, among the faults and elections. Pure. */
+
+import type { ClientNote } from '../../../core/ports/probe.ts';
+import { sessionIdToString } from '../../../core/wire/ids.ts';
+import type { MarkRow, TimelineRow } from '../../../events/model/index.ts';
+
+/** How a film's player counts time. */
+export interface TestClock {
+  /** Earlier rows are those of other tests in a shared room. */
+  readonly startMs: number;
+  readonly timeText: (atMs: number) => string;
+}
+
+export const findClientNote = (row: TimelineRow): ClientNote | undefined =>
+  row.type === 'mark' && row.record.event.type === 'note' ? row.record.event.client : undefined;
+
+/** An expiry is a step of its client, so that those of closed tabs' own sessions are left out. */
+export function listClientRows(rows: readonly TimelineRow[], startMs: number): readonly MarkRow[] {
+  const departed = new Set<bigint>();
+  return rows.filter((row): row is MarkRow => {
+    if (row.type !== 'mark' || row.atMs < startMs) return false;
+    const { event } = row.record;
+    if (event.type !== 'presence') return ['note', 'deed', 'established'].includes(event.type);
+    // A server's first start is no news.
+    if (event.state === 'here') return departed.delete(event.peer);
+    departed.add(event.peer);
+    return true;
+  });
+}
+
+/** In the order of their first steps. */
+export const listClientNames = (rows: readonly TimelineRow[]): readonly string[] => [
+  ...new Set(rows.flatMap((row) => findClientNote(row)?.name ?? [])),
+];
+
+interface ClientFilter {
+  /** A part of a step's text. */
+  readonly query: string;
+  /** The start of a client's name, or of a session's id in hex. */
+  readonly session: string;
+  /** Whether to include the steps that the test's report leaves out. A search includes them anyway. */
+  readonly details: boolean;
+}
+
+export function filterClientRows(
+  rows: readonly MarkRow[],
+  { query, session, details }: ClientFilter,
+): readonly MarkRow[] {
+  const id = `0x${session.toLowerCase().replace(/^0x/, '')}`;
+  return rows.filter(({ record: { event } }) => {
+    if (event.type !== 'note' || event.client === undefined) return true;
+    const { client, text } = event;
+    if (query === '' && session === '') return details || client.isMinor !== true;
+    const isOwn =
+      client.name.startsWith(session) || sessionIdToString(client.session).startsWith(id);
+    return isOwn && text.includes(query);
+  });
+}
