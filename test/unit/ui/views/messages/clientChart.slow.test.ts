@@ -95,8 +95,8 @@ test('a lost reply is an arrow back that stops short, also in the exported image
   const lost =
     rows.find((row) => findClientNote(row)?.kind === 'lostReply') ?? expect.unreachable();
   expect(new Lanes([], 60, undefined, CLIENTS).arrowsOf(lost)).toMatchObject([
-    { from: 10, to: 30, isLost: false },
-    { from: 30, to: 20, isLost: true },
+    { from: 10, to: 30, fate: 'arrived' },
+    { from: 30, to: 20, fate: 'lost' },
   ]);
   const options = { sids: [], remPerMs: 0, clients: CLIENTS, colorOf: String };
   const svg = await (await rowsAsSvg([lost], options, unwatched)).text();
