@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 export async function startProcess(
   file: string,
   env: Record<string, string> = {},
-  log = console.error,
+  log = (line: string): unknown => process.stderr.write(`${line}\n`),
 ) {
   // Not spawnSync or execFileSync: the test's process must keep forwarding the program's traffic to the tabs.
   const child = spawn(process.execPath, [file], {

@@ -14,7 +14,9 @@ async function openSession() {
   // Bug 1: it believes that it is still the owner, although the expiry has deleted /owner.
   if (!hasBugs) state.isOwner = false;
   zk = await connect(process.env.ZK_HOSTS, { sessionTimeoutMs: 30_000 });
-  zk.on('state', (now) => now === 'expired' && openSession());
+  zk.on('state', (now) => {
+    if (now === 'expired') void openSession();
+  });
   await readConfig(true);
   if (!state.isOwner) await claim();
   console.error(`session ${++state.sessions} is open`);
