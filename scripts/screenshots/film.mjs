@@ -43,6 +43,7 @@ export async function captureFilm(context) {
     const page = await context.newPage();
     await page.goto('/inspect');
     await page.getByTestId('inspect-files').setInputFiles(join(films, readdirSync(films)[0]));
+    await page.getByRole('button', { name: 'Servers' }).click();
     await page.getByTestId('member').first().waitFor();
     await save(page, 'film');
   } finally {

@@ -101,11 +101,8 @@ test('a recording opens from a file on all that has happened, and tells the fate
   await expect(election).toContainText('In ZooKeeper');
   await expect(page.locator('a[href]')).toHaveCount(0);
   await election.locator('summary').click();
-  await events.locator('summary').filter({ hasText: 'Proposed as' }).click();
-  await page.getByTestId('play').click();
-  await expect(page.getByTestId('why-now')).toContainText(
-    /Only server \d has logged the next write/,
-  );
+  await events.locator('summary').filter({ hasText: 'held back' }).first().click();
+  await expect(page.getByTestId('why-now')).toContainText('First, all servers save /catch-up.');
 
   await page.getByTestId('moment').fill('0.999');
   await expect(page.getByTestId('why-now')).toContainText(
