@@ -35,6 +35,9 @@ export class JoinError extends Error {
   }
 }
 
+/** Opens one item of the tab's `sessionStorage`. */
+type SidStorage = (key: string) => { read(): string | null; write(text: string | null): void };
+
 export interface JoinOptions {
   /** The page's URL without its fragment. Invite links are built from it. */
   readonly pageUrl: string;
@@ -46,7 +49,7 @@ export interface JoinOptions {
    * Where the tab keeps its sid across reloads. Null for a server in a frame, which shares `sessionStorage` with the
    * tab's own server.
    */
-  readonly sidStorage: Storage | null;
+  readonly sidStorage: SidStorage | null;
   readonly deviceStore: TabParts['deviceStore'];
   /** This tab has just created the link. */
   readonly isNewRoom?: boolean;
@@ -161,16 +164,16 @@ async function takeSeat(
 }
 
 /** Makes this tab try that seat first whenever it joins the room. */
-export function preferSeat(link: RoomLink, sid: number, sidStorage: Storage | null): void {
-  sidStorage?.setItem(lastSidKey(link), String(sid));
+export function preferSeat(link: RoomLink, sid: number, sidStorage: SidStorage | null): void {
+  sidStorage?.(lastSidKey(link)).write(String(sid));
 }
 
 function refuse(reason: string): never {
   throw new JoinError(reason);
 }
 
-function readLastSid(link: RoomLink, sidStorage: Storage | null): number | null {
-  const last = Number(sidStorage?.getItem(lastSidKey(link)));
+function readLastSid(link: RoomLink, sidStorage: SidStorage | null): number | null {
+  const last = Number(sidStorage?.(lastSidKey(link)).read());
   return Number.isSafeInteger(last) && last > 0 ? last : null;
 }
 
@@ -179,11 +182,13 @@ function readLastSid(link: RoomLink, sidStorage: Storage | null): number | null 
  * sid taken. Watching has its own key, so that a link that can vote does not return to an observer's seat.
  */
 function lastSidKey(link: RoomLink): string {
-  return `tabkeeper/${link.room}/${getRoomRight(link) === 'watch' ? 'watchingSid' : 'sid'}`;
+  const { room } = link;
+  return getRoomRight(link) === 'watch' ? `tabkeeper/${room}/watchingSid` : `tabkeeper/${room}/sid`;
 }
 
-function startOver(link: RoomLink, sidStorage: Storage | null): void {
-  for (const secret of [link.secret, null]) sidStorage?.removeItem(lastSidKey({ ...link, secret }));
+function startOver(link: RoomLink, sidStorage: SidStorage | null): void {
+  for (const secret of [link.secret, null])
+    sidStorage?.(lastSidKey({ ...link, secret })).write(null);
   location.reload();
 }
 

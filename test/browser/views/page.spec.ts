@@ -41,21 +41,22 @@ test('a tab that is invited to watch observes, even while voting seats are free'
   expect(await seated(await openTab(context, link))).toBe(4);
 });
 
-test('the page says whether the browser keeps the server’s data, and can ask the browser to keep it', async ({
+test('the page says that the browser may drop the server’s data, until it has agreed to keep it', async ({
   context,
   appUrl,
 }) => {
+  // Chromium decides without a prompt, based on how much the site is used.
+  await context.addInitScript(() => {
+    navigator.storage.persisted = () => Promise.resolve(false);
+    navigator.storage.persist = () => Promise.resolve(true);
+  });
   const page = await openSingleServer(context, appUrl);
   await page.getByTestId('tab-storage').click();
   const note = page.getByTestId('storage');
-  await expect(note).toHaveAttribute('data-promise', /^(kept|mayBeDropped)$/);
-  if ((await note.getAttribute('data-promise')) === 'kept') return;
+  await expect(note).toHaveAttribute('data-promise', 'mayBeDropped');
   await note.locator('summary').click();
   await note.getByRole('button', { name: 'Request persistent storage' }).click();
-  // Chromium decides without a prompt, based on how much the site is used.
-  await expect(
-    page.locator('[data-promise=kept]').or(note.getByText('The browser declined')),
-  ).toBeVisible();
+  await expect(note).toHaveAttribute('data-promise', 'kept');
 });
 
 test('a server that a fault has crashed is started in one way, which also ends the fault', async ({

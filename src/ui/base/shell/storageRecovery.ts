@@ -6,6 +6,7 @@ import {
   type StorageHealth,
 } from '../../../platform/browser/disk/storageHealth.ts';
 import { checkHost } from '../util/host.ts';
+import { storedText } from '../util/siteData.ts';
 import { showNotice, showReloadNotice } from './reloadNotice.ts';
 
 const NOTICE_ID = 'storage-stalled';
@@ -47,7 +48,8 @@ export function watchStorage(): void {
 function reloadOnce(): void {
   // A server in a frame shares `sessionStorage` with its tab.
   const key = window === parent ? RELOADED_AT_KEY : `${RELOADED_AT_KEY}/frame`;
-  if (Date.now() - Number(sessionStorage.getItem(key)) < MIN_RELOAD_INTERVAL_MS) return;
-  sessionStorage.setItem(key, String(Date.now()));
-  location.reload();
+  const reloadedAt = storedText(key, 'sessionStorage');
+  if (Date.now() - Number(reloadedAt.read()) < MIN_RELOAD_INTERVAL_MS) return;
+  // Without that note, the page would reload for ever.
+  if (reloadedAt.write(String(Date.now()))) location.reload();
 }

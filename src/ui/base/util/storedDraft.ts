@@ -1,7 +1,8 @@
 /** A text that the user edits, possibly in several tabs. Whatever is overwritten unseen, or by a button, is kept in a list. */
 
 import { anyText, listOf, number, shape } from '../../../core/wire/fieldCodec.ts';
-import { storedJson, storedText, type StoredValue } from './storedValue.ts';
+import { storedText, type StoredValue } from './siteData.ts';
+import { storedJson } from './storedJson.ts';
 
 const MAX_EARLIER_COUNT = 10;
 

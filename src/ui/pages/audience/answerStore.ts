@@ -12,7 +12,8 @@ import {
   shape,
 } from '../../../core/wire/fieldCodec.ts';
 import { SECRET_BYTES } from '../../../room/membership/invites/roomLink.ts';
-import { storedJson, type StoredValue } from '../../base/util/storedValue.ts';
+import type { StoredValue } from '../../base/util/siteData.ts';
+import { storedJson } from '../../base/util/storedJson.ts';
 
 interface StoredPhone {
   readonly secret: string;

@@ -9,7 +9,7 @@ import { type PollQuestion, POLLS_MARK } from '../../../room/audience/question.t
 import type { TabServerStatus } from '../../../room/membership/admin.ts';
 import { mayDeleteData, type RoomSecret } from '../../../room/membership/invites/roomLink.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
-import type { StoredValue } from '../../base/util/storedValue.ts';
+import type { StoredValue } from '../../base/util/siteData.ts';
 import { storedQuestion, type UnaskedQuestion } from './unaskedQuestion.ts';
 
 export class SpeakerState {

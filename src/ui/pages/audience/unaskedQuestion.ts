@@ -1,7 +1,8 @@
 /** The question that the speaker is writing. The tab keeps it until it has been asked or cancelled. */
 
 import { anyText, shape } from '../../../core/wire/fieldCodec.ts';
-import { storedJson, type StoredValue } from '../../base/util/storedValue.ts';
+import type { StoredValue } from '../../base/util/siteData.ts';
+import { storedJson } from '../../base/util/storedJson.ts';
 
 export interface UnaskedQuestion {
   readonly text: string;

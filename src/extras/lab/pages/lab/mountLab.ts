@@ -28,7 +28,9 @@ export function mountLab(target: Element, worker: Worker): void {
   const isEmbedded = /[#&]embed\b/.test(location.hash);
   // An embedded run belongs to the page around it, and must start the same for every visit.
   const storages =
-    isEmbedded || !mayKeepData() ? null : { tab: sessionStorage, browser: localStorage };
+    isEmbedded || !mayKeepData()
+      ? null
+      : ({ tab: 'sessionStorage', browser: 'localStorage' } as const);
   const session = new LabSession(new LabState(worker, null), new RunStore(storages));
   worker.onerror = ({ message }) => {
     session.error = `The simulation stopped: ${message}`;

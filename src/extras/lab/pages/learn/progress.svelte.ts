@@ -1,6 +1,6 @@
 /** The lessons finished, and the challenges and code exercises solved, in this browser. */
 
-import { storedText, type StoredValue } from '../../../../ui/base/util/storedValue.ts';
+import { storedText, type StoredValue } from '../../../../ui/base/util/siteData.ts';
 
 /** Entries separated by spaces, to which every tab may add. */
 class StoredSet {

@@ -3,7 +3,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { StoredDraft } from '../../../../ui/base/util/storedDraft.ts';
-import { storedText } from '../../../../ui/base/util/storedValue.ts';
+import { storedText } from '../../../../ui/base/util/siteData.ts';
 
 /** The number is the version of the stored format. */
 const PREFIX = 'tabkeeper.code.1.';

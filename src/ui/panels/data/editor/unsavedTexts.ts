@@ -2,7 +2,8 @@
 
 import { anyText, listOf, oneOf, shape, zxidField } from '../../../../core/wire/fieldCodec.ts';
 import type { Zxid } from '../../../../core/wire/ids.ts';
-import { storedJson, type StoredValue } from '../../../base/util/storedValue.ts';
+import type { StoredValue } from '../../../base/util/siteData.ts';
+import { storedJson } from '../../../base/util/storedJson.ts';
 import { CONTENT_VIEWS, type ContentView } from '../../../views/znodes/contentViews.ts';
 
 export interface UnsavedText {

@@ -1,7 +1,8 @@
 /** For each challenge, the run with which this browser's user has solved it with the fewest faults. */
 
 import { isObject, nonNegative, primitive, shape } from '../../../../../core/wire/fieldCodec.ts';
-import { storedJson, type StoredValue } from '../../../../../ui/base/util/storedValue.ts';
+import type { StoredValue } from '../../../../../ui/base/util/siteData.ts';
+import { storedJson } from '../../../../../ui/base/util/storedJson.ts';
 import { decodeSavedRun, encodeSavedRun, type SavedRun } from '../../lab/saved/savedRun.ts';
 
 interface BestRun {

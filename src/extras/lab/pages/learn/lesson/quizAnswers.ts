@@ -4,7 +4,8 @@
  */
 
 import { anyText, listOf, nonNegative, shape } from '../../../../../core/wire/fieldCodec.ts';
-import { storedJson, type StoredValue } from '../../../../../ui/base/util/storedValue.ts';
+import type { StoredValue } from '../../../../../ui/base/util/siteData.ts';
+import { storedJson } from '../../../../../ui/base/util/storedJson.ts';
 import type { Lesson, LessonAnswer } from '../../../lessons/lesson.ts';
 
 export interface GivenAnswers {
