@@ -40,7 +40,7 @@ const LAYERS = {
   'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
   'src/ui': ['base', 'snapshot', 'state', 'views', 'panels', 'pages'],
-  'src/ui/base': ['util', 'design', 'shell', 'scheduling'],
+  'src/ui/base': ['util', 'rooms', 'design', 'shell', 'scheduling'],
   'src/ui/views': [
     'znodes',
     'timeline',

@@ -154,9 +154,11 @@ const PUBLIC_MODULES = {
     'folderUrl',
     'invitations',
     'linkProblems',
+    'ownSecret',
     'pastedLink',
     'roomLink',
     'startOnce',
+    'visits',
     'votingRight',
   ],
   'room/membership/signalling': [

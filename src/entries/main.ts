@@ -8,7 +8,7 @@ import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.t
 import '../ui/app.css';
 import { startPage } from '../ui/base/shell/startPage.ts';
 import { onStorageDamage } from '../platform/browser/disk/storageHealth.ts';
-import { markRoomsDeleted } from '../ui/base/util/deletedRooms.ts';
+import { markRoomsDeleted } from '../ui/base/rooms/deletedRooms.ts';
 import { watchStorage } from '../ui/base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from '../ui/base/util/pageUrl.ts';
 import { loadPart } from '../ui/base/util/loadPart.ts';

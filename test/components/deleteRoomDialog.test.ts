@@ -7,8 +7,8 @@ import {
   ifDatabaseLockFree,
   shareDatabaseLock,
 } from '../../src/platform/browser/disk/databaseLock.ts';
-import { ifRoomClosed, markRoomOpen } from '../../src/ui/base/util/openRooms.ts';
-import { findVisit, rememberVisit } from '../../src/ui/base/util/recentRooms.ts';
+import { ifRoomClosed, markRoomOpen } from '../../src/ui/base/rooms/openRooms.ts';
+import { findVisit, rememberVisit } from '../../src/ui/base/rooms/recentRooms.ts';
 import { show } from './harness/shown.svelte.ts';
 
 function signal() {
@@ -18,7 +18,11 @@ function signal() {
 }
 
 test('Cancel stops a deletion that is waiting for the lock', async () => {
-  rememberVisit({ url: 'http://here/#room=a&servers=1&key=k', lastVisitedMs: 1, hasJoined: true });
+  rememberVisit({
+    url: 'http://here/#room=a&servers=1&key=AAAAAAAAAAAAAAAAAAAAAA',
+    lastVisitedMs: 1,
+    hasJoined: true,
+  });
   const request = navigator.locks.request.bind(navigator.locks);
   const [waiting, granted, done] = [signal(), signal(), signal()];
   show(DeleteRoomDialog, { entry: { room: 'a', visit: null }, onclose: () => {} });

@@ -5,9 +5,9 @@
   import { deleteRoomData, listHeldVoters } from '../../platform/browser/disk/roomData.ts';
   import Dialog from '../../ui/base/design/Dialog.svelte';
   import Notice from '../../ui/base/design/Notice.svelte';
-  import { ifStorageWorks, type ListedRoom } from '../../ui/base/util/linkCopies.ts';
-  import { ifRoomClosed, readRoomLock } from '../../ui/base/util/openRooms.ts';
-  import { forgetRoom, formatRoomName } from '../../ui/base/util/recentRooms.ts';
+  import { ifStorageWorks, type ListedRoom } from '../../ui/base/rooms/linkCopies.ts';
+  import { ifRoomClosed, readRoomLock } from '../../ui/base/rooms/openRooms.ts';
+  import { forgetRoom, formatRoomName } from '../../ui/base/rooms/recentRooms.ts';
 
   interface Props {
     entry: ListedRoom;

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import Lazy from '../../ui/base/design/Lazy.svelte';
-  import { type ListedRoom, loadRoomList } from '../../ui/base/util/linkCopies.ts';
-  import { formatRoomName, listRecentRooms } from '../../ui/base/util/recentRooms.ts';
+  import { type ListedRoom, loadRoomList } from '../../ui/base/rooms/linkCopies.ts';
+  import { formatRoomName, listRecentRooms } from '../../ui/base/rooms/recentRooms.ts';
 
   const VISIT_TIME = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'short' });
   const SHORT_COUNT = 8;

@@ -19,6 +19,7 @@ export {
   type RecordedElection,
   startsLooking,
 } from './elections/elections.ts';
+export { findMissedWrite } from './elections/missedWrite.ts';
 export { assignRoleEvents, isRoleEvent } from './elections/roleEvents.ts';
 export { canCommit, type QuorumRules, type RunningServer } from './servers/committingLeader.ts';
 export { EnsemblePicture, type LinkPicture, type RoomReports } from './servers/ensemblePicture.ts';
@@ -96,4 +97,3 @@ export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs
 export { WriteEvents } from './writes/writeEvents.ts';
 export type { WriteFate } from './writes/writeFate.ts';
 export { type DroppedWrites, type Write, Writes } from './writes/writes.ts';
-export { findMissedWrite } from './elections/missedWrite.ts';

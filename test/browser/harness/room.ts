@@ -40,4 +40,4 @@ export const readLink = (tab: Page): Promise<string> =>
   tab.evaluate(() => globalThis.tabkeeper?.link ?? 'this tab has no seat');
 
 /** The address that a tab shows for the link. */
-export { removeSecret } from '../../../src/ui/base/util/recentRooms.ts';
+export { removeSecret } from '../../../src/room/membership/invites/roomLink.ts';

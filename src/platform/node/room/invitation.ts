@@ -8,6 +8,7 @@ import {
   isBareAddress,
   type ParsedLink,
   parseRoomLink,
+  readSeatlessLink,
   type RoomLink,
 } from '../../../room/membership/invites/roomLink.ts';
 
@@ -27,9 +28,8 @@ export function readInvitation(pasted: string, sid: string | null): Invitation {
   if (folder === null) {
     throw new Error(`"${text}" is not a link to a room: it must start with http:// or https://.`);
   }
-  // Without a secret, a voter's `sid` would be reported as the flaw.
-  const seatless = parseRoomLink(text.replace(/&sid=\d+/, ''));
-  if (seatless.kind === 'room' && isBareAddress(seatless.link)) throw new Error(BARE_ADDRESS);
+  const seatless = readSeatlessLink(text);
+  if (seatless !== null && isBareAddress(seatless)) throw new Error(BARE_ADDRESS);
   const link = checked(parseRoomLink(text), text);
   const roomServer = folder.replace(/^http/, 'ws');
   if (sid === null) return { link, roomServer };

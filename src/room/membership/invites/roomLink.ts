@@ -92,6 +92,19 @@ export function parseRoomLink(text: string, ownSecret: RoomSecret | null = null)
   };
 }
 
+/** Null if the text is not a valid link. */
+export function readRoomLink(text: string): RoomLink | null {
+  const parsed = parseRoomLink(text);
+  return parsed.kind === 'room' ? parsed.link : null;
+}
+
+/** A voter's `sid` is a flaw as long as the secret is missing, so this reads the rest of such a link. */
+export const readSeatlessLink = (text: string): RoomLink | null => readRoomLink(removeSid(text));
+
+/** These two keep the rest of the text as it is, even if it has flaws. */
+export const removeSid = (text: string): string => text.replace(/&sid=\d*/, '');
+export const removeSecret = (text: string): string => text.replace(/&(?:control|vote)=[\w-]+/, '');
+
 /** The link's format has this option in the query, and not in the fragment. */
 export const formatRoomQuery = ({ readOnlyMode }: RoomLink): string =>
   readOnlyMode === true ? '?readonlymode' : '';

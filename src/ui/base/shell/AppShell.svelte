@@ -10,11 +10,11 @@
     type PageName,
     pageUrl,
   } from '../util/pageUrl.ts';
-  import { listRecentRooms } from '../util/recentRooms.ts';
+  import { listRecentRooms } from '../rooms/recentRooms.ts';
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
   import { listSkipTargets } from './skipTargets.svelte.ts';
-  import { readRoomLock } from '../util/openRooms.ts';
+  import { readRoomLock } from '../rooms/openRooms.ts';
   import Notice from '../design/Notice.svelte';
 
   interface Props {

@@ -1,7 +1,11 @@
 <!-- Says why this tab cannot join the room, and offers the ways forward. -->
 <script lang="ts">
   import { toAudienceLink } from '../../../room/membership/invites/invitations.ts';
-  import { formatRoomLink, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
+  import {
+    formatRoomLink,
+    removeSid,
+    type RoomLink,
+  } from '../../../room/membership/invites/roomLink.ts';
   import type { JoinFailure } from '../../pageState.svelte.ts';
   import AppShell from '../../base/shell/AppShell.svelte';
   import { FRONT_URL, NEW_ROOM_HASH, pageUrl } from '../../base/util/pageUrl.ts';
@@ -13,9 +17,7 @@
 
   const { link, failure }: Props = $props();
 
-  const linkWithoutSid = location.hash.includes('&sid=')
-    ? location.hash.replace(/&sid=\d*/, '')
-    : null;
+  const linkWithoutSid = link.sid === null ? null : removeSid(location.hash);
 </script>
 
 {#snippet joinAudience()}

@@ -5,9 +5,9 @@
 
 import { listHeldVoters } from '../../../platform/browser/disk/roomData.ts';
 import { getRoomRight, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
-import { ifStorageWorks } from '../../base/util/linkCopies.ts';
+import { ifStorageWorks } from '../../base/rooms/linkCopies.ts';
 import { isLoopback } from '../../base/util/localNetwork.ts';
-import { findVisit } from '../../base/util/recentRooms.ts';
+import { findVisit } from '../../base/rooms/recentRooms.ts';
 
 export async function mustAskFirst(link: RoomLink): Promise<boolean> {
   if (getRoomRight(link) === 'watch' || link.observer) return false;

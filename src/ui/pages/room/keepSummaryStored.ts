@@ -8,7 +8,7 @@ import { AUDIENCE_PATH, DEMO_PATH } from '../../../events/recording/index.ts';
 import { type RoomSummary, updateSummary } from '../../../platform/browser/disk/storedRooms.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import { WatchFollower } from '../../../room/audience/nodeFollower.ts';
-import { ifStorageWorks } from '../../base/util/linkCopies.ts';
+import { ifStorageWorks } from '../../base/rooms/linkCopies.ts';
 
 const PATH_COUNT = 3;
 /** A program may create thousands of top-level znodes, and each read lists them all. */

@@ -7,21 +7,23 @@ import {
   formatRoomQuery,
   type ParsedLink,
   parseRoomLink,
+  readSeatlessLink,
   type RoomLink,
   toShareableLink,
 } from '../../../room/membership/invites/roomLink.ts';
-import { copyVisit, loadVisit } from '../../base/util/linkCopies.ts';
-import { findVisit, rememberVisit, type Visit } from '../../base/util/recentRooms.ts';
-import { findOwnSecret, readAddressState, showAddress } from '../../base/util/roomAddress.ts';
+import { copyVisit, loadVisit } from '../../base/rooms/linkCopies.ts';
+import { findVisit, rememberVisit } from '../../base/rooms/recentRooms.ts';
+import type { Visit } from '../../../room/membership/invites/visits.ts';
+import { findOwnSecret } from '../../../room/membership/invites/ownSecret.ts';
+import { readAddressState, showAddress } from '../../base/rooms/roomAddress.ts';
 
 /** Adds this browser's secret to an address that has none. */
 export async function readOwnLink(url: string): Promise<ParsedLink> {
-  // A voter's `sid` is a flaw as long as the secret is missing.
-  const bare = parseRoomLink(url.replace(/&sid=\d+/, ''));
-  if (bare.kind !== 'room') return parseRoomLink(url);
-  const { room, observer, secret: given } = bare.link;
+  const bare = readSeatlessLink(url);
+  if (bare === null) return parseRoomLink(url);
+  const { room, observer, secret: given } = bare;
   const visit = await loadVisit(room);
-  return parseRoomLink(url, given ?? findOwnSecret(visit, observer, readAddressState()));
+  return parseRoomLink(url, given ?? findOwnSecret(visit, observer, readAddressState().right));
 }
 
 /** Stores the link's secret before the tab has a seat, so that it can leave the address at once. */

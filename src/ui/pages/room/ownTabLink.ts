@@ -2,7 +2,7 @@
 
 import { addProjectorMark } from '../../base/shell/projectorLink.ts';
 import { pageSize } from '../../base/util/pageSize.svelte.ts';
-import { formatOwnAddress } from '../../base/util/roomAddress.ts';
+import { formatOwnAddress } from '../../base/rooms/roomAddress.ts';
 import { formatSeatLink } from './seatLink.ts';
 
 /** Without `sid`, the tab takes any free seat. */

@@ -2,7 +2,7 @@
 
 import { listStrandedDisks } from '../../../platform/browser/disk/strandedDisks.ts';
 import { getRoomRight, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
-import { forgetRoomDeletion, wasRoomDeleted } from '../../base/util/deletedRooms.ts';
+import { forgetRoomDeletion, wasRoomDeleted } from '../../base/rooms/deletedRooms.ts';
 
 export type Damage =
   /** The room's record is gone, but these servers' disks are intact. */

@@ -15,9 +15,9 @@ import { markStartOnce } from '../../../room/membership/invites/startOnce.ts';
 import type { AdmissionSetting } from '../../../room/membership/seats/bindings.ts';
 import { voterSids } from '../../../room/membership/seats/seats.ts';
 import { signFirstSettings } from '../../../room/control/roomSettings.ts';
-import { rememberVisit } from '../../base/util/recentRooms.ts';
-import { formatOwnAddress } from '../../base/util/roomAddress.ts';
-import { saveFrames } from '../../base/util/savedFrames.ts';
+import { rememberVisit } from '../../base/rooms/recentRooms.ts';
+import { formatOwnAddress } from '../../base/rooms/roomAddress.ts';
+import { saveFrames } from '../../base/rooms/savedFrames.ts';
 import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
 /** Stores the new room's data. */

@@ -1,24 +1,20 @@
 /** The rooms whose links this browser has. Addresses contain no secrets, so an entry goes only when its room is deleted. */
 
-import { listStoredKeys, storedText } from './siteData.ts';
+import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { removeSecret } from '../../../room/membership/invites/roomLink.ts';
+import {
+  isVisit,
+  mergeVisits,
+  roomOf,
+  type Visit,
+} from '../../../room/membership/invites/visits.ts';
+import { listStoredKeys, storedText } from '../util/siteData.ts';
 
 /** Each room has its own item, so that two tabs cannot overwrite each other's. The number is the format's version. */
 const ROOM_KEY = /^tabkeeper\/[\w-]+\/link\.1$/;
 /** Up to 1.12.0, the last eight rooms were in this item. */
 const OLD_KEY = 'tabkeeper.rooms';
 const NAME_LENGTH = 6;
-const ROOM_URL = /^https?:\/\/[^#]+#room=([\w-]+)&servers=\d&/;
-/** The parameters that give a link its rights, weakest first. */
-const RIGHTS = ['&key=', '&vote=', '&control='];
-const SECRET = /&(?:control|vote)=[\w-]+/;
-
-export interface Visit {
-  /** The invite link, with its secret. */
-  readonly url: string;
-  readonly lastVisitedMs: number;
-  /** This browser has created the room, or has had a seat with this link. Until then, the link may be mistyped. */
-  readonly hasJoined: boolean;
-}
 
 export interface RecentRoom {
   readonly room: string;
@@ -27,8 +23,6 @@ export interface RecentRoom {
   readonly lastVisitedMs: number;
 }
 
-export const parseRoomId = (url: string): string => ROOM_URL.exec(url)?.[1] ?? '';
-export const removeSecret = (url: string): string => url.replace(SECRET, '');
 /** The first characters of the room's id. */
 export const formatRoomName = (room: string): string =>
   room.replace(/^-/, '').slice(0, NAME_LENGTH);
@@ -39,12 +33,12 @@ export function listRecentRooms(unstored: readonly Visit[] = []): readonly Recen
   const items = listStoredKeys('localStorage').filter((key) => ROOM_KEY.test(key));
   const visits = new Map<string, Visit>();
   for (const visit of [...items.map(readItem).filter(isVisit), ...readOldVisits(), ...unstored]) {
-    const room = parseRoomId(visit.url);
+    const room = roomOf(visit);
     visits.set(room, mergeVisits(visits.get(room) ?? null, visit));
   }
-  return [...visits.values()]
-    .map(({ url, lastVisitedMs }) => ({
-      room: parseRoomId(url),
+  return [...visits]
+    .map(([room, { url, lastVisitedMs }]) => ({
+      room,
       url: removeSecret(url),
       lastVisitedMs,
     }))
@@ -53,23 +47,12 @@ export function listRecentRooms(unstored: readonly Visit[] = []): readonly Recen
 
 export function findVisit(room: string): Visit | null {
   moveOldVisits();
-  return readVisit(room) ?? readOldVisits().find(({ url }) => parseRoomId(url) === room) ?? null;
+  return readVisit(room) ?? readOldVisits().find((visit) => roomOf(visit) === room) ?? null;
 }
 
 /** Returns false if storage refuses it. */
 export function rememberVisit(visit: Visit): boolean {
-  return writeVisit(mergeVisits(findVisit(parseRoomId(visit.url)), visit));
-}
-
-/** Keeps the link with the most rights, so that trying an invite link or a mistyped one does not cost the host control. */
-export function mergeVisits(known: Visit | null, visit: Visit): Visit {
-  if (known === null) return visit;
-  const gain = rankRights(visit.url) - rankRights(known.url);
-  const isBetter = known.hasJoined
-    ? gain > 0 && (visit.hasJoined || readKey(visit.url) === readKey(known.url))
-    : gain >= 0;
-  const lastVisitedMs = Math.max(known.lastVisitedMs, visit.lastVisitedMs);
-  return { ...(isBetter ? visit : known), lastVisitedMs };
+  return writeVisit(mergeVisits(findVisit(roomOf(visit)), visit));
 }
 
 /** Removes the room's link, and whatever else `localStorage` and this tab's `sessionStorage` have about it. */
@@ -78,25 +61,11 @@ export function forgetRoom(room: string): void {
     for (const key of listStoredKeys(area))
       if (key.startsWith(`tabkeeper/${room}/`)) storedText(key, area).write(null);
   }
-  writeOldVisits(readOldVisits().filter(({ url }) => parseRoomId(url) !== room));
+  writeOldVisits(readOldVisits().filter((visit) => roomOf(visit) !== room));
 }
-
-export function isVisit(value: unknown): value is Visit {
-  const { url, lastVisitedMs, hasJoined }: Partial<Record<keyof Visit, unknown>> = Object(value);
-  return (
-    typeof url === 'string' &&
-    ROOM_URL.test(url) &&
-    Number.isFinite(lastVisitedMs) &&
-    typeof hasJoined === 'boolean'
-  );
-}
-
-const rankRights = (url: string): number =>
-  RIGHTS.map((part) => url.includes(part)).lastIndexOf(true);
-const readKey = (url: string): string | undefined => /&servers=\d&key=[\w-]*/.exec(url)?.[0];
 
 function writeVisit(visit: Visit): boolean {
-  const room = parseRoomId(visit.url);
+  const room = roomOf(visit);
   return storedText(`tabkeeper/${room}/link.1`).write(JSON.stringify(visit));
 }
 
@@ -110,7 +79,7 @@ function moveOldVisits(): void {
   const visits = readOldVisits();
   if (visits.length === 0) return;
   writeOldVisits(
-    visits.filter((visit) => !writeVisit(mergeVisits(readVisit(parseRoomId(visit.url)), visit))),
+    visits.filter((visit) => !writeVisit(mergeVisits(readVisit(roomOf(visit)), visit))),
   );
 }
 
@@ -125,11 +94,4 @@ function writeOldVisits(visits: readonly Visit[]): void {
   storedText(OLD_KEY).write(rooms.length === 0 ? null : JSON.stringify({ version: 1, rooms }));
 }
 
-function readItem(key: string): unknown {
-  try {
-    return JSON.parse(storedText(key).read() ?? 'null');
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
-}
+const readItem = (key: string): unknown => tryParseJson(storedText(key).read() ?? '');

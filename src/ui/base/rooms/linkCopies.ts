@@ -9,17 +9,14 @@ import {
   type RoomSummary,
   updateLinkCopy,
 } from '../../../platform/browser/disk/storedRooms.ts';
+import { findVisit, listRecentRooms, type RecentRoom, rememberVisit } from './recentRooms.ts';
 import {
-  findVisit,
   isVisit,
-  listRecentRooms,
   mergeVisits,
-  parseRoomId,
-  type RecentRoom,
-  rememberVisit,
+  roomOf,
   type Visit,
-} from './recentRooms.ts';
-import { mayKeepData } from './siteData.ts';
+} from '../../../room/membership/invites/visits.ts';
+import { mayKeepData } from '../util/siteData.ts';
 
 /** The room's entry in the list, which is restored from its copy if necessary. */
 export async function loadVisit(room: string): Promise<Visit | null> {
@@ -33,9 +30,7 @@ export async function loadVisit(room: string): Promise<Visit | null> {
 
 export async function copyVisit(visit: Visit): Promise<void> {
   await ifStorageWorks(() =>
-    updateLinkCopy(parseRoomId(visit.url), (copy) =>
-      mergeVisits(isVisit(copy) ? copy : null, visit),
-    ),
+    updateLinkCopy(roomOf(visit), (copy) => mergeVisits(isVisit(copy) ? copy : null, visit)),
   );
 }
 

@@ -3,16 +3,16 @@
  * browser the rights that it has stored, and lets any other browser watch.
  */
 
-import { toBase64Url } from '../../../room/membership/invites/encoding.ts';
+import { hasSecret } from '../../../room/membership/invites/ownSecret.ts';
 import {
   formatRoomLink,
-  parseRoomLink,
+  readRoomLink,
+  removeSecret,
   type RoomLink,
   type RoomSecret,
 } from '../../../room/membership/invites/roomLink.ts';
-import { votingSecret } from '../../../room/membership/invites/votingRight.ts';
-import { isForeignFrame } from './foreignFrame.ts';
-import { findVisit, removeSecret, type Visit } from './recentRooms.ts';
+import { isForeignFrame } from '../util/foreignFrame.ts';
+import { findVisit } from './recentRooms.ts';
 
 /** The state of a room's history entry, which a reload, Back and a duplicated tab keep. It has no secret. */
 export interface AddressState {
@@ -23,20 +23,6 @@ export interface AddressState {
 }
 
 export const readAddressState = (): AddressState => Object(history.state);
-
-/**
- * The secret for which an address without one stands. With `&observer` it is a watch-only link in the host's browser too,
- * unless this tab was opened with a secret.
- */
-export function findOwnSecret(
-  visit: Visit | null,
-  isObserver: boolean,
-  { right }: AddressState,
-): RoomSecret | null {
-  const secret = readSecret(visit?.url ?? '');
-  if (secret === null || (isObserver && right === undefined)) return null;
-  return right === 'vote' ? votingSecret(secret) : secret;
-}
 
 /** Puts the link into the address bar, without its secret if this browser has stored that. */
 export function showAddress(link: RoomLink, query = location.search): void {
@@ -49,16 +35,7 @@ export function showAddress(link: RoomLink, query = location.search): void {
 export const formatOwnAddress = (url: string): string =>
   !isForeignFrame() && isStored(url) ? removeSecret(url) : url;
 
-/** Whether the list of rooms has this link's secret, or the one that it is derived from. */
 function isStored(url: string): boolean {
-  const parsed = parseRoomLink(url);
-  if (parsed.kind !== 'room' || parsed.link.secret === null) return false;
-  const { room, secret } = parsed.link;
-  const own = findOwnSecret(findVisit(room), false, secret);
-  return own?.right === secret.right && toBase64Url(own.seed) === toBase64Url(secret.seed);
-}
-
-function readSecret(url: string): RoomSecret | null {
-  const parsed = parseRoomLink(url);
-  return parsed.kind === 'room' ? parsed.link.secret : null;
+  const link = readRoomLink(url);
+  return link?.secret ? hasSecret(findVisit(link.room), link.secret) : false;
 }

@@ -4,7 +4,7 @@
  */
 
 import { findVisit, listRecentRooms } from './recentRooms.ts';
-import { storedText, type StoredValue } from './siteData.ts';
+import { storedText, type StoredValue } from '../util/siteData.ts';
 
 /** The number is the format's version. */
 const mark = (room: string): StoredValue<string> => storedText(`tabkeeper/${room}/dataDeleted.1`);

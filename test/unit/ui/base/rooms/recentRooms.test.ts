@@ -4,11 +4,17 @@ import {
   forgetRoom,
   listRecentRooms,
   rememberVisit,
-} from '../../../../../src/ui/base/util/recentRooms.ts';
+} from '../../../../../src/ui/base/rooms/recentRooms.ts';
 
 const OLD_KEY = 'tabkeeper.rooms';
+/** Room names and secrets are given by their first characters. */
+const pad = (start: string): string => `${start.padEnd(21, '_')}A`;
+const idOf = (room: string): string => `-${pad(room)}`;
 const link = (room: string, rest = ''): string =>
-  `https://site.example/app/#room=${room}&servers=5&key=k${rest}`;
+  `https://site.example/app/#room=${idOf(room)}&servers=5&key=k${rest}`.replaceAll(
+    /(?<=(?:key|vote|control)=)\w+/g,
+    pad,
+  );
 const listUrls = (): readonly string[] => listRecentRooms().map(({ url }) => url);
 const join = (url: string, lastVisitedMs = 1): boolean =>
   rememberVisit({ url, lastVisitedMs, hasJoined: true });
@@ -51,8 +57,8 @@ describe('the list of rooms', () => {
     join(link('other', '&vote=v'), 2);
     join(link('a', '&control=c'), 3);
     expect(listRecentRooms()).toEqual([
-      { room: 'a', url: link('a'), lastVisitedMs: 3 },
-      { room: 'other', url: link('other'), lastVisitedMs: 2 },
+      { room: idOf('a'), url: link('a'), lastVisitedMs: 3 },
+      { room: idOf('other'), url: link('other'), lastVisitedMs: 2 },
     ]);
   });
 
@@ -61,20 +67,20 @@ describe('the list of rooms', () => {
     join(link('a', '&control=c'));
     join(link('a', '&control=mistyped'));
     join(link('a', '&observer'));
-    expect(findVisit('a')?.url).toBe(link('a', '&control=c'));
+    expect(findVisit(idOf('a'))?.url).toBe(link('a', '&control=c'));
   });
 
   it('replaces a link that has never had a seat, which may be mistyped', () => {
     open(link('a', '&vote=mistyped'));
     open(link('a', '&vote=v'));
     join(link('a', '&observer'));
-    expect(findVisit('a')).toMatchObject({ url: link('a', '&vote=v'), hasJoined: false });
+    expect(findVisit(idOf('a'))).toMatchObject({ url: link('a', '&vote=v'), hasJoined: false });
   });
 
   it('does not give up a working link for one with another key', () => {
     join(link('a', '&vote=v'));
     open(link('a', 'mistyped&control=c'));
-    expect(findVisit('a')?.url).toBe(link('a', '&vote=v'));
+    expect(findVisit(idOf('a'))?.url).toBe(link('a', '&vote=v'));
   });
 
   it('never drops a room', () => {
@@ -85,33 +91,37 @@ describe('the list of rooms', () => {
   it('forgets everything about one room, and nothing about another', () => {
     join(link('a', '&control=c'));
     join(link('ab'));
-    localStorage.setItem('tabkeeper/a/demo', '1');
-    sessionStorage.setItem('tabkeeper/a/sid', '1');
-    forgetRoom('a');
+    localStorage.setItem(`tabkeeper/${idOf('a')}/demo`, '1');
+    sessionStorage.setItem(`tabkeeper/${idOf('a')}/sid`, '1');
+    forgetRoom(idOf('a'));
     expect([...Object.keys(localStorage), ...Object.keys(sessionStorage)]).toEqual([
-      'tabkeeper/ab/link.1',
+      `tabkeeper/${idOf('ab')}/link.1`,
     ]);
   });
 
   it('takes over the list of 1.12.0 with its secrets, and skips entries that are not links to rooms', () => {
-    const urls = ['javascript:0#room=a&servers=3&', 7, link('good', '&control=c')];
+    const urls = [link('a').replace('https:', 'javascript:'), 7, link('good', '&control=c')];
     storeOldList([null, { url: link('a') }, ...urls.map((url) => ({ url, lastVisitedMs: 1 }))]);
     expect(listUrls()).toEqual([link('good')]);
     expect(localStorage.getItem(OLD_KEY)).toBeNull();
-    expect(findVisit('good')).toMatchObject({ url: link('good', '&control=c'), hasJoined: true });
+    expect(findVisit(idOf('good'))).toMatchObject({
+      url: link('good', '&control=c'),
+      hasJoined: true,
+    });
   });
 
   it('still has the rooms of that list if storage is too full to move them', () => {
     storeOldList([{ url: link('a', '&control=c'), lastVisitedMs: 1 }]);
     fillStorage();
     expect(listUrls()).toEqual([link('a')]);
-    expect(findVisit('a')?.url).toBe(link('a', '&control=c'));
+    expect(findVisit(idOf('a'))?.url).toBe(link('a', '&control=c'));
   });
 
   it.each(['{', 'null', '7', '{"version":1,"rooms":7}'])(
     'ignores the stored value %s, and works again afterwards',
     (value) => {
-      for (const key of [OLD_KEY, 'tabkeeper/a/link.1']) localStorage.setItem(key, value);
+      for (const key of [OLD_KEY, `tabkeeper/${idOf('a')}/link.1`])
+        localStorage.setItem(key, value);
       expect(listUrls()).toEqual([]);
       join(link('a'));
       expect(listUrls()).toEqual([link('a')]);

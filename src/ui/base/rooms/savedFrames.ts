@@ -1,6 +1,6 @@
 /** Remembers which further servers of a room this tab runs in frames. */
 
-import { storedText, type StoredValue } from './siteData.ts';
+import { storedText, type StoredValue } from '../util/siteData.ts';
 
 export type FrameState = 'starting' | 'running' | 'closed';
 
