@@ -35,7 +35,7 @@ const LAYERS = {
     'admin',
   ],
   'src/events': ['recording', 'model', 'narration'],
-  'src/events/narration': ['words', 'sentences', 'replay'],
+  'src/events/narration': ['words', 'sentences', 'replay', 'headline', 'cards', 'rows'],
   'src/inspect': ['data', 'runs'],
   'src/room': ['membership', 'transport', 'control', 'session', 'demo', 'audience', 'member'],
   'src/platform/browser': ['disk', 'net', 'worker', 'guest'],
@@ -161,7 +161,7 @@ module.exports = {
       {
         path: [
           '^src/ui/views/headline/[^/]+\\.ts$',
-          '^src/ui/views/cluster/(cardText|memberTexts|peerLinks|roomLinks|strands)\\.ts$',
+          '^src/ui/views/cluster/(peerLinks|roomLinks|strands)\\.ts$',
           '^src/ui/views/cluster/(ServerCard|Strands)\\.svelte$',
           '^src/ui/panels/(guide/hintSteps|demo/(story|suggestions))\\.ts$',
           '^src/ui/pages/room/(ownServer\\.ts|roleIcon\\.ts|OwnServer\\.svelte)$',
@@ -174,6 +174,11 @@ module.exports = {
           '^src/ui/snapshot/roomReports\\.ts$',
         ],
       },
+    ),
+    forbid(
+      'headlines and cards read only their snapshot',
+      { path: '^src/events/narration/(headline|cards)/' },
+      { path: '^src/events/model/timeline/timeline\\.ts$' },
     ),
     forbid(
       'code for Node loads no other platform',

@@ -1,41 +1,20 @@
 /** The model: what happened, as typed facts without any wording. Other folders import only this file. */
 
-export { type BallotBox, isCounted, votesForNobody } from './elections/ballotBox.ts';
+export { votesForNobody } from './elections/ballotBox.ts';
+export type { Comparison, VoteField } from './elections/candidates.ts';
 export {
-  bestFirst,
-  compareCandidates,
-  type Comparison,
-  type Election,
-  leaderIn,
-  listBetterLatecomers,
-  type VoteField,
-} from './elections/candidates.ts';
-export {
-  type ElectionSpan,
   findLastElection,
   type JoinSpan,
   listElections,
-  NOTICE_SPREAD_MS,
   type RecordedElection,
-  startsLooking,
 } from './elections/elections.ts';
 export { findMissedWrite } from './elections/missedWrite.ts';
-export { assignRoleEvents, isRoleEvent } from './elections/roleEvents.ts';
 export { canCommit, type QuorumRules, type RunningServer } from './servers/committingLeader.ts';
-export { EnsemblePicture, type LinkPicture, type RoomReports } from './servers/ensemblePicture.ts';
-export type { News } from './servers/news.ts';
+export { EnsemblePicture, type LinkPicture } from './servers/ensemblePicture.ts';
 export type { Absence } from './servers/outages.ts';
 export type { RoleFacts } from './servers/roleFacts.ts';
-export {
-  methodOf,
-  NEW_STATE,
-  NO_PROGRESS,
-  type ServerFacts,
-  subjectOf,
-  type SyncChosen,
-  type SyncMethod,
-} from './servers/serverFacts.ts';
-export { type FinalizeWait, tally } from './servers/serverPicture.ts';
+export { subjectOf, type SyncMethod } from './servers/serverFacts.ts';
+export type { FinalizeWait } from './servers/serverPicture.ts';
 export {
   findLeaderTimeout,
   isReadOnly,
@@ -45,6 +24,34 @@ export {
 } from './servers/serverViews.ts';
 export { type ExpiryCause, ExpiryCauses } from './servers/sessionEnd.ts';
 export type { Timeout } from './servers/timeouts.ts';
+export {
+  buildSnapshot,
+  type ClusterSnapshot,
+  findLeaderWait,
+  findStalledMs,
+  ignoresMajority,
+  isInSync,
+  isSessionCutOff,
+  SLOW_MOTION_FACTOR,
+} from './snapshot/clusterSnapshot.ts';
+export {
+  type CommitAges,
+  listLagDeadlines,
+  trackAges,
+  trackCommits,
+} from './snapshot/commitAges.ts';
+export { type Arrival, isMute, type LiveReports } from './snapshot/liveReports.ts';
+export {
+  type ActionProgress,
+  CATCH_UP_PATH,
+  followAction,
+  type OwnAction,
+  type StagedScene,
+} from './snapshot/ownAction.ts';
+export { canElect, reachUnder } from './snapshot/reach.ts';
+export { isUp, type Scene, sceneOf, sidsOf, type SnapshotServer } from './snapshot/servers.ts';
+export { listUnheardVoters } from './snapshot/situation.ts';
+export { findSlowMotionStep } from './snapshot/slowMotionStep.ts';
 export { type Entry, MIN_EVENT_GAP_MS } from './timeline/causalOrder.ts';
 export { readDeparture } from './timeline/departures.ts';
 export type { Explanation } from './timeline/explainer.ts';
@@ -64,7 +71,6 @@ export {
   type TimelineRow,
 } from './timeline/rows.ts';
 export { openSavedPast, writeSavedPast } from './timeline/savedPast.ts';
-export { type Explained, isExplained } from './timeline/select.ts';
 export { type Batch, Timeline } from './timeline/timeline.ts';
 export { TimelinePast } from './timeline/timelinePast.ts';
 export { findBurstBoundaries, TimelineScale } from './timeline/timelineScale.ts';
@@ -91,9 +97,7 @@ export {
 } from './writes/logRuns.ts';
 export { isPageRefusal } from './writes/pageWrites.ts';
 export { QuietSessions } from './writes/quietSessions.ts';
-export { compareMembers } from './writes/reconfigs.ts';
-export { type TxnEffect, type TxnLabel, TxnLabels } from './writes/txnLabels.ts';
+export { type TxnLabel, TxnLabels } from './writes/txnLabels.ts';
 export { lacksTxn, type ServerLog, showsCommit, TxnLogs } from './writes/txnLogs.ts';
-export { WriteEvents } from './writes/writeEvents.ts';
 export type { WriteFate } from './writes/writeFate.ts';
-export { type DroppedWrites, type Write, Writes } from './writes/writes.ts';
+export { Writes } from './writes/writes.ts';

@@ -45,7 +45,7 @@ export {
   type Sliced,
 } from './past/past.ts';
 export { withoutValues } from './past/withoutValues.ts';
-export { isSameEvent, witnessOf } from './past/witness.ts';
+export { isSameEvent } from './past/witness.ts';
 export { cutsLink, type FaultSpan, findFaultSpans, findHalt, type Halt } from './recordedFaults.ts';
-export { isSlowed, SLOW_MESSAGE_MS, SLOW_VOTE_MS } from './slowMotion.ts';
+export { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from './slowMotion.ts';
 export { EventSampler, isHeartbeat, isRare } from './thinning.ts';

@@ -5,9 +5,14 @@
 
 import type { ActiveFault } from '../../core/ports/command.ts';
 import { makeZxid, type Zxid } from '../../core/wire/ids.ts';
-import { maxZxid, NO_ZXID, type TxnLogs } from '../../events/model/index.ts';
-import { type CommitAges, trackAges } from './commitAges.ts';
-import type { SnapshotServer } from './servers.ts';
+import {
+  type CommitAges,
+  maxZxid,
+  NO_ZXID,
+  type SnapshotServer,
+  trackAges,
+  type TxnLogs,
+} from '../../events/model/index.ts';
 
 export interface EarlyWrites {
   /** Later transactions wait for the leader's row. Null if none does. */

@@ -5,9 +5,9 @@ import { cutsLink, findHalt, type Halt, majorityOf } from '../../events/recordin
 import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
-import type { ClusterSnapshot } from './clusterSnapshot.ts';
-import { canElect, reachUnder, readMembership } from './reach.ts';
-import type { RoomInput } from './roomReports.ts';
+import type { PageSnapshot } from './roomSnapshot.ts';
+import { canElect, reachUnder } from '../../events/model/index.ts';
+import { readMembership, type RoomInput } from './roomReports.ts';
 
 type QuorumRemedy =
   /** A fault has halted these voters, and their cards can start or resume them. */
@@ -119,7 +119,7 @@ export type RoomHealth =
       readonly unreadableData?: 'recoverable' | 'lost';
     };
 
-interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
+interface Room extends Pick<PageSnapshot, 'membership' | 'hasQuorum'> {
   readonly members: readonly Member[];
   readonly faults: readonly ActiveFault[];
   readonly isObstructed?: boolean | undefined;
@@ -129,7 +129,7 @@ interface Room extends Pick<ClusterSnapshot, 'membership' | 'hasQuorum'> {
 
 export function assessHealth(
   status: TabServerStatus,
-  snapshot: ClusterSnapshot & Pick<Room, 'members' | 'isObstructed'>,
+  snapshot: PageSnapshot & Pick<Room, 'members' | 'isObstructed'>,
   circumstances: Circumstances,
 ): RoomHealth {
   const { servers, membership, hasQuorum, picture, isObstructed } = snapshot;

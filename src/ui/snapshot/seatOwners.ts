@@ -1,7 +1,7 @@
 /** Whose each server of a live room is, and whether it is there. Labels, buttons and advice about guests all read this. Pure. */
 
 import type { Member } from '../../room/membership/admin.ts';
-import type { SnapshotServer } from './servers.ts';
+import type { SnapshotServer } from '../../events/model/index.ts';
 
 export interface OwnedSeat extends Pick<Member, 'device'> {
   readonly sid: number;

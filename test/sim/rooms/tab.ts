@@ -21,7 +21,7 @@ import { newId } from '../../../src/room/membership/signalling/signalling.ts';
 import type { RoomSession } from '../../../src/room/session/roomSession.ts';
 import type { RoomHealth } from '../../../src/ui/snapshot/roomHealth.ts';
 import type { RoomInput } from '../../../src/ui/snapshot/roomReports.ts';
-import { buildRoomSnapshot, type RoomSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
+import { buildRoomSnapshot, type RoomSnapshot } from '../../../src/ui/snapshot/roomSnapshot.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Topic } from '../../../src/ui/views/headline/caption.ts';
+import type { Topic } from '../../../src/events/narration/headline/caption.ts';
 
 /** The type check fails if `Topic` gains or loses a value. */
 const TOPICS: Readonly<Record<Topic, true>> = {

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import type { Caption } from '../../../src/ui/views/headline/caption.ts';
-import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
+import type { Caption } from '../../../src/events/narration/headline/caption.ts';
+import { describeCluster } from '../../../src/events/narration/headline/describeCluster.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../src/extras/lab/playback.ts';

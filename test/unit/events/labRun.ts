@@ -3,8 +3,9 @@
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
-import { buildSnapshot, type ClusterSnapshot } from '../../../src/ui/snapshot/clusterSnapshot.ts';
-import type { Scene } from '../../../src/ui/snapshot/servers.ts';
+import { buildSnapshot } from '../../../src/events/model/snapshot/clusterSnapshot.ts';
+import type { PageSnapshot } from '../../../src/ui/snapshot/roomSnapshot.ts';
+import type { Scene } from '../../../src/events/model/snapshot/servers.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../src/extras/lab/runText.ts';
@@ -44,7 +45,7 @@ export function playRun(lines: readonly string[], options: RunOptions = {}): Tim
   return timeline;
 }
 
-export const momentAt = (timeline: Timeline, atMs: number, scene: Scene = 'lab'): ClusterSnapshot =>
+export const momentAt = (timeline: Timeline, atMs: number, scene: Scene = 'lab'): PageSnapshot =>
   buildSnapshot(timeline, { scene, atMs, self: timeline.self });
 
 /** The time of every event that has a sentence. */

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ProbeEvent, ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { describeCluster } from '../../../src/ui/views/headline/describeCluster.ts';
+import { describeCluster } from '../../../src/events/narration/headline/describeCluster.ts';
 import {
   formatFilmHeader,
   formatFilmRecord,
@@ -18,7 +18,7 @@ import {
 } from '../../../src/events/narration/sentences/messageLabels.ts';
 import { buildPlaybackQuestions } from '../../../src/events/narration/sentences/quizQuestions.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
-import { describeCard } from '../../../src/ui/views/cluster/cardText.ts';
+import { describeCard } from '../../../src/events/narration/cards/cardText.ts';
 import {
   observerLines,
   operatorOn,

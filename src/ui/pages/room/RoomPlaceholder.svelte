@@ -4,7 +4,7 @@
   import type { Member } from '../../../room/membership/admin.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
   import type { RoomHealth } from '../../snapshot/roomHealth.ts';
-  import type { HeadlineMessage } from '../../views/headline/caption.ts';
+  import type { HeadlineMessage } from '../../../events/narration/index.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
 
   interface Props {

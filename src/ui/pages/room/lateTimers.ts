@@ -1,6 +1,6 @@
 /** Notices that this computer is too busy to run a room: a visible page's own timers keep running seconds late. */
 
-import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 
 const INTERVAL_MS = 1_000;
 const LATE_MS = 2_000;
@@ -45,4 +45,4 @@ export const lacksLeaderWithoutFault = ({
   leader,
   unreachedLeader,
   picture,
-}: ClusterSnapshot): boolean => (leader ?? unreachedLeader) === null && picture.faults.length === 0;
+}: PageSnapshot): boolean => (leader ?? unreachedLeader) === null && picture.faults.length === 0;

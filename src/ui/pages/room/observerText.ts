@@ -2,7 +2,7 @@
 
 import type { RoomRight } from '../../../room/membership/invites/roomLink.ts';
 import { areSeatsTaken } from '../../base/util/isSeatFree.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { BARE_ADDRESS } from './bareAddress.ts';
 import { listReclaims } from './voterChanges.ts';
 

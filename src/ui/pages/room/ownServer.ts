@@ -3,7 +3,7 @@
 import type { ServerState } from '../../../core/wire/serverStates.ts';
 import { findHalt, type Halt } from '../../../events/recording/index.ts';
 import { listActiveFaults } from '../../../room/control/faultText.ts';
-import type { RoomFacts } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomFacts } from '../../snapshot/roomSnapshot.ts';
 
 /** Until the views have loaded there is no snapshot, and the page reads these from the server. */
 export type OwnFacts = Pick<RoomFacts, 'status' | 'faults'>;

@@ -1,7 +1,7 @@
 /** Tells the user that a room with an absent or failed voter tolerates no further failure. Pure. */
 
 import { assessQuorum } from '../../../room/membership/seats/voterChange.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { awaitsLeadersLinks } from '../../snapshot/seatOwners.ts';
 
 /** Null unless the leader's view is known, since a voter that is silent in this tab may well follow it. */

@@ -1,7 +1,7 @@
 /** The changes of a room's voters that the page offers. Pure. */
 
 import type { MembershipCommand } from '../../../core/ports/command.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { awaitsLeadersLinks, listAbsentGuests, type OwnedSeat } from '../../snapshot/seatOwners.ts';
 
 /** Takes back the vote of a guest who has left. */

@@ -1,7 +1,7 @@
 /** The headline while the demo runs. It keeps the lock's holder and ZooKeeper's leader apart. Pure. */
 
 import type { Contender, DemoSnapshot } from '../../../room/demo/snapshot.ts';
-import type { HeadlineMessage } from '../../views/headline/caption.ts';
+import type { HeadlineMessage } from '../../../events/narration/index.ts';
 
 /** Why a client cannot reach any server. */
 export type Absence = 'cutOff' | 'tabClosed' | 'reloaded';

@@ -3,11 +3,13 @@
 import type { ZooKeeper } from '../../../client/zooKeeper.ts';
 import { KeeperError } from '../../../core/wire/errorCodes.ts';
 import type { RoomFault } from '../../../room/membership/admin.ts';
-import type { SyncMethod } from '../../../events/model/index.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { CATCH_UP_PATH } from '../../snapshot/ownAction.ts';
-import type { SnapshotServer } from '../../snapshot/servers.ts';
-import { isRollback } from '../../views/headline/catchUpCaption.ts';
+import {
+  CATCH_UP_PATH,
+  type SnapshotServer,
+  type SyncMethod,
+} from '../../../events/model/index.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
+import { isRollback } from '../../../events/narration/index.ts';
 import { isServingVoter, READING_MS, type Staging, write } from './staging.ts';
 import { chooseLearner } from './stagingPlan.ts';
 

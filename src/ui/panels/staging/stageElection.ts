@@ -1,6 +1,6 @@
 /** Stages an election that the newest log wins: of the majority that has saved a write, only the lowest id survives. */
 
-import { CATCH_UP_PATH } from '../../snapshot/ownAction.ts';
+import { CATCH_UP_PATH } from '../../../events/model/index.ts';
 import { READING_MS, type Staging, write } from './staging.ts';
 import { type Cast, chooseCast } from './stagingPlan.ts';
 

@@ -4,9 +4,8 @@ import { ZooKeeper } from '../../../client/zooKeeper.ts';
 import type { World } from '../../../core/ports/world.ts';
 import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { CATCH_UP_PATH, type OwnAction } from '../../snapshot/ownAction.ts';
-import type { SnapshotServer } from '../../snapshot/servers.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
+import { CATCH_UP_PATH, type OwnAction, type SnapshotServer } from '../../../events/model/index.ts';
 import { describeError } from '../../views/znodes/problemText.ts';
 import { type FaultControl, StagedFaults } from './stagedFaults.ts';
 

@@ -1,10 +1,15 @@
 /** The election and the catch-ups that a user can stage, and whether the room can show one now. Pure. */
 
-import type { SyncMethod } from '../../../events/model/index.ts';
-import { isInSync, type RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import { CATCH_UP_PATH, type StagedScene } from '../../snapshot/ownAction.ts';
-import { canElect } from '../../snapshot/reach.ts';
-import { sidsOf, type SnapshotServer } from '../../snapshot/servers.ts';
+import {
+  canElect,
+  CATCH_UP_PATH,
+  isInSync,
+  sidsOf,
+  type SnapshotServer,
+  type StagedScene,
+  type SyncMethod,
+} from '../../../events/model/index.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 
 export const METHODS: readonly SyncMethod[] = ['DIFF', 'TRUNC', 'SNAP'];
 

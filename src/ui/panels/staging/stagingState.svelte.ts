@@ -3,8 +3,8 @@
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import type { MenuItem } from '../../base/design/menuItems.ts';
-import type { RoomSnapshot } from '../../snapshot/clusterSnapshot.ts';
-import type { OwnAction, StagedScene } from '../../snapshot/ownAction.ts';
+import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
+import type { OwnAction, StagedScene } from '../../../events/model/index.ts';
 import { METHODS, type Plan, planScene, SUMMARIES } from './stagingPlan.ts';
 import { loadForAction } from '../../base/util/loadPart.ts';
 

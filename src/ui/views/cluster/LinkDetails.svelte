@@ -3,7 +3,7 @@
   import Dialog from '../../base/design/Dialog.svelte';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { linkFaults } from './linkFaults.ts';
-  import type { DirectionOf } from './faults.ts';
+  import type { DirectionOf } from '../../../events/narration/index.ts';
   import { describeConnections, describeTransport } from './peerLinks.ts';
   import type { FaultControls } from './types.ts';
 

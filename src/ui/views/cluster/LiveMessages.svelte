@@ -6,7 +6,7 @@
   import { onDestroy, untrack } from 'svelte';
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../../events/narration/index.ts';
+  import { type DirectionOf, explainMessage } from '../../../events/narration/index.ts';
   import type { MessageRow } from '../../../events/model/index.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import { frameBudget } from '../../base/scheduling/frameBudget.ts';
@@ -19,7 +19,6 @@
     type MessageCounts,
     steppedFraction,
   } from './flights.ts';
-  import type { DirectionOf } from './faults.ts';
   import { listWaypoints, pointAt } from './geometry.ts';
   import { type MovingPill, pillLabels, planFlight, type Space } from './labelLayout.ts';
   import { isBetween, type ServerBox } from './layout.ts';

@@ -7,12 +7,12 @@
   import ErrorText from '../../base/design/ErrorText.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import type { InsideReader } from '../inside/insideReader.ts';
-  import type { RoomFacts } from '../../snapshot/clusterSnapshot.ts';
+  import type { RoomFacts } from '../../snapshot/roomSnapshot.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
   import ClusterView from './ClusterView.svelte';
   import FaultList from './FaultList.svelte';
-  import { hasFault } from './faults.ts';
+  import { hasFault } from '../../../events/narration/index.ts';
   import { isPresent } from './peerLinks.ts';
   import { markClientCounts, markCutOffClients, markDisconnectedClients } from './roomClients.ts';
   import type { ClientMark, FaultControls, ProcessStatus, SeatActionOf } from './types.ts';

@@ -11,7 +11,7 @@
   import { boxStyle } from './geometry.ts';
   import { isCardShaped, isSlim, type ServerBox } from './layout.ts';
   import SeatButton from './SeatButton.svelte';
-  import type { CardText } from './cardText.ts';
+  import type { CardText } from '../../../events/narration/index.ts';
   import type { SeatAction } from './types.ts';
 
   interface Props {

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
   import {
+    type CardText,
     explainServerState,
     type StateAnswer,
     wordExplanation,
@@ -17,7 +18,6 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import { isPresent } from './peerLinks.ts';
   import { roleRows } from './roleRows.ts';
-  import type { CardText } from './cardText.ts';
 
   interface Props {
     cluster: ClusterState;

@@ -2,12 +2,9 @@
 <script lang="ts">
   import type { Attachment } from 'svelte/attachments';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { explainMessage } from '../../../events/narration/index.ts';
-  import type { MessageRow } from '../../../events/model/index.ts';
-  import { isUp } from '../../snapshot/servers.ts';
+  import { type DirectionOf, explainMessage } from '../../../events/narration/index.ts';
+  import { findSlowMotionStep, isUp, type MessageRow } from '../../../events/model/index.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
-  import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
-  import type { DirectionOf } from './faults.ts';
   import { listWaypoints, type Path, pointAt } from './geometry.ts';
   import type { MovingPill, Space } from './labelLayout.ts';
   import type { ServerBox } from './layout.ts';

@@ -1,15 +1,10 @@
 /** Reads a list of active faults: the state of links and disks, and one line of text for each fault. Pure. */
 
-import { clockOffsetText } from '../../../events/narration/index.ts';
+import { clockOffsetText, type Direction } from '../../../events/narration/index.ts';
 import type { ActiveFault } from '../../../faults/faultState.ts';
 import { describeFault } from '../../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
 import type { ServerView } from '../../../events/model/index.ts';
-
-export type Direction = 'open' | 'slow' | 'held';
-
-/** Returns the state of the traffic from one server to another. */
-export type DirectionOf = (from: number, to: number) => Direction;
 
 export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
   readonly text: string;
@@ -47,31 +42,6 @@ export function directionIn(faults: readonly ShownFault[], from: number, to: num
   if (found.length === 0) return 'open';
   return found.some(({ state }) => state === 'held') ? 'held' : 'slow';
 }
-
-export function diskFaultOf(
-  faults: readonly ShownFault[],
-  sid: number,
-): 'slow' | 'full' | 'empty' | null {
-  const own = faults.filter(({ server }) => server === sid);
-  if (own.some(({ state }) => state === 'empty')) return 'empty';
-  const state = own.find(({ part }) => part === 'disk')?.state;
-  return state === 'slow' || state === 'full' ? state : null;
-}
-
-export const hasFault = (
-  faults: readonly ShownFault[],
-  sid: number,
-  part: ShownFault['part'],
-): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
-
-export const wasEnded = (
-  faults: readonly ShownFault[],
-  sid: number,
-  state: 'crashed' | 'poweredOff',
-): boolean =>
-  faults.some(
-    ({ server, active }) => server === sid && active?.kind === 'process' && active.state === state,
-  );
 
 export const showFaults = (active: readonly ActiveFault[]): readonly ShownFault[] =>
   active.map((fault) => ({ server: fault.server, ...describeFault(fault) }));

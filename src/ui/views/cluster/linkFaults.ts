@@ -1,7 +1,7 @@
 /** The faults that can be injected into a peer link in its current state. Pure. */
 
 import type { Fault } from '../../../core/ports/command.ts';
-import type { DirectionOf } from './faults.ts';
+import type { DirectionOf } from '../../../events/narration/index.ts';
 
 /** Slow enough to stand out from the other links. */
 const SLOW_LINK_MS = 20;

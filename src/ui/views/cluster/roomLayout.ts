@@ -3,7 +3,7 @@
  * Lengths are in rem. Pure.
  */
 
-import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { placeClients } from './clientLayout.ts';
 import { type Box, boxAt, crosses, inflate, overlaps, pairsOf, type Size } from './geometry.ts';
 import { findSpareHeight, layOut, type Layout, type LayoutInput } from './layout.ts';
@@ -32,7 +32,7 @@ const LINK_CLEARANCE: Size = { width: 1, height: 1 };
 export function listCardServers({
   servers,
   membership,
-}: ClusterSnapshot): Pick<RoomLayoutInput, 'voters' | 'observers' | 'self'> {
+}: PageSnapshot): Pick<RoomLayoutInput, 'voters' | 'observers' | 'self'> {
   const voters = membership.allVoters;
   const observers = servers.filter(({ sid, isWatcher }) => !isWatcher && !voters.includes(sid));
   const self = servers.find(({ isSelf }) => isSelf)?.sid;

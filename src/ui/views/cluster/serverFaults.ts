@@ -14,7 +14,7 @@ import Users from '@lucide/svelte/icons/users';
 import Zap from '@lucide/svelte/icons/zap';
 import type { Fault, ProcessVerb } from '../../../core/ports/command.ts';
 import type { MenuAction, MenuItem } from '../../base/design/menuItems.ts';
-import { diskFaultOf } from './faults.ts';
+import { diskFaultOf } from '../../../events/narration/index.ts';
 import type { ProcessStatus, ShownFault } from './types.ts';
 
 const CLOCK_JUMP_MS = 3_600_000;

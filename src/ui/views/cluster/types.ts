@@ -23,11 +23,6 @@ export interface PeerLink {
   readonly state: 'connecting' | 'up' | 'silent' | 'down';
 }
 
-/** Why a server has no role. `elsewhere`: the seat is empty, and its data is in another browser. */
-export type Absence = ServerView['presence'] | 'elsewhere';
-
-export type AbsenceLabels = Partial<Record<Absence, string>>;
-
 /** A message on the line between a client and its server. */
 export interface ClientMessageMark {
   readonly id: number;

@@ -1,10 +1,13 @@
 <!-- One thing that happened in a room. It expands to its events, and to the evidence for the deciding one. -->
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
-  import type { ReplaySubject } from '../../../events/narration/index.ts';
-  import type { MessageScope } from '../../state/messageScope.ts';
+  import type {
+    EventGroup,
+    EventLine,
+    MessageScope,
+    ReplaySubject,
+  } from '../../../events/narration/index.ts';
   import EventRow from './EventRow.svelte';
-  import type { EventGroup, EventLine } from './groups/eventGroup.ts';
 
   interface Props extends Omit<ComponentProps<typeof EventRow>, 'reason'> {
     group: EventGroup;

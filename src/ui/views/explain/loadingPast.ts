@@ -2,7 +2,7 @@
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Timeline } from '../../../events/model/index.ts';
-import type { EventGroup } from './groups/eventGroup.ts';
+import type { EventGroup } from '../../../events/narration/index.ts';
 
 /** `loadingUntilMs` is null if no past is loading. */
 export const isOfLoadingPast = (

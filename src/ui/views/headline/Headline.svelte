@@ -5,7 +5,7 @@
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
-  import type { Caption, HeadlineMessage } from './caption.ts';
+  import type { Caption, HeadlineMessage } from '../../../events/narration/index.ts';
   import { chooseHeadline } from './chooseHeadline.ts';
   import ReplayOffers from './ReplayOffers.svelte';
 

@@ -1,12 +1,11 @@
 <!-- Explains the headline: a plain paragraph first, then the election's candidates, and the events under "Details". -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Caption } from './caption.ts';
+  import { type Caption, wordExplanation } from '../../../events/narration/index.ts';
   import GlossaryText from '../../base/design/GlossaryText.svelte';
   import Popover from '../../base/design/Popover.svelte';
   import CandidateTable from './CandidateTable.svelte';
   import Evidence from '../explain/Evidence.svelte';
-  import { wordExplanation } from '../../../events/narration/index.ts';
 
   interface Props {
     isOpen: boolean;

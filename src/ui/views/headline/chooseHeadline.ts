@@ -1,15 +1,19 @@
 /** Chooses the headline of every page from one snapshot. Pure. */
 
-import { joinSentences } from '../../../events/narration/index.ts';
-import type { ClusterSnapshot } from '../../snapshot/clusterSnapshot.ts';
+import {
+  type Caption,
+  describeCluster,
+  describeOutcome,
+  describePhase,
+  describeSlowStep,
+  explainEmptyDisks,
+  type HeadlineMessage,
+  joinSentences,
+} from '../../../events/narration/index.ts';
+import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { describeAction } from './actionCaption.ts';
-import type { Caption, HeadlineMessage } from './caption.ts';
-import { describeCluster } from './describeCluster.ts';
-import { explainEmptyDisks } from './electionReasons.ts';
 import { describeOwnHalt, describeRemedy, describeTrouble } from './healthMessage.ts';
-import { describeOutcome } from './outcomeCaption.ts';
-import { describePhase, describeTransfer, describeUnknown } from './phaseCaption.ts';
-import { describeSlowStep } from './slowStepCaption.ts';
+import { describeTransfer, describeUnknown } from './tabCaption.ts';
 
 export interface HeadlineOptions {
   /** A replay's step, or what a lesson or the lab has to say. */
@@ -23,7 +27,7 @@ export interface HeadlineOptions {
 const fromPage = (message: HeadlineMessage | null | undefined): Caption | null =>
   message ? { ...message, topic: 'page' } : null;
 
-export function chooseHeadline(snapshot: ClusterSnapshot, options: HeadlineOptions = {}): Caption {
+export function chooseHeadline(snapshot: PageSnapshot, options: HeadlineOptions = {}): Caption {
   const caption = chooseCaption(snapshot, options);
   const emptyDisks = caption.topic === 'noQuorum' ? explainEmptyDisks(snapshot) : null;
   return emptyDisks === null
@@ -32,16 +36,18 @@ export function chooseHeadline(snapshot: ClusterSnapshot, options: HeadlineOptio
 }
 
 /** The first of these that applies. */
-function chooseCaption(snapshot: ClusterSnapshot, options: HeadlineOptions): Caption {
+function chooseCaption(snapshot: PageSnapshot, options: HeadlineOptions): Caption {
+  const remedy = describeRemedy(snapshot);
   return (
     fromPage(options.message) ??
     describeUnknown(snapshot) ??
     describeTrouble(snapshot) ??
-    describeSlowStep(snapshot) ??
+    // A step that needs the user's help is not one to watch.
+    (remedy === null ? describeSlowStep(snapshot) : null) ??
     describeAction(snapshot) ??
     describeTransfer(snapshot) ??
     fromPage(options.story) ??
-    describeRemedy(snapshot) ??
+    remedy ??
     describePhase(snapshot) ??
     describeOwnHalt(snapshot) ??
     describeOutcome(snapshot) ??

@@ -2,15 +2,18 @@
 
 import type { Sid } from '../../../core/wire/ids.ts';
 import { majorityOf } from '../../../events/recording/index.ts';
-import { idList, joinSentences, serverList } from '../../../events/narration/index.ts';
-import type { ClusterSnapshot, RoomFacts } from '../../snapshot/clusterSnapshot.ts';
-import { canElect } from '../../snapshot/reach.ts';
+import {
+  type Caption,
+  describeOutcome,
+  hasBeatenHigherId,
+  idList,
+  joinSentences,
+  serverList,
+  WINNING_REASONS,
+} from '../../../events/narration/index.ts';
+import type { PageSnapshot, RoomFacts } from '../../snapshot/roomSnapshot.ts';
+import { canElect, sidsOf } from '../../../events/model/index.ts';
 import type { RoomHealth } from '../../snapshot/roomHealth.ts';
-import { sidsOf } from '../../snapshot/servers.ts';
-import type { Caption } from './caption.ts';
-import { hasBeatenHigherId } from './electionReasons.ts';
-import { WINNING_REASONS } from './newLeaderCaption.ts';
-import { describeOutcome } from './outcomeCaption.ts';
 
 export interface Advice extends Caption {
   /** Only for a stopped server or lost data. Shown in a notice below the headline. */
@@ -37,7 +40,7 @@ const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'sev
 export const spellNumber = (count: number): string => NUMBER_WORDS[count] ?? String(count);
 
 /** Null while the room serves, or may still recover by itself. */
-export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
+export function describeAdvice(snapshot: PageSnapshot): Advice | null {
   const { room, situation, servers } = snapshot;
   if (!room?.advice) return null;
   const { advice: health, status, circumstances } = room;
@@ -74,21 +77,21 @@ export function describeAdvice(snapshot: ClusterSnapshot): Advice | null {
 }
 
 /** A fault has halted this tab's server, and the others do not need it. */
-const isOnlyHalted = ({ room }: ClusterSnapshot): boolean =>
+const isOnlyHalted = ({ room }: PageSnapshot): boolean =>
   room?.advice?.kind === 'stopped' && room.advice.halt !== undefined && !room.advice.quorum;
 
 /** The advice, if the room or this server needs the user's help. */
-export const describeRemedy = (snapshot: ClusterSnapshot): Advice | null =>
+export const describeRemedy = (snapshot: PageSnapshot): Advice | null =>
   isOnlyHalted(snapshot) ? null : describeAdvice(snapshot);
 
 /** The advice, if it comes with a notice that the headline must explain. */
-export function describeTrouble(snapshot: ClusterSnapshot): Advice | null {
+export function describeTrouble(snapshot: PageSnapshot): Advice | null {
   const advice = describeAdvice(snapshot);
   return advice?.trouble === undefined ? null : advice;
 }
 
 /** A halted server's tab tells the others' election like any tab, and afterwards keeps its outcome. */
-export function describeOwnHalt(snapshot: ClusterSnapshot): Caption | null {
+export function describeOwnHalt(snapshot: PageSnapshot): Caption | null {
   const { phase, picture } = snapshot;
   const advice = phase.kind === 'settled' ? describeAdvice(snapshot) : null;
   const outcome = advice && picture.news?.kind === 'election' ? describeOutcome(snapshot) : null;

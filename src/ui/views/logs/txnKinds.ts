@@ -3,6 +3,7 @@
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import {
   findRun,
+  isInSync,
   isPageRefusal,
   lastZxid,
   maxZxid,
@@ -12,8 +13,8 @@ import {
   type TxnLabel,
   type TxnLabels,
 } from '../../../events/model/index.ts';
-import { type ClusterSnapshot, isInSync } from '../../snapshot/clusterSnapshot.ts';
-import type { WriteName } from '../../state/clusterState.svelte.ts';
+import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
+import type { WriteName } from '../../../events/narration/index.ts';
 import { findHiddenDifferences } from './hiddenDifferences.ts';
 import { listLogs, type LogRow } from './logRows.ts';
 
@@ -25,7 +26,7 @@ export interface TxnNames {
 
 /** The moment whose rows are compared. */
 interface Comparison {
-  readonly snapshot: ClusterSnapshot;
+  readonly snapshot: PageSnapshot;
   readonly isPaused: boolean;
 }
 

@@ -2,7 +2,7 @@
 
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type { Playhead } from '../../state/playhead.svelte.ts';
-import { findSlowMotionStep } from '../../snapshot/slowMotionStep.ts';
+import { findSlowMotionStep } from '../../../events/model/index.ts';
 
 export interface TimeControls {
   /** The time at the right end of the timeline. */

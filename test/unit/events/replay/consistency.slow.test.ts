@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
-import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
+import { describeCluster } from '../../../../src/events/narration/headline/describeCluster.ts';
 import { findRun, lastZxid } from '../../../../src/events/model/writes/logRuns.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
 import { findMessageEvent } from '../../../../src/events/narration/sentences/messageLabels.ts';
@@ -17,14 +17,14 @@ import type {
   ReplayStep,
   ReplaySubject,
 } from '../../../../src/events/narration/replay/replay.ts';
-import type { ClusterSnapshot } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import type { PageSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
 import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import { parseRun } from '../../../../src/extras/lab/runText.ts';
 import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';
-import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
+import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
 import { showFaults } from '../../../../src/ui/views/cluster/faults.ts';
-import { isMute } from '../../../../src/ui/snapshot/roomReports.ts';
+import { isMute } from '../../../../src/events/model/snapshot/liveReports.ts';
 import type { Member } from '../../../../src/room/membership/admin.ts';
 import { sampleSize } from '../../seed.ts';
 import { eventTimes, momentAt, playRun, randomFaults, recordRun } from '../labRun.ts';
@@ -138,7 +138,7 @@ function checkReplay(replay: Replay): void {
     expect(kinds).toMatch(/propose( ack)+ commit( apply)*( reply)?( apply)*$/);
 }
 
-function checkHeadline(moment: ClusterSnapshot): void {
+function checkHeadline(moment: PageSnapshot): void {
   const { title, detail } = describeCluster(moment, true);
   const text = `${title} ${detail}`;
   const { servers } = moment;

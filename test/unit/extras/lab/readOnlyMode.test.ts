@@ -5,7 +5,7 @@ import { LabWorld } from '../../../../src/extras/lab/labWorld.ts';
 import { findViolations } from '../../../../src/extras/lab/rules/findViolations.ts';
 import { parseRun, parseSetup } from '../../../../src/extras/lab/runText.ts';
 import { SceneObserver } from '../../../../src/extras/lab/scenes/sceneObserver.ts';
-import { describeCluster } from '../../../../src/ui/views/headline/describeCluster.ts';
+import { describeCluster } from '../../../../src/events/narration/headline/describeCluster.ts';
 import { momentAt, playRun } from '../../events/labRun.ts';
 
 const SETUP = 'ensemble 3 seed=7 readonly=on';

@@ -6,7 +6,7 @@ import { sid } from '../../../../src/core/wire/ids.ts';
 import { readFilm } from '../../../../src/events/recording/film/film.ts';
 import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { TabFilm } from '../../../../src/testing/playwright/tabFilm.ts';
-import { describeDeparture } from '../../../../src/ui/views/explain/groups/departureText.ts';
+import { describeDeparture } from '../../../../src/events/narration/rows/departureText.ts';
 
 const record = (server: number, timeMs: number, event: ProbeEvent) => ({
   sid: sid(server),

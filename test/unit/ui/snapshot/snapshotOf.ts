@@ -5,10 +5,7 @@ import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import type { Member, TabServerStatus } from '../../../../src/room/membership/admin.ts';
-import {
-  buildRoomSnapshot,
-  type RoomSnapshot,
-} from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { buildRoomSnapshot, type RoomSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
 import type { Circumstances } from '../../../../src/ui/snapshot/roomHealth.ts';
 import { showFaults } from '../../../../src/ui/views/cluster/faults.ts';
 

@@ -7,19 +7,17 @@ import {
   findLastElection,
   listElections,
 } from '../../../../src/events/model/elections/elections.ts';
-import {
-  buildSnapshot,
-  type ClusterSnapshot,
-} from '../../../../src/ui/snapshot/clusterSnapshot.ts';
-import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
-import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
+import { buildSnapshot } from '../../../../src/events/model/snapshot/clusterSnapshot.ts';
+import type { PageSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
+import { findSlowMotionStep } from '../../../../src/events/model/snapshot/slowMotionStep.ts';
+import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
 import { addWatchers } from '../../../../src/ui/views/cluster/faults.ts';
 import { drawnRoomLinks } from '../../../../src/ui/views/cluster/roomLinks.ts';
 import { layOutRoom, listCardServers } from '../../../../src/ui/views/cluster/roomLayout.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
-import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
+import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
-import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
+import { listPhases } from '../../../../src/events/narration/headline/phaseResults.ts';
 import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
 import { SimRoom } from '../../../sim/rooms/room.ts';
 import { SimPage } from './simPage.ts';
@@ -31,7 +29,7 @@ const AREAS = [
   { width: 23.4, height: 15.5 },
 ];
 
-function draw(snapshot: ClusterSnapshot) {
+function draw(snapshot: PageSnapshot) {
   const { servers, picture, isSlowed } = snapshot;
   const context = { ...snapshot, faults: [], directionOf: picture.cable.bind(picture) };
   const { title, detail } = chooseHeadline(snapshot, { isPaused: snapshot.room === null });

@@ -8,7 +8,7 @@ import { chooseColumns } from '../../../../src/events/model/writes/logColumns.ts
 import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
 import { LinkPair } from '../../../../src/room/transport/linkPair.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
-import { isSessionCutOff } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
+import { isSessionCutOff } from '../../../../src/events/model/snapshot/clusterSnapshot.ts';
 import { isOutdated } from '../../../../src/ui/views/cluster/outdatedMessages.ts';
 import { markClientCounts } from '../../../../src/ui/views/cluster/roomClients.ts';
 import { findUnrecordedServers } from '../../../../src/ui/views/explain/unrecordedServers.ts';

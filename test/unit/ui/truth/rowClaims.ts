@@ -1,8 +1,8 @@
 /** Compares the subjects of the rows of one tab's Events with what the servers did. */
 
 import { errorName } from '../../../../src/core/wire/errorCodes.ts';
-import type { EventGroup } from '../../../../src/ui/views/explain/groups/eventGroup.ts';
-import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
+import type { EventGroup } from '../../../../src/events/narration/rows/eventGroup.ts';
+import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
 import { type Zxid, zxidToString } from '../../../../src/core/wire/ids.ts';
 import { type EnsembleCommand } from '../../../../src/core/ports/command.ts';

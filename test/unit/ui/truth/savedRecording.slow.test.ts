@@ -8,9 +8,9 @@ import { buildReplay } from '../../../../src/events/narration/replay/buildReplay
 import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 import { listOmissions } from '../../../../src/ui/pages/film/omissions.ts';
-import { buildSnapshot } from '../../../../src/ui/snapshot/clusterSnapshot.ts';
-import { describeCard } from '../../../../src/ui/views/cluster/cardText.ts';
-import { groupEvents } from '../../../../src/ui/views/explain/groups/groupEvents.ts';
+import { buildSnapshot } from '../../../../src/events/model/snapshot/clusterSnapshot.ts';
+import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
+import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import type { SimPage } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
-import { listPhases } from '../../../../src/ui/views/headline/phaseResults.ts';
-import { findSlowMotionStep } from '../../../../src/ui/snapshot/slowMotionStep.ts';
+import { listPhases } from '../../../../src/events/narration/headline/phaseResults.ts';
+import { findSlowMotionStep } from '../../../../src/events/model/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
 import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';

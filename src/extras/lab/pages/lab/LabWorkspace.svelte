@@ -15,7 +15,7 @@
   import type { Tab } from '../../../../ui/base/design/tab.ts';
   import EventList from '../../../../ui/views/explain/EventList.svelte';
   import Headline from '../../../../ui/views/headline/Headline.svelte';
-  import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
+  import type { HeadlineMessage } from '../../../../events/narration/index.ts';
   import Quiz from '../../../../ui/views/explain/Quiz.svelte';
   import MessagesPanel from '../../../../ui/views/messages/MessagesPanel.svelte';
   import TimelineBar from '../../../../ui/views/timeline/TimelineBar.svelte';

@@ -1,6 +1,6 @@
 /** The headline of a run that "Try in the lab" on the Inspect page has opened. Its link ends in `&incident=<cause>`. */
 
-import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
+import type { HeadlineMessage } from '../../../../events/narration/index.ts';
 
 const TITLES: ReadonlyMap<string, string> = new Map([
   ['slowDisk', 'Press Play to slow down a disk, as in the incident.'],

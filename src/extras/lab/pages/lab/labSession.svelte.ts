@@ -10,7 +10,7 @@ import { createInitialRun } from '../../../../inspect/runs/initialRun.ts';
 import { findRuleForRun } from '../../rules/rules.ts';
 import type { Run } from '../../../../inspect/runs/run.ts';
 import type { SharedRun } from '../../sharedRun.ts';
-import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
+import type { HeadlineMessage } from '../../../../events/narration/index.ts';
 import type { LabState, RunView } from './labState.svelte.ts';
 import type { RunStore } from './saved/runStore.ts';
 import type { SavedRun } from './saved/savedRun.ts';

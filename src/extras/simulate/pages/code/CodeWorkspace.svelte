@@ -7,7 +7,7 @@
   import EmptyState from '../../../../ui/base/design/EmptyState.svelte';
   import type { Tab } from '../../../../ui/base/design/tab.ts';
   import Headline from '../../../../ui/views/headline/Headline.svelte';
-  import type { HeadlineMessage } from '../../../../ui/views/headline/caption.ts';
+  import type { HeadlineMessage } from '../../../../events/narration/index.ts';
   import MessagesPanel from '../../../../ui/views/messages/MessagesPanel.svelte';
   import { ClusterState } from '../../../../ui/state/clusterState.svelte.ts';
   import TimelineBar from '../../../../ui/views/timeline/TimelineBar.svelte';

@@ -2,7 +2,8 @@
 
 import { MAX_LISTED_SESSION_COUNT } from '../../../../core/ports/serverStatus.ts';
 import { type SessionId, sidOfSession } from '../../../../core/wire/ids.ts';
-import { isInSync, type RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+import { isInSync } from '../../../../events/model/index.ts';
+import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 import type { SessionSource } from '../../../state/roomSessions.ts';
 
 /** `gone`: its tab has closed. `disconnected`: no server of the quorum hears its client, which may return. */

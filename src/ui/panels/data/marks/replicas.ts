@@ -3,9 +3,8 @@
 import type { LogEnd } from '../../../../core/ports/serverStatus.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { serverList, serverListTitle } from '../../../../events/narration/index.ts';
-import { lacksTxn, NO_ZXID } from '../../../../events/model/index.ts';
-import { isInSync, type RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
-import { isUp, sidsOf } from '../../../snapshot/servers.ts';
+import { isInSync, isUp, lacksTxn, NO_ZXID, sidsOf } from '../../../../events/model/index.ts';
+import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 
 /** In Zab, a log has every committed transaction up to its end. */
 export interface Replica extends LogEnd {

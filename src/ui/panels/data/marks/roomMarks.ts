@@ -1,7 +1,7 @@
 /** What the room knows about a znode, beyond what a client can read. */
 
 import type { SessionId } from '../../../../core/wire/ids.ts';
-import type { RoomSnapshot } from '../../../snapshot/clusterSnapshot.ts';
+import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 import type { ClusterState } from '../../../state/clusterState.svelte.ts';
 import type { SessionSource } from '../../../state/roomSessions.ts';
 import type { RowSummary } from '../../../views/znodes/treeRows.ts';

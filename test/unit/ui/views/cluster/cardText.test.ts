@@ -13,7 +13,7 @@ import {
   describeTransport,
   drawnLinks,
 } from '../../../../../src/ui/views/cluster/peerLinks.ts';
-import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
+import { describeCard } from '../../../../../src/events/narration/cards/cardText.ts';
 import { momentAt, playRun } from '../../../events/labRun.ts';
 
 const SETUP = { participantCount: 3, observerCount: 0, pace: 'quick', withoutRule: null } as const;

@@ -1,7 +1,7 @@
 /** The lines of a room's diagram and its observers' cards, in simulated rooms. */
 
 import { expect, test } from 'vitest';
-import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
+import type { RoomSnapshot } from '../../../../../src/ui/snapshot/roomSnapshot.ts';
 import { directionIn } from '../../../../../src/ui/views/cluster/faults.ts';
 import { crosses, inflate } from '../../../../../src/ui/views/cluster/geometry.ts';
 import { listCardServers } from '../../../../../src/ui/views/cluster/roomLayout.ts';

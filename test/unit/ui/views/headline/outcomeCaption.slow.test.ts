@@ -1,7 +1,7 @@
 /** In a room, the headline answers what the user just did. */
 
 import { expect, it } from 'vitest';
-import type { Caption } from '../../../../../src/ui/views/headline/caption.ts';
+import type { Caption } from '../../../../../src/events/narration/headline/caption.ts';
 import { chooseHeadline } from '../../../../../src/ui/views/headline/chooseHeadline.ts';
 import { momentAt, playRun } from '../../../events/labRun.ts';
 

@@ -6,8 +6,8 @@ import { Membership } from '../../../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../../../src/events/model/timeline/timeline.ts';
 import type { Member } from '../../../../../src/room/membership/admin.ts';
 import { Seats } from '../../../../../src/ui/pages/room/seats.ts';
-import type { RoomSnapshot } from '../../../../../src/ui/snapshot/clusterSnapshot.ts';
-import { describeCard } from '../../../../../src/ui/views/cluster/cardText.ts';
+import type { RoomSnapshot } from '../../../../../src/ui/snapshot/roomSnapshot.ts';
+import { describeCard } from '../../../../../src/events/narration/cards/cardText.ts';
 import { holdEarlyWrites } from '../../../../../src/ui/views/logs/holdEarlyWrites.ts';
 import {
   chooseRows,

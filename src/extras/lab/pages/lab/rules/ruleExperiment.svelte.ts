@@ -11,7 +11,7 @@ import {
   RULES,
 } from '../../../rules/rules.ts';
 import type { Run } from '../../../../../inspect/runs/run.ts';
-import type { HeadlineMessage } from '../../../../../ui/views/headline/caption.ts';
+import type { HeadlineMessage } from '../../../../../events/narration/index.ts';
 import type { LabSession } from '../labSession.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 import { ViolationSearch } from './violationSearch.svelte.ts';

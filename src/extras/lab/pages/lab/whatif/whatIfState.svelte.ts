@@ -12,7 +12,7 @@ import type { WriteTiming } from '../../../writeTimings.ts';
 import type { RunOutcome } from '../../../outcome.ts';
 import type { Run } from '../../../../../inspect/runs/run.ts';
 import { findLastWriteIndex } from '../../../scriptWrites.ts';
-import type { HeadlineMessage } from '../../../../../ui/views/headline/caption.ts';
+import type { HeadlineMessage } from '../../../../../events/narration/index.ts';
 import type { LabState } from '../labState.svelte.ts';
 import type { LabWorker } from '../startLabWorker.ts';
 import { describeContinuations, questionText } from './whatIfText.ts';

@@ -8,7 +8,7 @@
   import { describeDisabledRule } from '../../../rules/rules.ts';
   import type { SeatActionOf } from '../../../../../ui/views/cluster/types.ts';
   import Headline from '../../../../../ui/views/headline/Headline.svelte';
-  import type { HeadlineMessage } from '../../../../../ui/views/headline/caption.ts';
+  import type { HeadlineMessage } from '../../../../../events/narration/index.ts';
   import ProcessorChain from '../../../../../ui/views/inside/ProcessorChain.svelte';
   import LabCluster from '../../lab/LabCluster.svelte';
   import { startLabWorker } from '../../lab/startLabWorker.ts';

@@ -1,0 +1,186 @@
+/**
+ * Builds the snapshot of a cluster at one moment. The title, header, headline, cards, strands, advice, guide and demo read
+ * only the snapshot, so they cannot contradict each other. Pure.
+ */
+
+import type { RuleId } from '../../../core/base/ruleSwitches.ts';
+import {
+  type SessionId,
+  type Sid,
+  sessionIdToString,
+  SUSPECT_ZXID,
+} from '../../../core/wire/ids.ts';
+import type { Membership } from '../../recording/membership.ts';
+import type { EnsemblePicture } from '../servers/ensemblePicture.ts';
+import { serverViews } from '../servers/serverViews.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import type { Timeout } from '../servers/timeouts.ts';
+import type { TxnLogs } from '../writes/txnLogs.ts';
+import { Writes } from '../writes/writes.ts';
+import type { CommitAges } from './commitAges.ts';
+import type { ActionProgress } from './ownAction.ts';
+import { findPhase, type Phase } from './phase.ts';
+import { canElect, type Reaches } from './reach.ts';
+import type { LiveReports } from './liveReports.ts';
+import { describeServers, isUp, type Scene, type SnapshotServer } from './servers.ts';
+import { classify, findUnreachedLeader, type Situation } from './situation.ts';
+
+type LeaderWait = Timeout & { readonly sid: number };
+
+/** What the narration reads of a live room. A room's page knows more. */
+interface LiveRoom {
+  readonly members: readonly {
+    readonly sid: Sid;
+    readonly withLeader?: 'linked' | 'following' | undefined;
+  }[];
+  readonly progress: ActionProgress | null;
+  readonly commits: CommitAges;
+  readonly loadingUntilMs: number | null;
+  readonly reports: LiveReports;
+}
+
+export interface ClusterSnapshot<Room extends LiveRoom = LiveRoom> {
+  readonly scene: Scene;
+  /** The rule or bug fix that is switched off in a simulated run. */
+  readonly disabledRule: RuleId | null;
+  /** Each active or proposed voter, present or not, and every other known server, in order of id. */
+  readonly servers: readonly SnapshotServer[];
+  /** Says what a quorum is: during a change of voters, a majority of both sets. */
+  readonly membership: Membership;
+  readonly reaches: Reaches;
+  /** The leader that can commit writes. One that is cut off does not count, even before it has noticed. */
+  readonly leader: SnapshotServer | null;
+  /** A leader that this tab does not hear, although it can commit for all that this tab knows. */
+  readonly unreachedLeader: SnapshotServer | null;
+  /** There is a leader of either kind, or the running voters can elect one. */
+  readonly hasQuorum: boolean;
+  readonly situation: Situation;
+  readonly phase: Phase;
+  /** A room's slow motion is in effect. */
+  readonly isSlowed: boolean;
+  /** In a room: a new leader that has waited a while for its supporters, and steps down at this timeout. */
+  readonly stalledLeader: LeaderWait | null;
+  /** The details: votes, connections, timeouts, faults and the latest news. */
+  readonly picture: EnsemblePicture;
+  readonly txnLogs: TxnLogs;
+  readonly writes: Writes;
+  /** The moment on the timeline. Infinity in a live room. */
+  readonly atMs: number;
+  /** Null except at the live moment of a room. */
+  readonly room: Room | null;
+}
+
+export interface Moment {
+  readonly scene: Scene;
+  readonly atMs: number;
+  /** The server of the viewing tab, or 0. */
+  readonly self: number;
+  /** The tab joined the room later, so it has only a part of the events. */
+  readonly isBeforeJoining?: boolean;
+}
+
+interface Live {
+  readonly reports: LiveReports;
+  readonly picture: EnsemblePicture;
+  readonly isSlowed: boolean;
+  readonly nowMs: number;
+}
+
+/** Each step of starting an epoch takes one round trip. */
+const STALL_MS = 2_500;
+export const SLOW_MOTION_FACTOR = 2;
+
+/** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
+const MAJORITY_RULES: readonly RuleId[] = [
+  'quorum',
+  'majority',
+  'observers',
+  'bothMajorities',
+  'fix-2959',
+];
+
+export const ignoresMajority = ({ disabledRule }: Pick<ClusterSnapshot, 'disabledRule'>): boolean =>
+  MAJORITY_RULES.some((rule) => rule === disabledRule);
+
+/** `reports` are those of a live room. The lab, lessons, films, logs and a room's past have only events. */
+export function buildSnapshot(
+  timeline: Timeline,
+  { scene, atMs, self, isBeforeJoining = false }: Moment,
+  live: Live | null = null,
+): ClusterSnapshot<never> {
+  const [picture, txnLogs] = [live?.picture ?? timeline.pictureAt(atMs), timeline.logsAt(atMs)];
+  const reports = live?.reports ?? null;
+  if (live !== null) {
+    picture.confirm(live.reports);
+    txnLogs.confirm({ ...live.reports, seats: picture.seats }, live.nowMs);
+  }
+  const { membership } = picture;
+  const reaches: Reaches = (one, other) =>
+    picture.cable(one, other) !== 'held' && picture.cable(other, one) !== 'held';
+  const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
+  // A watcher without a seat has left, or this tab has not met it yet.
+  const views = serverViews(picture, { self }).filter(
+    ({ sid }) =>
+      picture.seats.has(sid) ||
+      membership.allVoters.includes(sid) ||
+      !timeline.seats.isWatcher(sid, atMs),
+  );
+  const servers = describeServers(views, sources);
+  const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));
+  const situation = classify(voters, sources);
+  const leader = situation.kind === 'leading' ? situation.leader : null;
+  // A server with an empty disk runs, but may not vote.
+  const voting = voters.filter(
+    (one) => isUp(one) && picture.seats.get(one.sid)?.zxid !== SUSPECT_ZXID,
+  );
+  const unreachedLeader = findUnreachedLeader(situation, voters, sources);
+  const hasQuorum = (leader ?? unreachedLeader) !== null || canElect(voting, sources);
+  const facts = { servers, membership, reaches, leader, hasQuorum, situation, picture };
+  const isSlowed = live?.isSlowed ?? timeline.seats.isSlowed(atMs);
+  const wait = live !== null || isSlowed ? findLeaderWait(facts, timeline) : null;
+  return {
+    ...facts,
+    unreachedLeader,
+    isSlowed,
+    stalledLeader: (live?.nowMs ?? atMs) >= findStalledMs(wait, isSlowed) ? wait : null,
+    scene,
+    disabledRule: timeline.disabledRule,
+    phase: findPhase(facts, reports),
+    txnLogs,
+    writes: new Writes(timeline.labels, txnLogs),
+    atMs,
+    room: null,
+  };
+}
+
+export const findStalledMs = (wait: LeaderWait | null, isSlowed: boolean): number =>
+  wait === null
+    ? Infinity
+    : wait.endsAtMs - wait.timeoutMs + (isSlowed ? SLOW_MOTION_FACTOR : 1) * STALL_MS;
+
+export function findLeaderWait(
+  { situation, picture }: Pick<ClusterSnapshot, 'situation' | 'picture'>,
+  timeline: Timeline,
+): LeaderWait | null {
+  if (situation.kind !== 'elected' && situation.kind !== 'isolated') return null;
+  const { sid, serving } = situation.leader;
+  const timeout = serving ? null : picture.timeouts.ofNewLeader(sid);
+  return timeout && { sid, ...timeline.localize(timeout) };
+}
+
+/** Whether it gets every committed write. A server that is cut off from the leader does not, even before it has noticed. */
+export const isInSync = (
+  { sid, serving, epoch }: SnapshotServer,
+  { leader, reaches }: Pick<ClusterSnapshot, 'leader' | 'reaches'>,
+): boolean =>
+  serving &&
+  leader !== null &&
+  reaches(leader.sid, sid) &&
+  (epoch ?? leader.epoch) === (leader.epoch ?? epoch);
+
+export const isSessionCutOff = ({ picture }: ClusterSnapshot, id: SessionId): boolean =>
+  picture.faults.some(
+    (fault) =>
+      (fault.kind === 'cutOff' || (fault.kind === 'clientDelay' && fault.delayMs === Infinity)) &&
+      fault.client === sessionIdToString(id),
+  );

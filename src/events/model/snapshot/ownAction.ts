@@ -1,0 +1,64 @@
+/** What this tab's user has done that no event reveals, and whether the room has moved past it. Pure. */
+
+import type { SyncMethod } from '../servers/serverFacts.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { isUp } from './servers.ts';
+
+/** Every write of a staged scene goes to this znode or a child of it. */
+export const CATCH_UP_PATH = '/catch-up';
+
+/** What the replay menu can stage: an election that the newest log wins, or a catch-up by that method. */
+export type StagedScene = 'election' | SyncMethod;
+
+export type OwnAction =
+  /** This tab stages a catch-up. `hasLostWrite`: the leader has logged a write that reaches nobody else. */
+  | {
+      readonly kind: 'catchUp';
+      readonly method: SyncMethod;
+      readonly learner: number;
+      readonly hasLostWrite: boolean;
+    }
+  /** This tab stages an election. `question`: once the write is acknowledged, the voters that lack it, and those that will crash. */
+  | {
+      readonly kind: 'election';
+      readonly question: {
+        readonly lagging: readonly number[];
+        readonly crashing: readonly number[];
+      } | null;
+    }
+  | { readonly kind: 'stagingFailed'; readonly scene: StagedScene; readonly reason: string }
+  /** A write from the Data panel got no reply, and has turned out not to be committed. */
+  | { readonly kind: 'droppedWrite'; readonly path: string };
+
+export interface ActionProgress {
+  readonly action: OwnAction;
+  /** It only moves forwards. A catch-up's learner is first `up` and then `down`, an election stays `up`, and other actions are a `result` at once. */
+  readonly step: 'up' | 'down' | 'result' | 'past';
+  /** Identifies the news when the room had settled with the result. */
+  readonly news: string | null;
+}
+
+const identifyNews = ({ phase, leader, picture }: ClusterSnapshot): string =>
+  [phase.kind, leader?.epoch, picture.lastWrite, JSON.stringify(picture.news)].join();
+
+export function followAction(
+  action: OwnAction | null,
+  snapshot: ClusterSnapshot,
+  previous: ActionProgress | null,
+): ActionProgress | null {
+  if (action === null) return null;
+  if (action.kind === 'election') return { action, step: 'up', news: null };
+  const before = previous?.action === action ? previous : null;
+  if (before?.step === 'past') return before;
+  if (action.kind === 'catchUp' && before?.step !== 'result') {
+    if (!snapshot.servers.some((one) => one.sid === action.learner && isUp(one)))
+      return { action, step: 'down', news: null };
+    if (before?.step !== 'down') return { action, step: 'up', news: null };
+  }
+  const latest = identifyNews(snapshot);
+  const isComplete =
+    action.kind !== 'catchUp' ||
+    snapshot.servers.some(({ sid, serving }) => sid === action.learner && serving);
+  const news = before?.news ?? (snapshot.phase.kind === 'settled' && isComplete ? latest : null);
+  return { action, step: (news ?? latest) === latest ? 'result' : 'past', news };
+}

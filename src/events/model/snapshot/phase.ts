@@ -1,0 +1,76 @@
+/** Whether a cluster has settled, and if not, what it is waiting for. Pure. */
+
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { canElect } from './reach.ts';
+import type { LiveReports } from './liveReports.ts';
+import { type Condition, isUp, sidsOf, type SnapshotServer } from './servers.ts';
+
+export type Phase =
+  /** Nothing will change by itself: a leader serves everybody in reach, a majority is missing, or a fault defeats every election. */
+  | { readonly kind: 'settled' }
+  /** This tab has lost contact with the room. */
+  | { readonly kind: 'offline' }
+  /** A quorum runs, but has no leader that can commit. This includes the wait for a timeout. */
+  | { readonly kind: 'electing' }
+  | { readonly kind: 'starting' | 'joining' | 'reconnecting'; readonly sids: readonly number[] };
+
+type Cluster = Pick<
+  ClusterSnapshot,
+  'servers' | 'membership' | 'situation' | 'hasQuorum' | 'reaches' | 'picture'
+>;
+
+/** A server that gets a new role or leader from a reconfiguration reconnects, although it had not lost contact. */
+export const isChangingRole = ({ state, kind, facts }: SnapshotServer): boolean =>
+  (state === 'OBSERVING' && kind === 'participant') ||
+  (state === 'FOLLOWING' && facts.cause?.kind === 'reconfigured');
+
+export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase {
+  const { servers, membership, situation, hasQuorum, reaches, picture } = cluster;
+  const self = servers.find(({ isSelf }) => isSelf);
+  // Other observers come and go without changing anything for this tab.
+  const relevant = servers.filter((one) => one === self || membership.allVoters.includes(one.sid));
+  const inCondition = (wanted: Condition): readonly number[] =>
+    sidsOf(relevant.filter(({ condition }) => condition === wanted));
+  const [starting, reconnecting] = [inCondition('starting'), inCondition('reconnecting')];
+
+  if (reports?.isOffline === true) return { kind: 'offline' };
+  // What this server's disk holds decides the advice.
+  if (self?.condition === 'starting') return { kind: 'starting', sids: [self.sid] };
+  if (self && relevant.some(({ sid }) => reports?.arrivals.get(sid)?.awaits === 'ownLink'))
+    return { kind: 'reconnecting', sids: [self.sid] };
+  if (!hasQuorum) {
+    // While this server serves, a silent one may only be slow.
+    const possible = relevant.filter((one) => isUp(one) || one.condition === 'unreachable');
+    return { kind: self?.serving === true && canElect(possible, cluster) ? 'electing' : 'settled' };
+  }
+  if (reconnecting.length > 0) return { kind: 'reconnecting', sids: reconnecting };
+  if (situation.kind !== 'leading') {
+    const running = relevant.filter(({ condition }) => condition === 'running');
+    return starting.length > 0 && !canElect(running, cluster)
+      ? { kind: 'starting', sids: starting }
+      : { kind: 'electing' };
+  }
+  if (starting.length > 0) return { kind: 'starting', sids: starting };
+  const { leader, followers, missing } = situation;
+  // A server that looks for the leader believes only a majority of the voters, and its own vote is not for that leader.
+  const canFindLeader = (one: SnapshotServer): boolean =>
+    one.state !== 'LOOKING' ||
+    membership.isQuorum(sidsOf([leader, ...followers]).filter((sid) => reaches(sid, one.sid)));
+  // A new leader's report can overtake its events, and the news that its first followers serve.
+  const synced = sidsOf([leader, ...followers].filter(({ isSynced }) => isSynced));
+  const isNewLeader =
+    picture.news?.kind === 'election' || (!leader.facts.isSynced && !membership.isQuorum(synced));
+  const joining = relevant.filter(
+    (one) =>
+      one.condition === 'running' &&
+      one.state !== 'LEADING' &&
+      reaches(leader.sid, one.sid) &&
+      canFindLeader(one) &&
+      (one === self || !missing.includes(one)) &&
+      (!one.isSynced || situation.joining.includes(one)) &&
+      !isChangingRole(one) &&
+      // A quorum is enough for the leader to serve, and the last steps of the others are a part of that election.
+      !(isNewLeader && followers.includes(one)),
+  );
+  return joining.length > 0 ? { kind: 'joining', sids: sidsOf(joining) } : { kind: 'settled' };
+}

@@ -1,0 +1,166 @@
+/** Says by which method a server has caught up, and what it received or rolled back. Every tab can, from the events. Pure. */
+
+import { epochOf } from '../../../core/wire/ids.ts';
+import { OpCode } from '../../../core/wire/opCodes.ts';
+import { joinSentences } from '../words/sentence.ts';
+import type { DroppedWrites } from '../../model/writes/writes.ts';
+import { findRun, isTxnZxid } from '../../model/writes/logRuns.ts';
+import { methodOf, type SyncChosen } from '../../model/servers/serverFacts.ts';
+import type { ClusterSnapshot } from '../../model/snapshot/clusterSnapshot.ts';
+import type { Leading } from '../../model/snapshot/situation.ts';
+import type { Caption } from './caption.ts';
+import { isOneWrite, nameDropped, nameWrite } from './writeNames.ts';
+
+export interface CatchUpText {
+  readonly sid: number;
+  readonly method: string;
+  /** What became of the writes. Empty if only sessions were concerned. */
+  readonly effect: string;
+  /** Both of these, for a headline that has other news too. A rollback is shortened to fit one line. */
+  readonly brief: string;
+  /**
+   * The rollback of a known write, or a catch-up that this tab has staged, matters more than who leads. A transaction whose
+   * events this tab has missed is usually a session's.
+   */
+  readonly isMainNews: boolean;
+  readonly why: string;
+}
+
+export const isRollback = (sync: SyncChosen): boolean =>
+  methodOf(sync) === 'TRUNC' || sync.cause === 'uncommitted';
+
+/** Whether the learner's log ended with a transaction that is lost. */
+const hadLostTxn = ({ learnerZxid }: SyncChosen, { writes, atMs }: ClusterSnapshot): boolean =>
+  isTxnZxid(learnerZxid) && writes.writeAt(learnerZxid, atMs).fate.kind === 'lost';
+
+/** Of the servers that have just rejoined, as after a partition, one that has rolled back a known write. */
+export function describeLostWrite(
+  situation: Leading,
+  snapshot: ClusterSnapshot,
+): Pick<Caption, 'title' | 'detail' | 'sids' | 'why'> | null {
+  const text = findLostWrite(situation, snapshot);
+  return text && { title: text.method, detail: text.effect, sids: [text.sid], why: text.why };
+}
+
+/** Whether a server that has just rejoined has rolled back a lost write to that znode. */
+export const wasRolledBack = (path: string, snapshot: ClusterSnapshot): boolean =>
+  snapshot.picture.facts.recentSyncs.some((sync) =>
+    listDropped(sync, snapshot).writes.some(
+      ({ label, fate }) => label?.path === path && fate.kind === 'lost' && fate.isRolledBack,
+    ),
+  );
+
+export function findLostWrite(situation: Leading, snapshot: ClusterSnapshot): CatchUpText | null {
+  for (const sync of snapshot.picture.facts.recentSyncs) {
+    // After the loss of a majority's disks, even a committed write can be dropped.
+    if (!hadLostTxn(sync, snapshot)) continue;
+    const text = describeCatchUp(situation, snapshot, sync);
+    if (text?.isMainNews === true) return text;
+  }
+  return null;
+}
+
+/** Null if no server has had anything to catch up with since the last write. */
+export function describeCatchUp(
+  { leader, followers }: Leading,
+  snapshot: ClusterSnapshot,
+  sync = leader.facts.catchUp,
+): CatchUpText | null {
+  const sid = Number(sync?.learner);
+  // The leader chooses the method before the learner has received or dropped anything.
+  const hasCaughtUp = followers.some((one) => one.sid === sid && (one.isSynced || one.serving));
+  if (sync === null || !hasCaughtUp) return null;
+  const { lastWrite } = snapshot.picture;
+  if (lastWrite !== null && epochOf(lastWrite) === leader.epoch && lastWrite > sync.leaderZxid)
+    return null;
+  const { action, step } = snapshot.room?.progress ?? {};
+  const wanted =
+    step === 'result' && action?.kind === 'catchUp' && action.learner === sid
+      ? action.method
+      : null;
+  const method = methodOf(sync);
+  if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
+  const isOther = wanted !== null && wanted !== method;
+
+  // A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference.
+  const isLost = hadLostTxn(sync, snapshot);
+  const hasRolledBack = isLost || isRollback(sync);
+  const dropped = hasRolledBack ? listDropped(sync, snapshot) : null;
+  const name = dropped && nameDropped(dropped);
+  const hasDropped = dropped !== null && dropped.writes.length > 0;
+  const effect = hasDropped ? describeRollback(dropped, isLost) : describeReceipt(sync, snapshot);
+  const namesWrite = hasDropped ? name !== null : effect !== '';
+  const hasDiverged = method === 'SNAP' && isRollback(sync);
+  return {
+    sid,
+    method: isOther
+      ? `Server ${sid} caught up by ${method}, and not by ${wanted}.`
+      : `Server ${sid} caught up by ${method}.`,
+    effect: isOther && hasDiverged ? `${nameDivergence(sync, snapshot)} ${effect}` : effect,
+    brief:
+      isLost && name !== null
+        ? `Server ${sid} rolled back ${name} (${method}).`
+        : joinSentences(`Server ${sid} caught up by ${method}.`, effect),
+    isMainNews: wanted !== null || (hasRolledBack && namesWrite),
+    why: hasDiverged
+      ? `${nameDivergence(sync, snapshot)} The two logs then differed across two epochs. TRUNC cannot cross an epoch, so the leader sent a copy of its whole tree (SNAP).`
+      : 'A server that joins tells the leader its last zxid. The leader sends the transactions after it (DIFF), has it drop those that the leader lacks (TRUNC), or sends a snapshot (SNAP). Only then may the server answer clients.',
+  };
+}
+
+function describeReceipt(
+  { sync, recentTxns = [], learnerZxid }: SyncChosen,
+  snapshot: ClusterSnapshot,
+): string {
+  const writes = recentTxns.flatMap(({ zxid, path }) =>
+    zxid > learnerZxid && path !== null
+      ? (snapshot.writes.writeAt(zxid, snapshot.atMs).effect ?? [])
+      : [],
+  );
+  const last = writes.at(-1);
+  if (last === undefined) return '';
+  if (sync === 'SNAP') return `The snapshot includes ${nameWrite(last)}.`;
+  return writes.length === 1
+    ? `It received ${nameWrite(last)}.`
+    : `It received the writes that it had missed, up to ${nameWrite(last)}.`;
+}
+
+/** A leader that is cut off also logs the expiry of sessions, after the user's write. Those are left out. */
+function listDropped(sync: SyncChosen, { txnLogs, writes }: ClusterSnapshot): DroppedWrites {
+  const { learner, learnerZxid: last } = sync;
+  const removed = txnLogs.logs.get(Number(learner))?.removed ?? [];
+  // The leader may have used the same zxid for another write since.
+  const writtenMs = findRun(removed, last)?.writtenMs ?? Infinity;
+  return writes.listDropped(
+    last,
+    writtenMs,
+    isRollback(sync) ? [...removed, { first: last, last, writtenMs }] : [],
+  );
+}
+
+function describeRollback(dropped: DroppedWrites, isLost: boolean): string {
+  const name = nameDropped(dropped) ?? 'a transaction';
+  if (!isLost) return `It dropped ${name}.`;
+  if (!dropped.writes.every(({ wasNeverCommitted }) => wasNeverCommitted))
+    return `It rolled back ${name}.`;
+  return isOneWrite(dropped)
+    ? `It rolled back ${name}, which was never committed.`
+    : `It rolled back ${name}. They were never committed.`;
+}
+
+/** Names a transaction that the leader had committed in a later epoch than the learner's last. */
+function nameDivergence(
+  { recentTxns = [], learnerZxid }: SyncChosen,
+  { picture, writes, atMs }: ClusterSnapshot,
+): string {
+  const first = recentTxns.find(({ zxid }) => epochOf(zxid) > epochOf(learnerZxid));
+  const write = first?.path ? writes.writeAt(first.zxid, atMs).effect : null;
+  if (write !== null) return `The new leader had already committed ${nameWrite(write)}.`;
+  if (first?.txnType === OpCode.createSession)
+    return 'The new leader had already committed a new session.';
+  if (first?.txnType !== OpCode.closeSession)
+    return 'The new leader had already committed a transaction.';
+  return picture.facts.hasExpiry
+    ? 'The new leader had already committed the expiry of a session.'
+    : 'The new leader had already committed the end of a session.';
+}

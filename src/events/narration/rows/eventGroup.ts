@@ -1,0 +1,133 @@
+/** One row of a room's Events tab: a thing that happened, with the events that it consists of. Pure. */
+
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import { type ExplanationText, wordExplanation } from '../sentences/explanationText.ts';
+import type { Heading } from '../words/sentence.ts';
+import type { ReplaySubject } from '../replay/replay.ts';
+import type { Explained } from '../../model/timeline/select.ts';
+import type { Explanation } from '../../model/timeline/explainer.ts';
+import { readDeparture } from '../../model/timeline/departures.ts';
+import type { SyncMethod } from '../../model/servers/serverFacts.ts';
+import type { Write } from '../../model/writes/writes.ts';
+import type { MessageScope } from './messageScope.ts';
+import type { EnsembleCommand } from '../../../core/ports/command.ts';
+import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
+
+/** What a program calls one of its writes. A minor one is folded in the logs, like a session's. */
+export interface WriteName {
+  readonly text: string;
+  readonly isMinor: boolean;
+}
+
+/** A text, and the other views that can show what it describes. */
+export interface EventLine {
+  readonly text: string;
+  readonly replay?: ReplaySubject | undefined;
+  readonly messages?: MessageScope | undefined;
+}
+
+/** The voters that ran after a departure. */
+export interface Remaining {
+  readonly count: number;
+  readonly voterCount: number;
+  readonly isQuorum: boolean;
+}
+
+/** What a row asserts, so that nothing has to read its text. */
+export type RowSubject =
+  /** `started` are the voters that it names as having started. */
+  | {
+      readonly kind: 'election';
+      readonly leader: number;
+      readonly epoch: Epoch;
+      readonly started: readonly number[];
+    }
+  | { readonly kind: 'search'; readonly sids: readonly number[] }
+  | { readonly kind: 'join'; readonly sid: number; readonly method: SyncMethod | null }
+  | {
+      readonly kind: 'departure';
+      readonly sid: number;
+      readonly end: 'closed' | 'crashed';
+      readonly wasLeader: boolean;
+      readonly remaining: Remaining | null;
+    }
+  /** `command` is null for the end of a fault. */
+  | { readonly kind: 'command'; readonly command: EnsembleCommand | null }
+  /** `listed` are those whose fate it gives. */
+  | { readonly kind: 'writes'; readonly first: Zxid; readonly listed: readonly Write[] }
+  /** It asserts no more than the events that it quotes. */
+  | { readonly kind: 'events' };
+
+export interface EventGroup extends EventLine {
+  readonly subject: RowSubject;
+  /** Stays the same while the group grows. */
+  readonly id: string;
+  readonly kind: 'election' | 'recovery' | 'fault' | 'write' | 'guests' | 'other';
+  readonly atMs: number;
+  /** The event that gives the time of day. It is an earlier one if the group's own have been evicted. */
+  readonly record: ProbeRecord;
+  readonly sinceRecordMs?: number;
+  /** The cause or the outcome, whichever `text` does not give. */
+  readonly detail: string;
+  /** Null if it was not recorded. */
+  readonly deciding: Explanation | null;
+  readonly sids: readonly number[];
+  readonly lines: readonly EventLine[];
+}
+
+/** What changed who leads or serves, the departures that led to it, and warnings. */
+export const isMain = ({ weight, record: { event } }: Explanation): boolean =>
+  weight === 'turn' || event.type === 'warning' || readDeparture(event) !== null;
+
+/** The servers that take part in an event. A tab that only reports a fault or a departure does not. */
+export function listInvolved({ record: { sid, event }, why }: Explained): readonly number[] {
+  if (event.type === 'presence') return [Number(event.peer)];
+  if (event.type === 'deed' && event.parsed !== undefined) {
+    const { parsed } = event;
+    if ('servers' in parsed) return parsed.servers;
+    if ('members' in parsed) return parsed.members;
+    if ('between' in parsed) return parsed.between;
+    if ('way' in parsed) return [parsed.way.from, parsed.way.to];
+    if ('server' in parsed) return [parsed.server];
+    return [...why.membership.allVoters, ...('groups' in parsed ? parsed.groups.flat() : [])];
+  }
+  const facts = event.type === 'state' ? event.cause : event;
+  return [
+    sid,
+    ...('supporters' in facts ? facts.supporters : []),
+    ...('learner' in facts ? [facts.learner] : []),
+    ...('leader' in facts && facts.leader !== undefined ? [facts.leader] : []),
+  ].map(Number);
+}
+
+const MAX_LINE_COUNT = 60;
+
+/** The parts of a group that follow from its entries. */
+export function summarize(
+  deciding: Explained,
+  entries: readonly Explained[] = [deciding],
+): Omit<EventGroup, 'kind' | 'text'> {
+  const listed = entries.filter(
+    ({ why, record }) => isMain(why) || ['voteChanged', 'syncChosen'].includes(record.event.type),
+  );
+  return {
+    // Ids follow the order of arrival, so a late report does not change the lowest.
+    id: `event ${entries.reduce((lowest, { why }) => Math.min(lowest, why.id), Infinity)}`,
+    subject: { kind: 'events' },
+    atMs: deciding.atMs,
+    record: deciding.record,
+    detail: '',
+    deciding: deciding.why,
+    sids: [...new Set(entries.flatMap(listInvolved))],
+    lines: entries.length > 1 ? toLines(listed) : [],
+  };
+}
+
+export const toLines = (entries: readonly Explained[]): readonly EventLine[] =>
+  entries.slice(-MAX_LINE_COUNT).map(({ why }) => ({ text: wordExplanation(why).sentence }));
+
+export const headingOf = ({
+  sentence,
+  heading,
+}: Pick<ExplanationText, 'sentence' | 'heading'>): Heading =>
+  heading ?? { text: sentence.replace(/\.$/, ''), detail: '' };
