@@ -11,7 +11,7 @@ import { DISCONNECT_BRIDGE_ORDER, RoomControl } from '../../../room/control/room
 import { RoomSession } from '../../../room/session/roomSession.ts';
 import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
 import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
-import { getRoomRight } from '../../../room/membership/invites/roomLink.ts';
+import { getRoomRight, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { Sealer } from '../../../room/membership/signalling/sealing.ts';
 import { newId } from '../../../room/membership/signalling/signalling.ts';
 import { refusePipe } from '../../../room/transport/pipe.ts';
@@ -29,6 +29,10 @@ export interface RoomBridgeHandler {
   /** Whether the server's whole tab is paused, which it cannot report itself. */
   isTabFrozen?(sid: number): boolean;
 }
+
+/** Every page shows it, and a computer's name can be any text. */
+export const getBridgeHost = (link: RoomLink): string =>
+  getRoomRight(link) === 'watch' ? 'a viewer’s computer' : hostname();
 
 export class RoomBridge implements RoomServers {
   /** Makes the bridge visible to the pages. */
@@ -69,8 +73,7 @@ export class RoomBridge implements RoomServers {
         roster,
         sharedFaults,
         sid: 0,
-        // Every page shows it, and a computer's name can be any text.
-        bridgeHost: getRoomRight(link) === 'watch' ? 'a viewer’s computer' : hostname(),
+        bridgeHost: getBridgeHost(link),
         ownFaults: () => [],
         carryOut: ({ line }) => {
           if (line !== DISCONNECT_BRIDGE_ORDER) return Promise.resolve('A bridge has no server.');

@@ -16,3 +16,9 @@ test.each([
   const txn = { type: OpCode.error, err: -8 } as const;
   expect(findRefusedOp({ type, payload, txn, isRestricted: false })).toEqual({ op: type, path });
 });
+
+test('a refused request of a client that may not write has no path, which could be any text', () => {
+  const txn = { type: OpCode.error, err: -102 } as const;
+  const refused = { type: OpCode.create, payload: request('/RUDE'), txn, isRestricted: true };
+  expect(findRefusedOp(refused)).toEqual({ op: OpCode.create, path: null });
+});

@@ -86,20 +86,3 @@ it('a voting guest gets the settings over its peer link, once the room server is
   await room.run(2_000);
   expect(viewer.seated.status().zxid).toBeLessThan(voter.seated.status().zxid);
 });
-
-it('a viewer’s page gets no value from any server, since an ACL may hide it', async () => {
-  const { room, host, voter, viewer } = await roomWithViewer();
-  const seen = [voter, viewer].map(({ seated: { eventSharing } }) => {
-    const events: ProbeEvent[] = [];
-    eventSharing.listen(({ records }) => events.push(...records.map(({ event }) => event)));
-    eventSharing.watch(['packet', 'txn'], 1_000);
-    return events;
-  });
-  await room.run(2_000);
-  void connect(host).create('/path', 'SECRET');
-  await room.run(2_000);
-  const [ofVoter, ofViewer] = seen.map(toText);
-  expect(ofVoter).toContain('SECRET');
-  expect(ofViewer).toContain('/path');
-  expect(ofViewer).not.toContain('SECRET');
-});

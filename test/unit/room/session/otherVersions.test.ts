@@ -1,11 +1,13 @@
 /** Two protocols in one room, as after an update between opening two tabs. */
 
 import { describe, expect, test, vi } from 'vitest';
+import { LEGACY_HISTORY } from '../../../../src/room/membership/seats/legacyRooms.ts';
 import { OTHER_VERSION_TEXT } from '../../../../src/room/membership/seats/refusals.ts';
 import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
 import { OtherVersions } from '../../../../src/room/session/otherVersions.ts';
 import type { RoomServerChannel } from '../../../../src/room/session/sessionWorld.ts';
+import { TestBrowser } from '../membership/testWorld.ts';
 import { stateWith } from '../memberStates.ts';
 import { TestClient, TestHall, TestServer } from './testHall.ts';
 
@@ -86,6 +88,20 @@ test('a tab starts no second copy of the room while a member with another protoc
   other.close();
   await hall.run(6_000, 10);
   expect([server.waitReason, server.session.roster.view.history]).toEqual(['nobody', null]);
+});
+
+test.each([
+  ['starts anew if it is alone', false],
+  ['keeps its history beside a member with another protocol, which may have the quorum', true],
+])('a room of 0.1.0 that has seen no quorum %s', async (_, hasOther) => {
+  const hall = new TestHall();
+  if (hasOther) new OtherTab(hall).say(null);
+  await hall.run(100);
+  const browser = new TestBrowser(3);
+  browser.store({ ...browser.record, history: { id: LEGACY_HISTORY, isFounder: false } });
+  void new TestServer(hall, 1, browser).session.join(ANY_SEAT);
+  await hall.run(6_000, 10);
+  expect(browser.record.history?.id === LEGACY_HISTORY).toBe(hasOther);
 });
 
 test('a tab waits for the other protocol’s tabs of its browser, and joins once the last has gone', async () => {
