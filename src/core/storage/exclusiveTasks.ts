@@ -27,6 +27,16 @@ export class ExclusiveTasks {
     if (!this.#running) this.#next();
   }
 
+  /** Like `run`, for a task with a result. The next task starts after `done` has got it. */
+  runFor<T>(done: (result: T) => void, task: (finish: (result: T) => void) => void): void {
+    this.run((release) =>
+      task((result) => {
+        done(result);
+        release();
+      }),
+    );
+  }
+
   #next(): void {
     const task = this.#waiting.shift();
     this.#running = task !== undefined;

@@ -19,11 +19,10 @@ import { applyTxn, createDatabaseState, type DatabaseState } from './databaseSta
 import { ExclusiveTasks } from './exclusiveTasks.ts';
 import { FrozenDatabase } from './frozenDatabase.ts';
 import { HistoryKeeper } from './historyKeeper.ts';
-import { purgeTxnLog, type PurgeProgress } from './purgeTxnLog.ts';
+import { Purger } from './purger.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
-import { SpaceForecast } from './spaceForecast.ts';
 import {
   isDiskErrorKind,
   type StorageDone,
@@ -77,9 +76,9 @@ export class ZKDatabase {
   readonly #context: LoaderContext;
   readonly #failed: (error: StorageError) => void;
   readonly #writer: TxnLogWriter;
+  /** Serializes the operations that list, read and remove files, in call order. */
   readonly #exclusive = new ExclusiveTasks();
-  readonly #forecast = new SpaceForecast();
-  #isRoomCheckQueued = false;
+  readonly #purger: Purger;
   #state: DatabaseState;
   #initialized = false;
   /** Set after a storage failure. Blocks all writes until the next {@link load}. */
@@ -118,6 +117,12 @@ export class ZKDatabase {
     const keeper = disk.kept === undefined ? null : new HistoryKeeper(context, disk.kept);
     this.#context = { ...context, keeper };
     this.#failed = failed;
+    this.#purger = new Purger(this.#context, this.#exclusive, {
+      tree: () => this.tree,
+      snapshotSizeBytes: () => this.#snapshotSizeBytes,
+      hasFailed: () => this.#failure !== null,
+      failOnError: (result) => this.#failOnError(result),
+    });
     this.#writer = new TxnLogWriter(disk, (error) => this.#fail(error));
     this.#state = createDatabaseState(options, treeOptions);
   }
@@ -148,7 +153,7 @@ export class ZKDatabase {
    * (`snapshot.trust.empty`), writes a snapshot of the result.
    */
   load(done: StorageDone<LoadedDatabase>): void {
-    this.#exclusively(done, (finish) => {
+    this.#exclusive.runFor(done, (finish) => {
       this.clear();
       this.#failure = null;
       const startMs = this.#context.clock.now();
@@ -261,8 +266,7 @@ export class ZKDatabase {
     const sizeBytes = this.#writer.append(entryBytes, zxid);
     this.#lastAppendedZxid = zxid;
     this.#unflushedCount++;
-    this.#forecast.logged(sizeBytes);
-    if (this.#forecast.isCheckDue) this.#keepRoom();
+    this.#purger.logged(sizeBytes);
     const { probe } = this.#context;
     if (probe.watches('txn')) {
       probe.emit({ topic: 'txn', type: 'appended', zxid, sizeBytes });
@@ -301,8 +305,7 @@ export class ZKDatabase {
   /** Makes the next append start a new file. */
   rollLog(): void {
     this.#writer.roll();
-    this.#forecast.rolled();
-    this.#keepRoom();
+    this.#purger.rolled();
   }
 
   /**
@@ -359,7 +362,7 @@ export class ZKDatabase {
     sizeLimitBytes: number,
     done: StorageDone<LoggedHistory>,
   ): void {
-    this.#exclusively(done, (finish) => {
+    this.#exclusive.runFor(done, (finish) => {
       const lastApplied = this.tree.lastProcessedZxid;
       this.flush((flushed) => {
         if (!flushed.ok) return finish(flushed);
@@ -384,7 +387,7 @@ export class ZKDatabase {
    * changing nothing, if the state at exactly that zxid cannot be reconstructed.
    */
   truncateLog(zxid: Zxid, done: StorageDone<LoadedDatabase>): void {
-    this.#exclusively(done, (finish) => {
+    this.#exclusive.runFor(done, (finish) => {
       this.abandonSnapshot();
       this.flush((flushed) => {
         if (!flushed.ok) return finish(flushed);
@@ -414,7 +417,7 @@ export class ZKDatabase {
    * as of `zxid`. A crash at any step leaves either the complete old history or the new one.
    */
   installSnapshot(loader: SnapshotStreamLoader, zxid: Zxid, done: StorageDone<void>): void {
-    this.#exclusively(done, (finish) => {
+    this.#exclusive.runFor(done, (finish) => {
       this.abandonSnapshot();
       // Write out buffered records first, so that they are removed with the old history rather than
       // written after it.
@@ -429,8 +432,8 @@ export class ZKDatabase {
         this.#unloggedZxid = zxid;
         this.#setState(createDatabaseState(options, treeOptions, received), zxid);
         this.#emitInstalled(received, zxid, installed.value);
-        this.#noteCompression();
-        this.#makeRoom(() => finish(SUCCESS));
+        this.#purger.noteCompression();
+        this.#purger.makeRoom(() => finish(SUCCESS));
       });
     });
   }
@@ -492,8 +495,8 @@ export class ZKDatabase {
 
   #snapshotTaken(written: WrittenSnapshot, zxid: Zxid, startMs: number): void {
     this.#snapshotSizeBytes = written.sizeBytes;
-    this.#noteCompression();
-    this.#keepRoom();
+    this.#purger.noteCompression();
+    this.#purger.keepRoom();
     if (zxid > this.#lastDurableZxid) this.#lastDurableZxid = zxid;
     const { clock, probe } = this.#context;
     const tookMs = clock.now() - startMs;
@@ -502,75 +505,9 @@ export class ZKDatabase {
     probe.emit({ topic: 'storage', type: 'snapshotTaken', ...written, zxid, tookMs });
   }
 
-  /**
-   * Keeps the newest `retainCount` (at least 3) snapshots and the logs they need, and removes the
-   * rest, and then the old histories that are due. Passes the names of the removed files to `done`.
-   *
-   * Removing many files can take longer than `initLimit`, so other operations go first. The purge
-   * then lists the files again, since a truncation may have changed which of them are needed.
-   */
+  /** See {@link Purger.purge}. */
   purge(retainCount: number, done: StorageDone<readonly string[]>): void {
-    const removed: string[] = [];
-    const resume: StorageDone<PurgeProgress> = (purged) => {
-      if (!purged.ok) return done(purged);
-      for (const name of purged.value.removed) removed.push(name);
-      if (purged.value.isComplete) this.#purgeKeptFolders({ ok: true, value: removed }, done);
-      else this.#purgeUntilContended(retainCount, resume);
-    };
-    this.#purgeUntilContended(retainCount, resume);
-  }
-
-  #purgeKeptFolders<T>(result: StorageResult<T>, done: StorageDone<T>): void {
-    const { keeper } = this.#context;
-    if (keeper === null) return done(result);
-    this.#exclusively(done, (finish) => this.#makeRoom(() => finish(result)));
-  }
-
-  #noteCompression(): void {
-    if (this.#context.options.gzipSnapshots)
-      this.#forecast.compressed(this.#snapshotSizeBytes, this.tree);
-  }
-
-  /** Call it in an exclusive task, so that no folder is being filled. */
-  #makeRoom(done: () => void): void {
-    const { keeper } = this.#context;
-    if (keeper === null) return done();
-    keeper.purge(this.#forecast.estimate(this.#snapshotSizeBytes, this.tree), done);
-  }
-
-  /** Purges old histories before they fill the disk, which can happen long before the next periodic purge. */
-  #keepRoom(): void {
-    const { keeper, options } = this.#context;
-    if (keeper === null || options.purgeIntervalHours === 0 || this.#isRoomCheckQueued) return;
-    this.#isRoomCheckQueued = true;
-    this.#exclusive.run((release) => {
-      this.#isRoomCheckQueued = false;
-      if (this.#failure !== null) return release();
-      this.#makeRoom(release);
-    });
-  }
-
-  #purgeUntilContended(retainCount: number, done: StorageDone<PurgeProgress>): void {
-    const { disk, probe } = this.#context;
-    const shouldStop = (): boolean => this.#exclusive.isContended;
-    this.#exclusively(done, (finish) => {
-      purgeTxnLog(disk, retainCount, shouldStop, (purged) => {
-        if (purged.ok && purged.value.removed.length > 0 && probe.watches('storage')) {
-          probe.emit({ topic: 'storage', type: 'purged', removed: purged.value.removed });
-        }
-        finish(this.#failOnError(purged));
-      });
-    });
-  }
-
-  /** Serializes the operations that list, read and remove files, in call order. */
-  #exclusively<T>(done: StorageDone<T>, task: (finish: StorageDone<T>) => void): void {
-    this.#exclusive.run((release) =>
-      task((result) => {
-        done(result);
-        release();
-      }),
-    );
+    this.#purger.purge(retainCount, done);
   }
 
   #failOnError<T>(result: StorageResult<T>): StorageResult<T> {

@@ -10,8 +10,9 @@ export {
 } from './elections/elections.ts';
 export { findMissedWrite } from './elections/missedWrite.ts';
 export { canCommit, type QuorumRules, type RunningServer } from './servers/committingLeader.ts';
-export { EnsemblePicture, type LinkPicture } from './servers/ensemblePicture.ts';
+export { EnsemblePicture } from './servers/ensemblePicture.ts';
 export type { Absence } from './servers/outages.ts';
+export type { LinkPicture } from './servers/pictureLinks.ts';
 export type { RoleFacts } from './servers/roleFacts.ts';
 export { subjectOf, type SyncMethod } from './servers/serverFacts.ts';
 export type { FinalizeWait } from './servers/serverPicture.ts';

@@ -142,3 +142,9 @@ const toAnswer = (nonce: string, refusal: Refusal | null): ControlMessage => ({
   refusal: refusal?.text ?? null,
   code: refusal?.code,
 });
+
+/** Null if `who` has carried the order out, or else a message for the user. */
+export const describeResult = (who: string, result: OrderResult): string | null =>
+  result.kind === 'answered'
+    ? (result.refusal?.text ?? null)
+    : `${who} has not answered, so the outcome is unknown. The command may still take effect.`;

@@ -3,8 +3,7 @@
  * because WebRTC usually connects by then.
  */
 
-import type { Clock } from '../../core/ports/clock.ts';
-import type { RefusedLink } from './peerLink.ts';
+import type { ConnectorWorld, LinkUser } from './connectorWorld.ts';
 import type { NamedLink } from './replacedLinks.ts';
 import { TimedState } from './timedState.ts';
 
@@ -26,11 +25,22 @@ type State =
 
 export class RelayAttempt {
   readonly #state: TimedState<State>;
+  readonly #opens: boolean;
+  readonly #world: ConnectorWorld;
+  readonly #user: LinkUser;
   readonly #drop: (link: NamedLink) => void;
 
-  /** `drop` closes an abandoned link. */
-  constructor(clock: Clock, drop: (link: NamedLink) => void) {
-    this.#state = new TimedState<State>(clock, { kind: 'none' });
+  /** `opens`: this tab initiates the link. `drop` closes an abandoned link. */
+  constructor(
+    opens: boolean,
+    world: ConnectorWorld,
+    user: LinkUser,
+    drop: (link: NamedLink) => void,
+  ) {
+    this.#state = new TimedState<State>(world.clock, { kind: 'none' });
+    this.#opens = opens;
+    this.#world = world;
+    this.#user = user;
     this.#drop = drop;
   }
 
@@ -39,8 +49,13 @@ export class RelayAttempt {
     return state.kind === 'trying' ? state.link : null;
   }
 
-  /** Calls `start` after WebRTC's head start, unless an attempt is already scheduled or running. */
-  startLater(start: () => void): void {
+  /** Schedules the initiator's attempt, in case no link is up after WebRTC's head start. */
+  startLater(): void {
+    if (this.#user.active() !== null) return;
+    const start = (): void => {
+      if (!this.#world.sameBrowser()) this.start();
+    };
+    if (this.#world.wasRelayed?.() === true) return start();
     if (this.#state.current.kind !== 'none') return;
     this.#state.become({ kind: 'later' });
     this.#state.limit(START_AFTER_MS, () => {
@@ -49,19 +64,19 @@ export class RelayAttempt {
     });
   }
 
-  /** Does nothing if an attempt is already running or there is no room server. */
-  start(make: () => NamedLink | RefusedLink, offer: () => void): void {
-    if (this.link !== null) return;
-    const link = make();
+  /** Does nothing if a link is in use, an attempt is already running or there is no room server. */
+  start(id = this.#world.newLinkId()): void {
+    if (this.#user.active() !== null || this.link !== null) return;
+    const link = this.#user.make('relay', id);
     if ('refused' in link) return;
     this.#state.become({ kind: 'trying', link });
-    this.#offerAgain(offer, OFFER_COUNT);
+    this.#offerAgain(id, OFFER_COUNT);
   }
 
-  #offerAgain(offer: () => void, count: number): void {
+  #offerAgain(id: string, count: number): void {
     if (count === 0) return this.end();
-    this.#state.limit(OFFER_AGAIN_MS, () => this.#offerAgain(offer, count - 1));
-    offer();
+    this.#state.limit(OFFER_AGAIN_MS, () => this.#offerAgain(id, count - 1));
+    if (this.#opens) this.#world.signal({ kind: 'relay', link: id });
   }
 
   /** Cancels the scheduled or running attempt. */

@@ -1,54 +1,22 @@
 /** Whether this tab's server can serve clients and, if not, what would restore a quorum. The room simulator follows this advice. Pure. */
 
 import type { Member, TabServerStatus } from '../../room/membership/admin.ts';
-import { cutsLink, findHalt, type Halt, majorityOf } from '../../events/recording/index.ts';
-import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
+import { findHalt, type Halt, majorityOf } from '../../events/recording/index.ts';
+import type { Sid } from '../../core/wire/ids.ts';
 import type { ActiveFault } from '../../faults/faultState.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
 import type { PageSnapshot } from './roomSnapshot.ts';
 import { canElect, reachUnder } from '../../events/model/index.ts';
 import { readMembership, type RoomInput } from './roomReports.ts';
-
-type QuorumRemedy =
-  /** A fault has halted these voters, and their cards can start or resume them. */
-  | { readonly kind: 'endHalt'; readonly sids: readonly Sid[]; readonly areFrozen: boolean }
-  /** No server can restore the quorum while these faults last. `isEnough`: none has to be brought back afterwards. */
-  | { readonly kind: 'heal'; readonly cause: 'split' | 'fullDisk'; readonly isEnough: boolean }
-  /** Another tab of this browser would become a voter. `sids` is set if faults make some of the free seats useless. */
-  | { readonly kind: 'openTab'; readonly sids?: readonly Sid[] }
-  /** The tabs of these voters are open, but their servers are stopped or frozen. */
-  | {
-      readonly kind: 'resume';
-      readonly sids: readonly Sid[];
-      /** Set if new tabs are needed as well. */
-      readonly tabCount?: number;
-      /** No other member answers, so the fault may be with this tab. */
-      readonly hearsNobody: boolean;
-      /** Without the room server, a reload may not bring the page back. */
-      readonly hasRoomServer: boolean;
-    }
-  /** Seats are free, but this tab's link may not vote. */
-  | { readonly kind: 'askHost' }
-  /** Seats are unused, but the room is closed to new servers. */
-  | { readonly kind: 'admitNewcomers' };
-
-/** Why the servers that a quorum needs are missing. */
-type Absence =
-  /** Their tabs are open as far as this tab knows, but it hears nothing from them. */
-  | { readonly kind: 'silent' }
-  /** Their tabs are closed, or some of them do not respond. */
-  | {
-      readonly kind: 'away';
-      readonly isSharingOff: boolean;
-      /** Those of them whose seat, as far as this tab knows, has never been used. */
-      readonly unused: readonly Sid[];
-    }
-  /** They are running, but have lost the room server. */
-  | { readonly kind: 'cutOff' }
-  | { readonly kind: 'sharingStopped' }
-  | { readonly kind: 'noRoomServer'; readonly problem: string }
-  /** They are here without their data, so waiting is of no use. */
-  | { readonly kind: 'wiped' };
+import {
+  isJoinable,
+  isOtherWithData,
+  isReachedOnlyBy,
+  isVoting,
+  sidsOf,
+  survivesDeletion,
+} from './memberStanding.ts';
+import { type Absence, assessQuorum, hasFullDisk, type QuorumRemedy } from './quorumRemedy.ts';
 
 export interface Circumstances {
   /** Whether this tab's link can take a voter's seat. */
@@ -119,7 +87,7 @@ export type RoomHealth =
       readonly unreadableData?: 'recoverable' | 'lost';
     };
 
-interface Room extends Pick<PageSnapshot, 'membership' | 'hasQuorum'> {
+export interface Room extends Pick<PageSnapshot, 'membership' | 'hasQuorum'> {
   readonly members: readonly Member[];
   readonly faults: readonly ActiveFault[];
   readonly isObstructed?: boolean | undefined;
@@ -192,121 +160,6 @@ function assessRoom(status: TabServerStatus, room: Room, circumstances: Circumst
   };
 }
 
-const fillsDisk = (fault: ActiveFault): boolean => fault.kind === 'disk' && fault.state === 'full';
-
-export const hasFullDisk = ({ faults }: Pick<Room, 'faults'>, sid: Sid | number): boolean =>
-  faults.some((fault) => fillsDisk(fault) && fault.server === Number(sid));
-
-/** Tries the remedies from the least drastic: one server's fault, a new tab, Heal, and last another room. */
-function assessQuorum(room: Room, circumstances: Circumstances): RoomHealth {
-  const { members, membership, faults } = room;
-  const { mayVote = true } = circumstances;
-  const voters = members.filter(({ kind }) => kind === 'participant');
-  const haltOf = (sid: Sid): Halt | null => findHalt(faults, Number(sid));
-  const rules = { membership, reaches: reachUnder(faults) };
-  /** The fewest of `candidates` that would restore the quorum beside `running`. Null if all of them would not. */
-  const findFewest = (
-    candidates: readonly Member[],
-    running: readonly Member[],
-  ): readonly Member[] | null =>
-    listSubsets(candidates).find((added) => canElect([...running, ...added], rules)) ?? null;
-  const next = members.filter(({ isNextVoter }) => isNextVoter);
-  const groups = next.length === 0 ? [voters] : [voters, next];
-  /** How many more of the group a quorum would need if the `added` servers voted too. */
-  const lack = (group: readonly Member[], added: readonly Member[]): number =>
-    majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
-  const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  // Unless the cuts separate them, only a voter's report is outdated.
-  if (suffice(...members.filter(isVoting))) {
-    const isSplit = faults.some(cutsLink) && !canElect(members.filter(isVoting), rules);
-    return { kind: 'electing', ...(isSplit && { isSplit }) };
-  }
-
-  const shortage = {
-    upCount: voters.filter(isVoting).length,
-    nextVoters: next.length === 0 ? undefined : sidsOf(next),
-  };
-  const advise = (
-    remedy: QuorumRemedy,
-    missingCount = Math.max(...groups.map((group) => lack(group, []))),
-  ): RoomHealth => ({ kind: 'lostQuorum', ...shortage, missingCount, remedy });
-  const missing = [...new Set(groups.flat())].filter((one) => !isJoinable(one));
-  // A server with a full disk stops as soon as it must store a new epoch, and one with an empty disk has no vote.
-  const usable = members.filter(
-    ({ sid, zxid }) => !hasFullDisk(room, sid) && haltOf(sid) !== 'wiped' && zxid !== SUSPECT_ZXID,
-  );
-  const [running, joinable] = [usable.filter(isVoting), usable.filter(isJoinable)];
-  const candidates = missing.filter((one) => usable.includes(one));
-  const halted = candidates.filter(({ sid }) => haltOf(sid) !== null);
-  const stalled = candidates.filter((one) => halted.includes(one) || isStalled(one));
-  const stored = candidates.filter((one) => isAvailable(one) && one.disk === 'here');
-  const unused = candidates.filter((one) => isAvailable(one) && one.disk === 'none');
-  // In the order in which new tabs take them.
-  const free = circumstances.isClosed === true ? stored : [...stored, ...unused];
-  const isObstructed = faults.some((fault) => cutsLink(fault) || fillsDisk(fault));
-
-  const toRestart = findFewest(halted, running);
-  const toOpen = mayVote ? findFewest(free, joinable) : null;
-  if (toRestart !== null && (circumstances.mayControl === true || toOpen === null)) {
-    const areFrozen = toRestart.every(({ sid }) => haltOf(sid) === 'frozen');
-    return advise({ kind: 'endHalt', sids: sidsOf(toRestart), areFrozen });
-  }
-  if (toOpen !== null) {
-    // Any new tab might take a wiped seat, which cannot vote.
-    const intact = free.filter(({ sid }) => room.wiped?.includes(Number(sid)) !== true);
-    const named =
-      (intact.length < free.length ? findFewest(intact, joinable) : null) ??
-      (isObstructed ? toOpen : null);
-    if (named !== null) return advise({ kind: 'openTab', sids: sidsOf(named) }, named.length);
-    const tabCount = 1 + free.findIndex((_one, index) => suffice(...free.slice(0, index + 1)));
-    return advise({ kind: 'openTab' }, tabCount);
-  }
-  const inReach = [...stalled, ...stored, ...unused];
-  const needed = findFewest(stalled, running) ?? findFewest(inReach, joinable);
-  if (needed !== null) {
-    const sids = sidsOf(needed.filter((one) => stalled.includes(one)));
-    if (sids.length === 0) return advise({ kind: mayVote ? 'admitNewcomers' : 'askHost' });
-    const tabCount = needed.length - sids.length;
-    return advise({
-      kind: 'resume',
-      sids,
-      ...(tabCount > 0 && { tabCount }),
-      hearsNobody:
-        halted.length === 0 &&
-        members.every(({ isSelf, presence }) => isSelf || presence !== 'here'),
-      hasRoomServer: (circumstances.roomServerProblem ?? null) === null,
-    });
-  }
-  if (isObstructed) {
-    const healed = { ...room, faults: faults.filter(({ kind }) => kind === 'process') };
-    const after = assessQuorum(healed, { ...circumstances, mayControl: true });
-    if (after.kind !== 'lostQuorum') return after;
-    const cause = faults.some(cutsLink) ? 'split' : 'fullDisk';
-    return advise({ kind: 'heal', cause, isEnough: after.remedy.kind === 'endHalt' });
-  }
-
-  const short = groups.filter((group) => lack(group, inReach) > 0).flat();
-  const lost = missing.filter((one) => short.includes(one) && !inReach.includes(one));
-  const cutOff = lost.filter(isVoting).map(({ sid }) => sid);
-  if (cutOff.length > 0) {
-    const cause = blameNetwork(circumstances) ?? { kind: 'cutOff' };
-    return { kind: 'lostData', ...shortage, sids: cutOff, cause };
-  }
-  // Until a takeover is granted, the seat's old disk can still come back.
-  const away = lost.filter(({ presence, awaitsGrant }) => presence !== 'here' || awaitsGrant);
-  const mayResume = suffice(...inReach, ...away);
-  const silent = away.filter(({ presence }) => presence === 'silent');
-  // They may have a quorum, even if a further server has closed.
-  if (silent.length > 0 && suffice(...inReach, ...silent) && blameNetwork(circumstances) === null)
-    return { kind: 'lostData', ...shortage, sids: sidsOf(silent), cause: { kind: 'silent' } };
-  const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
-  const { isSharingOff = false } = circumstances;
-  const unknown = away.filter(({ disk }) => disk === 'unknown').map(({ sid }) => sid);
-  const absence: Absence = { kind: 'away', isSharingOff, unused: unknown };
-  const cause: Absence = mayResume ? (blameNetwork(circumstances) ?? absence) : { kind: 'wiped' };
-  return { kind: 'lostData', ...shortage, sids, cause };
-}
-
 function assessElection(members: readonly Member[]): RoomHealth {
   const voters = members.filter(({ kind }) => kind === 'participant');
   const running = voters.filter(isVoting);
@@ -343,15 +196,6 @@ function assessElection(members: readonly Member[]): RoomHealth {
     : { kind: 'electing' };
 }
 
-function blameNetwork({
-  roomServerProblem: problem = null,
-  isSharingOff = false,
-  wasShared = false,
-}: Circumstances): Absence | null {
-  if (problem !== null) return { kind: 'noRoomServer', problem };
-  return isSharingOff && wasShared ? { kind: 'sharingStopped' } : null;
-}
-
 /** The running voters of other browsers, if those of this one are no quorum without them. */
 export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
   const voters = members.filter(({ kind }) => kind === 'participant');
@@ -370,41 +214,3 @@ export const listVotingGuests = (members: readonly Member[]): readonly Sid[] =>
         presence === 'here' && disk !== 'here' && isWatcher !== true,
     ),
   );
-
-const sidsOf = (members: readonly Member[]): readonly Sid[] => members.map(({ sid }) => sid);
-
-/** The smallest first, and of equal ones those with the earliest items. A room has at most seven voters. */
-const listSubsets = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
-  items
-    .reduce<Item[][]>(
-      (subsets, item) => [...subsets, ...subsets.map((subset) => [...subset, item])],
-      [[]],
-    )
-    .sort((one, other) => one.length - other.length);
-
-/** A server with an empty disk runs, but may not vote. */
-const isVoting = ({ presence, state, zxid }: Member): boolean =>
-  presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
-
-/** Whether this tab is cut off from `member`, but hears from `other` that it has a working link to it. */
-const isReachedOnlyBy = (member: Member, other: Member): boolean =>
-  member.presence === 'cutOff' &&
-  other.link?.state === 'up' &&
-  other.links?.some(({ peer, state }) => peer === Number(member.sid) && state === 'up') === true;
-
-/** Whether it could form a quorum with a new tab. */
-const isJoinable = (member: Member): boolean => isVoting(member) && member.lacksSignalling !== true;
-
-/** A frozen tab of this browser still holds its seat's lock, so a new tab cannot replace it. */
-const isStalled = ({ presence, state, disk }: Member): boolean =>
-  presence === 'here' ? state === null : presence === 'silent' && disk === 'here';
-
-/** Whether a new tab of this browser could take the seat. */
-const isAvailable = ({ presence, disk }: Member): boolean =>
-  presence !== 'here' && presence !== 'silent' && (disk === 'here' || disk === 'none');
-
-const isOtherWithData = ({ isSelf, zxid }: Member): boolean => !isSelf && zxid !== SUSPECT_ZXID;
-
-/** Clearing site data deletes every disk of this browser, including those whose servers have not noticed yet. */
-const survivesDeletion = (member: Member): boolean =>
-  isOtherWithData(member) && member.disk !== 'here';

@@ -163,7 +163,7 @@ function mayBeObstructed(snapshot: ClusterSnapshot): boolean {
   if (phase.kind !== 'electing' || !hasQuorum) return false;
   const voters = membership.allVoters;
   const both = (one: number, other: number, state: 'open' | 'held'): boolean =>
-    picture.cable(one, other) === state && picture.cable(other, one) === state;
+    picture.links.cable(one, other) === state && picture.links.cable(other, one) === state;
   const isCleanSide = (side: readonly number[]): boolean =>
     side.every((one) =>
       voters.every(

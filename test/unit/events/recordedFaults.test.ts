@@ -10,7 +10,7 @@ it('draws the cuts of a film that has only the commands', () => {
   const lines = ['@100 partition 1 | 2', '@200 heal', '@300 hold 1 2'];
   const records = recordRun(lines, { untilMs: 400 }).filter(({ event }) => event.type !== 'cable');
   const timeline = deliver({ self: 0, membership: Membership.ofCount(3), records });
-  expect([50, 150, 250].map((atMs) => timeline.pictureAt(atMs).cable(1, 3))).toEqual([
+  expect([50, 150, 250].map((atMs) => timeline.pictureAt(atMs).links.cable(1, 3))).toEqual([
     'open',
     'held',
     'open',

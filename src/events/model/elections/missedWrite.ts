@@ -36,6 +36,6 @@ export function findMissedWrite(
   const sids = result.candidates
     .filter(({ zxid }) => zxid < commit.record.event.zxid)
     .map(({ leader }) => Number(leader));
-  const isCut = (sid: number): boolean => picture.cable(sidOf(commit), sid) === 'held';
+  const isCut = (sid: number): boolean => picture.links.cable(sidOf(commit), sid) === 'held';
   return sids.length > 0 && sids.every(isCut) ? { commit, sids } : null;
 }

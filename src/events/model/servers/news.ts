@@ -50,15 +50,7 @@ export type News =
 
 type Before = Pick<
   EnsemblePicture,
-  | 'news'
-  | 'servers'
-  | 'seats'
-  | 'members'
-  | 'membership'
-  | 'faults'
-  | 'facts'
-  | 'link'
-  | 'isLateKeepAlive'
+  'news' | 'servers' | 'seats' | 'members' | 'membership' | 'faults' | 'facts' | 'links'
 >;
 
 /** Writes do not replace the news of a network change for this long, so that the user has time to read it. */
@@ -148,7 +140,7 @@ function findNews(before: Before, record: ProbeRecord, self: number): News | nul
     case 'presence':
       if (event.state === 'here' || !membership.isVoter(event.peer)) return news;
       if (readDeparture(event)) return newsAfterDeparture(before, Number(event.peer));
-      return sid === self && !before.isLateKeepAlive(sid, event)
+      return sid === self && !before.links.isLateKeepAlive(sid, event)
         ? newsAfterLostContact(before, Number(event.peer))
         : news;
     case 'link': {
@@ -158,7 +150,7 @@ function findNews(before: Before, record: ProbeRecord, self: number): News | nul
         return isTold ? news : { kind: 'network', wallTimeMs: record.wallTimeMs };
       }
       const isGivenUp =
-        event.state === 'down' && before.link(sid, Number(event.peer))?.state === 'silent';
+        event.state === 'down' && before.links.between(sid, Number(event.peer))?.state === 'silent';
       return sid === self && isGivenUp ? newsAfterLostContact(before, Number(event.peer)) : news;
     }
     case 'deed':

@@ -83,10 +83,10 @@ export function findLeaderTimeout(
 ): ReportedTimeout | null {
   const master = servers.find((each) => each.sid === picture.timeouts.masterOf(sid));
   if (master === undefined || (state !== 'FOLLOWING' && state !== 'OBSERVING')) return null;
-  const isHeld = picture.cable(master.sid, sid) === 'held';
+  const isHeld = picture.links.cable(master.sid, sid) === 'held';
   const isMute = master.halt === 'frozen' || master.halt === 'poweredOff';
   const isTabSilent =
-    isMute || (self !== 0 && !isHeld && picture.link(master.sid, sid)?.state === 'silent');
+    isMute || (self !== 0 && !isHeld && picture.links.between(master.sid, sid)?.state === 'silent');
   // A late keep-alive alone starts no countdown, since the leader's page may only be busy.
   const isSilent = isHeld || isMute || picture.muted.has(master.sid);
   return isSilent ? picture.timeouts.ofLearner(sid, isTabSilent) : null;

@@ -116,7 +116,7 @@ export function buildSnapshot(
   }
   const { membership } = picture;
   const reaches: Reaches = (one, other) =>
-    picture.cable(one, other) !== 'held' && picture.cable(other, one) !== 'held';
+    picture.links.cable(one, other) !== 'held' && picture.links.cable(other, one) !== 'held';
   const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
   // A watcher without a seat has left, or this tab has not met it yet.
   const views = serverViews(picture, { self }).filter(

@@ -56,7 +56,7 @@ function mayReach(server: Voter, other: Voter, cluster: Cluster): boolean {
   const { scene, picture, reaches, reports } = cluster;
   if (other === server || (scene === 'logs' && other.condition === 'unknown')) return true;
   if (!reaches(server.sid, other.sid)) return false;
-  const link = picture.link(server.sid, other.sid)?.state;
+  const link = picture.links.between(server.sid, other.sid)?.state;
   // A server that this page has lost may still have a link to another one.
   if (other.condition === 'unreachable')
     return !server.isSelf && (link === 'up' || link === 'silent');
@@ -128,7 +128,7 @@ export function findUnreachedLeader(
   const { leader, followers } = situation;
   const { picture, reaches, membership } = cluster;
   const isWitness = ({ sid, isSelf, serving, isLastKnown }: Voter): boolean =>
-    !isSelf && serving && !isLastKnown && picture.link(sid, leader.sid)?.state === 'up';
+    !isSelf && serving && !isLastKnown && picture.links.between(sid, leader.sid)?.state === 'up';
   const possible = voters.filter((one) => isUp(one) || one.condition === 'unreachable');
   const assumed = { sid: leader.sid, state: 'LEADING', serving: true } as const;
   const rules = { reaches, isQuorum: (sids: readonly number[]) => membership.isQuorum(sids) };

@@ -330,14 +330,14 @@ export class Timeline {
 
   /** Returns the messages queued on the lab's held links, oldest first. `picture` must be the state at `atMs`. */
   waitingAt(atMs: number, picture: EnsemblePicture): readonly MessageRow[] {
-    const { firstHeldMs } = picture;
+    const { firstHeldMs } = picture.links;
     if (firstHeldMs === null) return [];
     const from = findIndexAtTime(this.rows, firstHeldMs);
     return this.#tracks.rows
       .slice(from, findIndexAtTime(this.#tracks.rows, atMs + MIN_EVENT_GAP_MS / 2))
       .filter((row) => row.type === 'message')
       .filter((row) => {
-        const sinceMs = picture.heldSinceMs(row.from, row.to);
+        const sinceMs = picture.links.heldSinceMs(row.from, row.to);
         const isSent = sinceMs !== null && row.sentMs !== null && row.sentMs >= sinceMs;
         return isSent && (row.receivedMs ?? Infinity) > atMs;
       });

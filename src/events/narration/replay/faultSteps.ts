@@ -105,8 +105,8 @@ function describeEarlierCuts(excerpt: Excerpt, opening: Entry): Evidence | null 
   const [{ sids }, picture] = [excerpt, pictureBefore(excerpt, opening)];
   const cuts = sids.flatMap((from) =>
     sids.flatMap((to) => {
-      if (picture.cable(from, to) !== 'held') return [];
-      if (picture.cable(to, from) !== 'held') return `${from}→${to}`;
+      if (picture.links.cable(from, to) !== 'held') return [];
+      if (picture.links.cable(to, from) !== 'held') return `${from}→${to}`;
       return from < to ? `${from}–${to}` : [];
     }),
   );

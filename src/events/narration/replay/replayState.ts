@@ -81,7 +81,7 @@ export class ReplayState {
     return new Map(
       running.flatMap((low) =>
         running.flatMap((high) => {
-          const open = low < high ? this.#picture.connectionsBetween(low, high) : null;
+          const open = low < high ? this.#picture.links.connectionsBetween(low, high) : null;
           return open === null ? [] : [[`${low},${high}`, open] as const];
         }),
       ),

@@ -125,7 +125,7 @@ export function buildSteps(excerpt: Excerpt, keys: readonly KeyEvent[]): readonl
           if (
             row.kind === 'vote' &&
             entry.end === 'sent' &&
-            picture.cable(row.from, row.to) === 'held'
+            picture.links.cable(row.from, row.to) === 'held'
           )
             continue;
           if (include(entry, row.kind === 'vote')) rows.set(`${row.from}>${row.to}`, row);
@@ -183,7 +183,8 @@ export function findCutLinks(
     sids
       .filter(
         (high) =>
-          low < high && [picture.cable(low, high), picture.cable(high, low)].includes('held'),
+          low < high &&
+          [picture.links.cable(low, high), picture.links.cable(high, low)].includes('held'),
       )
       .map((high) => [low, high] as const),
   );

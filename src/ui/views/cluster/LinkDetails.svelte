@@ -22,7 +22,9 @@
 </script>
 
 <Dialog title="Link between servers {low} and {high}" {onclose} testid="link-details">
-  <p class="summary">{describeTransport(cluster.picture.link(low, high), cluster.scene)}</p>
+  <p class="summary">
+    {describeTransport(cluster.picture.links.between(low, high), cluster.scene)}
+  </p>
   {#each directions as [from, to] (from)}
     {#if directionOf(from, to) === 'held'}
       <p class="error">Messages from server {from} to server {to} are held until it is healed.</p>

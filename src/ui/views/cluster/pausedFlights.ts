@@ -35,7 +35,7 @@ export function pausedFlights(
     selected?.type === 'message' && (selected.atMs === atMs || inFlight.includes(selected));
   const flights = new Map<MessageRow | string, PausedFlight>();
   for (const row of new Set(showsSelected ? [selected, ...inFlight] : inFlight)) {
-    if (row === selected || picture.cable(row.from, row.to) !== 'held') {
+    if (row === selected || picture.links.cable(row.from, row.to) !== 'held') {
       flights.set(row, { row, fraction: travelled(row, atMs), queuedCount: 0 });
     } else {
       const direction = `${row.from}>${row.to}`;

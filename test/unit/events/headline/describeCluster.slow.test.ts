@@ -158,7 +158,7 @@ function expectAgreement(moment: PageSnapshot, atMs: number): void {
   const context = `${text} (at ${atMs} ms)`;
   const up = servers.filter(({ presence }) => presence === 'here');
   const peersOf = (id: number): typeof up =>
-    up.filter((other) => other.sid === id || picture.link(id, other.sid)?.state === 'up');
+    up.filter((other) => other.sid === id || picture.links.between(id, other.sid)?.state === 'up');
   const isQuorum = (group: typeof up): boolean =>
     membership.isQuorum(group.map((each) => each.sid));
   const leaders = up.filter(({ state }) => state === 'LEADING');

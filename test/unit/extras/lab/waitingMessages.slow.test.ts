@@ -71,7 +71,7 @@ it('Packets are drawn waiting exactly where the network holds them', () => {
             sids.find((each) => nameOf(each) === name),
           );
           if (from === undefined || to === undefined) continue;
-          if (segment.leftMs <= (picture.heldSinceMs(from, to) ?? Infinity)) continue;
+          if (segment.leftMs <= (picture.links.heldSinceMs(from, to) ?? Infinity)) continue;
           expect(packets.some((packet) => carries(segment, packet))).toBe(true);
         }
         waitingCount += packets.length;

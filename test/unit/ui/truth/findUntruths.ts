@@ -147,7 +147,7 @@ function* checkConnections({ picture }: Screen, room: WatchedRoom, viewer: numbe
         opener > acceptor && isElectionOpen(opener, acceptor) && 'election',
         acceptor === leader && 'quorum',
       ];
-      const shown = picture
+      const shown = picture.links
         .connectionsBetween(opener, acceptor)
         ?.filter((each) => each.opener === opener)
         .map(({ port }) => port);

@@ -36,7 +36,7 @@ function record(...commands: readonly string[]): Timeline {
 
 function statusesAt(timeline: Timeline, atMs = Infinity) {
   const snapshot = momentAt(timeline, atMs);
-  const directionOf = (from: number, to: number) => snapshot.picture.cable(from, to);
+  const directionOf = (from: number, to: number) => snapshot.picture.links.cable(from, to);
   return snapshot.servers.map((server) =>
     describeCard(server, { ...snapshot, faults: [], directionOf }),
   );
