@@ -4,7 +4,7 @@
   import { dateAndTime } from '../../base/util/timeText.ts';
   import { listOmissions } from './omissions.ts';
   import { ClusterState } from '../../state/clusterState.svelte.ts';
-  import { groupEvents } from '../../views/explain/groups/groupEvents.ts';
+  import { groupEvents } from '../../../events/narration/index.ts';
   import type { SavedRoom } from './openRecording.ts';
   import Player from './Player.svelte';
   import { summarizeRoom } from './roomSummary.ts';

@@ -1,9 +1,7 @@
 /** The headline with which a saved room opens. Pure. */
 
-import { counted } from '../../../events/narration/index.ts';
+import { counted, type EventGroup, type HeadlineMessage } from '../../../events/narration/index.ts';
 import { roughDurationText } from '../../base/util/timeText.ts';
-import type { EventGroup } from '../../views/explain/groups/eventGroup.ts';
-import type { HeadlineMessage } from '../../views/headline/caption.ts';
 
 /** `groups` are the rows of Events. */
 export function summarizeRoom(groups: readonly EventGroup[], durationMs: number): HeadlineMessage {

@@ -265,7 +265,7 @@ it.each([...new Set([...SEEDS, ...OUTDATED_SEEDS])])(
       const context = {
         ...snapshot,
         faults: snapshot.room.faults,
-        directionOf: snapshot.picture.cable.bind(snapshot.picture),
+        directionOf: snapshot.picture.links.cable.bind(snapshot.picture.links),
       };
       const cards = snapshot.servers.map((server) => describeCard(server, context));
       const halts = snapshot.servers.map(({ halt }) => halt);

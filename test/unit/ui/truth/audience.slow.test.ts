@@ -31,7 +31,7 @@ const AREAS = [
 
 function draw(snapshot: PageSnapshot) {
   const { servers, picture, isSlowed } = snapshot;
-  const context = { ...snapshot, faults: [], directionOf: picture.cable.bind(picture) };
+  const context = { ...snapshot, faults: [], directionOf: picture.links.cable.bind(picture.links) };
   const { title, detail } = chooseHeadline(snapshot, { isPaused: snapshot.room === null });
   const input = {
     ...listCardServers(snapshot),

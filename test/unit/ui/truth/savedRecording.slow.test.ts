@@ -83,7 +83,11 @@ test('no row, headline, card or replay speaks to somebody who was there', () => 
     const snapshot = buildSnapshot(timeline, { scene: 'room', atMs, self: 0 });
     const caption = chooseHeadline(snapshot, { isPaused: true });
     const { picture } = snapshot;
-    const context = { ...snapshot, faults: [], directionOf: picture.cable.bind(picture) };
+    const context = {
+      ...snapshot,
+      faults: [],
+      directionOf: picture.links.cable.bind(picture.links),
+    };
     const cards = snapshot.servers.map((server) => describeCard(server, context).summary);
     for (const text of [
       why && wordExplanation(why).sentence,
