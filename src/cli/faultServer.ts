@@ -11,7 +11,7 @@ import { FAULT_EXAMPLES, FaultError } from '../faults/fault.ts';
 import { MEMBERSHIP_EXAMPLES } from '../faults/membershipCommand.ts';
 import { joinWords } from '../faults/words.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
-import { ArgumentError } from '../testing/shared/arguments.ts';
+import { ArgumentError } from '../client/optionChecks.ts';
 import { TEST_ROUTES, TestRoutes } from './testRoutes.ts';
 
 const HOST = '127.0.0.1';

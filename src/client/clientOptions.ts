@@ -4,7 +4,7 @@ import { sessionId } from '../core/wire/ids.ts';
 import { JUTE_MAX_BUFFER_BYTES } from '../core/wire/jute.ts';
 import { badArgument, coerceToBytes, coerceToBigInt } from './arguments.ts';
 import type { Session } from './clientCnxn.ts';
-import type { OptionNames } from './unknownOptions.ts';
+import { type OptionNames, wrongArgument } from './optionChecks.ts';
 
 /** Long enough to survive a client pause or a leader election. */
 const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
@@ -50,7 +50,7 @@ type CompleteOptions = Required<Omit<ClientOptions, 'canBeReadOnly' | 'session'>
  */
 export function checkedOptions(options: ClientOptions): ClientOptions {
   if (typeof options === 'object' && options !== null) return options;
-  throw new Error('the options must be an object, such as { sessionTimeoutMs: 10000 }');
+  throw wrongArgument('the options', 'an object such as { sessionTimeoutMs: 10000 }', options);
 }
 
 /** Fills in the defaults. Throws for a number out of range. */
@@ -85,5 +85,5 @@ function inRange(
   // Accept strings too, since values may come from environment variables.
   const number = ['number', 'string'].includes(typeof value) ? Number(value) : Number.NaN;
   if (number >= minimum && number <= MAX_INT) return number;
-  throw new Error(`${name} is ${value}; it takes a number from ${minimum} to ${MAX_INT}`);
+  throw wrongArgument(name, `a number from ${minimum} to ${MAX_INT}`, value);
 }

@@ -5,7 +5,7 @@ import { CreateMode, createModeFromFlags, isTTL } from '../core/wire/createModes
 import type { ACL } from '../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { coerceToBigInt } from './arguments.ts';
-import { describeMissingAcl, describeUnknownOption } from './unknownOptions.ts';
+import { describeMissingAcl, describeUnknownOption } from './optionChecks.ts';
 
 export interface CreateOptions {
   /** Default: a persistent node. */

@@ -3,7 +3,7 @@
 import { ErrorCode, KeeperError } from '../core/wire/errorCodes.ts';
 import { badArgument } from './arguments.ts';
 import { MAX_INT } from './clientOptions.ts';
-import { describeUnknownOption } from './unknownOptions.ts';
+import { describeUnknownOption } from './optionChecks.ts';
 
 export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   // Jest runs a test in a realm with an `Object.prototype` of its own.

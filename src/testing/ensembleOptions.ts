@@ -3,7 +3,12 @@
  */
 
 import { join } from 'node:path';
-import { checkKnownOptions } from '../client/unknownOptions.ts';
+import {
+  ArgumentError,
+  checkOptionNames,
+  checkWholeNumber,
+  listOptions,
+} from '../client/optionChecks.ts';
 import { intendedAuthKey } from '../core/config/authKeys.ts';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
 import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
@@ -16,7 +21,7 @@ import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
 import type { PortReservations } from './portReservations.ts';
-import { checkTopics, wrongArgument } from './shared/arguments.ts';
+import { checkTopics } from './shared/arguments.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -79,59 +84,44 @@ function checkSettings(settings: ServerSettings): void {
     (name) => name === 'secureClientAddress' || intendedTlsKey(name) !== undefined,
   );
   if (tls !== undefined) {
-    throw new Error(`${tls} is set, but a test ensemble has no TLS; use tabkeeper server`);
+    throw new ArgumentError(`${tls} is set, but a test ensemble has no TLS; use tabkeeper server`);
   }
   const auth = given.find((name) => !known.includes(name) && intendedAuthKey(name) !== undefined);
   if (auth !== undefined) {
-    throw new Error(`unknown server setting "${auth}"; see "In tests" in docs/authentication.md`);
+    throw new ArgumentError(
+      `settings has no option "${auth}"; see "In tests" in docs/authentication.md`,
+    );
   }
-  const unknown = Object.keys(settings).find((name) => !known.includes(name));
-  if (unknown === undefined) return;
-  const similar = known.filter((name) => name.toLowerCase().startsWith(unknown.toLowerCase()));
-  const names = (similar.length > 0 ? similar : known).join(', ');
-  throw new TypeError(`unknown server setting "${unknown}"; try ${names}`);
+  checkOptionNames('settings', settings, known);
 }
 
 export function checkOptions(options: EnsembleOptions): void {
-  if (typeof options !== 'object' || options === null)
-    throw wrongArgument('the options', 'an object such as { servers: 3 }', options);
+  checkOptionNames(
+    'Ensemble.start',
+    options,
+    listOptions<EnsembleOptions>({
+      servers: true,
+      observers: true,
+      clientPort: true,
+      dataDir: true,
+      tickTimeMs: true,
+      settings: true,
+      timeoutMs: true,
+      onEvent: true,
+      topics: true,
+      test: true,
+      filmData: true,
+    }),
+  );
   const { servers = 1, observers = 0, clientPort = 0, settings = {}, topics = [] } = options;
-  checkKnownOptions('Ensemble.start', options, {
-    servers: true,
-    observers: true,
-    clientPort: true,
-    dataDir: true,
-    tickTimeMs: true,
-    settings: true,
-    timeoutMs: true,
-    onEvent: true,
-    topics: true,
-    test: true,
-    filmData: true,
-  });
   checkSettings(settings);
   checkTopics(topics);
-  const isCount = (count: number, min: number): boolean =>
-    Number.isInteger(count) && count >= min && count <= MAX_SERVERS_COUNT;
-  if (!isCount(servers, 1)) {
-    throw new Error(
-      `servers is ${servers}; it must be a whole number from 1 to ${MAX_SERVERS_COUNT}`,
-    );
-  }
-  if (!isCount(observers, 0)) {
-    throw new Error(
-      `observers is ${observers}; it must be a whole number from 0 to ${MAX_SERVERS_COUNT}`,
-    );
-  }
+  checkWholeNumber('servers', servers, 1, MAX_SERVERS_COUNT);
+  checkWholeNumber('observers', observers, 0, MAX_SERVERS_COUNT);
   if (observers > 0 && servers < 2 && settings.reconfigEnabled !== true) {
-    throw new Error('observers need an ensemble to observe: ask for servers: 2 or more');
+    throw new ArgumentError('observers need an ensemble to observe: ask for servers: 2 or more');
   }
-  const highest = LAST_PORT + 1 - servers - observers;
-  if (!Number.isInteger(clientPort) || clientPort < 0 || clientPort > highest) {
-    throw new Error(
-      `the client port is ${clientPort}; with this many servers it must be a whole number from 0 to ${highest}`,
-    );
-  }
+  checkWholeNumber('clientPort', clientPort, 0, LAST_PORT + 1 - servers - observers);
 }
 
 export async function allocateQuorumVerifier(

@@ -13,6 +13,7 @@ import { frameBudget, Lateness } from '../../src/ui/base/scheduling/frameBudget.
 import { drawn, show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 import { FakeStage } from './harness/fakeStage.ts';
+import { getSessionTimeout } from '../../src/ui/state/shownTimeouts.ts';
 
 const MEMBERS: readonly Member[] = [1, 2, 3].map((number) => ({
   sid: sid(number),
@@ -396,9 +397,9 @@ test('a session has no countdown until the new leader serves, which restarts its
     ...records.slice(0, at),
   ]);
   expect(feed.cluster.servers[2]?.state).toBe('LEADING');
-  expect(feed.cluster.sessionTimeout(id)).toBeUndefined();
+  expect(getSessionTimeout(feed.cluster, id)).toBeUndefined();
   await feed.addEvents(records.slice(at).filter((record) => record.event.type !== 'pingCheck'));
-  expect(feed.cluster.sessionTimeout(id)).toMatchObject({ timeoutMs: 10_000 });
+  expect(getSessionTimeout(feed.cluster, id)).toMatchObject({ timeoutMs: 10_000 });
 });
 
 describe('the finalize wait', () => {

@@ -1,7 +1,7 @@
 /** Repeats an operation that a lost connection interrupted, and classifies errors for the other recipes. */
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
-import { describeMissingAcl, describeUnknownOption } from '../unknownOptions.ts';
+import { describeMissingAcl, describeUnknownOption } from '../optionChecks.ts';
 
 /** The options of a recipe that can be cancelled. */
 export interface AbortOptions {

@@ -1,6 +1,11 @@
 /** Validates the options of a simulation and fills in the defaults. */
 
-import { formatValue } from './formatValue.ts';
+import {
+  checkOneOf,
+  checkOptionNames,
+  checkWholeNumber,
+  wrongArgument,
+} from '../../client/optionChecks.ts';
 import { parseReplay, REVERSE_CHILDREN } from './replay.ts';
 import type { FaultKind, Schedule, SimulateOptions } from './results.ts';
 import { DEFAULT_FAULT_KINDS, FAULT_KINDS, MAX_SEED } from './schedules.ts';
@@ -41,31 +46,29 @@ export interface Settings extends Record<keyof typeof NUMBERS, number> {
 /** @throws TypeError with a message for the user if the program or an option is invalid */
 export function resolveOptions(program: unknown, options: SimulateOptions): Settings {
   if (typeof program !== 'function') {
-    throw invalid('The program', 'a function, such as async ({ clients }) => { ... }', program);
+    throw wrongArgument(
+      'the program',
+      'a function, such as async ({ clients }) => { ... }',
+      program,
+    );
   }
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
-    throw invalid('The options', 'an object, such as { runs: 1000 }', options);
-  }
-  const unknown = Object.keys(options).find((name) => !NAMES.includes(name));
-  if (unknown !== undefined) {
-    throw new TypeError(`There is no option "${unknown}". The options are ${NAMES.join(', ')}.`);
-  }
+  checkOptionNames('simulate', options, NAMES);
   const { faults = ['default'], servers = 3, replay, sourceFile, signal, onProgress } = options;
   if (!Array.isArray(faults) || !faults.every((kind) => FAULT_NAMES.includes(kind))) {
-    throw invalid('The option faults', `a list of some of ${FAULT_NAMES.join(', ')}`, faults);
+    throw wrongArgument('faults', `a list of some of ${FAULT_NAMES.join(', ')}`, faults);
   }
-  if (!SERVER_COUNTS.includes(servers)) throw invalid('The option servers', '3, 5 or 7', servers);
+  checkOneOf('servers', SERVER_COUNTS, servers);
   for (const [name, value, type] of [
     ['replay', replay, 'string'],
     ['sourceFile', sourceFile, 'string'],
     ['onProgress', onProgress, 'function'],
   ] as const) {
     if (value !== undefined && typeof value !== type) {
-      throw invalid(`The option ${name}`, `a ${type}`, value);
+      throw wrongArgument(name, `a ${type}`, value);
     }
   }
   if (signal !== undefined && typeof signal?.aborted !== 'boolean') {
-    throw invalid('The option signal', 'an AbortSignal', signal);
+    throw wrongArgument('signal', 'an AbortSignal', signal);
   }
   return {
     runs: wholeNumber(options, 'runs'),
@@ -86,9 +89,6 @@ export function resolveOptions(program: unknown, options: SimulateOptions): Sett
 function wholeNumber(options: SimulateOptions, name: keyof typeof NUMBERS): number {
   const { min, max, default: fallback } = NUMBERS[name];
   const value = options[name] ?? fallback;
-  if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw invalid(`The option ${name}`, `a whole number from ${min} to ${max}`, value);
+  checkWholeNumber(name, value, min, max);
+  return value;
 }
-
-export const invalid = (what: string, expected: string, value: unknown): TypeError =>
-  new TypeError(`${what} must be ${expected}, but got ${formatValue(value)}.`);

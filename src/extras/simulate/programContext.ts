@@ -5,7 +5,7 @@ import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import { Actor } from './actor.ts';
 import { formatValue } from './formatValue.ts';
-import { invalid } from './options.ts';
+import { wrongArgument } from '../../client/optionChecks.ts';
 import type { ClientContext, Helpers, ProgramContext, Remote } from './program.ts';
 import type { Run } from './run.ts';
 import { captureSite } from './sourceLines.ts';
@@ -29,7 +29,7 @@ export function createProgramContext(run: Run): ProgramContext {
     admin: (task) => admin(run, task),
     clients: async (countOrNames, client) => {
       if (typeof client !== 'function') {
-        throw invalid('The second argument of clients()', 'a function', client);
+        throw wrongArgument('the second argument of clients()', 'a function', client);
       }
       const names = namesFor(run, countOrNames);
       const site = captureSite();
@@ -44,7 +44,7 @@ export function createProgramContext(run: Run): ProgramContext {
     isExpired: (zk) => run.endedSessions.has(zk.sessionId),
     observe: (listener) => {
       if (typeof listener !== 'function') {
-        throw invalid('The argument of observe()', 'a function', listener);
+        throw wrongArgument('the argument of observe()', 'a function', listener);
       }
       run.observers.add(listener);
       return () => void run.observers.delete(listener);
@@ -64,7 +64,7 @@ function createHelpers(run: Run, actor: Actor): Helpers {
   return {
     sleep: (durationMs) => {
       if (!Number.isFinite(durationMs) || durationMs < 0) {
-        throw invalid('The argument of sleep()', 'a number of milliseconds', durationMs);
+        throw wrongArgument('the argument of sleep()', 'a number of milliseconds', durationMs);
       }
       const { owner, program, caller, faults } = run;
       // A client can be the caller because it has woken the program, but not while the program waits for `admin`.
@@ -83,7 +83,7 @@ function createHelpers(run: Run, actor: Actor): Helpers {
     random: (low, high) => {
       if (low === undefined && high === undefined) return random.fraction();
       if (low === undefined || high === undefined || !Number.isInteger(high - low) || low > high) {
-        throw invalid('The arguments of random()', 'two whole numbers in order', [low, high]);
+        throw wrongArgument('the arguments of random()', 'two whole numbers in order', [low, high]);
       }
       return random.integer(low, high);
     },
@@ -110,7 +110,7 @@ function createRemote<Service extends object>(
   caller: () => Actor,
 ): Remote<Service> {
   if (typeof service !== 'object' || service === null) {
-    throw invalid('The argument of remote()', 'an object with methods', service);
+    throw wrongArgument('the argument of remote()', 'an object with methods', service);
   }
   const callMethod = (name: string, method: (...args: unknown[]) => unknown, args: unknown[]) => {
     const actor = caller();
@@ -138,7 +138,8 @@ function createRemote<Service extends object>(
 }
 
 async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise<Awaited<Result>> {
-  if (typeof task !== 'function') throw invalid('The argument of admin()', 'a function', task);
+  if (typeof task !== 'function')
+    throw wrongArgument('the argument of admin()', 'a function', task);
   const { program, faults, caller } = run;
   faults.adminCount++;
   try {
@@ -162,7 +163,11 @@ async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise
 function namesFor(run: Run, countOrNames: number | readonly string[]): readonly string[] {
   const count = Array.isArray(countOrNames) ? countOrNames.length : countOrNames;
   if (typeof count !== 'number' || !Number.isInteger(count) || count < 0) {
-    throw invalid('The first argument of clients()', 'a count or a list of names', countOrNames);
+    throw wrongArgument(
+      'the first argument of clients()',
+      'a count or a list of names',
+      countOrNames,
+    );
   }
   if (run.clients.size + count > MAX_CLIENT_COUNT) {
     throw new RangeError(`A run can have at most ${MAX_CLIENT_COUNT} clients.`);
@@ -174,7 +179,11 @@ function namesFor(run: Run, countOrNames: number | readonly string[]): readonly 
   }
   for (const [index, name] of countOrNames.entries()) {
     if (typeof name !== 'string' || !VALID_NAME.test(name)) {
-      throw invalid("A client's name", 'one word of up to 40 letters, digits, _ . or -', name);
+      throw wrongArgument(
+        "a client's name",
+        'one word of up to 40 letters, digits, _ . or -',
+        name,
+      );
     }
     if (run.clients.has(name) || countOrNames.indexOf(name) < index) {
       throw new TypeError(`There is already a client named ${name}.`);

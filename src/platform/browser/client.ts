@@ -3,7 +3,7 @@
  * reach.
  */
 
-import { checkKnownOptions } from '../../client/unknownOptions.ts';
+import { checkOptionNames, listOptions } from '../../client/optionChecks.ts';
 import { CLIENT_OPTION_NAMES, type ClientOptions } from '../../client/clientOptions.ts';
 import { waitForSession } from '../../client/connecting.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
@@ -38,11 +38,15 @@ export class ZooKeeper extends Client {
    */
   constructor(tab: TabWindow, options: TabClientOptions) {
     const { origin } = checked(tab, options);
-    checkKnownOptions<ConnectToTabOptions>('the client', options, {
-      ...CLIENT_OPTION_NAMES,
-      origin: true,
-      connectTimeoutMs: true,
-    });
+    checkOptionNames(
+      'the client',
+      options,
+      listOptions<ConnectToTabOptions>({
+        ...CLIENT_OPTION_NAMES,
+        origin: true,
+        connectTimeoutMs: true,
+      }),
+    );
     const clock = new WorkerClock();
     const network = new TabNetwork(tab, origin, clock, () => void this.close());
     super(

@@ -10,7 +10,7 @@ import { parseConnectString } from '../../client/connectString.ts';
 import { rebalance } from '../../client/rebalance.ts';
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import { type SaslCredentials, withSasl } from '../../client/saslNetwork.ts';
-import { checkKnownOptions } from '../../client/unknownOptions.ts';
+import { checkOptionNames, listOptions } from '../../client/optionChecks.ts';
 import { CHANGE_SERVERS, ZooKeeper as Client } from '../../client/zooKeeper.ts';
 import { reportListenerError } from './listenerErrors.ts';
 import { nodeClock, nodeRandom } from './nodeClock.ts';
@@ -45,17 +45,21 @@ export class ZooKeeper extends Client {
   constructor(connectString: string, options: NodeClientOptions = {}) {
     const { addresses, chroot } = parseConnectString(connectString);
     if (chroot !== '/' && options.chroot !== undefined) {
-      throw new Error(
+      throw new TypeError(
         `"${connectString}" names a chroot, and so does the option; keep one of them`,
       );
     }
     const { tls = false, sasl }: NodeClientOptions = checkedOptions(options);
-    checkKnownOptions<ConnectOptions>('the client', options, {
-      ...CLIENT_OPTION_NAMES,
-      tls: true,
-      sasl: true,
-      connectTimeoutMs: true,
-    });
+    checkOptionNames(
+      'the client',
+      options,
+      listOptions<ConnectOptions>({
+        ...CLIENT_OPTION_NAMES,
+        tls: true,
+        sasl: true,
+        connectTimeoutMs: true,
+      }),
+    );
     const network = new ResolvingNetwork(tls === false ? null : clientSecurity(tls));
     super(
       { clock: nodeClock, network: withSasl(network, sasl, nodeRandom), random: nodeRandom },

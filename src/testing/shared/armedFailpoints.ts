@@ -6,7 +6,7 @@ import {
   type FailpointTarget,
   readFailpointTarget,
 } from '../../faults/failpoints.ts';
-import { checkOptionNames } from './arguments.ts';
+import { checkOptionNames } from '../../client/optionChecks.ts';
 import { readTimeoutMs, type Until, type WaitOptions } from './waits.ts';
 
 export interface Failpoint {
@@ -58,7 +58,7 @@ export class ArmedFailpoints {
     step: FailpointStep,
     options: FailpointOptions = {},
   ): Promise<Failpoint> {
-    checkOptionNames(options, ['path']);
+    checkOptionNames('a failpoint', options, ['path']);
     const target = readFailpointTarget(step, options.path);
     const entry: Entry = { target, state: 'armed' };
     while (this.#entries.has(server)) await this.#disarm(server);

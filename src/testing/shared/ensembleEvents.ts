@@ -6,7 +6,7 @@ import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../core/ports/probe
 import type { Epoch, SessionId, Sid, Zxid } from '../../core/wire/ids.ts';
 import { packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { isTopic } from '../../events/recording/index.ts';
-import { ArgumentError } from './arguments.ts';
+import { ArgumentError } from '../../client/optionChecks.ts';
 import {
   type Condition,
   FilterReader,

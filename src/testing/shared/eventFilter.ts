@@ -22,7 +22,7 @@ import { SaslStep } from '../../core/wire/quorumAuthPackets.ts';
 import { PacketType, packetTypeName } from '../../core/wire/quorumPackets.ts';
 import { listEventTypes } from '../../events/recording/index.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
-import { ArgumentError, wrongArgument } from './arguments.ts';
+import { ArgumentError, wrongArgument } from '../../client/optionChecks.ts';
 import { explainImpossibleValue } from './impossibleValues.ts';
 import { readSessionId } from './sessionRef.ts';
 

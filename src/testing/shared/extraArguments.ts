@@ -1,7 +1,7 @@
 /** Refuses arguments that a fault method would ignore, as in `freeze(1, 5000)`. */
 
 import { inspect, types } from 'node:util';
-import { ArgumentError } from './arguments.ts';
+import { ArgumentError } from '../../client/optionChecks.ts';
 
 /** The number of parameters of each fault method that both ensembles have. */
 export const FAULT_PARAMETER_COUNTS = {

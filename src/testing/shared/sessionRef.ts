@@ -3,7 +3,7 @@
 import { types } from 'node:util';
 import { type SessionId, sessionId, sessionIdToString } from '../../core/wire/ids.ts';
 import { parseSessionId } from '../../faults/sessionNames.ts';
-import { ArgumentError, wrongArgument } from './arguments.ts';
+import { ArgumentError, wrongArgument } from '../../client/optionChecks.ts';
 
 /**
  * A session id: a bigint, text in hex or decimal, or the eight bytes that node-zookeeper-client's `getSessionId()` returns.

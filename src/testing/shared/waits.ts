@@ -1,7 +1,7 @@
 /** What the waits of both ensembles share: their options, and errors that point at the test's line. */
 
 import { isPlainObject, toDelayMs } from '../../client/waitOptions.ts';
-import { checkOptionNames, wrongArgument } from './arguments.ts';
+import { checkOptionNames, wrongArgument } from '../../client/optionChecks.ts';
 
 export interface WaitOptions {
   /** In milliseconds, or 0 for none (default: the ensemble's `timeoutMs`). */
@@ -26,7 +26,7 @@ export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 export function readTimeoutMs(options: WaitOptions = {}): number | undefined {
   if (!isPlainObject(options))
     throw wrongArgument('the options', 'an object such as { timeout: 5000 }', options);
-  checkOptionNames(options, ['timeout']);
+  checkOptionNames('a wait', options, ['timeout']);
   const { timeout } = options;
   if (timeout === undefined) return undefined;
   if (typeof timeout !== 'number' || !(timeout >= 0)) {

@@ -266,13 +266,16 @@ test('toHaveRole still checks the ARIA role of a locator', async ({ page }) => {
 test('a wrong argument fails at once and says what is accepted', async ({ openEnsemble, page }) => {
   const ensemble = await openEnsemble(SHARED);
   const calls: readonly (readonly [() => Promise<unknown>, string])[] = [
-    [() => openEnsemble(4 as never), '1, 3, 5, 7 voting servers, not 4'],
-    [() => openEnsemble({ voters: 3 } as never), 'one of servers, observers'],
+    [() => openEnsemble(4 as never), 'servers must be one of 1, 3, 5, 7, not 4'],
+    [() => openEnsemble({ voters: 3 } as never), 'its options are servers, observers'],
     [() => openEnsemble({ transport: 'tcp' as never }), 'one of auto, webrtc, relay'],
     [() => openEnsemble({ ui: 'no' as never }), 'ui must be one of true, false'],
     [() => openEnsemble({ observers: -1 }), 'from 0 to 32'],
     [() => openEnsemble({ tickTimeMs: 5 }), 'tickTimeMs must be a whole number from 50 to 2000'],
-    [() => openEnsemble({ settings: { skipACL: true } as never }), 'one of initLimit, syncLimit'],
+    [
+      () => openEnsemble({ settings: { skipACL: true } as never }),
+      'its options are initLimit, syncLimit',
+    ],
     [() => openEnsemble({ settings: { syncLimit: 0 } }), 'syncLimit must be a whole number'],
     [() => openEnsemble({ settings: { maxSessionTimeoutMs: 1 } }), 'must not exceed'],
     [() => openEnsemble({ topics: ['packets' as never] }), "a list such as ['packet', 'txn']"],

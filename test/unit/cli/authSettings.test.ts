@@ -248,6 +248,6 @@ test.each([
 ])('a test ensemble refuses the setting %j instead of running unprotected', async (setting) => {
   const started = Ensemble.start({ settings: { snapCount: 100, ...setting } });
   await expect(started.then((ensemble) => ensemble.close())).rejects.toThrow(
-    /has no TLS|unknown server setting/,
+    /has no TLS|settings has no option/,
   );
 });

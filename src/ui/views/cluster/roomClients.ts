@@ -7,6 +7,7 @@ import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type { SessionSource } from '../../state/roomSessions.ts';
 import { hasClients, shortSessionText } from '../../state/sessionOwners.ts';
 import type { ClientMark } from './types.ts';
+import { getSessionTimeout } from '../../state/shownTimeouts.ts';
 
 export function markClientCounts(
   members: readonly Member[],
@@ -38,7 +39,7 @@ export function markDisconnectedClients(
   const ids = cluster.picture.timeouts.sessionIds.toSorted((one, other) => Number(one - other));
   return ids.flatMap((id) => {
     const server = sessions.owners.findLostServer(id, members, sessions.holderOf(id));
-    const timeout = server === null ? undefined : cluster.sessionTimeout(id);
+    const timeout = server === null ? undefined : getSessionTimeout(cluster, id);
     if (server === null || timeout === undefined) return [];
     return {
       id: sessionIdToString(id),
@@ -60,7 +61,7 @@ export function markCutOffClients(cluster: ClusterState): readonly ClientMark[] 
   );
   return [...new Set(names)].flatMap((name) => {
     const id = tryParseSessionId(name);
-    const timeout = id === null ? undefined : cluster.sessionTimeout(id);
+    const timeout = id === null ? undefined : getSessionTimeout(cluster, id);
     if (id === null || timeout === undefined) return [];
     // The top byte of a session's id is the server that created it.
     const server = Number(BigInt.asUintN(8, id >> 56n));

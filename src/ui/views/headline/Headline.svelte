@@ -7,6 +7,7 @@
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { Caption, HeadlineMessage } from '../../../events/narration/index.ts';
   import { chooseHeadline } from './chooseHeadline.ts';
+  import { getLeaderTimeout } from '../../state/shownTimeouts.ts';
   import ReplayOffers from './ReplayOffers.svelte';
 
   interface Props {
@@ -47,7 +48,7 @@
   const isCountingDown = $derived(
     cluster.servers.some(
       (server) =>
-        (server.isSelf || !server.isWatcher) && cluster.leaderTimeout(server) !== undefined,
+        (server.isSelf || !server.isWatcher) && getLeaderTimeout(cluster, server) !== undefined,
     ),
   );
   const isPaused = $derived(!cluster.playhead.isLive && !cluster.playhead.isPlaying);

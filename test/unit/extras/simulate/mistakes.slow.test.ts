@@ -42,7 +42,7 @@ test.each<[string, string, (context: ClientContext) => unknown]>([
       return sleep(100);
     },
   ],
-  ['error', 'The argument of sleep() must be a number', ({ sleep }) => sleep(Number.NaN)],
+  ['error', 'the argument of sleep() must be a number', ({ sleep }) => sleep(Number.NaN)],
   ['assertion', 'Assertion failed: expected 1 to be 2', () => expect(1).toBe(2)],
   [
     'assertion',

@@ -200,11 +200,11 @@ test('a signal cancels the search after the current run', async () => {
 });
 
 test.each([
-  [1000, 'The options must be an object'],
-  [{ run: 5 }, 'There is no option "run"'],
+  [1000, 'the options of simulate must be an object'],
+  [{ run: 5 }, 'simulate has no option "run"; try runs'],
   [{ runs: 0 }, 'runs must be a whole number from 1'],
-  [{ seed: '1' }, 'seed must be a whole number from 0 to 4294967295, but got "1"'],
-  [{ servers: 2 }, 'servers must be 3, 5 or 7'],
+  [{ seed: '1' }, "seed must be a whole number from 0 to 4294967295, not '1'"],
+  [{ servers: 2 }, 'servers must be one of 3, 5, 7'],
   [{ faults: ['crash'] }, 'faults must be a list of some of lostReply'],
   [{ signal: {} }, 'signal must be an AbortSignal'],
   [{ replay: 5 }, 'replay must be a string'],

@@ -211,7 +211,10 @@ export const CASES: Readonly<Record<string, (subject: Subject) => Promise<void>>
   },
 
   'a loss that is disarmed or wrong never happens': async (subject) => {
-    await assert.rejects(subject.lose('loseReply', { paht: '/a' }), /one of path/);
+    await assert.rejects(
+      subject.lose('loseReply', { paht: '/a' }),
+      /no option "paht"; its options are path/,
+    );
     await assert.rejects(subject.lose('loseRequest', { path: 'a' }), /must start with \//);
     const lost = await subject.lose('loseReply');
     const waiting = assert.rejects(lost.reached(), /was disarmed/);
@@ -224,7 +227,10 @@ export const CASES: Readonly<Record<string, (subject: Subject) => Promise<void>>
     await assert.rejects(subject.failpoint(1, 'beforeLunch'), /there are beforeNewVote,/);
     await assert.rejects(subject.failpoint(9, 'afterAck'), /1, 2, 3/);
     await assert.rejects(subject.failpoint(1, 'afterAck', { path: 'a' }), /must start with \//);
-    await assert.rejects(subject.failpoint(1, 'afterAck', { paht: '/a' }), /one of path/);
+    await assert.rejects(
+      subject.failpoint(1, 'afterAck', { paht: '/a' }),
+      /no option "paht"; its options are path/,
+    );
     await assert.rejects(subject.failpoint(1, 'afterElection', { path: '/a' }), /takes no path/);
   },
 

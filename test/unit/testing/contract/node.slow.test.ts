@@ -112,7 +112,7 @@ test('over HTTP, new topics clear the events, and a mistake is a bad request', a
     ['400: there is no topic "packets"', () => ask('PUT', '/topics', {}, 'packets')],
     ['400: there is no failpoint 2', () => ask('GET', '/failpoints/2')],
     ['400: timeout must be', () => ask('GET', '/failpoints/1', { timeout: '1s' })],
-    ['400: an option must be one of timeout', () => ask('GET', '/failpoints/1', { timeoutMs: 1 })],
+    ['400: a wait has no option "timeoutMs"', () => ask('GET', '/failpoints/1', { timeoutMs: 1 })],
     ['400: DELETE /events takes no filter', () => ask('DELETE', '/events', { server: 1 })],
     ['404: there is no GET', () => ask('GET', '/events/zab.established/last')],
   ] as const) {

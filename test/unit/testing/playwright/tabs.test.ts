@@ -67,7 +67,7 @@ test('sees and linked fail at once for a server id that is out of range', async 
 
 test('newLink refuses a number of servers that no room can have', () => {
   expect(newLink(3)).toContain('servers=3');
-  expect(() => newLink(4 as 3)).toThrow('a room has 1, 3, 5, 7 voting servers, not 4');
+  expect(() => newLink(4 as 3)).toThrow('servers must be one of 1, 3, 5, 7, not 4');
 });
 
 test.each([

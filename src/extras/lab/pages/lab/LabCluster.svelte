@@ -13,6 +13,7 @@
   import { createInsideReader } from './labInside.ts';
   import type { LabState } from './labState.svelte.ts';
   import { membersMenu } from './membersMenu.ts';
+  import { getSessionTimeout } from '../../../../ui/state/shownTimeouts.ts';
 
   interface Props {
     lab: LabState;
@@ -49,7 +50,7 @@
   const networkFaults = $derived(active.filter(({ part }) => /^(from|session) /.test(part)));
   const clients = $derived(
     clientMarks(lab.clients, commands, lab.clientMessages, playhead.atMs, (id) =>
-      cluster.sessionTimeout(id),
+      getSessionTimeout(cluster, id),
     ),
   );
 

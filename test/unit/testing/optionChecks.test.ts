@@ -1,14 +1,43 @@
+import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
+import { simulate } from '../../../src/extras/simulate/node/simulate.ts';
 import { connect } from '../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
+import { resolveOptions } from '../../../src/testing/playwright/tabOptions.ts';
+import { TEST_SEED } from '../seed.ts';
 
 test.each([
-  [{ server: 3 }, /no option "server"; its options are servers,/],
-  [3, /must be an object such as { servers: 3 }, not 3/],
-  [{ settings: { tickTime: 5 } }, /unknown server setting "tickTime"; try tickTimeMs/],
+  [{ server: 3 }, /no option "server"; try servers/],
+  [3, /must be an object with servers, .*, not 3/],
+  [{ settings: { tickTime: 5 } }, /settings has no option "tickTime"; try tickTimeMs/],
   [{ topics: ['packets'] }, /topics must be a list such as/],
 ])('an ensemble does not start with %o', async (options, message) => {
   await expect(Ensemble.start(options as never)).rejects.toThrow(message);
+});
+
+test.each<[string, (options: never) => unknown, string[]]>([
+  ['Ensemble.start', (options) => Ensemble.start(options), ['servers', 'observers', 'clientPort']],
+  ['openEnsemble', resolveOptions, ['servers', 'observers', 'timeoutMs', 'tickTimeMs']],
+  ['simulate', (options) => simulate(async () => {}, options), ['runs', 'seed', 'servers']],
+  [
+    'connect',
+    (options) => connect('127.0.0.1:1', options),
+    ['sessionTimeoutMs', 'maxReconnectPauseMs'],
+  ],
+])('%s names a wrong or unknown option in a TypeError', async (_, call, numbers) => {
+  const wrong = fc.oneof(
+    fc.integer({ max: -1 }),
+    fc.constantFrom(2 ** 40, Number.NaN, 'many', true, [3], {}),
+  );
+  const names = fc.constantFrom(...numbers, 'misspelt');
+  const property = fc.asyncProperty(names, wrong, async (name, value) => {
+    const outcome = (async () => call({ [name]: value } as never))();
+    await expect(outcome).rejects.toBeInstanceOf(TypeError);
+    await expect(outcome).rejects.toThrow(
+      name === 'misspelt' ? 'has no option "misspelt"; its options are' : `${name} must be`,
+    );
+  });
+  await fc.assert(property, { seed: TEST_SEED });
 });
 
 test('a client with an unknown option opens no session', async () => {
@@ -32,8 +61,10 @@ test('a fault method refuses an argument that it would ignore, and does nothing'
   await expect(ensemble.fault('freeze 1', 500)).rejects.toThrow('argument 2 is 500');
   expect(ensemble.status(1).frozen).toBe(false);
   expect(() => ensemble.hold(1, 2, true as never)).toThrow('an object with oneWay, not true');
-  expect(() => ensemble.hold(1, 2, { oneway: true } as never)).toThrow("oneWay, not 'oneway'");
-  await expect(ensemble.addServer({ observe: true } as never)).rejects.toThrow("not 'observe'");
+  expect(() => ensemble.hold(1, 2, { oneway: true } as never)).toThrow('"oneway"; try oneWay');
+  await expect(ensemble.addServer({ observe: true } as never)).rejects.toThrow(
+    '"observe"; try observer',
+  );
   await Promise.all(ensemble.servers.map(ensemble.kill, ensemble));
   expect(ensemble.status(2).running).toBe(false);
 });

@@ -1,0 +1,26 @@
+/** The timeouts that a cluster draws at the shown moment. */
+
+import { findLeaderTimeout, type ServerView, type Timeout } from '../../events/model/index.ts';
+import type { SessionId } from '../../core/wire/ids.ts';
+import type { ClusterState } from './clusterState.svelte.ts';
+
+/** The timeout of a server that waits for a silent leader, or of a new leader that waits for its supporters. */
+export function getLeaderTimeout(cluster: ClusterState, server: ServerView): Timeout | undefined {
+  if (cluster.focus?.hasTimeouts === false) return undefined;
+  const stalled = cluster.snapshot.stalledLeader;
+  if (stalled?.sid === server.sid) return stalled;
+  const timeout = findLeaderTimeout(server, cluster.servers, cluster.picture, cluster.timeline);
+  return timeout === null ? undefined : cluster.timeline.localize(timeout);
+}
+
+/** When the session expires if its client stays away. No session expires without a leader, and a new one restarts all timeouts once it serves. */
+export function getSessionTimeout(cluster: ClusterState, id: SessionId): Timeout | undefined {
+  if (cluster.focus?.hasTimeouts === false) return undefined;
+  const timeout = cluster.picture.timeouts.ofSession(id);
+  const hasLeader = cluster.servers.some(
+    ({ state, picture, isLastKnown, isSynced }) =>
+      !isLastKnown &&
+      ((state === 'LEADING' && isSynced) || (state === null && picture?.serving === true)),
+  );
+  return timeout === null || !hasLeader ? undefined : cluster.timeline.localize(timeout);
+}
