@@ -3,7 +3,7 @@
  *
  * - `package`: the types, publint and attw, every command, the recipes in
  *   docs/testing-with-tabkeeper.md, the last release's programs, and every release's data directories (test/package/released)
- * - `examples`: docs/examples/playwright, and the fake clock on the oldest supported Playwright
+ * - `examples`: docs/examples/playwright, and the fixtures on the oldest supported Playwright
  * - `released`: the last release's Playwright specs, and every release's browser data. Other arguments select files.
  * - `firefox`: the README's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
@@ -434,7 +434,7 @@ const SUITES = {
   package: PACKAGE_STEPS,
   examples: [
     ['the Playwright examples', playwrightExamples],
-    ['the fake clock on the oldest Playwright', onOldestPlaywright],
+    ['the fixtures on the oldest Playwright', onOldestPlaywright],
   ],
   released: [
     ['the scripts of the pages', compilePages],

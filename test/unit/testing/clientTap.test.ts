@@ -6,7 +6,7 @@ test('a multi that is rolled back gets its reply, and leaves the loss for the ne
   const ensemble = await Ensemble.start();
   onTestFinished(() => ensemble.close());
   const zk = await ensemble.connect();
-  ensemble.loseReply();
+  await ensemble.loseReply();
   await expect(zk.multi([Op.create('/a'), Op.delete('/missing')])).rejects.toMatchObject({
     code: ErrorCode.NoNode,
   });

@@ -1,7 +1,7 @@
 /** Who can reach whom under the injected faults, and which servers could then elect a leader. Pure. */
 
 import { cutsLink } from '../../recording/recordedFaults.ts';
-import { Membership } from '../../recording/membership.ts';
+import type { Membership } from '../../recording/membership.ts';
 import type { ActiveFault } from '../../../faults/faultState.ts';
 
 /** False if a fault holds the messages between two servers in either direction. */

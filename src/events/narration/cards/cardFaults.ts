@@ -28,7 +28,7 @@ export function diskFaultOf(
 export const hasFault = (
   faults: readonly PartFault[],
   sid: number,
-  part: 'clock' | 'sleep' | `link ${number}`,
+  part: 'clock' | 'life' | 'sleep' | `link ${number}`,
 ): boolean => faults.some((fault) => fault.server === sid && fault.part === part);
 
 export const wasEnded = (

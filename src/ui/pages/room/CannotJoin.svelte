@@ -17,7 +17,7 @@
 
   const { link, failure }: Props = $props();
 
-  const linkWithoutSid = link.sid === null ? null : removeSid(location.hash);
+  const linkWithoutSid = $derived(link.sid === null ? null : removeSid(location.hash));
 </script>
 
 {#snippet joinAudience()}
