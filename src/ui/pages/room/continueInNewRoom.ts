@@ -4,9 +4,9 @@ import { diskDatabaseName } from '../../../platform/browser/disk/diskRecords.ts'
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { OwnWorker } from '../../base/scheduling/ownWorker.ts';
-import { makeStorageWorker } from '../../panels/storage/makeStorageWorker.ts';
+import { makeNewestDiskWorker } from '../../panels/storage/makeStorageWorker.ts';
 import { openRoomLike, openSeededRoom, type Seed } from '../../panels/storage/openSeededRoom.ts';
-import type { StorageWorker } from '../../panels/storage/storageWorker.ts';
+import type { NewestDiskWorker } from '../../panels/storage/newestDiskWorker.ts';
 
 /** The new room also gets this room's settings. @throws Error with a message for the user */
 export const continueInNewRoom = (server: TabServer): Promise<void> =>
@@ -26,10 +26,10 @@ export const openStrandedDisks = (
 const copyNewestOf =
   (room: string, sids: readonly number[]): Seed =>
   async (link, settings) => {
-    const databaseNames = sids.map((sid) => diskDatabaseName(room, sid));
-    const worker = new OwnWorker<StorageWorker>(makeStorageWorker);
+    const disks = sids.map((sid) => ({ sid, databaseName: diskDatabaseName(room, sid) }));
+    const worker = new OwnWorker<NewestDiskWorker>(makeNewestDiskWorker);
     try {
-      await worker.answer(worker.remote.copyToNewRoom(databaseNames, link, settings));
+      await worker.answer(worker.remote.copyToNewRoom(disks, link, settings));
     } finally {
       worker.end();
     }

@@ -3,10 +3,11 @@
   import type { Admin, Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import Lazy from '../../base/design/Lazy.svelte';
   import type { HistoryStart } from '../history/historyState.svelte.ts';
+  import type { BrowserDisks } from './downloadSource.ts';
   import PersistenceNote from './PersistenceNote.svelte';
 
   interface Props {
-    server: Admin;
+    server: Admin & BrowserDisks;
     status: TabServerStatus;
     members: readonly Member[];
     /** This browser had no data for the room at this origin. */

@@ -18,6 +18,7 @@
   import type { HistoryStart } from '../history/historyState.svelte.ts';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import { sizeText } from '../../base/util/sizeText.ts';
+  import { type BrowserDisks, listOtherDisks } from './downloadSource.ts';
   import RestoreDialog from './RestoreDialog.svelte';
   import { makeStorageWorker } from './makeStorageWorker.ts';
   import { StorageState } from './storageState.svelte.ts';
@@ -25,7 +26,7 @@
   import TryInLabDialog from './TryInLabDialog.svelte';
 
   interface Props {
-    server: Admin;
+    server: Admin & BrowserDisks;
     status: TabServerStatus;
     isActive: boolean;
     onhistory: (start?: HistoryStart) => void;
@@ -86,7 +87,11 @@
     <h2 class="grow">Files</h2>
     {#if mayReadFiles}
       <button onclick={() => onhistory()} data-testid="open-history"><History />History</button>
-      <button disabled={isBusy} onclick={() => void storage.download()} data-testid="download-zip">
+      <button
+        disabled={isBusy}
+        onclick={() => void storage.download(listOtherDisks(server))}
+        data-testid="download-zip"
+      >
         <Download />Download
       </button>
     {/if}

@@ -14,7 +14,10 @@ import { isCancelled, WorkState } from '../../base/scheduling/work.svelte.ts';
 import { saveFile } from '../../base/util/saveFile.ts';
 import { sizeText } from '../../base/util/sizeText.ts';
 import { committedZxid } from './committedZxid.ts';
+import { describeSource } from './downloadSource.ts';
 import type { LabFile } from './labFile.ts';
+import { makeNewestDiskWorker } from './makeStorageWorker.ts';
+import type { NewestDisk, NewestDiskWorker } from './newestDiskWorker.ts';
 import type { StorageWorker } from './storageWorker.ts';
 import { sumBytes } from './storedFiles.ts';
 
@@ -69,26 +72,54 @@ export class StorageState {
     });
   }
 
-  async download(): Promise<void> {
-    const { databaseName } = this.server.directory;
-    const { sid, zxid } = this.server.status();
+  /** Saves this server's disk, or the newest among it and those of `otherSids` in this browser. */
+  async download(otherSids: readonly number[] = []): Promise<void> {
     await this.#run('Creating a zip', async ({ signal, progress }) => {
+      const status = this.server.status();
+      const own = { ...status, sid: Number(status.sid) };
+      const newest = await this.#findNewest(otherSids, signal);
+      const { sid, zxid } = newest ?? own;
+      const databaseName = this.#databaseOf(sid);
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
       try {
         const { files } = await worker.answer(worker.remote.list(databaseName), signal);
         // Otherwise the newest snapshot may be from before the whole log.
-        if (sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
+        if (sid === own.sid && sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
           await this.server.directory.takeSnapshot();
-        const zipping = worker.remote.zip(databaseName, Number(sid), proxy(progress));
+        const zipping = worker.remote.zip(databaseName, sid, proxy(progress));
         const { blob, contents } = await worker.answer(zipping, signal);
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
-        await this.server.directory.downloaded?.();
-        return `Saved ${name} (${sizeText(blob.size)}). Unzip it to get a dataDir for Apache ZooKeeper. ${CONTENTS_TEXTS[contents]}`.trim();
+        if (sid === own.sid) await this.server.directory.downloaded?.();
+        return [
+          `Saved ${name} (${sizeText(blob.size)}).`,
+          ...describeSource(newest?.sid ?? null, own.serving, this.server.members()),
+          'Unzip it to get a dataDir for Apache ZooKeeper.',
+          CONTENTS_TEXTS[contents],
+        ]
+          .join(' ')
+          .trim();
       } finally {
         worker.end();
       }
     });
+  }
+
+  #databaseOf(sid: number): string {
+    return otherDatabaseName(this.server.directory.databaseName, sid);
+  }
+
+  /** Null if there is no choice, or no disk has usable data. This server's disk wins a tie. */
+  async #findNewest(otherSids: readonly number[], signal: AbortSignal): Promise<NewestDisk | null> {
+    if (otherSids.length === 0) return null;
+    const sids = [Number(this.server.status().sid), ...otherSids];
+    const disks = sids.map((sid) => ({ sid, databaseName: this.#databaseOf(sid) }));
+    const worker = new OwnWorker<NewestDiskWorker>(makeNewestDiskWorker);
+    try {
+      return await worker.answer(worker.remote.find(disks), signal);
+    } finally {
+      worker.end();
+    }
   }
 
   /** Copies the data of every voting server whose disk is in this browser. */
