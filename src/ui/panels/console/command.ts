@@ -36,7 +36,7 @@ export interface Command {
   readonly options: OptionSpec;
   /** Minimum number of words after the name. With fewer, the usage is printed. */
   readonly wordCount: number;
-  /** Further words are ignored, as in zkCli. */
+  /** Further words are ignored, as in zkCli, except that `set` and `create` refuse them. */
   readonly maxWordCount: number;
   /** A deprecated form with one more word. For commands with `-w`, that word means the same. */
   readonly deprecated: DeprecatedForm | null;

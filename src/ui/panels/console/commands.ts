@@ -23,7 +23,7 @@ import {
 import { type Arguments, CommandError, parseArguments } from './commandLine.ts';
 import { configCommand, reconfigCommand } from './configCommands.ts';
 import { dataLines, parseBase64 } from './dataFormats.ts';
-import { aclLines, codeText, explainIgnored, statLines } from './printing.ts';
+import { aclLines, codeText, explainIgnored, explainQuoting, statLines } from './printing.ts';
 import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './quotaCommands.ts';
 import { deleteAllCommand, printSubtree, setAclCommand } from './subtreeCommands.ts';
 
@@ -192,9 +192,14 @@ export async function runCommand(
   if (args.rest.length < found.wordCount) {
     throw new CommandError([`${name} ${found.usage}`, ...found.optionHelp].join('\n'));
   }
-  await found.run(context, withoutDeprecatedForm(found, args, context));
   const ignored = args.rest.slice(found.maxWordCount);
-  if (ignored.length > 0) context.explain(explainIgnored(ignored, name));
+  // zkCli would store the value only up to its first space.
+  if (ignored.length > 0 && (name === 'set' || name === 'create')) {
+    const dropped = `Nothing was written, because “${ignored.join(' ')}” would be dropped.`;
+    throw new CommandError(`${dropped} ${explainQuoting(name)}`);
+  }
+  await found.run(context, withoutDeprecatedForm(found, args, context));
+  if (ignored.length > 0) context.explain(explainIgnored(ignored));
 }
 
 /** Translates a deprecated form. Scripts still use these, and zkCli still accepts them. */
@@ -251,7 +256,8 @@ async function stat({ client, print, watcher }: CommandContext, args: Arguments)
   print(...statLines(found));
 }
 
-async function create({ client, printStderr }: CommandContext, args: Arguments): Promise<void> {
+async function create(context: CommandContext, args: Arguments): Promise<void> {
+  const { client, printStderr } = context;
   const { options } = args;
   const [ephemeral, sequential, container] = ['e', 's', 'c'].map((flag) => options.has(flag));
   if (container && (ephemeral || sequential)) {
@@ -276,6 +282,8 @@ async function create({ client, printStderr }: CommandContext, args: Arguments):
   validatePath(sequential ? `${path}1` : path);
   const [, data = null, list] = args.rest;
   const acl = list === undefined ? OPEN_ACL_UNSAFE : aclOf(list, printStderr);
+  // Most likely the second word of a value. The server refuses the empty ACL.
+  if (acl.length === 0) context.explain(explainQuoting('create'));
   const mode = modeOf({ ephemeral, sequential, container, hasTtl: ttlMs !== null });
   const creating = client.create(path, data, ttlMs === null ? { mode, acl } : { mode, acl, ttlMs });
   const created = await creating.catch((error: unknown) => {

@@ -147,10 +147,9 @@ export function codeText(error: KeeperError): string {
   return `KeeperErrorCode = ${name}${error.path === null ? '' : ` for ${error.path}`}`;
 }
 
-/** zkCli drops extra arguments silently, which cuts a value off at its first space. */
-export function explainIgnored(words: readonly string[], command: string): string {
-  const ignored = `Ignored “${words.join(' ')}”, as zkCli does.`;
-  return command === 'set' || command === 'create'
-    ? `${ignored} Put quotes around a value with spaces: '{"a": true}'`
-    : ignored;
-}
+/** zkCli drops extra arguments silently. */
+export const explainIgnored = (words: readonly string[]): string =>
+  `Ignored “${words.join(' ')}”, as zkCli does.`;
+
+export const explainQuoting = (command: 'set' | 'create'): string =>
+  `Put quotes around a value with spaces: ${command} /config '{"a": true}'`;

@@ -342,10 +342,8 @@ it('a write over a hard quota fails with zkCli’s words', () => {
 });
 
 it.each([
-  ['set /a {"a": true}', ['true}']],
   [`set /a '{"a": true}'`, []],
   ['create /b x world:anyone:r', []],
-  ['create /b x world:anyone:r y z', ['y z']],
   ['delete /a 7', ['7']],
   ['get /a true', []],
   ['getEphemerals /a', []],
@@ -358,6 +356,28 @@ it.each([
   expect((await run(line)).flatMap((each) => /^\? Ignored “(.*)”/.exec(each)?.[1] ?? [])).toEqual(
     ignored,
   );
+});
+
+it.each([
+  'set /a {"a": true}',
+  'set /a "unclosed word',
+  'create /a/b x world:anyone:r y z',
+  'create /a/b {"a": true}',
+])('refuses %s, which would lose a part of the value, and shows how to quote it', async (line) => {
+  const { run } = await consoleOf();
+  await run('create /a old');
+  expect((await run(line)).join('\n')).toContain(`${line.split(' ')[0]} /config '{"a": true}'`);
+  expect([await run('get /a'), await run('ls /a')]).toEqual([['old'], ['[]']]);
+});
+
+it('deletes znodes whose paths together exceed the limit of a request', async () => {
+  const { run } = await consoleOf();
+  await run('create /a');
+  for (let at = 0; at < 12; at++) await run(`create /a/${at}${'x'.repeat(80_000)}`);
+  await run(`create /a/0${'x'.repeat(80_000)}/below`);
+  await run(`create /a/1${'x'.repeat(80_000)}/below`);
+  expect(await run('deleteall /a')).toEqual([]);
+  expect(await run('ls /')).toEqual(['[zookeeper]']);
 });
 
 it('explains a version conflict in a second line', async () => {
