@@ -67,6 +67,7 @@ const LAYERS = {
   ],
   'src/ui/panels/data': [
     'subtree',
+    'change',
     'importing',
     'marks',
     'tree',

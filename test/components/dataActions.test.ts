@@ -1,8 +1,9 @@
 /** What a user does in the data panel: finding, creating, editing and deleting znodes, undoing that, and setting ACLs. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
+import { READ_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
 import { field, path, showTree, znode } from './harness/shownTree.ts';
 
 const dialog = page.getByRole('dialog');
@@ -14,7 +15,8 @@ async function textOf(client: ZooKeeper, at: string): Promise<string> {
 }
 
 async function select(name: string): Promise<void> {
-  await znode(name).click();
+  // A row that has unfolded for a new child also has the number of its children.
+  await page.getByRole('treeitem', { name: new RegExp(`^${name}( \\d+)?$`) }).click();
   await expect.element(path).toHaveTextContent(new RegExp(`^/${name}$`));
 }
 
@@ -83,7 +85,7 @@ test('Undo refuses to replace a newer change by another user, and says so', asyn
   await undo.click();
   await expect
     .element(page.getByTestId('problem'))
-    .toHaveTextContent('/app was changed after you saved it');
+    .toHaveTextContent('Cannot undo. The data of /app has changed to “of another”.');
   await expect.element(undo).not.toBeInTheDocument();
   expect(await textOf(writer, '/app')).toBe('of another');
 });
@@ -107,10 +109,18 @@ test('a user previews which znodes a new ACL affects, then sets it on a whole su
   await page.getByRole('checkbox', { name: 'Write' }).click();
   await click('acl-recursive');
   await click('acl-preview');
-  await expect.element(page.getByTestId('acl-plan')).toHaveTextContent('2 znodes');
+  await expect
+    .element(page.getByTestId('acl-plan'))
+    .toHaveTextContent('2 znodes. You can undo it.');
+  await expect
+    .element(page.getByTestId('acl-replaced'))
+    .toHaveTextContent('/app and 1 more: world:anyone:cdrwa');
   await click('acl-apply');
   await expect.element(dialog).not.toBeInTheDocument();
-  expect((await writer.getACL('/app/part')).acl?.[0]?.perms).toBe(0b11101);
+  const readPerms = async () => (await writer.getACL('/app/part')).acl?.[0]?.perms;
+  expect(await readPerms()).toBe(0b11101);
+  await undo.click();
+  await expect.poll(readPerms).toBe(0b11111);
 });
 
 test('an ACL that another client has set meanwhile is shown before it is replaced', async () => {
@@ -122,7 +132,7 @@ test('an ACL that another client has set meanwhile is shown before it is replace
   await click('acl-preview');
   await writer.setACL('/app', [{ perms: 0b10001, id: { scheme: 'world', id: 'anyone' } }]);
   await click('acl-apply');
-  await expect.element(dialog).toHaveTextContent('was set to world:anyone:ra in the meantime');
+  await expect.element(dialog).toHaveTextContent('The ACL of /app has changed to world:anyone:ra.');
   expect(await readPerms()).toBe(0b10001);
   await click('acl-preview');
   await click('acl-apply');
@@ -192,6 +202,7 @@ test('unsaved text is a conflict if its znode is created again while another is 
   await expect.element(page.getByRole('tree')).toHaveTextContent('theirs');
   await select('config');
   await expect.element(page.getByTestId('conflict')).toBeVisible();
+  await expect.element(page.getByTestId('other-value')).toHaveTextContent('theirs');
   await expect.element(field).toHaveValue('mine');
 });
 
@@ -211,4 +222,91 @@ test('the menu can undo a deletion after a later save', async () => {
   await page.getByRole('menuitem', { name: 'Deleted /app (2 znodes).' }).click();
   await expect.poll(() => writer.exists('/app/part')).not.toBeNull();
   expect(await textOf(writer, '/config')).toBe('new');
+});
+
+test('Set ACL is disabled if a descendant does not allow it', async () => {
+  const { writer } = await showTree();
+  await writer.setACL('/app/part', READ_ACL_UNSAFE);
+  await select('app');
+  await click('access');
+  await click('acl-recursive');
+  await click('acl-preview');
+  await expect.element(page.getByTestId('acl-blockers')).toHaveTextContent('/app/part');
+  await expect.element(page.getByTestId('acl-apply')).toBeDisabled();
+});
+
+test('Undo names what it cannot restore, offers the rest, and keeps the skipped znodes for later', async () => {
+  const { writer } = await showTree();
+  await writer.multi([Op.create('/app/part/leaf', 'a leaf'), Op.create('/app/other', 'kept')]);
+  await select('app');
+  await click('delete');
+  await click('delete-confirm');
+  await expect.element(undo).toBeVisible();
+  await writer.multi([Op.create('/app', 'data'), Op.create('/app/part', 'theirs')]);
+  await undo.click();
+  await expect.element(page.getByTestId('undo-skipped')).toHaveTextContent(/^\/app\/part$/);
+  expect(await writer.getAllChildrenNumber('/app')).toBe(1);
+  await page.getByRole('button', { name: 'Undo the rest' }).click();
+  await expect.poll(() => textOf(writer, '/app/other')).toBe('kept');
+  expect(await writer.exists('/app/part/leaf')).toBeNull();
+
+  await writer.delete('/app/part');
+  await click('data-menu');
+  await page.getByRole('menuitem', { name: 'Undo' }).click();
+  await expect.poll(() => textOf(writer, '/app/part/leaf')).toBe('a leaf');
+});
+
+test('a save that is faster than the watch overwrites nothing, and shows the other value', async () => {
+  const { writer, client } = await showTree();
+  await select('app');
+  await field.fill('mine');
+  const setData = client.setData.bind(client);
+  vi.spyOn(client, 'setData').mockImplementationOnce(async (...args) => {
+    await writer.setData('/app', 'theirs');
+    return setData(...args);
+  });
+  await click('save');
+  await expect.element(page.getByTestId('other-value')).toHaveTextContent('theirs');
+  await expect.element(page.getByTestId('save')).toHaveTextContent('Save anyway');
+  expect(await textOf(writer, '/app')).toBe('theirs');
+  await click('save');
+  await expect.poll(() => textOf(writer, '/app')).toBe('mine');
+});
+
+test('a row is marked while it has unsaved text, also if the save ends after the user has moved on', async () => {
+  const { client } = await showTree();
+  await select('app');
+  await field.fill('mine');
+  await expect.element(znode('app')).toHaveAccessibleDescription('unsaved data');
+  let send = (): void => undefined;
+  const mayBeSent = new Promise<void>((resolve) => (send = resolve));
+  const setData = client.setData.bind(client);
+  vi.spyOn(client, 'setData').mockImplementation((...args) =>
+    mayBeSent.then(() => setData(...args)),
+  );
+  await click('save');
+  await select('zookeeper');
+  await expect.element(znode('app')).toHaveAccessibleDescription('unsaved data');
+  send();
+  await expect.element(znode('app')).toHaveAccessibleDescription('mine');
+});
+
+test('after a reload, stored text marks its row, or can be copied if its znode is gone', async () => {
+  const entries = ['/app', '/gone'].map((at) => ({
+    path: at,
+    mzxid: '0x1',
+    view: 'text',
+    text: `for ${at}`,
+  }));
+  sessionStorage.setItem('tabkeeper//unsaved.1', JSON.stringify(entries));
+  await showTree();
+  await expect.element(znode('app')).toHaveAccessibleDescription('unsaved data');
+  const notice = page.getByTestId('stray-drafts');
+  await expect.element(notice).toHaveTextContent('Unsaved text for /gone Show');
+  await notice.getByRole('button').click();
+  await expect.element(dialog.getByLabelText('/gone')).toHaveValue('for /gone');
+  await dialog.getByRole('button', { name: 'Discard' }).click();
+  await expect.element(dialog).not.toBeInTheDocument();
+  await expect.element(notice).not.toBeInTheDocument();
+  expect(JSON.parse(sessionStorage.getItem('tabkeeper//unsaved.1') ?? '')).toEqual([entries[0]]);
 });

@@ -10,8 +10,8 @@ import { CREATOR_ALL_ACL, Perms } from '../../src/core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { sid } from '../../src/core/wire/ids.ts';
 import { chooseInMenu, field, path, showTree, znode } from './harness/shownTree.ts';
-import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
 import { type LiveServer, liveServer } from './harness/simulated.ts';
+import { remove, saveSelected, undoLast } from './harness/treeActions.ts';
 
 const deleted = page.getByTestId('deleted');
 
@@ -43,11 +43,11 @@ test('a lost connection is reported for a write, but not for a read that will be
   onTestFinished(tree.listen());
   await expect.poll(() => getData).toHaveBeenCalled();
   await tree.select('/');
-  expect(tree.problem).toBeNull();
+  expect(tree.problems.shown).toBeNull();
 
   vi.spyOn(client, 'create').mockRejectedValue(loss);
-  await tree.create(new Creation('/app', new Uint8Array(), {}));
-  expect(tree.creations[0]?.outcome.text).toContain('may or may not have been applied');
+  await tree.edits.create(new Creation('/app', new Uint8Array(), {}));
+  expect(tree.edits.creations[0]?.outcome.text).toContain('may or may not have been applied');
 });
 
 test.each([false, true])(
@@ -60,21 +60,34 @@ test.each([false, true])(
     await tree.select('/app');
     vi.spyOn(client, 'setData').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
     const path = '/app';
-    await tree.save(new Uint8Array(1));
+    await saveSelected(tree, new Uint8Array(1));
     if (isCommitted) await other.setData(path, 'value');
 
     // The session has expired meanwhile.
     const renewed = new TreeState(server.client(), tree.snapshot);
     const dropped: string[] = [];
+    const checking = vi.spyOn(renewed.edits, 'checkUnanswered');
     onTestFinished(renewed.listen((each) => dropped.push(each)));
-    await expect.poll(() => renewed.snapshot.unanswered).toBeNull();
-    expect([dropped, renewed.problem]).toEqual(
+    await expect.poll(() => checking).toHaveResolved();
+    expect(renewed.edits.undos).toHaveLength(isCommitted ? 1 : 0);
+    expect([dropped, renewed.problems.shown]).toEqual(
       isCommitted
         ? [[], null]
         : [[path], `Your write to ${path} was never committed, and is lost.`],
     );
   },
 );
+
+test('a save whose connection breaks during its read says that nothing was written', async () => {
+  const client = (await liveServer()).client();
+  const tree = new TreeState(client);
+  await tree.select('/');
+  vi.spyOn(client, 'getACL').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
+  await saveSelected(tree, new Uint8Array(1));
+  await tree.edits.checkUnanswered();
+  expect(tree.problems.shown).toContain('lost before anything was written');
+  expect(tree.edits.undos).toEqual([]);
+});
 
 test('rows preview their values, follow changes, and name the owner of an ephemeral znode', async () => {
   const { writer, owners } = await showTree();
@@ -191,14 +204,15 @@ test('a notice goes when the next write starts, so “Saved” never stands besi
   vi.spyOn(client, 'setData').mockImplementation(
     () => new Promise((_, reject) => answers.push(reject)),
   );
-  const lose = (): void => answers.pop()?.(new KeeperError(ErrorCode.ConnectionLoss, '/app'));
+  const lose = async (): Promise<void> =>
+    (await vi.waitUntil(() => answers.pop()))(new KeeperError(ErrorCode.ConnectionLoss, '/app'));
   await save('second');
   await expect.element(saved).not.toBeInTheDocument();
-  lose();
+  await lose();
   await expect.element(problem).toHaveTextContent('may or may not have been applied');
   await save('third');
   await expect.element(problem).not.toBeInTheDocument();
-  lose();
+  await lose();
   await client.close();
   renewSession();
   await znode('app').click();
@@ -371,16 +385,20 @@ async function nextSession(server: LiveServer, before: TreeState): Promise<TreeS
 async function saveIn(client: ZooKeeper, path: string): Promise<TreeState> {
   const tree = new TreeState(client);
   await tree.select(path);
-  expect(await tree.save(new TextEncoder().encode('saved'))).toBe(true);
+  expect(await saveSelected(tree, new TextEncoder().encode('saved'))).toBe(true);
   return tree;
 }
 
-test('a new session offers no undo for a save to an ephemeral znode of the old one', async () => {
+test('Save, Delete, Undo, Undo gives back the value from before the save, also in a new session', async () => {
   const server = await liveServer();
   const client = server.client();
-  await client.create('/node', 'before', { mode: CreateMode.EPHEMERAL });
-  const tree = await nextSession(server, await saveIn(client, '/node'));
-  expect(tree.undo).toBeNull();
+  await client.create('/node', 'before');
+  const first = await saveIn(client, '/node');
+  await remove(first, '/node');
+  const tree = await nextSession(server, first);
+  expect([await undoLast(tree), await undoLast(tree)]).toEqual([true, true]);
+  const { data } = await tree.client.getData('/node');
+  expect(new TextDecoder().decode(data ?? undefined)).toBe('before');
 });
 
 test.each<[string, (other: ZooKeeper) => Promise<unknown>]>([
@@ -391,15 +409,20 @@ test.each<[string, (other: ZooKeeper) => Promise<unknown>]>([
     (other) =>
       other.multi([Op.delete('/node'), Op.create('/node', ''), Op.setData('/node', 'by another')]),
   ],
-])('a new session offers no undo for a save to a znode that was %s since', async (_, spoil) => {
-  const server = await liveServer();
-  const other = server.client();
-  await other.create('/node', 'before');
-  const first = await saveIn(server.client(), '/node');
-  await spoil(other);
-  const tree = await nextSession(server, first);
-  expect([tree.undo, tree.problem]).toEqual([null, null]);
-});
+])(
+  'a new session refuses and withdraws the undo of a save to a znode that was %s since',
+  async (_, spoil) => {
+    const server = await liveServer();
+    const other = server.client();
+    await other.create('/node', 'before');
+    const first = await saveIn(server.client(), '/node');
+    await spoil(other);
+    const tree = await nextSession(server, first);
+    expect(await undoLast(tree)).toBe(false);
+    expect(tree.problems.shown).toContain('Cannot undo');
+    expect(tree.edits.undos).toEqual([]);
+  },
+);
 
 test('an undo does not touch a znode that has replaced the saved one and has the same version', async () => {
   const server = await liveServer();
@@ -407,10 +430,10 @@ test('an undo does not touch a znode that has replaced the saved one and has the
   await other.create('/node', 'before');
   const tree = await saveIn(server.client(), '/node');
   await other.multi([Op.delete('/node'), Op.create('/node', ''), Op.setData('/node', 'theirs')]);
-  expect(await tree.runUndo(unwatched)).toBe(false);
+  expect(await undoLast(tree)).toBe(false);
   const { data } = await other.getData('/node');
   expect(new TextDecoder().decode(data ?? undefined)).toBe('theirs');
-  expect(tree.undo).toBeNull();
+  expect(tree.edits.undos).toEqual([]);
 });
 
 test('a new session offers the undo of a save that needs only a new sign-in', async () => {
@@ -421,9 +444,9 @@ test('a new session offers the undo of a save that needs only a new sign-in', as
   const first = await saveIn(client, '/node');
   await client.create('/node/child', '');
   const tree = await nextSession(server, first);
-  expect(await tree.runUndo(unwatched)).toBe(false);
+  expect(await undoLast(tree)).toBe(false);
   await tree.client.addAuth('digest', 'anna:pass');
-  expect(await tree.runUndo(unwatched)).toBe(true);
+  expect(await undoLast(tree)).toBe(true);
   const { data } = await tree.client.getData('/node');
   expect(new TextDecoder().decode(data ?? undefined)).toBe('before');
 });
@@ -432,34 +455,12 @@ test('a new session offers the undo of a deletion, which works once the parent i
   const server = await liveServer();
   const first = new TreeState(server.client());
   await first.client.multi([Op.create('/parent', ''), Op.create('/parent/node', 'kept')]);
-  const held = await first.read('/parent/node', unwatched);
-  if (held === null) throw new Error('nothing was read');
-  expect(await first.remove(held, unwatched)).toBe(true);
+  await remove(first, '/parent/node');
   await first.client.delete('/parent');
   const tree = await nextSession(server, first);
   await tree.client.create('/parent', '');
-  expect(await tree.runUndo(unwatched)).toBe(true);
+  expect(await undoLast(tree)).toBe(true);
   expect(await tree.client.exists('/parent/node')).not.toBeNull();
-});
-
-test('the page withdraws an undo that can no longer work, even in a later session', async () => {
-  const server = await liveServer();
-  const writer = server.client();
-  for (const [path, spoil] of [
-    ['/changed', () => writer.setData('/changed', 'by another')],
-    ['/deleted', () => writer.delete('/deleted')],
-  ] as const) {
-    await writer.create(path, 'before');
-    const first = new TreeState(server.client());
-    await first.select(path);
-    expect(await first.save(new TextEncoder().encode('saved'))).toBe(true);
-    await spoil();
-    const second = new TreeState(server.client(), first.snapshot);
-    expect(second.undo?.description).toBe(`Saved ${path}.`);
-    expect(await second.runUndo(unwatched)).toBe(false);
-    expect(second.problem).toContain('Cannot undo');
-    expect(second.undo).toBeNull();
-  }
 });
 
 test('a user can restore what a cancelled deletion removed, even in a new session and on a second try', async () => {
@@ -473,17 +474,17 @@ test('a user can restore what a cancelled deletion removed, even in a new sessio
   const cancelAt = (wanted: number) => (count: number) => {
     if (count >= wanted) cancelling.abort();
   };
-  const held = await first.read('/old', unwatched);
-  if (held === null) throw new Error('nothing was read');
-  const removed = first.remove(held, { signal: cancelling.signal, progress: cancelAt(100) });
-  expect(await removed).toBe(false);
+  const work = { signal: cancelling.signal, progress: cancelAt(100) };
+  await expect(remove(first, '/old', work)).rejects.toThrow('abort');
   expect(await client.getAllChildrenNumber('/old')).toBe(150);
-  expect(first.undo?.description).toContain('Part of /old');
+  expect(first.edits.undos[0]?.description).toContain('Part of /old');
 
   const second = new TreeState(server.client(), first.snapshot);
-  expect(await second.runUndo({ ...unwatched, signal: AbortSignal.abort() })).toBe(false);
-  expect(await second.runUndo(unwatched)).toBe(true);
-  expect(second.undo).toBeNull();
+  const undoing = undoLast(second);
+  second.edits.work.cancel();
+  expect(await undoing).toBe(false);
+  expect(await undoLast(second)).toBe(true);
+  expect(second.edits.undos).toEqual([]);
   expect(await client.getAllChildrenNumber('/old')).toBe(250);
   const { data } = await client.getData('/old/249');
   expect(new TextDecoder().decode(data ?? undefined)).toBe('of /old/249');
@@ -509,34 +510,6 @@ test('a znode that this tab may not read shows the reason and no data, and a sea
   await expect
     .element(page.getByTestId('search-unreadable'))
     .toHaveTextContent('children of 1 znode');
-});
-
-test('a deletion removes only the znodes it listed, and keeps the ones created since', async () => {
-  const server = await liveServer();
-  const client = server.client();
-  for (const name of ['/old', '/old/gone', '/old/kept', '/old/kept/leaf']) {
-    await client.create(name, `of ${name}`);
-  }
-  const tree = new TreeState(client);
-  expect(await tree.read('/old', { ...unwatched, signal: AbortSignal.abort() })).toBeNull();
-  expect(tree.problem).toContain('Cancelled');
-  const counts: number[] = [];
-  const progress = (count: number): void => void counts.push(count);
-  const held = await tree.read('/old', { ...unwatched, progress });
-  expect(counts.at(-1)).toBe(4);
-  if (held === null) throw new Error('nothing was read');
-  await client.delete('/old/gone');
-  expect(await tree.remove(held, unwatched)).toBe(true);
-  expect(await client.exists('/old')).toBeNull();
-
-  expect(await tree.runUndo(unwatched)).toBe(true);
-  await client.delete('/old/gone');
-  await client.create('/old/new', 'since');
-  expect(await tree.remove(held, unwatched)).toBe(false);
-  expect(tree.problem).toContain('New znodes were created under /old');
-  // One znode was deleted and one is new. The group is still deleted either completely or not at
-  // all.
-  expect((await client.getChildren('/old')).children).toEqual(['kept', 'new']);
 });
 
 test('the page says which session a deleted ephemeral znode belonged to and why it ended, even later', async () => {
@@ -585,7 +558,7 @@ test('an export says that it lacks a password hash, and a user who signs in can 
   await chooseInMenu('export');
   await expect
     .element(page.getByTestId('problem'))
-    .toHaveTextContent(/cannot be imported, .* ACL of \/secret/);
+    .toHaveTextContent('An import will skip /secret');
 
   await page.getByTestId('access').click();
   const id = page.getByLabelText('Id', { exact: true }).first();

@@ -7,6 +7,7 @@ import { ErrorCode, KeeperError } from '../../src/core/wire/errorCodes.ts';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { field, path, showTree, znode } from './harness/shownTree.ts';
 import { liveServer } from './harness/simulated.ts';
+import { saveSelected } from './harness/treeActions.ts';
 
 function holdReads(client: ZooKeeper): () => void {
   const read = client.getData.bind(client);
@@ -46,8 +47,8 @@ test('a read that ends late leaves the error of a write', async () => {
   const answer = holdReads(client);
   const selecting = tree.select('/');
   vi.spyOn(client, 'setData').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
-  await tree.save(new Uint8Array(1));
+  await saveSelected(tree, new Uint8Array(1));
   answer();
   await selecting;
-  expect(tree.problem).toContain('may or may not have been applied');
+  expect(tree.problems.shown).toContain('may or may not have been applied');
 });

@@ -2,15 +2,16 @@
 
 import { expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
+import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
 import DeleteDialog from '../../src/ui/panels/data/dialogs/DeleteDialog.svelte';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { Perms } from '../../src/core/wire/dataRecords.ts';
-import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
+import { remove, saveSelected, undoLast } from './harness/treeActions.ts';
 
-test('a deletion that would lock a user out after Undo needs a second click', async () => {
+test('it says first if Undo would lock a user out', async () => {
   const { client: open } = await liveServer();
   const [owner, client] = [open(), open()];
   await owner.addAuth('digest', 'al:pw');
@@ -25,11 +26,10 @@ test('a deletion that would lock a user out after Undo needs a second click', as
   show(DeleteDialog, { tree, onclose });
 
   const confirm = page.getByTestId('delete-confirm');
-  await confirm.click();
   await expect
     .element(page.getByTestId('delete-losses'))
     .toHaveTextContent('/secret would lock out al');
-  expect(await owner.exists('/secret')).not.toBeNull();
+  await expect.element(page.getByTestId('delete-count')).not.toHaveTextContent('You can undo');
   await expect.element(confirm).toHaveTextContent('Delete anyway');
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
@@ -48,32 +48,37 @@ async function askToDeleteQueue() {
   return { other, client, tree, onclose, confirm: page.getByTestId('delete-confirm') };
 }
 
-test.each(['added', 'created again'])(
-  'it asks once more about a znode that was %s',
-  async (change) => {
-    const { other, onclose, confirm } = await askToDeleteQueue();
-    if (change !== 'added') await other.delete('/queue');
-    const path = await other.create(change === 'added' ? '/queue/a' : '/queue');
-    await confirm.click();
-    await expect.element(page.getByTestId('delete-changed')).toHaveTextContent(change);
-    await expect.element(confirm).toBeEnabled();
-    await expect.element(confirm).toHaveTextContent('Delete anyway');
-    expect(await other.exists(path)).not.toBeNull();
-    await other.create('/queue/b');
-    await confirm.click();
-    await expect.poll(() => onclose).toHaveBeenCalledOnce();
-    expect(await other.exists('/queue')).toBeNull();
-  },
-);
+test.each<[string, (other: ZooKeeper) => Promise<unknown>]>([
+  ['Znodes have been added under /queue.', (other) => other.create('/queue/a')],
+  ['The data of /queue has changed to “new”.', (other) => other.setData('/queue', 'new')],
+  [
+    'The data of /queue has changed to “again”.',
+    (other) => other.multi([Op.delete('/queue'), Op.create('/queue', 'again')]),
+  ],
+])('it asks once more: %s', async (text, change) => {
+  const { other, tree, onclose, confirm } = await askToDeleteQueue();
+  await change(other);
+  await confirm.click();
+  await expect.element(page.getByTestId('delete-changed')).toHaveTextContent(text);
+  await expect.element(confirm).toBeEnabled();
+  await expect.element(confirm).toHaveTextContent('Delete anyway');
+  await other.multi([Op.create('/queue/b'), Op.setData('/queue', 'last')]);
+  await confirm.click();
+  await expect.poll(() => onclose).toHaveBeenCalledOnce();
+  expect(await other.exists('/queue')).toBeNull();
+  await undoLast(tree);
+  expect((await other.getData('/queue')).data).toEqual(new TextEncoder().encode('last'));
+  expect(await other.exists('/queue/b')).not.toBeNull();
+});
 
 test('Delete anyway deletes a queue that grows before each request, and Undo restores all of it', async () => {
   const { other, client, tree, onclose, confirm } = await askToDeleteQueue();
-  const [remove, multi] = [client.delete.bind(client), client.multi.bind(client)];
+  const [deleteOne, multi] = [client.delete.bind(client), client.multi.bind(client)];
   let jobCount = 0;
   const addJob = async (): Promise<void> => {
     if (jobCount < 6) await other.create(`/queue/job-${jobCount++}`);
   };
-  client.delete = (path) => addJob().then(() => remove(path));
+  client.delete = (path, version) => addJob().then(() => deleteOne(path, version));
   client.multi = (ops) => addJob().then(() => multi(ops));
   await confirm.click();
   await expect.element(page.getByTestId('delete-count')).toHaveTextContent('its only child');
@@ -81,22 +86,20 @@ test('Delete anyway deletes a queue that grows before each request, and Undo res
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect(await other.exists('/queue')).toBeNull();
-  await tree.runUndo(unwatched);
+  await undoLast(tree);
   expect(await other.getAllChildrenNumber('/queue')).toBe(6);
 });
 
 test('neither many saves nor the deletion of an ephemeral znode use up the Undo of a subtree', async () => {
   const client = (await liveServer()).client();
   const tree = new TreeState(client);
-  const remove = async (path: string): Promise<boolean> =>
-    tree.remove((await tree.read(path, unwatched)) ?? expect.fail(), unwatched);
   await client.create('/app', 'data');
-  await remove('/app');
-  await remove(await client.create('/lock', '', { mode: CreateMode.EPHEMERAL }));
+  await remove(tree, '/app');
+  await remove(tree, await client.create('/lock', '', { mode: CreateMode.EPHEMERAL }));
   for (let count = 0; count < 25; count++) {
     await tree.select(await client.create(`/config-${count}`));
-    await tree.save(new Uint8Array([1]));
+    await saveSelected(tree, new Uint8Array([1]));
   }
-  while (await tree.runUndo(unwatched));
+  while (tree.edits.undos.length > 0) expect(await undoLast(tree)).toBe(true);
   expect(await client.exists('/app')).not.toBeNull();
 });

@@ -75,12 +75,13 @@ test('an import refuses to write below an ephemeral znode or among ZooKeeper’s
   await client.create('/ephemeral', '', { mode: CreateMode.EPHEMERAL });
   await choose('zkui.txt', '/a=b=c');
   for (const [target, why] of [
-    ['/ephemeral/x', '/ephemeral is ephemeral'],
+    ['/ephemeral/x', 'its parent is ephemeral'],
     ['/zookeeper/x', '/zookeeper is reserved'],
+    ['app', 'Cannot import to “app”'],
   ] as const) {
     await page.getByTestId('import-target').fill(target);
     await page.getByTestId('import-preview').click();
-    await expect.element(problem).toHaveTextContent(why);
+    await expect.element(page.getByRole('alert')).toHaveTextContent(why);
   }
 });
 
@@ -107,7 +108,7 @@ test('an import that replaces deletes no znode that was added after its preview'
   await expect.element(plan).toHaveTextContent('delete /app');
   await client.create('/app/new');
   await apply.click();
-  await expect.element(problem).toHaveTextContent('changed /app after the preview');
+  await expect.element(problem).toHaveTextContent('Znodes have been added under /app.');
   await expect.element(plan).toHaveTextContent('delete /app/new');
   expect(await client.exists('/app/new')).not.toBeNull();
 });
@@ -138,9 +139,43 @@ test('a value that changes after the preview leads to a new preview', async () =
   await client.setData('/app', 'newer');
   await apply.click();
   await expect.element(apply).toHaveTextContent('Import anyway');
-  await expect.element(problem).toHaveTextContent('Another client changed /app after the preview.');
+  await expect.element(problem).toHaveTextContent('The data of /app has changed to “newer”.');
   expect((await client.exists('/app'))?.version).toBe(1);
   await apply.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect((await client.exists('/app'))?.version).toBe(2);
+});
+
+const exportOf = (acls: Readonly<Record<string, string>>): string =>
+  JSON.stringify({
+    format: 'tabkeeper-subtree-1',
+    root: '/new',
+    nodes: Object.entries(acls).map(([path, acl]) => ({ path, text: '', acl: [acl] })),
+  });
+const [OPEN, READ_ONLY] = ['world:anyone:cdrwa', 'world:anyone:r'];
+
+test('a read-only parent is refused with the two ways out, and is imported without ACLs', async () => {
+  const client = await showImport();
+  await choose('new.json', exportOf({ '/': READ_ONLY, '/child': READ_ONLY }));
+  await page.getByTestId('import-preview').click();
+  await expect
+    .element(page.getByTestId('import-advice'))
+    .toHaveTextContent(/Sign in .* import twice.* open to everyone/);
+  await expect.element(apply).toBeDisabled();
+  await page.getByTestId('import-acls').click();
+  await page.getByTestId('import-preview').click();
+  await apply.click();
+  await expect.poll(() => client.exists('/new/child')).not.toBeNull();
+});
+
+test('the preview names skipped znodes, slow placeholders, and what Undo could not take back', async () => {
+  await showImport();
+  const acls = { '/': OPEN, '/answers': 'digest:al:x:r', '/j-0000099000': 'world:anyone:w' };
+  await choose('new.json', exportOf(acls));
+  await page.getByTestId('import-preview').click();
+  await expect.element(page.getByTestId('import-skipped')).toHaveTextContent('/new/answers');
+  await expect.element(plan).toHaveTextContent('Placeholders for them: 99,000');
+  await expect.element(page.getByTestId('import-delay')).toHaveTextContent('can take 1 min');
+  await expect.element(page.getByTestId('import-losses')).toHaveTextContent('/new/j-0000099000');
+  await expect.element(apply).toBeEnabled();
 });

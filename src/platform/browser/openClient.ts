@@ -33,9 +33,11 @@ export class InvitePermissionError extends KeeperError {
   }
 }
 
+export const mayDeleteWith = (client: ZooKeeper): boolean => !(client instanceof KeepingClient);
+
 /** @throws InvitePermissionError */
 export function checkMayDelete(client: ZooKeeper, path: string): void {
-  if (client instanceof KeepingClient) throw new InvitePermissionError(path);
+  if (!mayDeleteWith(client)) throw new InvitePermissionError(path);
 }
 
 /** Once there is something to lose, the browser is asked to keep it. */

@@ -1,6 +1,6 @@
 /** The console's commands for whole subtrees: `ls -R`, `deleteall` and `setAcl -R`. */
 
-import type { Watch, ZooKeeper } from '../../../client/zooKeeper.ts';
+import { Op, type Watch, type ZooKeeper } from '../../../client/zooKeeper.ts';
 import { childPath } from '../../../core/tree/paths.ts';
 import type { ACL } from '../../../core/wire/dataRecords.ts';
 import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
@@ -8,7 +8,7 @@ import { keeperError } from '../../../core/wire/errorMeanings.ts';
 import { checkMayDelete } from '../../../platform/browser/openClient.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
 import { eachOf, type LongWork, withoutProgress } from '../../base/scheduling/longWork.ts';
-import { deletePaths, listSubtree } from '../data/subtree/subtree.ts';
+import { inMultis, listSubtree } from '../data/subtree/subtree.ts';
 import { isNoNode } from '../../views/znodes/problemText.ts';
 import { sortedInSlices } from '../../views/znodes/znodeNames.ts';
 import { aclOf, command, type CommandContext, pathOf, versionOf } from './command.ts';
@@ -52,9 +52,17 @@ async function deleteAll(context: CommandContext, args: Arguments): Promise<void
   if ((await client.exists(root)) === null) throw keeperError(ErrorCode.NoNode, root);
   checkMayDelete(client, root);
   const paths = await listSubtree(client, root, work);
-  const progress = (doneCount: number): void => work.progress(doneCount, paths.length);
-  progress(0);
-  const isComplete = await deletePaths(client, paths, { signal: work.signal, progress }, batchSize);
+  let [doneCount, isComplete] = [0, true];
+  work.progress(0, paths.length);
+  for (const batch of inMultis(paths.toReversed(), batchSize, (path) => path.length)) {
+    work.signal.throwIfAborted();
+    // A failed batch does not stop the others, as in zkCli.
+    await client.multi(batch.map((path) => Op.delete(path))).catch((error: unknown) => {
+      if (!(error instanceof KeeperError)) throw error;
+      isComplete = false;
+    });
+    work.progress((doneCount += batch.length), paths.length);
+  }
   if (!isComplete) printStderr('Failed to delete some node(s) in the subtree!');
 }
 

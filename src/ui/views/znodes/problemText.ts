@@ -27,10 +27,6 @@ export const readProblemOf = (task: () => Promise<void>): Promise<string | null>
 
 export const isNoNode = (error: unknown): boolean => hasCode(error, ErrorCode.NoNode);
 
-export const isNotEmpty = (error: unknown): boolean => hasCode(error, ErrorCode.NotEmpty);
-
-export const isBadVersion = (error: unknown): boolean => hasCode(error, ErrorCode.BadVersion);
-
 export const isNoAuth = (error: unknown): boolean => hasCode(error, ErrorCode.NoAuth);
 
 /** The connection was lost, so it is unknown whether the request was executed. */

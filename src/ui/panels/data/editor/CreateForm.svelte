@@ -5,7 +5,7 @@
   import { CreateMode, isSequential, isTTL } from '../../../../core/wire/createModes.ts';
   import { readProblemOf } from '../../../views/znodes/problemText.ts';
   import { Creation, findMissingParents } from '../state/creation.svelte.ts';
-  import type { CreationInput } from './creationInput.svelte.ts';
+  import type { CreationInput } from './createFormState.svelte.ts';
   import CreationNotice from '../notices/CreationNotice.svelte';
   import {
     completePath,
@@ -117,7 +117,7 @@
     // Changing the field would interrupt an input method.
     entered.path = input?.isComposing === true ? edit.text : replaceSuggestion(suggestion, edit);
     if (entered.path !== edit.text) pathField.value = entered.path;
-    if (hasOutcome && creation?.isSettled === true) tree.dismiss(creation);
+    if (hasOutcome && creation?.isSettled === true) tree.edits.dismiss(creation);
   }
 
   function submit(event: SubmitEvent): void {

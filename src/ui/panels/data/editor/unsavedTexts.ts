@@ -1,5 +1,6 @@
 /** The editor's unsaved texts, by path. The tab keeps them across a reload. */
 
+import { SvelteMap } from 'svelte/reactivity';
 import { anyText, listOf, oneOf, shape, zxidField } from '../../../../core/wire/fieldCodec.ts';
 import type { Zxid } from '../../../../core/wire/ids.ts';
 import type { StoredValue } from '../../../base/util/siteData.ts';
@@ -31,6 +32,7 @@ const entriesField = listOf(
 );
 
 export class UnsavedTexts {
+  readonly all: SvelteMap<string, UnsavedText>;
   /** Those of the znodes that are not on screen. */
   readonly aside: Map<string, Draft>;
   readonly #stored: StoredValue<readonly Entry[]>;
@@ -38,10 +40,18 @@ export class UnsavedTexts {
   constructor(room: string) {
     this.#stored = storedJson(`tabkeeper/${room}/unsaved.1`, entriesField, 'sessionStorage');
     this.aside = new Map(this.#stored.read()?.map((entry) => [entry.path, entry]));
+    this.all = new SvelteMap(this.aside);
+  }
+
+  discard(path: string): void {
+    this.aside.delete(path);
+    this.store(path, null);
   }
 
   /** Null forgets the text. Returns false if the browser refuses to store it. */
   store(path: string, unsaved: UnsavedText | null): boolean {
+    if (unsaved === null) this.all.delete(path);
+    else this.all.set(path, unsaved);
     return this.#stored.update((entries) => {
       const others = (entries ?? []).filter((entry) => entry.path !== path);
       if (unsaved !== null) return [...others, { ...unsaved, path }];

@@ -2,13 +2,14 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { parentPath } from '../../../../core/tree/paths.ts';
+  import { pathText } from '../../../../events/narration/index.ts';
   import Notice from '../../../base/design/Notice.svelte';
-  import type { WorkState } from '../../../base/scheduling/work.svelte.ts';
   import WorkBar from '../../../base/scheduling/WorkBar.svelte';
   import type { SessionSource } from '../../../state/roomSessions.ts';
   import { endingText } from '../../../state/sessionEndings.ts';
   import type { Creation } from '../state/creation.svelte.ts';
   import CreationNotice from './CreationNotice.svelte';
+  import LineList from './LineList.svelte';
   import StaleNotice from './StaleNotice.svelte';
   import StatusItem from './StatusItem.svelte';
   import StatusLine from './StatusLine.svelte';
@@ -18,7 +19,6 @@
   interface Props {
     tree: TreeState;
     sessions: SessionSource;
-    work: WorkState;
     isServing: boolean;
     /** Why the data is not current, or cannot be edited. */
     limit: 'readOnly' | 'stale' | 'viewer' | null;
@@ -27,30 +27,37 @@
     hasDialog: boolean;
     /** The creation that the open form reports itself. */
     inForm: Creation | null;
-    onundo: () => void;
+    /** The paths of unsaved texts that have no row. */
+    strayDrafts: readonly string[];
+    ondrafts: () => void;
     ongoto: (path: string) => void;
   }
 
   const {
     tree,
     sessions,
-    work,
     isServing,
     limit,
     staleSinceMs,
     hasDialog,
     inForm,
-    onundo,
+    strayDrafts,
+    ondrafts,
     ongoto,
   }: Props = $props();
 
+  const { edits, problems } = $derived(tree);
+  const partial = $derived(
+    edits.partialUndo?.problem === problems.shown ? edits.partialUndo : null,
+  );
+
   // The offer also ends when the user moves on to another znode.
-  const offeredAt = $derived(tree.offeredUndo && untrack(() => tree.selectedPath));
+  const offeredAt = $derived(edits.offeredUndo && untrack(() => tree.selectedPath));
   $effect(() => {
-    if (tree.selectedPath !== offeredAt) tree.offeredUndo = null;
+    if (tree.selectedPath !== offeredAt) edits.offeredUndo = null;
   });
 
-  const creations = $derived(tree.creations.filter((each) => each !== inForm));
+  const creations = $derived(edits.creations.filter((each) => each !== inForm));
   const deleted = $derived(tree.znode?.isDeleted === true ? tree.znode : null);
   const ending = $derived(
     deleted === null || deleted.stat.ephemeralOwner === 0n
@@ -60,14 +67,25 @@
 </script>
 
 <div class="stack small">
-  <WorkBar {work} />
-  {#if tree.problem !== null && !hasDialog}
-    <Notice tone="danger" ondismiss={() => tree.clearProblem()} data-testid="problem">
-      {tree.problem}
+  <WorkBar work={edits.work} />
+  {#if problems.shown !== null && !hasDialog}
+    <Notice tone="danger" ondismiss={() => problems.clear()} data-testid="problem">
+      {problems.shown}
+      {#if partial !== null}
+        These znodes and their descendants would be skipped:
+        <LineList lines={partial.skipped.map(pathText)} testid="undo-skipped" />
+        <button
+          class="link"
+          disabled={!isServing || partial.rest.length === 0}
+          onclick={() => edits.runUndo(partial.undo, partial.rest)}
+        >
+          Undo the rest
+        </button>
+      {/if}
     </Notice>
   {/if}
   {#each creations.filter(({ isProblem }) => isProblem) as creation (creation)}
-    <CreationNotice {creation} ondismiss={() => tree.dismiss(creation)} />
+    <CreationNotice {creation} ondismiss={() => edits.dismiss(creation)} />
   {/each}
 </div>
 <StatusLine>
@@ -83,7 +101,7 @@
     {/if}
     {#each creations.filter(({ isProblem }) => !isProblem) as creation (creation)}
       <StatusItem
-        onexpire={creation.isSettled ? () => tree.dismiss(creation) : undefined}
+        onexpire={creation.isSettled ? () => edits.dismiss(creation) : undefined}
         data-testid="creation"
       >
         {creation.outcome.text}
@@ -103,15 +121,24 @@
         {/snippet}
       </StatusItem>
     {/if}
-    {#if tree.offeredUndo !== null}
+    {#if edits.offeredUndo !== null}
+      {const undo = $derived(edits.offeredUndo)}
       <StatusItem
-        onexpire={hasDialog ? undefined : () => (tree.offeredUndo = null)}
+        onexpire={hasDialog ? undefined : () => (edits.offeredUndo = null)}
         data-testid="undo"
       >
-        {tree.offeredUndo.description}
+        {undo.description}
         {#snippet action()}
-          <button class="link" disabled={!isServing} onclick={onundo}>Undo</button>
+          <button class="link" disabled={!isServing} onclick={() => edits.runUndo(undo)}>
+            Undo
+          </button>
         {/snippet}
+      </StatusItem>
+    {/if}
+    {#if strayDrafts.length > 0}
+      <StatusItem data-testid="stray-drafts">
+        Unsaved text for {strayDrafts.map(pathText).join(', ')}
+        {#snippet action()}<button class="link" onclick={ondrafts}>Show</button>{/snippet}
       </StatusItem>
     {/if}
     <WatchList watches={tree.watches} {isOpen} onchoose={ongoto} />
@@ -120,6 +147,8 @@
 
 <style>
   .stack {
+    --list-height: 3.25rem;
+
     gap: var(--space-1);
   }
 

@@ -6,7 +6,6 @@
 import { expect, test } from 'vitest';
 import { gzipSync } from 'node:zlib';
 import { fileText } from '../../../../../src/ui/base/util/fileText.ts';
-import { planImport } from '../../../../../src/ui/panels/data/importing/importPlan.ts';
 import { parseImport } from '../../../../../src/ui/panels/data/importing/importFormats.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
 import {
@@ -14,6 +13,7 @@ import {
   type Subtree,
 } from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE, Perms } from '../../../../../src/core/wire/dataRecords.ts';
+import { planOffline } from './planOffline.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -139,11 +139,11 @@ test('an import from zkui keeps the properties of existing znodes that its lines
     acl,
     ephemeral: false,
   }));
-  const place = { target: '/', existing: there, missing: [], ancestor: null, identity: [] };
-  const { steps } = await planImport(await parseImport(utf8(zkui)), place, 'merge', unwatched);
-  expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
-    'change /motd',
-    'change /app/empty',
+  const file = await parseImport(utf8(zkui));
+  const { change } = await planOffline(file, '/', { root: '/', znodes: there }, 'merge');
+  expect(change.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
+    'set /motd',
+    'set /app/empty',
     'create /app/hosts',
     'create /app/hosts/lines',
     'create /app/hosts/url',

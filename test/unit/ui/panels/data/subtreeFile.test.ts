@@ -2,11 +2,6 @@
 
 import { expect, test } from 'vitest';
 import {
-  type ImportMode,
-  type ImportPlan,
-  planImport,
-} from '../../../../../src/ui/panels/data/importing/importPlan.ts';
-import {
   formatSubtree,
   parseSubtree,
   type Subtree,
@@ -14,6 +9,7 @@ import {
 } from '../../../../../src/ui/panels/data/subtree/subtreeFile.ts';
 import { OPEN_ACL_UNSAFE } from '../../../../../src/core/wire/dataRecords.ts';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
+import { planOffline as plan } from './planOffline.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const znode = (
@@ -42,17 +38,6 @@ const exported: Subtree = {
 const format = async (subtree: Subtree): Promise<string> =>
   (await formatSubtree(subtree, unwatched)).text();
 
-const plan = (
-  wanted: Subtree,
-  target: string,
-  there: Subtree | null,
-  mode: ImportMode,
-  missing: readonly string[] = [],
-): Promise<ImportPlan> => {
-  const place = { target, existing: there?.znodes ?? [], missing, ancestor: null, identity: [] };
-  return planImport(wanted, place, mode, unwatched);
-};
-
 test('a file keeps data, ACLs and ephemeral znodes, and reads back the same', async () => {
   const text = await format(exported);
   // Formatted like ordinary pretty-printed JSON.
@@ -73,14 +58,14 @@ test('the page rejects a file of another kind with a message', async () => {
 });
 
 test('an import into an empty target creates all znodes except ephemeral ones, parents first', async () => {
-  const { steps, ...counts } = await plan(exported, '/copy', null, 'merge');
-  expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
+  const { change, ...counts } = await plan(exported, '/copy', null, 'merge');
+  expect(change.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
     'create /copy',
     'create /copy/a',
     'create /copy/b',
     'create /copy/a/x',
   ]);
-  expect(counts.ephemeralCount).toBe(1);
+  expect(counts.ephemeral.size).toBe(1);
 });
 
 const existing: Subtree = {
@@ -95,35 +80,31 @@ const existing: Subtree = {
 };
 
 test('a merge leaves znodes alone that are not in the file', async () => {
-  const { steps, ...counts } = await plan(exported, '/app', existing, 'merge');
-  expect(steps.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
-    'change /app/a',
+  const { change, ...counts } = await plan(exported, '/app', existing, 'merge');
+  expect(change.map(({ kind, path }) => `${kind} ${path}`)).toEqual([
+    'set /app/a',
     'create /app/b',
-    'acl /app/a/x',
+    'setAcl /app/a/x',
   ]);
   expect(counts.unchangedCount).toBe(1);
 });
 
 test('a replacement deletes znodes that are not in the file, leaves first', async () => {
-  const { steps } = await plan(exported, '/app', existing, 'replace');
-  expect(steps.map(({ kind, path }) => `${kind} ${path}`).slice(0, 2)).toEqual([
+  const { change } = await plan(exported, '/app', existing, 'replace');
+  expect(change.map(({ kind, path }) => `${kind} ${path}`).slice(0, 2)).toEqual([
     'delete /app/z/deep',
     'delete /app/z',
   ]);
 });
 
-test('an import never deletes or creates ZooKeeper’s own znodes', async () => {
-  const root: Subtree = {
-    root: '/',
-    znodes: [znode('/', null), znode('/zookeeper', null), znode('/zookeeper/quota', null)],
-  };
+test('an import never creates ZooKeeper’s own znodes', async () => {
   const file: Subtree = { root: '/', znodes: [znode('/', null), znode('/zookeeper', bytes('x'))] };
-  expect(await plan(file, '/', root, 'replace')).toMatchObject({ steps: [], reservedCount: 1 });
+  expect(await plan(file, '/', null, 'replace')).toMatchObject({ change: [], reservedCount: 1 });
 });
 
 test('an import first creates the target’s missing ancestors, and lists them', async () => {
-  const { steps } = await plan(exported, '/new/place', null, 'merge', ['/new']);
-  expect(steps.slice(0, 2).map(({ kind, path }) => `${kind} ${path}`)).toEqual([
+  const { change } = await plan(exported, '/new/place', null, 'merge');
+  expect(change.slice(0, 2).map(({ kind, path }) => `${kind} ${path}`)).toEqual([
     'create /new',
     'create /new/place',
   ]);
@@ -139,7 +120,9 @@ test('the preview names a znode that no server accepts or that cannot have child
     ],
   });
   const { blockers } = await plan(large(0xfffff), '/app', null, 'merge');
-  expect(blockers).toEqual([expect.stringMatching(/^\/app\/large is too large: .* 1048575\.$/)]);
+  expect(blockers).toMatchObject([
+    { text: expect.stringMatching(/^\/app\/large is too large: .* 1048575\.$/) },
+  ]);
   // The data alone would fit, but it is sent with its path and its ACL.
   expect((await plan(large(0xfffff - 200), '/app', null, 'merge')).blockers).toEqual([]);
   const there = {
@@ -150,7 +133,7 @@ test('the preview names a znode that no server accepts or that cannot have child
     root: '/',
     znodes: [znode('/', null), znode('/fits', null), znode('/fits/below', null)],
   };
-  expect((await plan(file, '/app', there, 'merge')).blockers).toEqual([
-    '/app/fits/below cannot be created, because its parent is ephemeral.',
+  expect((await plan(file, '/app', there, 'merge')).blockers).toMatchObject([
+    { text: '/app/fits/below cannot be created, because its parent is ephemeral.' },
   ]);
 });

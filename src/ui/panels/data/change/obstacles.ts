@@ -1,0 +1,151 @@
+/** Why an edit cannot be written: its znode is not as the user saw it, or a server would refuse it. No I/O. */
+
+import { escapeControls } from '../../../../core/base/userText.ts';
+import { parentPath } from '../../../../core/tree/paths.ts';
+import { type ACL, Perms } from '../../../../core/wire/dataRecords.ts';
+import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
+import { pathText } from '../../../../events/narration/index.ts';
+import { aclText } from '../../../../inspect/data/aclText.ts';
+import { previewText } from '../../../views/znodes/contentViews.ts';
+import { findAclProblem, type Identity, mayAllow, sameAcl } from '../subtree/permissions.ts';
+import { contentOf, type Found } from '../subtree/readZnodes.ts';
+import { sameBytes } from '../subtree/subtreeFile.ts';
+import { type Edit, sizeOf } from './change.ts';
+
+export interface Obstacle {
+  readonly path: string;
+  /** `closedParent` is the blocker of a parent that the change itself creates, with an ACL that forbids its children. */
+  readonly kind: 'conflict' | 'blocker' | 'closedParent';
+  readonly text: string;
+}
+
+/** Without duplicates, since one parent can block many edits. */
+export const textsOf = (obstacles: readonly Obstacle[]): readonly string[] => [
+  ...new Set(obstacles.map(({ text }) => text)),
+];
+
+export class ChangeRefusedError extends Error {
+  readonly paths: readonly string[];
+  /** Only conflicts are in the way, so the user can confirm the new state. */
+  readonly isConflict: boolean;
+
+  constructor(obstacles: readonly Obstacle[], options?: ErrorOptions) {
+    const [first, ...others] = textsOf(obstacles);
+    super(others.length === 0 ? first : `${first} Other problems: ${others.length}.`, options);
+    this.paths = [...new Set(obstacles.map(({ path }) => path))];
+    this.isConflict = obstacles.every(({ kind }) => kind === 'conflict');
+  }
+}
+
+export const isConflict = (error: unknown): error is ChangeRefusedError =>
+  error instanceof ChangeRefusedError && error.isConflict;
+
+export const aclListText = (acl: readonly ACL[]): string =>
+  escapeControls(acl.map(aclText).join(' '));
+
+const NO_BYTES = new Uint8Array();
+
+/** Whether the tree already is as the edit wants it. */
+export function isDone(edit: Edit, found: Found | undefined): boolean {
+  if (found === undefined) return edit.kind === 'delete' || edit.isOptional === true;
+  if (isHidden(edit, found)) return false;
+  const { data, acl, ephemeral } = contentOf(found);
+  switch (edit.kind) {
+    case 'create': {
+      // A parent that was created on the way has null, where the form gives empty data.
+      const isSameData = sameBytes(data ?? NO_BYTES, edit.after.data ?? NO_BYTES);
+      return isSameData && sameAcl(acl, edit.after.acl) && !ephemeral;
+    }
+    case 'delete':
+      return false;
+    case 'set':
+      return !sameBytes(data, edit.before) && sameBytes(data, edit.after);
+    case 'setAcl':
+      return !sameAcl(acl, edit.before) && sameAcl(acl, edit.after);
+  }
+}
+
+export function findObstacle(
+  edit: Edit,
+  found: Found | undefined,
+  parent: Found | undefined,
+  identity: Identity,
+  isParentNew: boolean,
+): Obstacle | null {
+  const { path } = edit;
+  const as = (kind: Obstacle['kind'], text: string | null) => (text ? { path, kind, text } : null);
+  if (found !== undefined && isHidden(edit, found))
+    return as('blocker', `The ACL of ${pathText(path)} does not let this tab read it.`);
+  const isClosed = edit.kind === 'create' && isParentNew;
+  return (
+    as('conflict', findConflict(edit, found, parent)) ??
+    as('blocker', findInvalidContent(edit, identity)) ??
+    as(isClosed ? 'closedParent' : 'blocker', findDenial(edit, found, parent, identity))
+  );
+}
+
+const isHidden = ({ kind }: Edit, { value, access }: Found): boolean =>
+  access === null || (value === null && kind !== 'setAcl');
+
+/** Says how the znode differs from what the user saw. It compares contents and not zxids, so a restored znode is the same. */
+function findConflict(edit: Edit, found?: Found, parent?: Found): string | null {
+  const path = pathText(edit.path);
+  if (found === undefined) {
+    if (edit.kind !== 'create') return `${path} has been deleted.`;
+    return parent === undefined ? `The parent of ${path} has been deleted.` : null;
+  }
+  const now = contentOf(found);
+  if (edit.kind === 'create') {
+    if (!sameAcl(now.acl, edit.after.acl))
+      return `${path} has been created, with the ACL ${aclListText(now.acl)}.`;
+    if (now.ephemeral) return `${path} has been created as an ephemeral znode.`;
+    return `${path} has been created with other data.`;
+  }
+  const seen =
+    edit.kind === 'delete'
+      ? edit.before
+      : { ...now, ...(edit.kind === 'set' ? { data: edit.before } : { acl: edit.before }) };
+  if (!sameBytes(now.data, seen.data))
+    return `The data of ${path} has changed to “${previewText(now.data)}”.`;
+  if (!sameAcl(now.acl, seen.acl))
+    return `The ACL of ${path} has changed to ${aclListText(now.acl)}.`;
+  if (now.ephemeral !== seen.ephemeral) return `${path} has been deleted and created again.`;
+  const hasChildren = (found.access?.childCount ?? 0) > 0;
+  return edit.kind === 'delete' && hasChildren ? `Znodes have been added under ${path}.` : null;
+}
+
+/** Why no server would accept what the edit writes. */
+function findInvalidContent(edit: Edit, identity: Identity): string | null {
+  if (edit.kind === 'delete') return null;
+  const [path, sizeBytes] = [pathText(edit.path), sizeOf(edit)];
+  if (sizeBytes > JUTE_MAX_BUFFER_BYTES)
+    return `${path} is too large: the request needs about ${sizeBytes} bytes, and the limit is ${JUTE_MAX_BUFFER_BYTES}.`;
+  if (edit.kind === 'set') return null;
+  return findAclProblem(path, edit.kind === 'create' ? edit.after.acl : edit.after, identity);
+}
+
+const NEEDS = {
+  create: [Perms.CREATE, 'create children'],
+  delete: [Perms.DELETE, 'delete children'],
+  set: [Perms.WRITE, 'set the data'],
+  setAcl: [Perms.ADMIN, 'set the ACL'],
+} as const;
+
+/** Why the znode or its parent does not allow the edit. */
+function findDenial(
+  { kind, path }: Edit,
+  found: Found | undefined,
+  parent: Found | undefined,
+  identity: Identity,
+): string | null {
+  if (kind === 'create' && parent?.access?.ephemeral === true)
+    return `${pathText(path)} cannot be created, because its parent is ephemeral.`;
+  if (kind === 'delete' && !identity.mayDelete)
+    return 'This tab’s link does not let it delete znodes.';
+  const isOfParent = kind === 'create' || kind === 'delete';
+  const access = (isOfParent ? parent : found)?.access;
+  const [perms, action] = NEEDS[kind];
+  // A hidden ACL may allow it.
+  if (!access || mayAllow(access.acl, perms, identity)) return null;
+  return `The ACL of ${pathText(isOfParent ? parentPath(path) : path)} does not let this tab ${action}.`;
+}

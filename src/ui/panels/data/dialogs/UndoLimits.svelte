@@ -1,0 +1,19 @@
+<!-- Says before a change what its Undo would not restore, and whether that would be slow. -->
+<script lang="ts">
+  import type { Preview } from '../change/planChange.ts';
+  import { describeDelay } from '../change/sequenceCounters.ts';
+  import ErrorList from './ErrorList.svelte';
+
+  const { preview, testid }: { preview: Preview; testid: string } = $props();
+
+  const delay = $derived(describeDelay(preview.undoCounters));
+</script>
+
+<ErrorList title="Undo could not restore everything." reasons={preview.undoLosses} {testid} />
+{#if delay !== null}<p class="muted small">Undo would be slow. {delay}</p>{/if}
+{#if preview.change.some(({ kind }) => kind === 'delete')}
+  <p class="muted small">
+    Undo does not restore ephemeral znodes. Container and TTL znodes come back as persistent ones,
+    because clients cannot read a znode’s mode.
+  </p>
+{/if}

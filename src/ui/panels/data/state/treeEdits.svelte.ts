@@ -1,0 +1,209 @@
+/** The user's writes in the Data tab, their outcomes, and their Undo. They outlive the session. */
+
+import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
+import { type LongWork, unwatched } from '../../../base/scheduling/longWork.ts';
+import { WorkState } from '../../../base/scheduling/work.svelte.ts';
+import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
+import { describeError, isConnectionLoss } from '../../../views/znodes/problemText.ts';
+import { applyChange } from '../change/applyChange.ts';
+import { type Change, type Edit, saveOf, withoutEdits, withoutSubtrees } from '../change/change.ts';
+import { deleteAnyway } from '../change/deletion.ts';
+import { ChangeRefusedError, isConflict } from '../change/obstacles.ts';
+import type { Preview } from '../change/planChange.ts';
+import type { Creation } from './creation.svelte.ts';
+import { type UnansweredWrite, wasDropped } from './droppedWrite.ts';
+import type { Problems } from './problems.svelte.ts';
+import type { SelectedZnode } from './selection.svelte.ts';
+import { type Action, addUndo, type Undo, undoOf } from './undo.ts';
+
+/** The tree of the current session. */
+export interface EditedTree {
+  readonly client: ZooKeeper;
+  readonly problems: Problems;
+  readSelected(): Promise<void>;
+  refresh(): Promise<void>;
+  showDeleted(root: string): void;
+  reveal(path: string): Promise<void>;
+}
+
+/** All attempts of one Delete dialog, which share an Undo. */
+export interface Deletion extends Action {
+  readonly written: Edit[];
+}
+
+/** An Undo that has refused with `problem`, and the part of it that would work. */
+interface PartialUndo {
+  readonly undo: Undo;
+  readonly problem: string;
+  readonly skipped: readonly string[];
+  readonly rest: Change;
+}
+
+export class TreeEdits {
+  tree: EditedTree;
+  /** The long task that no dialog shows. */
+  readonly work = new WorkState();
+  /** The creations that wait, or whose outcome is still shown. */
+  creations: readonly Creation[] = $state.raw([]);
+  /** Newest first. */
+  undos: readonly Undo[] = $state.raw([]);
+  /** The undo of the last action, until its notice goes. It then remains in the menu. */
+  offeredUndo: Undo | null = $state.raw(null);
+  partialUndo: PartialUndo | null = $state.raw(null);
+  #unanswered: (UnansweredWrite & { readonly action: Action }) | null = null;
+  #droppedText: string | null = null;
+
+  constructor(tree: EditedTree) {
+    this.tree = tree;
+  }
+
+  /** Resolves with the new znode's path, or null after an error. */
+  create(creation: Creation): Promise<string | null> {
+    this.#startWrite();
+    this.creations = [...this.creations, creation];
+    return creation.run(this.tree.client);
+  }
+
+  dismiss(creation: Creation): void {
+    this.creations = this.creations.filter((each) => each !== creation);
+  }
+
+  /** Saves a znode's data, unless it no longer is what the editor showed. */
+  save(after: Uint8Array, znode: SelectedZnode): Promise<boolean> {
+    const { path } = znode;
+    const written: Edit[] = [];
+    const write = () =>
+      applyChange(this.tree.client, saveOf(path, znode, after), unwatched, written);
+    return this.tree.problems.attempt(async () => {
+      try {
+        await this.#record({ kind: 'save', root: path }, written, 'setData', write);
+      } catch (error) {
+        // Beside the error, its notice would read as a success.
+        this.offeredUndo = null;
+        // The editor then shows the other value.
+        if (isConflict(error)) await this.tree.readSelected();
+        throw error;
+      }
+      await this.tree.readSelected();
+    });
+  }
+
+  /** Deletes what the preview has shown, or without one whatever is there. */
+  async remove(deletion: Deletion, preview: Preview | null, work: LongWork): Promise<void> {
+    const { root, written } = deletion;
+    // A subtree takes several writes, of which some may have been committed.
+    const op = preview?.change.length === 1 && written.length === 0 ? 'delete' : null;
+    await this.#record(deletion, written, op, async () => {
+      await (preview === null
+        ? deleteAnyway(this.tree.client, root, work, written)
+        : applyChange(this.tree.client, preview, work, written));
+      this.tree.showDeleted(root);
+    });
+    await this.tree.readSelected();
+  }
+
+  /** Applies the preview of Edit ACL or Import. */
+  async apply(action: Action, preview: Preview, work: LongWork): Promise<void> {
+    const written: Edit[] = [];
+    await this.#record(action, written, null, async () => {
+      await applyChange(this.tree.client, preview, work, written).finally(
+        () => void this.tree.refresh(),
+      );
+      if (action.kind === 'import') void this.tree.reveal(action.root);
+    });
+  }
+
+  /**
+   * Runs an Undo, or its {@link PartialUndo.rest}. What is not undone stays in the menu, since it may be the only copy,
+   * except for a save that has been overwritten.
+   */
+  runUndo(undo: Undo, change = undo.change): Promise<boolean> {
+    const { client, problems } = this.tree;
+    problems.ofAction = this.partialUndo = null;
+    return problems.attempt(async () => {
+      const written: Edit[] = [];
+      try {
+        await this.work.run('Undoing', null, (work) =>
+          applyChange(client, { change }, work, written),
+        );
+      } catch (cause) {
+        if (written.length > 0)
+          throw new Error(`Undo may be incomplete. ${describeError(cause)}`, { cause });
+        if (!(cause instanceof ChangeRefusedError)) throw cause;
+        if (undo.kind === 'save' && cause.isConflict) this.#replace(undo, []);
+        const skipped = cause.paths;
+        const problem = `Cannot undo. ${cause.message}`;
+        const rest = withoutSubtrees(change, skipped);
+        if (rest.length > 0 || skipped.length > 1)
+          this.partialUndo = { undo, problem, skipped, rest };
+        throw new Error(problem, { cause });
+      }
+      this.#replace(undo, withoutEdits(undo.change, change));
+      void this.tree.refresh();
+    });
+  }
+
+  /** Replaces "may or may not have been applied". */
+  showDropped(path: string): void {
+    this.tree.problems.ofAction = this.#droppedText = describeDroppedWrite(path);
+  }
+
+  /** Call when the connection is lost, since these notices would seem to be about that outage. */
+  hideDropped(): void {
+    if (this.tree.problems.ofAction === this.#droppedText) this.tree.problems.ofAction = null;
+    this.creations = this.creations.filter(({ outcome }) => outcome.kind !== 'dropped');
+  }
+
+  /** Finds out what became of the writes without a reply. Call it after reconnecting. */
+  async checkUnanswered(ondropped?: (path: string) => void): Promise<void> {
+    if (this.tree.client.readOnly) return;
+    for (const creation of this.creations) await creation.check(this.tree.client, ondropped);
+    const write = this.#unanswered;
+    if (write === null) return;
+    const isDropped = await wasDropped(this.tree.client, write);
+    if (this.#unanswered !== write) return;
+    this.#unanswered = null;
+    if (!isDropped) return;
+    const undo = this.undos.find(({ subject }) => subject === write.action);
+    if (undo !== undefined) this.#replace(undo, []);
+    this.showDropped(write.path);
+    ondropped?.(write.path);
+  }
+
+  /** A notice belongs to one write. Beside the next one, it would read as that one's result. */
+  #startWrite(): void {
+    this.tree.problems.ofAction = this.offeredUndo = null;
+    this.creations = this.creations.filter(({ isSettled }) => !isSettled);
+  }
+
+  /** Runs `write`, and offers to undo what it has added to `written`, even if it fails. `op` names its only request. */
+  async #record(
+    action: Action,
+    written: Change,
+    op: UnansweredWrite['op'] | null,
+    write: () => Promise<void>,
+  ): Promise<void> {
+    this.#startWrite();
+    const seenZxid = this.tree.client.lastZxid;
+    if (op !== null) this.#unanswered = null;
+    let isComplete = false;
+    try {
+      await write();
+      isComplete = true;
+    } catch (error) {
+      if (op !== null && isConnectionLoss(error))
+        this.#unanswered = { op, path: action.root, seenZxid, action };
+      throw error;
+    } finally {
+      this.offeredUndo = undoOf(action, written, isComplete);
+      if (this.offeredUndo !== null) this.undos = addUndo(this.undos, this.offeredUndo);
+    }
+  }
+
+  /** Leaves only `change` of an Undo, and removes it if that is empty. */
+  #replace(undo: Undo, change: Change): void {
+    const left = change.length === 0 ? [] : [{ ...undo, change }];
+    this.undos = this.undos.flatMap((each) => (each === undo ? left : each));
+    if (this.offeredUndo === undo) this.offeredUndo = null;
+  }
+}

@@ -1,0 +1,126 @@
+/** Reads the present state of some paths, or of a whole subtree. */
+
+import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
+import { parentPath } from '../../../../core/tree/paths.ts';
+import type { ACL } from '../../../../core/wire/dataRecords.ts';
+import { pathText } from '../../../../events/narration/index.ts';
+import { eachOf, type LongWork, withoutProgress } from '../../../base/scheduling/longWork.ts';
+import { isNoAuth } from '../../../views/znodes/problemText.ts';
+import { listNextLevel, nullIfMissing } from './subtree.ts';
+
+/** An existing znode. A part is null if its ACL hides that from this tab. Each version comes from the reply with its value. */
+export interface Found {
+  readonly value: { data: Uint8Array | null; stat: { version: number; mzxid?: bigint } } | null;
+  readonly access: Access | null;
+}
+
+interface Access {
+  readonly acl: readonly ACL[];
+  readonly aversion: number;
+  readonly ephemeral: boolean;
+  readonly childCount: number;
+  /** The number of its next sequential child. */
+  readonly nextNumber: number;
+}
+
+/** By path, parents first. A path that is not in it does not exist, or was not asked for. */
+export type Znodes = ReadonlyMap<string, Found>;
+
+export const NO_ZNODES: Znodes = new Map();
+
+/**
+ * Goes level by level, so that nothing is asked below a missing znode.
+ * @param known an earlier read, whose data is not fetched again if its `mzxid` is still the same
+ */
+export async function readZnodes(
+  client: ZooKeeper,
+  paths: ReadonlySet<string>,
+  work: LongWork,
+  known = NO_ZNODES,
+): Promise<Znodes> {
+  const znodes = new Map<string, Found>();
+  const mayExist = (path: string): boolean => {
+    const parent = znodes.get(parentPath(path));
+    return parent ? parent.access?.childCount !== 0 : path === '/' || !paths.has(parentPath(path));
+  };
+  const levels: string[][] = [];
+  for (const path of paths) (levels[path === '/' ? 0 : path.split('/').length] ??= []).push(path);
+  for (const level of Object.values(levels)) {
+    await eachOf(level.filter(mayExist), withoutProgress(work), async (path) => {
+      const found = await nullIfMissing(readZnode(client, path, known.get(path)?.value ?? null));
+      if (found !== null) znodes.set(path, found);
+    });
+  }
+  return znodes;
+}
+
+async function readZnode(client: ZooKeeper, path: string, known: Found['value']): Promise<Found> {
+  const reply = await client.getACL(path).catch(nullIfHidden);
+  if (reply === null) return { value: null, access: null };
+  const isKnown = known?.stat.mzxid === reply.stat.mzxid;
+  const value = isKnown ? known : await client.getData(path).catch(nullIfHidden);
+  return { value, access: accessOf(reply) };
+}
+
+function nullIfHidden(error: unknown): null {
+  if (isNoAuth(error)) return null;
+  throw error;
+}
+
+const accessOf = ({ acl, stat }: Awaited<ReturnType<ZooKeeper['getACL']>>): Access => ({
+  acl: acl ?? [],
+  aversion: stat.aversion,
+  ephemeral: stat.ephemeralOwner !== 0n,
+  childCount: stat.numChildren,
+  // `cversion` counts both creations and deletions of children.
+  nextNumber: (stat.cversion + stat.numChildren) / 2,
+});
+
+/**
+ * Reads `root` and its descendants, apart from the subtrees at `skipped`. Empty if `root` does not exist.
+ * @throws KeeperError NoAuth if this tab may not read one of them
+ */
+export async function readTree(
+  client: ZooKeeper,
+  root: string,
+  work: LongWork,
+  skipped: ReadonlySet<string> = new Set(),
+): Promise<Znodes> {
+  const znodes = new Map<string, Found>();
+  for (let level: readonly string[] = [root]; level.length > 0;) {
+    const parents: string[] = [];
+    const progress = (): void => work.progress(znodes.size);
+    const wanted = level.filter((path) => !skipped.has(path));
+    await eachOf(wanted, { ...work, progress }, async (path) => {
+      const replies = await nullIfMissing(Promise.all([client.getData(path), client.getACL(path)]));
+      if (replies === null) return;
+      const [value, access] = replies;
+      znodes.set(path, { value, access: accessOf(access) });
+      // Most znodes are leaves, which saves the requests for their children.
+      if (access.stat.numChildren > 0) parents.push(path);
+    });
+    level = await listNextLevel(client, root, parents, work);
+  }
+  // Cancelling during the last read must also stop the caller's next step.
+  work.signal.throwIfAborted();
+  return znodes;
+}
+
+/** @throws Error if `root` is not among them */
+export function checkFound(znodes: Znodes, root: string): void {
+  if (!znodes.has(root)) throw new Error(`${pathText(root)} no longer exists.`);
+}
+
+/** What a client can read of a znode, and write back. */
+export interface Content {
+  readonly data: Uint8Array | null;
+  readonly acl: readonly ACL[];
+  readonly ephemeral: boolean;
+}
+
+/** Hidden parts are empty. A change that depends on them is refused. */
+export const contentOf = ({ value, access }: Found): Content => ({
+  data: value?.data ?? null,
+  acl: access?.acl ?? [],
+  ephemeral: access?.ephemeral ?? false,
+});

@@ -1,0 +1,28 @@
+/** What a row of the tree shows beside its znode's name. */
+
+import { sessionId } from '../../../../core/wire/ids.ts';
+import type { SessionSource } from '../../../state/roomSessions.ts';
+import { shortSessionText } from '../../../state/sessionOwners.ts';
+import type { RowSummary } from '../../../views/znodes/treeRows.ts';
+import { describeLag } from '../marks/replicas.ts';
+import type { RoomMarks } from '../marks/roomMarks.ts';
+import type { Preview } from './previews.ts';
+
+export interface RowSources {
+  readonly sessions?: SessionSource;
+  readonly marks: () => RoomMarks;
+  readonly unsaved?: { has(path: string): boolean };
+}
+
+export function summarizeRow(
+  { text: preview, stat }: Preview,
+  { sessions, marks }: RowSources,
+): RowSummary {
+  if (stat === null) return { preview, tag: 'no access' };
+  const lag = describeLag(marks().replicas, stat);
+  const { ephemeralOwner: id } = stat;
+  if (id === 0n) return { preview, lag };
+  const owner = sessions?.owners.of(id);
+  const name = owner?.kind === 'page' ? `tab ${owner.sid}` : `session ${shortSessionText(id)}`;
+  return { preview, lag, tag: `ephemeral · ${name}`, expiry: marks().expiryOf(sessionId(id)) };
+}
