@@ -5,19 +5,19 @@
   const MAX_SHOWN_COUNT = 100;
 </script>
 
-{#if lines.length > 0}
+<!-- As an item of a dialog's grid, a scrolling box would shrink to nothing. -->
+<div hidden={lines.length === 0}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
   <pre tabindex="0" translate="no" data-testid={testid}>{
     lines.slice(0, MAX_SHOWN_COUNT).join('\n')
   }</pre>
-{/if}
+</div>
 {#if lines.length > MAX_SHOWN_COUNT}
   <p class="muted">… and {lines.length - MAX_SHOWN_COUNT} more</p>
 {/if}
 
 <style>
   pre {
-    flex: none;
     max-height: var(--list-height, 10rem);
     padding: var(--space-2) var(--space-3);
     overflow-y: auto;

@@ -72,7 +72,7 @@
     <Notice tone="danger" ondismiss={() => problems.clear()} data-testid="problem">
       {problems.shown}
       {#if partial !== null}
-        These znodes and their descendants would be skipped:
+        Subtrees to skip:
         <LineList lines={partial.skipped.map(pathText)} testid="undo-skipped" />
         <button
           class="link"
