@@ -23,9 +23,10 @@ export async function previewDeletion(
   root: string,
   work: LongWork,
 ): Promise<Preview> {
+  const [identity, zxid] = [await identityOf(client), client.lastZxid];
   const { tree, znodes } = await readWithParent(client, root, work);
   checkFound(tree, root);
-  return previewChange(deletionOf(tree), znodes, await identityOf(client), work);
+  return { ...(await previewChange(deletionOf(tree), znodes, identity, work)), zxid };
 }
 
 /** A client that never pauses can win every round. */
