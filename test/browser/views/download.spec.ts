@@ -3,7 +3,15 @@
 import { readFileSync } from 'node:fs';
 import { unzipSync } from 'fflate';
 import { servesWithout, write } from '../harness/ensemble.ts';
-import { closeTab, newLink, openTab, openWithoutViews, serving, status } from '../harness/room.ts';
+import {
+  closeTab,
+  newLink,
+  openTab,
+  openWithoutViews,
+  seated,
+  serving,
+  status,
+} from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test(
@@ -12,7 +20,8 @@ test(
   async ({ context, appUrl }) => {
     const url = appUrl + newLink(3);
     const first = await openWithoutViews(context, url);
-    await expect.poll(async () => (await status(first)).sid).toBe(1);
+    await seated(first);
+    expect((await status(first)).sid).toBe(1);
     const others = [
       await openWithoutViews(context, url),
       await openWithoutViews(context, url),
