@@ -50,6 +50,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'kazoo’s own client, read-only and SASL tests, run against three Tabkeeper servers',
   ],
   [
+    'clients/lockMarks.test.ts',
+    'kazoo’s and Curator’s locks under client faults, which a test’s report must not mark',
+  ],
+  [
     'clients/readOnly.test.ts',
     'read-only mode between each implementation’s client and the other’s server',
   ],

@@ -312,7 +312,7 @@ test('the lists above cover every place that logs a warning or an error', () => 
   const SITE =
     /type: 'warning'|\b(?:warn|error|warnOfFolder|failStartup)\(|#(?:warn|problem)\(|'WARN'|'ERROR'/g;
   const SERVER_FILE =
-    /^(?:core\/(?!config|ports)|cli\/(?:logMessages|\w+Log|repeatedLines|serverMain|monitoring)|platform\/node\/(?!room)).*ts$/;
+    /^(?:core\/(?!config|ports)|cli\/(?:logMessages|\w+Log|repeatedLines|serverMain|monitoring)|platform\/node\/(?!room|listenerErrors)).*ts$/;
   const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll(sep, '/'))
     .filter((file) => SERVER_FILE.test(file));

@@ -90,7 +90,9 @@ test('a session or a timeout of the wrong type is refused', () => {
   const session = { ...SESSION, password: untyped('BwcHBw==') };
   expect(() => fakeWorld({ session })).toThrow('session.password must be a Uint8Array');
   expect(() => fakeWorld({ session: untyped({}) })).toThrow('session.sessionId must be a bigint');
-  expect(() => fakeWorld({ sessionTimeoutMs: untyped(true) })).toThrow('sessionTimeoutMs is true');
+  expect(() => fakeWorld({ sessionTimeoutMs: untyped(true) })).toThrow(
+    /^sessionTimeoutMs must be .*, not true$/,
+  );
 });
 
 test('null sets no watch', async () => {

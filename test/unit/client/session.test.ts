@@ -199,8 +199,10 @@ describe('a lost connection', () => {
 
 describe('an invalid option', () => {
   it('is refused by name', () => {
-    expect(() => fakeWorld({ sessionTimeoutMs: NaN })).toThrow('sessionTimeoutMs is NaN; it takes');
-    expect(() => fakeWorld({ juteMaxBufferBytes: 0 })).toThrow('juteMaxBufferBytes is 0');
+    expect(() => fakeWorld({ sessionTimeoutMs: NaN })).toThrow(
+      'sessionTimeoutMs must be a number from 1 to 2147483647, not NaN',
+    );
+    expect(() => fakeWorld({ juteMaxBufferBytes: 0 })).toThrow('juteMaxBufferBytes must be');
     expect(() => fakeWorld({ maxReconnectPauseMs: -1 })).toThrow('a number from 0 to 2147483647');
   });
 });

@@ -82,7 +82,8 @@ export class EventList {
   /** Spells out the names of strings, and notes the names of objects. */
   #formatType(node: ts.Node): string {
     if (!ts.isTypeReferenceNode(node)) {
-      let text = node.getText();
+      // The formatter starts a union of several lines with a bar.
+      let text = node.getText().replace(/^\|\s*/, '');
       node.forEachChild(
         (child) => void (text = text.replace(child.getText(), this.#formatType(child))),
       );

@@ -4,7 +4,7 @@ import { findMockingTests, findUnseededTests } from '../../testFiles.ts';
 const isolated = findMockingTests('test/unit');
 
 test.each([
-  ['a global', 'ui/base/util/recentRooms'],
+  ['a global', 'ui/base/util/storedDraft'],
   ['the timers', 'testing/fakeTimers'],
   ['IndexedDB', 'platform/browser/strictStore'],
   ['a module of Node through a helper', 'platform/node/freeSpace'],

@@ -38,6 +38,14 @@ function describeAfter(
     .map(({ timeMs, text }) => (formatTime(timeMs - startMs) + text).trim());
 }
 
+it('lists the command that expires a session before that expiry, although a tab records it later', () => {
+  const lines = describeAfter(0, [
+    [1_000, closed(7n, true, ['/owner'])],
+    [1_020, fault('expire 0x7')],
+  ]);
+  expect(lines).toEqual(['1.0 s  expire 0x7', '1.0 s  session 0x7 expired, which deleted /owner']);
+});
+
 it('lists the faults, elections and expiries of this test in order, each once', () => {
   const lines = describeAfter(1_000, [
     [500, fault('freeze 1')],
