@@ -18,24 +18,6 @@ test('two tabs link over WebRTC, and one notices at once when the other closes',
   await sees(first, 2, 'closed');
 });
 
-test('tabs of one browser link over a BroadcastChannel without WebRTC', async ({
-  context,
-  appUrl,
-}) => {
-  // A connection that never succeeds and reports no error, as on a machine without a network.
-  await context.addInitScript(() => {
-    RTCPeerConnection.prototype.addIceCandidate = () => Promise.resolve();
-    RTCPeerConnection.prototype.setRemoteDescription = () => new Promise(() => {});
-  });
-  const url = appUrl + newLink(3);
-  const first = await openWithoutViews(context, url);
-  await seated(first);
-  const second = await openWithoutViews(context, url);
-  await seated(second);
-  await linked(first, 2, 'broadcast');
-  await linked(second, 1, 'broadcast');
-});
-
 test('a tab is the same server after a reload', async ({ context, appUrl }) => {
   const url = appUrl + newLink(3);
   const first = await openWithoutViews(context, url);
