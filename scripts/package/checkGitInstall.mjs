@@ -68,7 +68,7 @@ function install() {
   writeFileSync(join(consumer, 'package.json'), '{ "name": "consumer", "version": "1.0.0" }');
   const address = `git+${pathToFileURL(repository).href}`;
   // npm 12 installs nothing from git without the setting that the manual gives.
-  const manual = readFileSync(join(project, 'docs/testing-with-tabkeeper.md'), 'utf8');
+  const manual = readFileSync(join(project, 'docs/testing-details.md'), 'utf8');
   const [, settings] = /```ini\n([^`]*)```/.exec(manual) ?? [];
   if (settings === undefined) throw new Error('the manual has no settings for .npmrc');
   writeFileSync(join(consumer, '.npmrc'), settings);

@@ -5,7 +5,7 @@
  *   docs/testing-with-tabkeeper.md, the last release's programs, and every release's data directories (test/package/released)
  * - `examples`: docs/examples/playwright, and the fixtures on the oldest supported Playwright
  * - `released`: the last release's Playwright specs, and every release's browser data. Other arguments select files.
- * - `firefox`: the README's test, a partition, a crash and a restart of the browser, in the system's Firefox
+ * - `firefox`: the manual's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
  *
  * `--only <pattern>` selects steps by name. Later steps use the programs that the `types` step compiles.
@@ -40,7 +40,7 @@ const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
 /** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
 const LAST_RELEASE = '619d2a16';
-const RECIPES = 'docs/testing-with-tabkeeper.md';
+const RECIPES = ['docs/testing-with-tabkeeper.md', 'docs/testing-details.md'];
 const API_PAGES = ['docs/api.md', 'docs/all-events.md', 'docs/formats.md'];
 const IN_NODE = 'An ensemble in Node';
 /** The room server's address in the recipes. */
@@ -204,10 +204,10 @@ function clientsAreSmall() {
 
 /** The first `js` or `ts` example under that heading of the testing page. */
 function recipe(heading) {
-  const page = readFileSync(join(project, RECIPES), 'utf8');
+  const page = RECIPES.map((file) => readFileSync(join(project, file), 'utf8')).join('\n');
   const section = page.split(`# ${heading}\n`)[1]?.split(/\n##+ /)[0];
   const code = section && /```(?:js|ts)\n([\s\S]*?)```/.exec(section)?.[1];
-  if (!code) throw new Error(`${RECIPES} has no example under "${heading}"`);
+  if (!code) throw new Error(`the manual has no example under "${heading}"`);
   return code;
 }
 
@@ -365,6 +365,7 @@ function playwrightExamples() {
   cpSync(join(installed, 'docs/examples/playwright'), join(scratch, 'cluster-tests'), {
     recursive: true,
   });
+  writeFileSync(join(scratch, 'cluster-tests/manual.spec.ts'), recipe('Your own application'));
   console.log(run(process.execPath, [playwrightCli, 'test', '--config', 'cluster-tests']).trim());
 }
 
@@ -394,10 +395,7 @@ function onOldestPlaywright({ filename }) {
 function inFirefox({ filename }) {
   const cwd = join(scratch, 'firefox');
   installPlaywright(cwd, filename, PLAYWRIGHT_FOR_FIREFOX);
-  const readme = readFileSync(join(project, 'README.md'), 'utf8');
-  const [, test] = /```ts\n([^`]*'tabkeeper\/playwright'[^`]*)```/.exec(readme) ?? [];
-  if (test === undefined) throw new Error('README.md has no Playwright test');
-  writeFileSync(join(cwd, 'readme.spec.ts'), test);
+  writeFileSync(join(cwd, 'example.spec.ts'), recipe('A room of tabs in Playwright'));
   writeFileSync(join(cwd, 'restart.spec.ts'), recipe('Restart the browser'));
   const launchOptions = { executablePath: findFirefox() };
   runOwnPlaywright(cwd, { browserName: 'firefox', channel: 'moz-firefox', launchOptions });

@@ -1,4 +1,4 @@
-/** The recipe for a page that is a client of a tab (docs/testing-with-tabkeeper.md), in a page of another origin. */
+/** The recipe for a page that is a client of a tab (docs/testing-details.md), in a page of another origin. */
 
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -49,7 +49,7 @@ export async function simulate(program: Program, options: SimulateOptions = {}):
     file = await saveFilmText(`${failure.message.slice(0, MAX_TITLE_LENGTH)} ${hash}`, film);
   } catch (error) {
     throw new SimulationError(
-      `${text}\nThe film could not be saved: ${String(error)}`,
+      `${text}\nThe recording could not be saved: ${String(error)}`,
       failure,
       null,
     );

@@ -14,7 +14,7 @@
 </script>
 
 {#await openFilm(file)}
-  <p class="padded muted" role="status">Opening the film…</p>
+  <p class="padded muted" role="status">Opening the recording…</p>
 {:then film}
   <FilmPlayer {film} title={film.title || file.path} />
 {:catch error}

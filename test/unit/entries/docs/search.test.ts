@@ -40,6 +40,11 @@ it.each([
   ['remove a server', /reconfiguration#.*remove/],
   ['why does a refused write get a zxid', /refused-write/],
   ['how long until a hung leader is noticed', /hung-leader/],
+  ['replace a server with a lost disk', /replace-a-server-with-a-lost-disk/],
+  ['round or epoch', /round-or-epoch/],
+  ['add a server', /add-a-server/],
+  ['change the port', /hosting#change-the-port/],
+  ['keyboard shortcuts', /keyboard-shortcuts/],
   ['lose a reply', /a-lost-reply-or-request/],
 ])('answers "%s" in the first three hits', (query, answer) => {
   expect(findLinks(query).slice(0, 3).join(' ')).toMatch(answer);

@@ -41,6 +41,6 @@ test('a failure rejects with the account, the replay option and a saved film', a
 test('a film that cannot be saved does not hide the failure', async () => {
   writeFileSync(join(folder, 'tabkeeper-films'), 'a file where the folder should be');
   const { message, filmFile } = await errorOfBuggyCounter();
-  expect(message).toMatch(/^Assertion failed: [^]*The film could not be saved: .*EEXIST/);
+  expect(message).toMatch(/^Assertion failed: [^]*The recording could not be saved: .*EEXIST/);
   expect(filmFile).toBeNull();
 });

@@ -21,6 +21,8 @@
   const lessons = CHAPTERS.flatMap((chapter) => chapter.lessons);
   const finishedCount = $derived(lessons.filter(({ id }) => progress.isFinished(id)).length);
   const next = $derived(lessons.find(({ id }) => !progress.isFinished(id)));
+
+  const totalMinutes = CHAPTERS.reduce((sum, { minutes }) => sum + minutes, 0);
 </script>
 
 <svelte:head>
@@ -33,8 +35,9 @@
     <header>
       <h1>Learn ZooKeeper</h1>
       <p class="lead muted">
-        The basics take {CHAPTERS[0]?.minutes} minutes. Predict what a cluster will do, then watch
-        it happen, even when your answer is wrong.
+        The basics take {CHAPTERS[0]?.minutes} minutes, and all lessons about {totalMinutes}, plus
+        the quiz and the challenges. Predict what a cluster will do, then watch it happen, even when
+        your answer is wrong.
       </p>
       <div class="row">
         <a

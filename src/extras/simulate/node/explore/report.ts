@@ -76,7 +76,7 @@ export function formatFailure(failure: Failure): string {
     ...(exit === 'timeout' ? [RAISE_TIMEOUT] : []),
     `To repeat this run, add --replay "${replay}"`,
     film === null
-      ? `The film could not be saved: ${filmError}`
+      ? `The recording could not be saved: ${filmError}`
       : `To watch it: ${filmCommand(film)}`,
     '',
   ].join('\n');

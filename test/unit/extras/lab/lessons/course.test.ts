@@ -63,6 +63,15 @@ it('names an existing lesson for each scored question', () => {
   expect(IDS).toEqual(expect.arrayContaining(named));
 });
 
+it('refers only to lessons of the Basics in their quiz', () => {
+  const { lessons = [], quizzes = [] } = CHAPTERS[0] ?? {};
+  const named = quizzes.flatMap(({ lesson }) =>
+    lesson.steps.flatMap(({ question }) => question?.taughtBy ?? []),
+  );
+  expect(named).toHaveLength(10);
+  expect(lessons.map(({ id }) => id)).toEqual(expect.arrayContaining(named));
+});
+
 it('does not reveal the right answer by its position', () => {
   for (const position of [0, -1]) {
     const rightHere = QUESTIONS.filter(({ answers }) => answers.at(position)?.isRight);
