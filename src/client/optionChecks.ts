@@ -1,5 +1,7 @@
 /** The checks of the options of clients, ensembles and simulations. Test runners and JavaScript do not check types. */
 
+import { excerpt } from '../core/base/userText.ts';
+
 const MAX_ITEM_COUNT = 20;
 
 /** A mistake in a program's call. Over HTTP it is a bad request. */
@@ -9,7 +11,7 @@ export class ArgumentError extends TypeError {}
 export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
 
 function describe(value: unknown, isItem = false): string {
-  if (typeof value === 'string') return `'${value}'`;
+  if (typeof value === 'string') return `'${excerpt(value)}'`;
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value) && !isItem && value.length <= MAX_ITEM_COUNT)
@@ -40,7 +42,7 @@ export function describeUnknownOption(
   const similar = known.filter((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice =
     similar.length > 0 ? `try ${similar.join(', ')}` : `its options are ${known.join(', ')}`;
-  return `${owner} has no option "${name}"; ${advice}`;
+  return `${owner} has no option "${excerpt(name)}"; ${advice}`;
 }
 
 /** Refuses options that would have no effect, such as misspelt ones. */

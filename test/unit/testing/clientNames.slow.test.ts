@@ -60,7 +60,7 @@ test('the history and the film name each session of a recipe, and no other', asy
 test('a wrong name opens no session', async () => {
   const ensemble = await start();
   await expect(ensemble.connect({ name: 'a\nb' })).rejects.toThrow(
-    "a client's name must be one line of plain text with 1 to 40 characters, such as 'billing', not 'a\\nb'",
+    "a client's name must be one line of plain text with 1 to 40 characters, such as 'billing', not 'a\\u000ab'",
   );
   expect(ensemble.sessions.size).toBe(0);
 });

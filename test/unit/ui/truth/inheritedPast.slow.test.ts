@@ -431,9 +431,13 @@ test('only a tab of the donor’s browser inherits values and ACLs', async () =>
   const guest = await room.open(5, { isGuest: true });
   expect(findSecrets(guest)).toEqual([]);
   const { lines = [] } = readRows(room, 5).find(({ kind }) => kind === 'write') ?? {};
-  expect(lines.map(({ text }) => text).slice(1)).toEqual(
-    ['create', 'set', 'set', 'setACL', 'delete'].map((action) => `${action} /vault`),
-  );
+  expect(lines.map(({ text }) => text).slice(1)).toEqual([
+    'create /vault',
+    'set /vault',
+    'set /vault in a multi',
+    'setACL /vault',
+    'delete /vault',
+  ]);
   const replay = lines[1]?.replay && buildReplay(guest.timeline, lines[1].replay);
   expect(replay?.steps.map(({ kind }) => kind)).toContain('forward');
 });
