@@ -154,18 +154,24 @@ async function takeSeat(
     return refuse(linkMismatchText(knownServers, link.servers));
   }
   // A reload gains a vote if another tab has stored one meanwhile, but keeps its seat.
-  const lastSid =
-    readLastSid(link, sidStorage) ??
-    (isReload === true ? readLastSid({ ...link, secret: null }, sidStorage) : null);
+  const ownSid = readLastSid(link, sidStorage);
+  const watchingSid = isReload === true ? readLastSid({ ...link, secret: null }, sidStorage) : null;
+  const lastSid = ownSid ?? watchingSid;
   const result = await joining.claimSeat(lastSid, isNewRoom, wantsNewObserver);
   if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
-  preferSeat(link, result.seat.sid, sidStorage);
+  if (ownSid !== null || result.seat.sid !== watchingSid)
+    preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;
 }
 
 /** Makes this tab try that seat first whenever it joins the room. */
 export function preferSeat(link: RoomLink, sid: number, sidStorage: SidStorage | null): void {
   sidStorage?.(lastSidKey(link)).write(String(sid));
+}
+
+/** Call when a tab opens a link, so that a reload before it is seated does not return to the seat from which it watched. */
+export function forgetWatchingSeat(link: RoomLink, sidStorage: SidStorage): void {
+  if (getRoomRight(link) !== 'watch') sidStorage(lastSidKey({ ...link, secret: null })).write(null);
 }
 
 function refuse(reason: string): never {

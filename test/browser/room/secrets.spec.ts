@@ -250,6 +250,23 @@ test.describe('away from loopback', () => {
     expect(await seated(await visit(context, link))).toBe(1);
   });
 
+  test('a former watcher that reloads before its click still takes a voter’s seat', async ({
+    context,
+  }) => {
+    const link = invitationUrl(HOSTED + newLink(1), withoutControl);
+    const tab = await visit(context, HOSTED);
+    await tab.evaluate(
+      (room) => sessionStorage.setItem(`tabkeeper/${room}/watchingSid`, '2'),
+      readRoomId(link),
+    );
+    await tab.goto('about:blank');
+    await tab.goto(link);
+    await expect(tab.getByTestId('join-room')).toBeVisible();
+    await tab.reload();
+    await tab.getByTestId('join-room').click();
+    expect(await seated(tab)).toBe(1);
+  });
+
   test('the creator’s tabs and the fixtures’ need no click', async ({ context }) => {
     const first = await visit(context, HOSTED);
     await first.getByTestId('open-room').click();
