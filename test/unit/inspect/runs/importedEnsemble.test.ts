@@ -86,6 +86,13 @@ test.each<[string, Record<string, number | null>, readonly string[]]>([
   ['large ids are renumbered', { a: 30, b: 10, c: 20 }, ['1 b', '2 c', '3 a']],
   ['an old history is no server', { a: 1, 'a/superseded-1': null }, ['1 a']],
   ['a backup within a directory is no server', { a: 1, 'a/version-2.bak': null }, ['1 a']],
+  [
+    'an archive within a directory is no server',
+    { zk1: 1, 'zk1/backup.tar.gz': null, zk3: 3 },
+    ['1 zk1', '3 zk3'],
+  ],
+  ['a backup within the top level is no server', { '': 1, 'old/copy': null }, ['1 ']],
+  ['a folder with a longer name is no backup', { zk1: 1, zk10: null }, ['1 zk1', '2 zk10']],
 ])('if the voters are unknown, %s', (_, ids, expected) => {
   const { servers } = identifyEnsemble(youngIn(ids));
   expect(
