@@ -74,6 +74,18 @@ test('a dataLogDir joins a dataDir that still has older logs, but another server
   expect(foldersWith('zk2/data/version-2/log.9')).toEqual(['zk1/data', 'zk2/data']);
 });
 
+test.each([
+  ['zk1/datalog', 'zk3/data'],
+  ['zk1.zip/mnt/ssd/zk', 'zk3/data'],
+  ['txn/logs/zk1', 'data/zk3'],
+  ['zk1/disk2', 'zk3/disk1'],
+  ['10.0.1.2/datalog', '10.0.2.1/data'],
+])('the logs in %s do not join the only dataDir, %s, which is another server’s', (logs, data) => {
+  const own = [`${data}/myid`, `${data}/version-2/snapshot.0`];
+  const log = `${logs}/version-2/log.1`;
+  expect(group(log, ...own)).toEqual({ [logs]: [log], [data]: own });
+});
+
 test('a myid beside zoo.cfg is no server of its own', () => {
   const data = ['var/lib/zookeeper/version-2/log.1', 'var/lib/zookeeper/version-2/snapshot.0'];
   expect(group(...data, 'etc/zookeeper/conf/myid')).toEqual({ 'var/lib/zookeeper': data });
