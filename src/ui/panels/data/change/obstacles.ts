@@ -48,6 +48,8 @@ const NO_BYTES = new Uint8Array();
 /** Whether the tree already is as the edit wants it. */
 export function isDone(edit: Edit, found: Found | undefined): boolean {
   if (found === undefined) return edit.kind === 'delete' || edit.isOptional === true;
+  if (edit.kind === 'create' && edit.czxid !== undefined && edit.czxid === found.access?.czxid)
+    return true;
   if (isHidden(edit, found)) return false;
   const { data, acl, ephemeral } = contentOf(found);
   switch (edit.kind) {

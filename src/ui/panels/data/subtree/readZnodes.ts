@@ -21,6 +21,8 @@ interface Access {
   readonly childCount: number;
   /** The number of its next sequential child. */
   readonly nextNumber: number;
+  /** Missing if the znode is only planned. */
+  readonly czxid?: bigint;
 }
 
 /** By path, parents first. A path that is not in it does not exist, or was not asked for. */
@@ -70,6 +72,7 @@ function nullIfHidden(error: unknown): null {
 const accessOf = ({ acl, stat }: Awaited<ReturnType<ZooKeeper['getACL']>>): Access => ({
   acl: acl ?? [],
   aversion: stat.aversion,
+  czxid: stat.czxid,
   ephemeral: stat.ephemeralOwner !== 0n,
   childCount: stat.numChildren,
   // `cversion` counts both creations and deletions of children.
