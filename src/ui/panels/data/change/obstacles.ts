@@ -112,6 +112,12 @@ function findConflict(edit: Edit, found?: Found, parent?: Found): string | null 
   if (!sameAcl(now.acl, seen.acl))
     return `The ACL of ${path} has changed to ${aclListText(now.acl)}.`;
   if (now.ephemeral !== seen.ephemeral) return `${path} has been deleted and created again.`;
+  if (
+    edit.kind === 'delete' &&
+    now.ephemeral &&
+    found.access?.ephemeralOwner !== edit.ephemeralOwner
+  )
+    return `${path} now belongs to another session.`;
   const hasChildren = (found.access?.childCount ?? 0) > 0;
   return edit.kind === 'delete' && hasChildren ? `Znodes have been added under ${path}.` : null;
 }

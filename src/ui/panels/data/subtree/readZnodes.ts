@@ -21,8 +21,9 @@ interface Access {
   readonly childCount: number;
   /** The number of its next sequential child. */
   readonly nextNumber: number;
-  /** Missing if the znode is only planned. */
+  /** These two are missing if the znode is only planned. */
   readonly czxid?: bigint;
+  readonly ephemeralOwner?: bigint;
 }
 
 /** By path, parents first. A path that is not in it does not exist, or was not asked for. */
@@ -73,6 +74,7 @@ const accessOf = ({ acl, stat }: Awaited<ReturnType<ZooKeeper['getACL']>>): Acce
   acl: acl ?? [],
   aversion: stat.aversion,
   czxid: stat.czxid,
+  ephemeralOwner: stat.ephemeralOwner,
   ephemeral: stat.ephemeralOwner !== 0n,
   childCount: stat.numChildren,
   // `cversion` counts both creations and deletions of children.
