@@ -25,8 +25,8 @@ export interface CounterPlan {
   /** The number of placeholders that each parent needs. */
   readonly placeholders: ReadonlyMap<string, number>;
   readonly placeholderCount: number;
-  /** Says which counters stay too low, and why. */
-  readonly warnings: readonly string[];
+  /** For each parent whose counter stays too low, says why. */
+  readonly warnings: ReadonlyMap<string, string>;
 }
 
 /**
@@ -48,7 +48,7 @@ export async function planCounters(
     queues.set(parentPath(path), queue);
   });
   const placeholders = new Map<string, number>();
-  const warnings: string[] = [];
+  const warnings = new Map<string, string>();
   for (const [parent, { acl, numbers }] of queues) {
     const reached = result.get(parent)?.access?.nextNumber ?? 0;
     const mayDelete = identity.mayDelete && mayAllow(acl, Perms.DELETE, identity);
@@ -56,7 +56,8 @@ export async function planCounters(
     const gaps = numbers.map((number) => number + 1 - reached);
     const count = gaps.reduce((most, gap) => (gap > most && gap <= limit ? gap : most), 0);
     if (count > 0) placeholders.set(parent, count);
-    if (gaps.some((gap) => gap > limit)) warnings.push(describeLowCounter(parent, mayDelete));
+    if (gaps.some((gap) => gap > limit))
+      warnings.set(parent, describeLowCounter(parent, mayDelete));
   }
   const placeholderCount = [...placeholders.values()].reduce((sum, count) => sum + count, 0);
   return { placeholders, placeholderCount, warnings };
