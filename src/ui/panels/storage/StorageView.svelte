@@ -82,6 +82,12 @@
   </button>
 {/snippet}
 
+{#snippet downloadOwn()}
+  <button class="small" onclick={() => void storage.download()} data-testid="download-own">
+    Download this server’s damaged disk
+  </button>
+{/snippet}
+
 <div data-testid="storage-view">
   <div class="toolbar">
     <h2 class="grow">Files</h2>
@@ -100,7 +106,11 @@
   <div class="stack content">
     <WorkBar work={storage.work} countText={sizeText} />
     {#if storage.message !== null}
-      <Notice data-testid="storage-outcome" ondismiss={() => (storage.message = null)}>
+      <Notice
+        data-testid="storage-outcome"
+        actions={storage.hasSkippedOwnDisk ? downloadOwn : undefined}
+        ondismiss={() => (storage.message = null)}
+      >
         {storage.message}
       </Notice>
     {/if}

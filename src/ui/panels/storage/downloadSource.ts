@@ -24,19 +24,28 @@ export function listOtherDisks(server: Server): readonly number[] {
   return serving || hasOwnData ? [] : server.storedSids.filter((each) => each !== Number(sid));
 }
 
-/** @param newestSid null if no disks were compared */
+/**
+ * @param newestSid null if no disks were compared, or none is usable
+ * @param skippedSids the unusable disks, apart from the saved one
+ */
 export function describeSource(
   newestSid: number | null,
   isServing: boolean,
   members: readonly Pick<Member, 'kind' | 'disk'>[],
+  skippedSids: readonly number[],
 ): readonly string[] {
   const hasVoterElsewhere = members.some(
     ({ kind, disk }) => kind === 'participant' && (disk === 'elsewhere' || disk === 'unknown'),
   );
+  const newestText =
+    skippedSids.length === 0
+      ? `It is server ${newestSid}’s disk, the newest in this browser.`
+      : `It is server ${newestSid}’s disk, the newest usable one in this browser.`;
   return [
-    ...(newestSid === null
-      ? []
-      : [`It is server ${newestSid}’s disk, the newest in this browser.`]),
+    ...(newestSid === null ? [] : [newestText]),
+    ...skippedSids.map(
+      (sid) => `Server ${sid}’s disk is damaged and was skipped. It may have later writes.`,
+    ),
     ...(isServing || !hasVoterElsewhere ? [] : ['Other browsers may have later writes.']),
   ];
 }

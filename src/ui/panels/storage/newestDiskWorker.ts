@@ -15,32 +15,40 @@ interface Disk {
   readonly databaseName: string;
 }
 
-export interface NewestDisk {
+interface NewestDisk {
   readonly sid: number;
   /** Its last transaction. */
   readonly zxid: Zxid;
+}
+
+export interface DiskChoice {
+  /** Null if no disk has usable data. */
+  readonly newest: NewestDisk | null;
+  /** The disks that could not be compared, because they are damaged or a server would not start on them. */
+  readonly unusableSids: readonly number[];
 }
 
 /** The first disk wins a tie. `refusal` says why one of them is unusable. */
 async function loadNewest(disks: readonly Disk[]) {
   let newest: (NewestDisk & { readonly files: readonly NamedBytes[] }) | null = null;
   let refusal: string | null = null;
+  const unusableSids: number[] = [];
   for (const { sid, databaseName } of disks) {
     const [set] = groupFilesByServer(await new StoredDirectory(databaseName).read());
     if (set === undefined) continue;
     const { plan, files } = await prepareRestore(set, new WorkerClock());
     refusal ??= plan.refusal;
+    if (plan.started === null) unusableSids.push(sid);
     if (plan.started !== null && plan.started.zxid > (newest?.zxid ?? 0n))
       newest = { sid, zxid: plan.started.zxid, files };
   }
-  return { newest, refusal };
+  return { newest, refusal, unusableSids };
 }
 
 export class NewestDiskWorker {
-  /** Null if none has usable data. */
-  async find(disks: readonly Disk[]): Promise<NewestDisk | null> {
-    const { newest } = await loadNewest(disks);
-    return newest && { sid: newest.sid, zxid: newest.zxid };
+  async find(disks: readonly Disk[]): Promise<DiskChoice> {
+    const { newest, unusableSids } = await loadNewest(disks);
+    return { newest: newest && { sid: newest.sid, zxid: newest.zxid }, unusableSids };
   }
 
   /** Starts the room `link` with the newest data. @throws Error with a message for the user if none is usable */

@@ -17,7 +17,7 @@ import { committedZxid } from './committedZxid.ts';
 import { describeSource } from './downloadSource.ts';
 import type { LabFile } from './labFile.ts';
 import { makeNewestDiskWorker } from './makeStorageWorker.ts';
-import type { NewestDisk, NewestDiskWorker } from './newestDiskWorker.ts';
+import type { DiskChoice, NewestDiskWorker } from './newestDiskWorker.ts';
 import type { StorageWorker } from './storageWorker.ts';
 import { sumBytes } from './storedFiles.ts';
 
@@ -38,6 +38,8 @@ export class StorageState {
   quotaBytes: number | null = $state(null);
   /** The result of the last action. */
   message: string | null = $state(null);
+  /** Whether the last action was a download that skipped this server's disk as damaged. */
+  hasSkippedOwnDisk = $state(false);
   error: string | null = $state(null);
   readonly work = new WorkState();
   readonly server: Admin;
@@ -77,7 +79,7 @@ export class StorageState {
     await this.#run('Creating a zip', async ({ signal, progress }) => {
       const status = this.server.status();
       const own = { ...status, sid: Number(status.sid) };
-      const newest = await this.#findNewest(otherSids, signal);
+      const { newest, unusableSids } = await this.#findNewest(otherSids, signal);
       const { sid, zxid } = newest ?? own;
       const databaseName = this.#databaseOf(sid);
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
@@ -91,9 +93,11 @@ export class StorageState {
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
         if (sid === own.sid) await this.server.directory.downloaded?.();
+        const skippedSids = unusableSids.filter((each) => each !== sid);
+        this.hasSkippedOwnDisk = skippedSids.includes(own.sid);
         return [
           `Saved ${name} (${sizeText(blob.size)}).`,
-          ...describeSource(newest?.sid ?? null, own.serving, this.server.members()),
+          ...describeSource(newest?.sid ?? null, own.serving, this.server.members(), skippedSids),
           'Unzip it to get a dataDir for Apache ZooKeeper.',
           CONTENTS_TEXTS[contents],
         ]
@@ -109,9 +113,9 @@ export class StorageState {
     return otherDatabaseName(this.server.directory.databaseName, sid);
   }
 
-  /** Null if there is no choice, or no disk has usable data. This server's disk wins a tie. */
-  async #findNewest(otherSids: readonly number[], signal: AbortSignal): Promise<NewestDisk | null> {
-    if (otherSids.length === 0) return null;
+  /** Compares nothing if there is no choice. This server's disk wins a tie. */
+  async #findNewest(otherSids: readonly number[], signal: AbortSignal): Promise<DiskChoice> {
+    if (otherSids.length === 0) return { newest: null, unusableSids: [] };
     const sids = [Number(this.server.status().sid), ...otherSids];
     const disks = sids.map((sid) => ({ sid, databaseName: this.#databaseOf(sid) }));
     const worker = new OwnWorker<NewestDiskWorker>(makeNewestDiskWorker);
@@ -163,6 +167,7 @@ export class StorageState {
   async #run(label: string, task: (work: LongWork) => Promise<string>): Promise<void> {
     this.message = null;
     this.error = null;
+    this.hasSkippedOwnDisk = false;
     try {
       this.message = await this.work.run(label, null, task);
     } catch (error) {

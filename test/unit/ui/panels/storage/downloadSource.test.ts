@@ -37,7 +37,18 @@ test.each([
 ] as const)(
   'serving: %s, with a %s whose disk is %s: later writes are possible: %s',
   (isServing, kind, disk, isPossible) => {
-    const sentences = describeSource(null, isServing, [{ kind, disk }]);
+    const sentences = describeSource(null, isServing, [{ kind, disk }], []);
     expect(sentences).toEqual(isPossible ? ['Other browsers may have later writes.'] : []);
   },
 );
+
+test('a disk is called the newest only if no disk was skipped', () => {
+  expect(describeSource(2, false, [], [])).toEqual([
+    'It is server 2’s disk, the newest in this browser.',
+  ]);
+  expect(describeSource(2, false, [], [1, 3])).toEqual([
+    'It is server 2’s disk, the newest usable one in this browser.',
+    'Server 1’s disk is damaged and was skipped. It may have later writes.',
+    'Server 3’s disk is damaged and was skipped. It may have later writes.',
+  ]);
+});
