@@ -3,7 +3,7 @@
  * small, and loads only the code for what is shown.
  */
 
-import { describeLinkFlaw } from '../room/membership/invites/linkProblems.ts';
+import type { LinkProblem } from '../room/membership/invites/linkProblems.ts';
 import type { LinkFlaw, VoterCount } from '../room/membership/invites/roomLink.ts';
 import '../ui/app.css';
 import { startPage } from '../ui/base/shell/startPage.ts';
@@ -68,6 +68,16 @@ async function showAudiencePage(target: Element): Promise<void> {
   if (flaws.length > 0) await showHome(target, flaws);
 }
 
+/** Most visitors have a valid link or none, so they do not load these messages. */
+async function describeFlaws(flaws: readonly LinkFlaw[]): Promise<readonly LinkProblem[]> {
+  if (flaws.length === 0) return [];
+  const { describeLinkFlaw } = await loadPart(
+    'the front page',
+    () => import('../room/membership/invites/linkProblems.ts'),
+  );
+  return flaws.map(describeLinkFlaw);
+}
+
 /** `flaws` are those of the invite link that led here. */
 async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<void> {
   const { showFrontPage } = await loadPart(
@@ -75,7 +85,7 @@ async function showHome(target: Element, flaws: readonly LinkFlaw[]): Promise<vo
     () => import('./home/showFrontPage.ts'),
   );
   const leave = showFrontPage(target, {
-    problems: flaws.map(describeLinkFlaw),
+    problems: await describeFlaws(flaws),
     // Only a head start: `onopen` loads the code again and reports a failure.
     onintent: () => void importRoom().catch(() => undefined),
     onopen: async (servers: VoterCount, readOnlyMode: boolean) => {

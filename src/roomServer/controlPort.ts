@@ -6,7 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { readOrNull, tryParseJson } from '../core/wire/fieldCodec.ts';
+import { readOrNull } from '../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../core/base/json.ts';
 import {
   sharingCommandField,
   type SharingMessage,

@@ -50,16 +50,6 @@ function expected(what: string): never {
   throw new InvalidJsonError(`Expected ${what}`);
 }
 
-/** Returns undefined if the text is not JSON, which callers reject like any other unexpected value. */
-export function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-}
-
 /** Returns null if the JSON is invalid. */
 export function readOrNull<Value>(field: Pick<Field<Value>, 'read'>, json: unknown): Value | null {
   try {

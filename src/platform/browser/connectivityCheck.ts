@@ -6,7 +6,7 @@
 import type { PeerLinkHandler } from '../../room/transport/peerLink.ts';
 import { WebSocketSignalling } from '../../room/session/webSocketSignalling.ts';
 import type { Clock } from '../../core/ports/clock.ts';
-import { tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { Sealer } from '../../room/membership/signalling/sealing.ts';
 import { newId } from '../../room/membership/signalling/signalling.ts';
 import { SimplePeerLink } from './net/simplePeerLink.ts';

@@ -4,7 +4,8 @@
  */
 
 import { errorMessage } from '../../core/base/errors.ts';
-import { isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { isObject } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { toFolderUrl } from '../../room/membership/invites/folderUrl.ts';
 import { deriveSignallingUrl } from './net/signallingUrl.ts';
 

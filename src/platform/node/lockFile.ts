@@ -22,7 +22,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
-import { tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { errorCodeOf } from './errorCode.ts';
 import { isAlive } from './isAlive.ts';
 import { hasRunSince } from './processAge.ts';

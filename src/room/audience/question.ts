@@ -9,12 +9,12 @@ import {
   matching,
   nonNegative,
   nullable,
-  tryParseJson,
   readOrNull,
   shape,
   where,
   whole,
 } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { ANSWERS_PREFIX } from '../../events/recording/index.ts';
 
 /** The data of the polls' top znode. The number is the version of their format. */

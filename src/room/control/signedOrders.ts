@@ -2,7 +2,8 @@
 
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Random } from '../../core/ports/random.ts';
-import { readOrNull, tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { readOrNull } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import { newId } from '../membership/signalling/signalling.ts';

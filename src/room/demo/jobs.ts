@@ -2,7 +2,8 @@
 
 import type { GetDataResponse } from '../../core/wire/clientResponses.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import { isObject, tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { isObject } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { decodeText } from './layout.ts';
 
 export interface Jobs {

@@ -1,6 +1,7 @@
 /** Remembers the devices of other browsers' voters, so that an absent one keeps its label, also on the next visit. */
 
-import { listOf, readOrNull, shape, text, tryParseJson } from '../../core/wire/fieldCodec.ts';
+import { listOf, readOrNull, shape, text } from '../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../core/base/json.ts';
 import { type Device, deviceField } from '../membership/devices.ts';
 import type { DiskId } from '../membership/signalling/messages.ts';
 import type { DeviceStore } from './memberPlatform.ts';

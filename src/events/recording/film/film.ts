@@ -3,12 +3,8 @@
  * header, such as an export of the message sequence, is accepted too. Pure.
  */
 
-import {
-  InvalidJsonError,
-  nonNegative,
-  tryParseJson,
-  readOrNull,
-} from '../../../core/wire/fieldCodec.ts';
+import { InvalidJsonError, nonNegative, readOrNull } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import { Membership } from '../membership.ts';
 import { recordFromJson, recordToJson } from '../codecs/eventCodec.ts';
 import type { ProbeRecord } from '../../../core/ports/probe.ts';

@@ -10,9 +10,9 @@ import {
   number,
   readOrNull,
   shape,
-  tryParseJson,
   variants,
 } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 
 /** Beside the app's pages. */
 export const PLAYER_FILE = 'recording-player.html';

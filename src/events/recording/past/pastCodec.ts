@@ -14,9 +14,9 @@ import {
   number,
   readOrNull,
   shape,
-  tryParseJson,
   whole,
 } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import { recordFromJson, recordToJson } from '../codecs/eventCodec.ts';
 import {
   MAX_EVENT_COUNT,

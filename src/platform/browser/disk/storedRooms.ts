@@ -4,15 +4,6 @@
  */
 
 import { entries, get, update, type UseStore } from 'idb-keyval';
-import {
-  anyText,
-  flag,
-  listOf,
-  maybe,
-  nonNegative,
-  readOrNull,
-  shape,
-} from '../../../core/wire/fieldCodec.ts';
 import { createDurableStore, ROOMS_DATABASE } from './diskRecords.ts';
 
 /** No room's id has a slash. The number is the format's version. */
@@ -30,10 +21,16 @@ export interface RoomSummary {
   readonly topLevel?: { readonly paths: readonly string[]; readonly count: number } | undefined;
 }
 
-const summaryField = shape<RoomSummary>({
-  isRestored: maybe(flag),
-  topLevel: maybe(shape({ paths: listOf(anyText, Infinity), count: nonNegative })),
-});
+/** Leaves out what is damaged. The front page reads this, and is too small to load the field codecs. */
+function readSummary(stored: unknown): RoomSummary {
+  const { isRestored, topLevel }: Partial<Record<keyof RoomSummary, unknown>> = Object(stored);
+  const { paths, count }: { paths?: unknown; count?: unknown } = Object(topLevel);
+  const isIntact = Array.isArray(paths) && typeof count === 'number';
+  return {
+    ...(isRestored === true && { isRestored }),
+    ...(isIntact && { topLevel: { paths: paths.map(String), count } }),
+  };
+}
 
 /** Each connection closes once its transaction has finished. */
 export const roomsStore: UseStore = (mode, callback) =>
@@ -48,28 +45,24 @@ export const updateLinkCopy = (room: string, change: (copy: unknown) => unknown)
   update(linkCopyKey(room), change, roomsStore);
 
 export const updateSummary = (room: string, change: RoomSummary): Promise<void> =>
-  update<unknown>(
-    summaryKey(room),
-    (old) => ({ ...readOrNull(summaryField, old), ...change }),
-    roomsStore,
-  );
+  update<unknown>(summaryKey(room), (old) => ({ ...readSummary(old), ...change }), roomsStore);
 
 export interface StoredRooms {
   readonly linkCopies: readonly unknown[];
-  readonly summaries: ReadonlyMap<string, RoomSummary | null>;
+  readonly summaries: ReadonlyMap<string, RoomSummary>;
   /** The ids of the rooms of which this browser has a server's data. */
   readonly roomsWithData: readonly string[];
 }
 
 export async function readStoredRooms(): Promise<StoredRooms> {
   const linkCopies: unknown[] = [];
-  const summaries = new Map<string, RoomSummary | null>();
+  const summaries = new Map<string, RoomSummary>();
   const roomsWithData: string[] = [];
   for (const [key, value] of await entries<string, unknown>(roomsStore)) {
     const { held }: { held?: unknown } = Object(value);
     if (key.startsWith(LINK_PREFIX)) linkCopies.push(value);
     else if (key.startsWith(SUMMARY_PREFIX))
-      summaries.set(key.slice(SUMMARY_PREFIX.length), readOrNull(summaryField, value));
+      summaries.set(key.slice(SUMMARY_PREFIX.length), readSummary(value));
     else if (Object.keys(Object(held)).length > 0) roomsWithData.push(key);
   }
   return { linkCopies, summaries, roomsWithData };

@@ -8,7 +8,7 @@
 import SimplePeer from 'simple-peer';
 import type { Port } from '../../../core/ports/network.ts';
 import type { IceServer } from '../../../room/membership/signalling/iceServers.ts';
-import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import {
   MAX_EVENTS_LENGTH,
   type MigrationId,

@@ -1,13 +1,7 @@
 /** Validates the list of STUN and TURN servers that the room server sends to a tab. Pure. */
 
-import {
-  anyText,
-  listOf,
-  tryParseJson,
-  readOrNull,
-  shape,
-  where,
-} from '../../../core/wire/fieldCodec.ts';
+import { anyText, listOf, readOrNull, shape, where } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 
 /** An entry of `RTCConfiguration.iceServers`. */
 export interface IceServer {

@@ -1,6 +1,6 @@
 /** The rooms whose links this browser has. Addresses contain no secrets, so an entry goes only when its room is deleted. */
 
-import { tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import { removeSecret } from '../../../room/membership/invites/roomLink.ts';
 import {
   isVisit,

@@ -14,7 +14,7 @@
   import Logo from './Logo.svelte';
   import SettingsMenu from './SettingsMenu.svelte';
   import { listSkipTargets } from './skipTargets.svelte.ts';
-  import { readRoomLock } from '../rooms/openRooms.ts';
+  import { loadPart } from '../util/loadPart.ts';
   import Notice from '../design/Notice.svelte';
 
   interface Props {
@@ -72,10 +72,15 @@
 
   let isRoomElsewhere = $state(false);
 
+  async function isOpen(room: string): Promise<boolean> {
+    const { readRoomLock } = await loadPart('the room', () => import('../rooms/openRooms.ts'));
+    return (await readRoomLock(room)) !== 'free';
+  }
+
   /** A room's link would start one more server, or revive the one that a presenter has just closed. */
   async function goToRoom(): Promise<void> {
     const [latest] = listRecentRooms();
-    isRoomElsewhere = latest !== undefined && (await readRoomLock(latest.room)) !== 'free';
+    isRoomElsewhere = latest !== undefined && (await isOpen(latest.room));
     if (!isRoomElsewhere) open(latest?.url ?? roomUrl, target ?? '_self');
   }
 

@@ -1,6 +1,7 @@
 /** A JSON value in Web Storage, which is validated when it is read. */
 
-import { type Field, readOrNull, tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { type Field, readOrNull } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import { type Area, storedText, type StoredValue } from './siteData.ts';
 
 export function storedJson<Value>(

@@ -1,7 +1,8 @@
 /** Where guests can reach the room server. A page on the server's own machine can also change that. */
 
 import { errorMessage } from '../../../core/base/errors.ts';
-import { readOrNull, tryParseJson } from '../../../core/wire/fieldCodec.ts';
+import { readOrNull } from '../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
 import { CryptoRandom } from '../../../platform/browser/worker/workerWorld.ts';
 import { parseRoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { Sealer } from '../../../room/membership/signalling/sealing.ts';

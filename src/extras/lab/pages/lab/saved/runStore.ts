@@ -3,7 +3,7 @@
  * damaged. Recent runs that it cannot hold are kept in memory instead.
  */
 
-import { tryParseJson } from '../../../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../../../core/base/json.ts';
 import { type Area, storedText, type StoredValue } from '../../../../../ui/base/util/siteData.ts';
 import { decodeSavedRun, type EncodedRun, encodeSavedRun, type SavedRun } from './savedRun.ts';
 

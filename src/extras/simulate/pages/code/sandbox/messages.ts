@@ -11,10 +11,10 @@ import {
   readOrNull,
   shape,
   text,
-  tryParseJson,
   variants,
   where,
 } from '../../../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../../../core/base/json.ts';
 import type * as Results from '../../../results.ts';
 import * as limits from './limits.ts';
 

@@ -1,6 +1,7 @@
 /** Reads the film that a sandbox sent. A film file may describe any number of servers, but this one must not. */
 
-import { isObject, tryParseJson } from '../../../../../core/wire/fieldCodec.ts';
+import { isObject } from '../../../../../core/wire/fieldCodec.ts';
+import { tryParseJson } from '../../../../../core/base/json.ts';
 import { type Film, readFilm } from '../../../../../events/recording/index.ts';
 import { MAX_SERVER_COUNT } from './limits.ts';
 
