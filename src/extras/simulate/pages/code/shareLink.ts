@@ -1,5 +1,6 @@
 /** The share link of the Code page: an exercise, code and a seed, compressed into the fragment. */
 
+import { tryParseJson } from '../../../../core/base/json.ts';
 import * as codec from '../../../../core/wire/fieldCodec.ts';
 import {
   compressForLink,
@@ -32,7 +33,7 @@ export const formatShareFragment = async (shared: SharedCode): Promise<string> =
 export async function readSharedCode(encoded: string): Promise<SharedCode> {
   if (encoded.length > MAX_JSON_LENGTH) throw new InvalidRunLinkError(TOO_LONG);
   const limit = { maxLength: MAX_JSON_LENGTH, message: TOO_LONG };
-  const json = codec.tryParseJson(await decompressFromLink(encoded, limit));
+  const json = tryParseJson(await decompressFromLink(encoded, limit));
   if (codec.isObject(json) && typeof json['format'] === 'number' && json['format'] > FORMAT) {
     throw new InvalidRunLinkError('This link was made by a newer version of Tabkeeper.');
   }
