@@ -122,7 +122,7 @@ export async function readHead(
   return head.subarray(0, sizeBytes);
 }
 
-/** Yields chunks up to the first damage in a gzip file, without throwing. Whoever reads the whole file reports it. */
+/** Yields chunks up to the first damage in a gzip file, without throwing. Reading the whole file reports the damage. */
 export async function* intactChunks(
   content: Content,
   fromBytes: number,
