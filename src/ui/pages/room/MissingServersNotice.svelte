@@ -21,6 +21,9 @@
 
   let isCopying = $state(false);
   let error: string | null = $state(null);
+  /** Names the damaged disks that the new room would skip. */
+  let warning: string | null = $state(null);
+  const problem = $derived(error ?? warning);
   let hasAskedToLeave = $state(false);
 
   const cause = $derived(room.health.kind === 'lostData' ? room.health.cause.kind : null);
@@ -61,30 +64,33 @@
 
   async function copy(): Promise<void> {
     isCopying = true;
+    error = null;
     try {
       const { continueInNewRoom } = await loadForAction(
         'the storage tools',
         () => import('./continueInNewRoom.ts'),
       );
-      await continueInNewRoom(room.server);
+      warning = await continueInNewRoom(room.server, warning);
+      isCopying = warning === null;
     } catch (caught) {
       error = errorMessage(caught);
+      warning = null;
       isCopying = false;
     }
   }
 </script>
 
 <Notice
-  tone={cause === 'wiped' || error !== null ? 'danger' : 'info'}
-  isOpen={error !== null || hasAskedToLeave}
+  tone={cause === 'wiped' || problem !== null ? 'danger' : 'info'}
+  isOpen={problem !== null || hasAskedToLeave}
   data-testid="missing-servers"
 >
   {#if awaited !== null}<strong>{awaited}</strong>{/if}
   {#if !isWaiting}
     {room.addressProblem ?? ''}
     {unreachableText ?? addressChange ?? text}
-    {#if error !== null}
-      <strong>{error}</strong>
+    {#if problem !== null}
+      <strong>{problem}</strong>
     {:else if hasData}
       If the others are gone for good, continue with this browser’s copy. The latest writes may be
       missing from it.
@@ -116,7 +122,7 @@
       {/if}
       {#if hasData}
         <button class="link" disabled={isCopying} onclick={copy} data-testid="continue-in-new-room">
-          Continue in a new room with this data
+          {warning === null ? 'Continue in a new room with this data' : 'Continue anyway'}
         </button>
       {/if}
       {#if cause === 'wiped' || !hasData}

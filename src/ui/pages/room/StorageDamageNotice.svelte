@@ -14,17 +14,23 @@
 
   let isCopying = $state(false);
   let error: string | null = $state(null);
+  /** Names the damaged disks that the new room would skip. */
+  let warning: string | null = $state(null);
+  const problem = $derived(error ?? warning);
 
   async function copy(sids: readonly number[]): Promise<void> {
     isCopying = true;
+    error = null;
     try {
       const { openStrandedDisks } = await loadForAction(
         'the storage tools',
         () => import('./continueInNewRoom.ts'),
       );
-      await openStrandedDisks(damage.link, sids);
+      warning = await openStrandedDisks(damage.link, sids, warning);
+      isCopying = warning === null;
     } catch (caught) {
       error = errorMessage(caught);
+      warning = null;
       isCopying = false;
     }
   }
@@ -33,12 +39,12 @@
 <Notice tone="danger" isOpen {ondismiss} data-testid="storage-damaged" data-kind={damage.kind}>
   {#if damage.kind === 'lostRecord'}
     <strong>The browser has lost its record of this room.</strong>
-    Its servers’ data is intact, but cannot vote in this room without that record.
+    Its servers’ data is still here, but cannot vote in this room without that record.
   {:else}
     <strong>The browser found its storage damaged, and deleted this room’s data.</strong>
     Only other browsers of the room, or a backup, still have it.
   {/if}
-  {#if error !== null}<strong>{error}</strong>{/if}
+  {#if problem !== null}<strong>{problem}</strong>{/if}
   {#snippet actions()}
     {#if damage.kind === 'lostRecord'}
       <button
@@ -47,7 +53,7 @@
         onclick={() => copy(damage.sids)}
         data-testid="open-stranded-data"
       >
-        Open the data as a new room
+        {warning === null ? 'Open the data as a new room' : 'Continue anyway'}
       </button>
     {/if}
   {/snippet}

@@ -5,7 +5,7 @@ import { getRoomRight, type RoomLink } from '../../../room/membership/invites/ro
 import { forgetRoomDeletion, wasRoomDeleted } from '../../base/rooms/deletedRooms.ts';
 
 export type Damage =
-  /** The room's record is gone, but these servers' disks are intact. */
+  /** The room's record is gone, but these servers' disks remain. */
   | { readonly kind: 'lostRecord'; readonly link: RoomLink; readonly sids: readonly number[] }
   | { readonly kind: 'deleted'; readonly link: RoomLink };
 

@@ -18,7 +18,7 @@
   import type { HistoryStart } from '../history/historyState.svelte.ts';
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import { sizeText } from '../../base/util/sizeText.ts';
-  import { type BrowserDisks, listOtherDisks } from './downloadSource.ts';
+  import { type BrowserDisks, listDisksToCompare } from './downloadSource.ts';
   import RestoreDialog from './RestoreDialog.svelte';
   import { makeStorageWorker } from './makeStorageWorker.ts';
   import { StorageState } from './storageState.svelte.ts';
@@ -95,7 +95,7 @@
       <button onclick={() => onhistory()} data-testid="open-history"><History />History</button>
       <button
         disabled={isBusy}
-        onclick={() => void storage.download(listOtherDisks(server))}
+        onclick={() => void storage.download(listDisksToCompare(server))}
         data-testid="download-zip"
       >
         <Download />Download

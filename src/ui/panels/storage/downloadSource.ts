@@ -3,6 +3,7 @@
 import type { Sid } from '../../../core/wire/ids.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import type { Member } from '../../../room/membership/admin.ts';
+import type { DiskChoice } from './newestDiskWorker.ts';
 
 export type BrowserDisks = Pick<TabServer, 'storedSids' | 'newerData' | 'seesOtherHistory'>;
 
@@ -12,40 +13,41 @@ interface Server extends BrowserDisks {
 }
 
 /**
- * The other disks that may have writes that this server has missed. There are none if its data differs from the room's,
- * because that is then the data to keep.
+ * This server's disk, and then the others, which may have writes that it has missed. There are none if it serves, or if its
+ * data differs from the room's, because that is then the data to keep.
  */
-export function listOtherDisks(server: Server): readonly number[] {
+export function listDisksToCompare(server: Server): readonly number[] {
   const { sid, serving } = server.status();
   const hasOwnData =
     server.newerData !== null ||
     server.seesOtherHistory ||
     server.members().some(({ isSelf, hasDiverged }) => isSelf && hasDiverged === true);
-  return serving || hasOwnData ? [] : server.storedSids.filter((each) => each !== Number(sid));
+  return serving || hasOwnData ? [] : [...new Set([Number(sid), ...server.storedSids])];
 }
 
-/**
- * @param newestSid null if no disks were compared, or none is usable
- * @param skippedSids the unusable disks, apart from the saved one
- */
+export const describeSkipped = (sids: readonly number[]): readonly string[] =>
+  sids.map((sid) => `Server ${sid}’s disk is damaged and was skipped. It may have later writes.`);
+
+/** Describes the saved disk, which is this server's own if the choice has no newest one. */
 export function describeSource(
-  newestSid: number | null,
-  isServing: boolean,
+  { newest, unusableSids }: DiskChoice,
+  own: { readonly sid: number; readonly serving: boolean },
   members: readonly Pick<Member, 'kind' | 'disk'>[],
-  skippedSids: readonly number[],
 ): readonly string[] {
   const hasVoterElsewhere = members.some(
     ({ kind, disk }) => kind === 'participant' && (disk === 'elsewhere' || disk === 'unknown'),
   );
+  const { sid } = newest ?? own;
   const newestText =
-    skippedSids.length === 0
-      ? `It is server ${newestSid}’s disk, the newest in this browser.`
-      : `It is server ${newestSid}’s disk, the newest usable one in this browser.`;
+    unusableSids.length === 0
+      ? `It is server ${sid}’s disk, the newest in this browser.`
+      : `It is server ${sid}’s disk, the newest usable one in this browser.`;
   return [
-    ...(newestSid === null ? [] : [newestText]),
-    ...skippedSids.map(
-      (sid) => `Server ${sid}’s disk is damaged and was skipped. It may have later writes.`,
-    ),
-    ...(isServing || !hasVoterElsewhere ? [] : ['Other browsers may have later writes.']),
+    ...(newest === null ? [] : [newestText]),
+    ...(unusableSids.includes(sid)
+      ? [`It is server ${sid}’s disk, which is damaged. This browser has no usable disk.`]
+      : []),
+    ...describeSkipped(unusableSids.filter((each) => each !== sid)),
+    ...(own.serving || !hasVoterElsewhere ? [] : ['Other browsers may have later writes.']),
   ];
 }

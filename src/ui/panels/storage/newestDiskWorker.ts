@@ -2,8 +2,8 @@
 
 import { expose } from 'comlink';
 import type { Zxid } from '../../../core/wire/ids.ts';
-import { groupFilesByServer, type NamedBytes } from '../../../inspect/data/dataFiles.ts';
-import { prepareRestore } from '../../../inspect/data/restorePlan.ts';
+import { fileSet } from '../../../inspect/data/dataFiles.ts';
+import { type PreparedRestore, prepareRestore } from '../../../inspect/data/restorePlan.ts';
 import { StoredDirectory } from '../../../platform/browser/disk/storedDirectory.ts';
 import { seedRoom } from '../../../platform/browser/seedRoom.ts';
 import { WorkerClock } from '../../../platform/browser/worker/workerWorld.ts';
@@ -28,38 +28,29 @@ export interface DiskChoice {
   readonly unusableSids: readonly number[];
 }
 
-/** The first disk wins a tie. `refusal` says why one of them is unusable. */
-async function loadNewest(disks: readonly Disk[]) {
-  let newest: (NewestDisk & { readonly files: readonly NamedBytes[] }) | null = null;
-  let refusal: string | null = null;
-  const unusableSids: number[] = [];
-  for (const { sid, databaseName } of disks) {
-    const [set] = groupFilesByServer(await new StoredDirectory(databaseName).read());
-    if (set === undefined) continue;
-    const { plan, files } = await prepareRestore(set, new WorkerClock());
-    refusal ??= plan.refusal;
-    if (plan.started === null) unusableSids.push(sid);
-    if (plan.started !== null && plan.started.zxid > (newest?.zxid ?? 0n))
-      newest = { sid, zxid: plan.started.zxid, files };
-  }
-  return { newest, refusal, unusableSids };
+async function load({ databaseName }: Disk): Promise<PreparedRestore> {
+  const files = await new StoredDirectory(databaseName).read();
+  return prepareRestore(fileSet('', files), new WorkerClock());
 }
 
 export class NewestDiskWorker {
+  /** The first disk wins a tie. */
   async find(disks: readonly Disk[]): Promise<DiskChoice> {
-    const { newest, unusableSids } = await loadNewest(disks);
-    return { newest: newest && { sid: newest.sid, zxid: newest.zxid }, unusableSids };
+    let newest: NewestDisk | null = null;
+    const unusableSids: number[] = [];
+    for (const disk of disks) {
+      const { started } = (await load(disk)).plan;
+      if (started === null) unusableSids.push(disk.sid);
+      else if (started.zxid > (newest?.zxid ?? 0n)) newest = { sid: disk.sid, zxid: started.zxid };
+    }
+    return { newest, unusableSids };
   }
 
-  /** Starts the room `link` with the newest data. @throws Error with a message for the user if none is usable */
-  async copyToNewRoom(
-    disks: readonly Disk[],
-    link: RoomLink,
-    settings: AdmissionSetting,
-  ): Promise<void> {
-    const { newest, refusal } = await loadNewest(disks);
-    if (newest === null) throw new Error(refusal ?? 'This browser has no data of the room.');
-    await seedRoom(link, newest.files, settings);
+  /** Starts the room `link` with the data of `disk`. @throws Error with a message for the user if it is unusable */
+  async copyToNewRoom(disk: Disk, link: RoomLink, settings: AdmissionSetting): Promise<void> {
+    const { plan, files } = await load(disk);
+    if (plan.started === null) throw new Error(`Server ${disk.sid}’s disk has changed. Try again.`);
+    await seedRoom(link, files, settings);
   }
 }
 

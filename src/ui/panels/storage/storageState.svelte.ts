@@ -74,13 +74,13 @@ export class StorageState {
     });
   }
 
-  /** Saves this server's disk, or the newest among it and those of `otherSids` in this browser. */
-  async download(otherSids: readonly number[] = []): Promise<void> {
+  /** Saves the newest usable disk of `sids` in this browser, or else this server's. */
+  async download(sids: readonly number[] = []): Promise<void> {
     await this.#run('Creating a zip', async ({ signal, progress }) => {
       const status = this.server.status();
       const own = { ...status, sid: Number(status.sid) };
-      const { newest, unusableSids } = await this.#findNewest(otherSids, signal);
-      const { sid, zxid } = newest ?? own;
+      const choice = await this.#findNewest(sids, signal);
+      const { sid, zxid } = choice.newest ?? own;
       const databaseName = this.#databaseOf(sid);
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
       try {
@@ -93,11 +93,10 @@ export class StorageState {
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
         if (sid === own.sid) await this.server.directory.downloaded?.();
-        const skippedSids = unusableSids.filter((each) => each !== sid);
-        this.hasSkippedOwnDisk = skippedSids.includes(own.sid);
+        this.hasSkippedOwnDisk = sid !== own.sid && choice.unusableSids.includes(own.sid);
         return [
           `Saved ${name} (${sizeText(blob.size)}).`,
-          ...describeSource(newest?.sid ?? null, own.serving, this.server.members(), skippedSids),
+          ...describeSource(choice, own, this.server.members()),
           'Unzip it to get a dataDir for Apache ZooKeeper.',
           CONTENTS_TEXTS[contents],
         ]
@@ -113,10 +112,8 @@ export class StorageState {
     return otherDatabaseName(this.server.directory.databaseName, sid);
   }
 
-  /** Compares nothing if there is no choice. This server's disk wins a tie. */
-  async #findNewest(otherSids: readonly number[], signal: AbortSignal): Promise<DiskChoice> {
-    if (otherSids.length === 0) return { newest: null, unusableSids: [] };
-    const sids = [Number(this.server.status().sid), ...otherSids];
+  async #findNewest(sids: readonly number[], signal: AbortSignal): Promise<DiskChoice> {
+    if (sids.length === 0) return { newest: null, unusableSids: [] };
     const disks = sids.map((sid) => ({ sid, databaseName: this.#databaseOf(sid) }));
     const worker = new OwnWorker<NewestDiskWorker>(makeNewestDiskWorker);
     try {
