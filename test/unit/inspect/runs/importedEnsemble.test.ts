@@ -91,6 +91,31 @@ test.each<[string, Record<string, number | null>, readonly string[]]>([
     { zk1: 1, 'zk1/backup.tar.gz': null, zk3: 3 },
     ['1 zk1', '3 zk3'],
   ],
+  [
+    'an archive beside a directory is no server',
+    { 'zk1/data': 1, 'zk1/backup.tar.gz': null, 'zk3/data': 3 },
+    ['1 zk1/data', '3 zk3/data'],
+  ],
+  [
+    'an archive beside the only directory is no server',
+    { 'zk1/backup.tar.gz/data': null, 'zk1/data': 1 },
+    ['1 zk1/data'],
+  ],
+  [
+    'a backup elsewhere on a server’s host is no server',
+    { 'oak/var/lib/zk': 1, 'oak/tmp/zk': null, 'elm/var/lib/zk': 3 },
+    ['1 oak/var/lib/zk', '3 elm/var/lib/zk'],
+  ],
+  [
+    'a directory on another host is no backup',
+    { 'all/zk1/data': 1, 'all/zk2/data': null },
+    ['1 all/zk1/data', '2 all/zk2/data'],
+  ],
+  [
+    'a server beside another is no backup',
+    { 'east/zk1': 1, 'east/zk2.tar.gz': null, 'west/zk3': 3 },
+    ['1 east/zk1', '2 east/zk2.tar.gz', '3 west/zk3'],
+  ],
   ['a backup within the top level is no server', { '': 1, 'old/copy': null }, ['1 ']],
   ['a folder with a longer name is no backup', { zk1: 1, zk10: null }, ['1 zk1', '2 zk10']],
 ])('if the voters are unknown, %s', (_, ids, expected) => {
