@@ -68,11 +68,11 @@ export interface EnsembleOptions {
   /** Topics to add to those of `onEvent` and `events()`, such as `packet` and `txn`. */
   readonly topics?: readonly ProbeTopic[];
   /**
-   * The test context of Vitest or `node:test`. If the test fails or times out, a film is saved as
+   * The test context of Vitest or `node:test`. If the test fails or times out, a recording is saved as
    * `tabkeeper-films/<name>.film.gz`.
    */
   readonly test?: RunningTest;
-  /** Include the first bytes of znode data in films (default false). */
+  /** Include the first bytes of znode data in recordings (default false). */
   readonly filmData?: boolean;
 }
 

@@ -8,7 +8,7 @@ export interface TxnSummary {
   readonly txnType: number;
   /** Null if the transaction has no single path, or a very long one. A multi has that of its first write. */
   readonly path: string | null;
-  /** The type of a multi's first write. Absent in older films. */
+  /** The type of a multi's first write. Absent in older recordings. */
   readonly writeType?: number | undefined;
 }
 

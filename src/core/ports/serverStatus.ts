@@ -94,7 +94,7 @@ export const NOT_STARTED: ReportedStatus = {
 
 type Nullable = 'state' | 'zxid' | 'loggedZxid' | 'epoch';
 
-/** A status as others know it. A server that is stopped or absent has no `state`, and an older film has fewer fields. */
+/** A status as others know it. A server that is stopped or absent has no `state`, and an older recording has fewer fields. */
 export type KnownStatus = Pick<ReportedStatus, 'serving'> & {
   readonly [Name in Nullable]: ReportedStatus[Name] | null;
 } & {

@@ -125,9 +125,9 @@ export interface Failure {
   readonly recording: Recording;
 }
 
-/** One run in detail. All times are virtual milliseconds, on the same scale as the film's. */
+/** One run in detail. All times are virtual milliseconds, on the same scale as those in `film`. */
 export interface Recording {
-  /** The servers' events and the account, as the text of a film file. */
+  /** The servers' events and the account, as the text of a `.film` file. */
   readonly film: string;
   /** When the program started, after the first election. */
   readonly startMs: number;

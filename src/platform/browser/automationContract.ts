@@ -67,7 +67,7 @@ export interface Automation {
   /** The latest events of this tab's server and room. */
   readonly events: readonly ServerRecord[];
   /**
-   * Returns the latest events of all servers, including those that have left, as a film that the inspector can play. It
+   * Returns the latest events of all servers, including those that have left, as a recording that the inspector can play. It
    * contains no znode data unless the test set the `filmData` option of `tabkeeper/playwright`.
    */
   film(title?: string): Promise<string>;
@@ -90,6 +90,6 @@ export interface Automation {
 
 declare global {
   var tabkeeper: Automation | undefined;
-  /** Set before the page loads to include the first bytes of znode data in its films. */
+  /** Set before the page loads to include the first bytes of znode data in its recordings. */
   var tabkeeperFilmData: boolean | undefined;
 }

@@ -100,7 +100,7 @@ function readHeader(line: string): FilmHeader | null {
   if (typeof head !== 'object' || head === null || !('film' in head)) return null;
   if (head.film !== FIRST_FORMAT && head.film !== NAMED_FORMAT) {
     throw new Error(
-      `This film was made by a newer Tabkeeper (format ${String(head.film)}, this one plays up to ${NAMED_FORMAT}). Update this one.`,
+      `This recording was made by a newer Tabkeeper (format ${String(head.film)}, this one plays up to ${NAMED_FORMAT}). Update this one.`,
     );
   }
   const { title, voterCount, self, missedCount, clients } = head as Readonly<

@@ -1,4 +1,4 @@
-/** `simulate()` for tests in Node: reports a failure as an error, and saves its film. */
+/** `simulate()` for tests in Node: reports a failure as an error, and saves its recording. */
 
 import { createHash } from 'node:crypto';
 import { isAbsolute, relative } from 'node:path';
@@ -16,7 +16,7 @@ const MAX_TITLE_LENGTH = 60;
 export class SimulationError extends Error {
   override readonly name = 'SimulationError';
   readonly #failure: Failure;
-  /** The saved film, or null if it could not be written. */
+  /** The saved recording, or null if it could not be written. */
   readonly filmFile: string | null;
 
   constructor(message: string, failure: Failure, filmFile: string | null) {

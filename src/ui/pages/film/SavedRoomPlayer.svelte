@@ -28,16 +28,7 @@
   });
 </script>
 
-<Player
-  {cluster}
-  tag="Recording"
-  {title}
-  startMs={fromMs}
-  endMs={toMs}
-  openingMs={toMs}
-  hasLogs
-  {message}
->
+<Player {cluster} {title} startMs={fromMs} endMs={toMs} openingMs={toMs} hasLogs {message}>
   <Popover label="About this recording" align="end" testid="about-recording">
     {#snippet trigger(props)}<button class="link" {...props}>About</button>{/snippet}
     <p>

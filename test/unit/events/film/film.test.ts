@@ -133,7 +133,7 @@ describe('a film', () => {
   });
 
   test('gets a clear error if its format is newer or it has no events', () => {
-    expect(() => readFilm('{"film":3}\n')).toThrow('newer Tabkeeper');
+    expect(() => readFilm('{"film":3}\n')).toThrow('This recording was made by a newer Tabkeeper');
     expect(() => readFilm('hello')).toThrow('no event');
   });
 });

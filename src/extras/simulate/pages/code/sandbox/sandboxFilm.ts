@@ -20,10 +20,10 @@ function listServers(value: unknown, field = ''): number[] {
 export function readSandboxFilm(text: string): Film {
   const header = tryParseJson(text.split('\n', 1)[0] ?? '');
   if (!isObject(header) || !(Number(header['voterCount']) <= MAX_SERVER_COUNT)) {
-    throw new Error('The film has no valid header.');
+    throw new Error('The recording has no valid header.');
   }
   const film = readFilm(text);
   const servers = new Set(listServers(film.records));
-  if (servers.size > MAX_SERVER_COUNT) throw new Error('The film has too many servers.');
+  if (servers.size > MAX_SERVER_COUNT) throw new Error('The recording has too many servers.');
   return film;
 }

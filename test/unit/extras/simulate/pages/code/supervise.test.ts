@@ -98,6 +98,6 @@ test('a film with more servers than a simulation can have is refused', () => {
       ),
     ].join('\n');
   expect(readSandboxFilm(film(3)).records).toHaveLength(1);
-  expect(() => readSandboxFilm(film(1e9))).toThrow('no valid header');
-  expect(() => readSandboxFilm(film(3, 1_000))).toThrow('too many servers');
+  expect(() => readSandboxFilm(film(1e9))).toThrow('The recording has no valid header');
+  expect(() => readSandboxFilm(film(3, 1_000))).toThrow('The recording has too many servers');
 });
