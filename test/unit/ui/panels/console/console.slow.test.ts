@@ -368,6 +368,8 @@ it.each([
   await run('create /a old');
   expect((await run(line)).join('\n')).toContain(`${line.split(' ')[0]} /config '{"a": true}'`);
   expect([await run('get /a'), await run('ls /a')]).toEqual([['old'], ['[]']]);
+  await run(`set /a '{"a": true}'`);
+  expect(await run('get /a')).toEqual(['{"a": true}']);
 });
 
 it('deletes znodes whose paths together exceed the limit of a request', async () => {
