@@ -48,12 +48,19 @@ export function buildCourse(
     return {
       ...info,
       lessons,
-      minutes: lessons.reduce((sum, { minutes }) => sum + minutes, 0),
+      minutes: sumMinutes(lessons),
       quizzes: addMinutes(all.filter(({ lesson }) => isQuiz(lesson))),
       challenges: challenges.map(findChallenge),
     };
   });
 }
+
+/** The minutes for all lessons and quizzes. A challenge takes as long as its solver needs, so it has no estimate. */
+export const sumCourseMinutes = (chapters: readonly Chapter[]): number =>
+  sumMinutes(chapters.flatMap(({ lessons, quizzes }) => [...lessons, ...quizzes]));
+
+const sumMinutes = (lessons: readonly CourseLesson[]): number =>
+  lessons.reduce((sum, { minutes }) => sum + minutes, 0);
 
 const sortByPath = <Value>(files: Readonly<Record<string, Value>>): [string, Value][] =>
   Object.entries(files).sort(([one], [other]) => (one < other ? -1 : 1));

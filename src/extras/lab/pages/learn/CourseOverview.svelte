@@ -5,6 +5,7 @@
   import FileButton from '../../../../ui/base/design/FileButton.svelte';
   import AppShell from '../../../../ui/base/shell/AppShell.svelte';
   import { docsUrl } from '../../../../ui/base/util/pageUrl.ts';
+  import { sumCourseMinutes } from '../../lessons/course.ts';
   import ChapterCard from './ChapterCard.svelte';
   import { CHAPTERS } from './course.ts';
   import { lessonFragment } from '../../../../ui/base/util/learnLinks.ts';
@@ -21,8 +22,6 @@
   const lessons = CHAPTERS.flatMap((chapter) => chapter.lessons);
   const finishedCount = $derived(lessons.filter(({ id }) => progress.isFinished(id)).length);
   const next = $derived(lessons.find(({ id }) => !progress.isFinished(id)));
-
-  const totalMinutes = CHAPTERS.reduce((sum, { minutes }) => sum + minutes, 0);
 </script>
 
 <svelte:head>
@@ -35,9 +34,9 @@
     <header>
       <h1>Learn ZooKeeper</h1>
       <p class="lead muted">
-        The basics take {CHAPTERS[0]?.minutes} minutes, and all lessons about {totalMinutes}, plus
-        the quiz and the challenges. Predict what a cluster will do, then watch it happen, even when
-        your answer is wrong.
+        The basics take {CHAPTERS[0]?.minutes} minutes, and all lessons with the quiz about
+        {sumCourseMinutes(CHAPTERS)}, plus the challenges. Predict what a cluster will do, then
+        watch it happen, even when your answer is wrong.
       </p>
       <div class="row">
         <a

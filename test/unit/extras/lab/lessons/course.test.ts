@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { CHALLENGES } from '../../../../../src/extras/lab/challenges/challenges.ts';
-import { buildCourse } from '../../../../../src/extras/lab/lessons/course.ts';
+import { buildCourse, sumCourseMinutes } from '../../../../../src/extras/lab/lessons/course.ts';
 import { parseLesson } from '../../../../../src/extras/lab/lessons/lessonText.ts';
 import { findFaultPrompt } from '../../../../../src/extras/lab/lessons/prompts.ts';
 import {
@@ -20,6 +20,11 @@ it('leaves a newcomer time to find and finish the Basics in ten minutes', () => 
   const totalMs = lessons.reduce((sum, { lesson }) => sum + estimateLessonMs(lesson), 0);
   expect(totalMs).toBeLessThanOrEqual(555_000);
   expect([title, minutes]).toEqual(['Basics', 9]);
+});
+
+it('states the duration of all lessons and the quiz to within two minutes', () => {
+  const totalMs = LESSONS.reduce((sum, { lesson }) => sum + estimateLessonMs(lesson), 0);
+  expect(Math.abs(sumCourseMinutes(CHAPTERS) - totalMs / 60_000)).toBeLessThan(2);
 });
 
 it('counts 200 words a minute, 4 s a click, each headline and animation, and a third of the wrong answers', () => {
