@@ -52,7 +52,7 @@ class OtherTab {
   }
 }
 
-test.each([undefined, 3])(
+test.each([undefined, 2, 4])(
   'a server ignores a tab with protocol %s, and tells it and its own user once',
   async (protocol) => {
     const hall = new TestHall();
@@ -65,7 +65,7 @@ test.each([undefined, 3])(
     expect(events.filter(({ type }) => type === 'problem')).toEqual([
       { topic: 'room', type: 'problem', message: OTHER_VERSION_TEXT },
     ]);
-    expect(other.heard).toEqual([{ to: other.tab, protocol: 2 }]);
+    expect(other.heard).toEqual([{ to: other.tab, protocol: 3 }]);
   },
 );
 
