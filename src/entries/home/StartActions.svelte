@@ -54,7 +54,7 @@
       </button>
     {/if}
     <a class={['button large', { primary: onopen === null }]} href={learnUrl('#start')}>
-      Learn it in 10 minutes
+      Learn the basics in 10 minutes
     </a>
   </div>
   {#if onopen === null}

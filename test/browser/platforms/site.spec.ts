@@ -50,7 +50,7 @@ async function openLab(page: Page): Promise<void> {
 }
 
 async function startCourse(page: Page): Promise<void> {
-  await page.getByRole('link', { name: 'Learn it in 10 minutes' }).click();
+  await page.getByRole('link', { name: 'Learn the basics in 10 minutes' }).click();
   await stopped(page);
 }
 
