@@ -5,7 +5,7 @@ import { page } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
 import DeleteDialog from '../../src/ui/panels/data/dialogs/DeleteDialog.svelte';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
-import { Perms } from '../../src/core/wire/dataRecords.ts';
+import { Perms, READ_ACL_UNSAFE } from '../../src/core/wire/dataRecords.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
@@ -34,6 +34,22 @@ test('it says first if Undo would lock a user out', async () => {
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect(await owner.exists('/secret')).toBeNull();
+});
+
+test('it does not offer a deletion that an ACL forbids', async () => {
+  const client = (await liveServer()).client();
+  await client.create('/app');
+  await client.create('/app/part');
+  await client.setACL('/app', READ_ACL_UNSAFE);
+  const tree = new TreeState(client);
+  await tree.select('/app');
+  show(DeleteDialog, { tree, onclose() {} });
+
+  await expect
+    .element(page.getByTestId('delete-blockers'))
+    .toHaveTextContent('The ACL of /app does not let this tab delete children.');
+  await expect.element(page.getByTestId('delete-confirm')).toBeDisabled();
+  await expect.element(page.getByRole('dialog')).not.toHaveTextContent(/undo|anyway/i);
 });
 
 async function askToDeleteQueue() {
