@@ -15,7 +15,7 @@ import { generateDigest } from '../../core/tree/passwordDigest.ts';
 import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { NodeFollower } from './nodeFollower.ts';
 import { AUDIENCE_PATH, COUNTER_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
-import { deleteEndedAnswers, deletePolls } from './deletePolls.ts';
+import { deleteEndedAnswers, deletePolls, type Leftover } from './deletePolls.ts';
 import {
   answersPath,
   type PollQuestion,
@@ -157,10 +157,10 @@ export class Asker {
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
   }
 
-  /** Deletes the polls' znodes, with the counter. */
-  async remove(): Promise<void> {
+  /** Deletes the polls' znodes, with the counter. Resolves with what must remain. */
+  async remove(): Promise<readonly Leftover[]> {
     await this.#authenticated;
-    await deletePolls(this.#zk, this.#reader);
+    return deletePolls(this.#zk, this.#reader);
   }
 
   /** Records a new leader, which may decide an open "who will lead next?" question. `ownSid` is this page's server. */

@@ -1,6 +1,7 @@
 /** Deletes what polls have left in the tree. Deleting needs no access to an answer itself, only to its parent. */
 
 import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { ANSWERS_PREFIX, AUDIENCE_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
 import { answersPath, readQuestion } from './question.ts';
 
@@ -19,16 +20,29 @@ export async function deleteEndedAnswers(zk: ZooKeeper): Promise<void> {
     if (path.startsWith(ANSWERS_PREFIX) && path !== openPath) await deleteWithChildren(zk, path);
 }
 
-/** `speaker` is the digest id with which `zk` is signed in. Rejects with NotEmpty if a user has added other znodes. */
-export async function deletePolls(zk: ZooKeeper, speaker: string): Promise<void> {
-  if ((await zk.exists(FIRST_FORMAT_PATH)) !== null) {
-    const { acl } = await zk.getACL(FIRST_FORMAT_PATH);
-    if (acl?.some(({ id }) => id.id === speaker) === true) await deleteTop(zk, FIRST_FORMAT_PATH);
-  }
-  await deleteTop(zk, AUDIENCE_PATH);
+/** A top znode that remains, because its ACL names another room's speaker, or because a user has added znodes to it. */
+export interface Leftover {
+  readonly path: string;
+  readonly cause: 'otherRoom' | 'otherZnodes';
 }
 
-async function deleteTop(zk: ZooKeeper, top: string): Promise<void> {
+/** `speaker` is the digest id with which `zk` is signed in. */
+export async function deletePolls(zk: ZooKeeper, speaker: string): Promise<readonly Leftover[]> {
+  return [...(await deleteFirstFormat(zk, speaker)), ...(await deleteTop(zk, AUDIENCE_PATH))];
+}
+
+async function deleteFirstFormat(zk: ZooKeeper, speaker: string): Promise<readonly Leftover[]> {
+  if ((await zk.exists(FIRST_FORMAT_PATH)) === null) return [];
+  const { acl } = await zk.getACL(FIRST_FORMAT_PATH);
+  const users = acl?.map(({ id }) => id.id) ?? [];
+  if (users.includes(speaker)) return deleteTop(zk, FIRST_FORMAT_PATH);
+  // Without any speaker in its ACL, it is a user's own znode.
+  return users.some((user) => user.startsWith('speaker:'))
+    ? [{ path: FIRST_FORMAT_PATH, cause: 'otherRoom' }]
+    : [];
+}
+
+async function deleteTop(zk: ZooKeeper, top: string): Promise<readonly Leftover[]> {
   const { children } = await zk.getChildren(top);
   // The question goes first. Without it no phone answers, and no page recreates the answers' parent.
   const names = children
@@ -36,7 +50,13 @@ async function deleteTop(zk: ZooKeeper, top: string): Promise<void> {
     .sort()
     .reverse();
   for (const name of names) await deleteWithChildren(zk, `${top}/${name}`);
-  await zk.delete(top);
+  try {
+    await zk.delete(top);
+    return [];
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.NotEmpty)) throw error;
+    return [{ path: top, cause: 'otherZnodes' }];
+  }
 }
 
 async function deleteWithChildren(zk: ZooKeeper, parent: string): Promise<void> {

@@ -5,9 +5,11 @@
   import { escapeControls } from '../../../core/base/userText.ts';
   import { errorMessage } from '../../../core/base/errors.ts';
   import { PollConflictError, type QuestionDraft } from '../../../room/audience/asker.ts';
+  import type { Leftover } from '../../../room/audience/deletePolls.ts';
   import type { Member, TabServerStatus } from '../../../room/membership/admin.ts';
   import EmptyState from '../../base/design/EmptyState.svelte';
   import ErrorText from '../../base/design/ErrorText.svelte';
+  import Notice from '../../base/design/Notice.svelte';
   import AnswerBars from './AnswerBars.svelte';
   import AskForm from './AskForm.svelte';
   import { nextLeaders } from './nextLeaders.ts';
@@ -27,6 +29,7 @@
   const { speaker, status, members, isInviting, holderWithLeader }: Props = $props();
 
   let error: string | null = $state(null);
+  let leftovers: readonly Leftover[] = $state.raw([]);
 
   const isServing = $derived(status.serving);
   const phoneCount = $derived(members.reduce((sum, { clientCount }) => sum + clientCount, 0));
@@ -40,6 +43,7 @@
   });
 
   async function report(request: Promise<void>): Promise<void> {
+    leftovers = [];
     try {
       await request;
       error = null;
@@ -49,6 +53,10 @@
           ? `${cause.message} Your question was not asked.`
           : `The request failed: ${errorMessage(cause)}`;
     }
+  }
+
+  async function remove(): Promise<void> {
+    leftovers = await speaker.remove();
   }
 
   const ask = (draft: QuestionDraft): void => void report(speaker.ask(draft));
@@ -81,6 +89,21 @@
     </p>
   {/if}
   {#if error !== null}<ErrorText ondismiss={() => (error = null)}>{error}</ErrorText>{/if}
+  {#if leftovers.length > 0}
+    <Notice ondismiss={() => (leftovers = [])} data-testid="polls-left">
+      This room’s polls and their counter were deleted.
+      {#each leftovers as { path, cause } (path)}
+        <p>
+          {#if cause === 'otherRoom'}
+            {path} remains, because its ACL lets only the room that was backed up delete it. It
+            holds polls of Tabkeeper 2, which are no longer used.
+          {:else}
+            {path} remains, because it has other znodes. You can delete it in the Data tab.
+          {/if}
+        </p>
+      {/each}
+    </Notice>
+  {/if}
   {#if unasked !== null}
     <AskForm
       question={unasked}
@@ -134,7 +157,7 @@
   {/if}
   {#if speaker.isOpen && speaker.mayRemove && question?.outcome !== null && unasked === null}
     <p class="muted small">
-      <button class="link" disabled={!isServing} onclick={() => report(speaker.remove())}>
+      <button class="link" disabled={!isServing} onclick={() => report(remove())}>
         Remove polls
       </button>
       deletes their znodes and the counter, also from the phones.

@@ -3,6 +3,7 @@
 import type { TabClients } from '../../../platform/browser/tabClients.ts';
 import { ZooKeeper } from '../../../client/zooKeeper.ts';
 import { Asker, type QuestionDraft } from '../../../room/audience/asker.ts';
+import type { Leftover } from '../../../room/audience/deletePolls.ts';
 import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
 import { AUDIENCE_PATH } from '../../../events/recording/index.ts';
 import { type PollQuestion, POLLS_MARK } from '../../../room/audience/question.ts';
@@ -93,7 +94,7 @@ export class SpeakerState {
     return mayDeleteData(this.#secret.right);
   }
 
-  remove(): Promise<void> {
+  remove(): Promise<readonly Leftover[]> {
     return this.#openAsker().remove();
   }
 

@@ -470,7 +470,9 @@ describe('in a restored room', () => {
     const [speaker] = await hall.speakerWithClient(secret);
     await hall.settle(speaker.ask(COLOURS));
     expect(await answerIn(hall, speaker)).toEqual([1, 0]);
-    await hall.settle(speaker.remove());
+    expect(await hall.settle(speaker.remove())).toEqual(
+      stays ? [{ path: '/hall', cause: 'otherRoom' }] : [],
+    );
     const { children } = await hall.settle(zk.getChildren('/'));
     expect(children.toSorted()).toEqual(stays ? ['hall', 'zookeeper'] : ['zookeeper']);
   });
@@ -488,8 +490,17 @@ describe('removing the polls', () => {
   it('keeps a znode that a user has put among them', async () => {
     const { hall, speaker, zk } = await answered();
     await hall.settle(zk.create('/tabkeeper-polls/notes'));
-    expect(await hall.codeOf(speaker.remove())).toBe(ErrorCode.NotEmpty);
+    expect(await hall.settle(speaker.remove())).toEqual([
+      { path: '/tabkeeper-polls', cause: 'otherZnodes' },
+    ]);
     expect((await hall.settle(zk.getChildren('/tabkeeper-polls'))).children).toEqual(['notes']);
+  });
+
+  it('neither deletes nor reports a user’s own /hall', async () => {
+    const { hall, speaker, zk } = await answered();
+    await hall.settle(zk.create('/hall'));
+    expect(await hall.settle(speaker.remove())).toEqual([]);
+    expect(await hall.settle(zk.exists('/hall'))).not.toBeNull();
   });
 });
 
