@@ -92,3 +92,15 @@ test.each([
   };
   await expect.element(page.getByTestId('verdict')).toHaveTextContent(verdict);
 });
+
+test.each([
+  ['stored', 'Your answer is stored.'],
+  ['unconfirmed', 'No server has confirmed your answer.'],
+  ['refused', 'The leader refused your answer.'],
+] as const)('after Stop sharing, a phone offers no other answer: %s', async (state, text) => {
+  const audience = showPoll();
+  audience.own = { option: 0, state };
+  audience.isShutOut = true;
+  await expect.element(page.getByRole('button', { name: 'Yes' })).toBeDisabled();
+  expect(page.getByTestId('own-answer').element().textContent.trim()).toBe(text);
+});

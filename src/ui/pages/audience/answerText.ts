@@ -9,14 +9,22 @@ const WHILE_OPEN: Readonly<Record<AnswerState, string>> = {
   refused: 'The leader refused your answer. Tap it to try again.',
 };
 
+/** The speaker has stopped sharing the room, so the phone cannot send another answer. */
+const WHILE_SHUT_OUT: Readonly<Record<AnswerState, string>> = {
+  unconfirmed: 'No server has confirmed your answer.',
+  stored: 'Your answer is stored.',
+  full: WHILE_OPEN.full,
+  refused: 'The leader refused your answer.',
+};
+
 const AFTERWARDS: Readonly<Record<Exclude<AnswerState, 'stored'>, string>> = {
   unconfirmed: 'No server confirmed your answer before the question ended.',
   full: 'The poll was full, so your answer was not stored.',
   refused: 'The leader refused your answer.',
 };
 
-export const describeOwnAnswer = (own: OwnAnswer | null): string =>
-  own === null ? 'Answers are anonymous.' : WHILE_OPEN[own.state];
+export const describeOwnAnswer = (own: OwnAnswer | null, isShutOut: boolean): string =>
+  own === null ? 'Answers are anonymous.' : (isShutOut ? WHILE_SHUT_OUT : WHILE_OPEN)[own.state];
 
 /** `right` is the index of the correct option, if there is one. */
 export function describeVerdict(
