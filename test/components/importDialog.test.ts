@@ -5,6 +5,8 @@
 
 import { expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
+import { Op } from '../../src/client/zooKeeper.ts';
+import { generateDigest } from '../../src/core/tree/passwordDigest.ts';
 import ImportDialog from '../../src/ui/panels/data/dialogs/ImportDialog.svelte';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
@@ -178,4 +180,42 @@ test('the preview names skipped znodes, slow placeholders, and what Undo could n
   await expect.element(page.getByTestId('import-delay')).toHaveTextContent('can take 1 min');
   await expect.element(page.getByTestId('import-losses')).toHaveTextContent('/new/j-0000099000');
   await expect.element(apply).toBeEnabled();
+});
+
+test('the preview explains an exposure once, and says that Undo meets the new ACLs', async () => {
+  const client = await showImport();
+  const paths = Array.from({ length: 40 }, (_, index) => `/key-${index}`);
+  await client.multi(['', ...paths].map((path) => Op.create(`/new${path}`, 'old')));
+  const bob = `digest:${generateDigest('bob:pw')}:cdrwa`;
+  const acls = Object.fromEntries(paths.map((path) => [path, bob]));
+  await choose('new.json', exportOf({ '/': OPEN, ...acls }));
+  await page.getByTestId('import-preview').click();
+  const exposures = page.getByTestId('import-exposures');
+  await expect.element(exposures).toBeInTheDocument();
+  expect(exposures.element().textContent.match(/read and write/g)).toHaveLength(1);
+  await expect.element(exposures).toHaveTextContent(/sign in .*\/new\/key-39/);
+  await expect.element(page.getByText('ACL changes: 40')).toBeInViewport();
+  await expect
+    .element(page.getByTestId('import-losses'))
+    .toHaveTextContent('Once this change is made: The ACL of /new/key-');
+});
+
+test.each([
+  ['can be imported', OPEN],
+  ['is refused', READ_ONLY],
+])('the focus stays on the button after the preview of a file that %s', async (_, acl) => {
+  const client = await showImport();
+  await choose('new.json', exportOf({ '/': acl, '/child': acl }));
+  const preview = page.getByTestId('import-preview');
+  await expect.element(preview).toBeEnabled();
+  const whoAmI = client.whoAmI.bind(client);
+  // A browser takes the focus from a disabled button when it next renders.
+  client.whoAmI = async () => {
+    for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+    return whoAmI();
+  };
+  preview.element().focus();
+  await userEvent.keyboard('{Enter}');
+  await expect.element(plan).toBeInTheDocument();
+  expect(apply.element()).toHaveFocus();
 });

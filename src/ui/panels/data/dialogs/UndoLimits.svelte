@@ -9,7 +9,11 @@
   const delay = $derived(describeDelay(preview.undoCounters));
 </script>
 
-<ErrorList title="Undo could not restore everything." reasons={preview.undoLosses} {testid} />
+<ErrorList
+  title="Undo could not restore everything. Once this change is made:"
+  reasons={preview.undoLosses}
+  {testid}
+/>
 {#if delay !== null}<p class="muted small">Undo would be slow. {delay}</p>{/if}
 {#if preview.change.some(({ kind }) => kind === 'delete')}
   <p class="muted small">
