@@ -256,6 +256,25 @@ test('Undo names what it cannot restore, offers the rest, and keeps the skipped 
   await expect.poll(() => textOf(writer, '/app/part/leaf')).toBe('a leaf');
 });
 
+test('in a low panel, a refused Undo counts its other problems and shows its action', async () => {
+  const { writer, host } = await showTree();
+  host.style.height = '25rem';
+  host.style.width = '29rem';
+  await writer.multi(['a', 'b', 'c'].map((name) => Op.create(`/app/${name}`)));
+  await select('app');
+  await click('delete');
+  await click('delete-confirm');
+  await expect.element(undo).toBeVisible();
+  await writer.create('/app', 'data');
+  await writer.multi(['a', 'b', 'c'].map((name) => Op.create(`/app/${name}`, 'theirs')));
+  await undo.click();
+  const rest = page.getByRole('button', { name: 'Undo the rest' });
+  await expect.element(rest).toBeInViewport({ ratio: 1 });
+  await expect.element(page.getByTestId('problem')).toHaveTextContent('There are 2 more problems.');
+  await page.getByText('3 subtrees to skip').click();
+  await expect.element(page.getByTestId('undo-skipped')).toBeVisible();
+});
+
 test('a save that is faster than the watch overwrites nothing, and shows the other value', async () => {
   const { writer, client } = await showTree();
   await select('app');

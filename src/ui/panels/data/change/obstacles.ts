@@ -31,7 +31,11 @@ export class ChangeRefusedError extends Error {
 
   constructor(obstacles: readonly Obstacle[], options?: ErrorOptions) {
     const [first, ...others] = textsOf(obstacles);
-    super(others.length === 0 ? first : `${first} Other problems: ${others.length}.`, options);
+    const more =
+      others.length === 1
+        ? 'There is 1 more problem.'
+        : `There are ${others.length} more problems.`;
+    super(others.length === 0 ? first : `${first} ${more}`, options);
     this.paths = [...new Set(obstacles.map(({ path }) => path))];
     this.isConflict = obstacles.every(({ kind }) => kind === 'conflict');
   }

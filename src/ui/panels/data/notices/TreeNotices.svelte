@@ -72,15 +72,20 @@
     <Notice tone="danger" ondismiss={() => problems.clear()} data-testid="problem">
       {problems.shown}
       {#if partial !== null}
-        Subtrees to skip:
-        <LineList lines={partial.skipped.map(pathText)} testid="undo-skipped" />
-        <button
-          class="link"
-          disabled={!isServing || partial.rest.length === 0}
-          onclick={() => edits.runUndo(partial.undo, partial.rest)}
-        >
-          Undo the rest
-        </button>
+        {const { length } = $derived(partial.skipped)}
+        <div class="row partial">
+          <button
+            class="link"
+            disabled={!isServing || partial.rest.length === 0}
+            onclick={() => edits.runUndo(partial.undo, partial.rest)}
+          >
+            Undo the rest
+          </button>
+          <details class="grow">
+            <summary>{length === 1 ? '1 subtree to skip' : `${length} subtrees to skip`}</summary>
+            <LineList lines={partial.skipped.map(pathText)} testid="undo-skipped" />
+          </details>
+        </div>
       {/if}
     </Notice>
   {/if}
@@ -154,5 +159,9 @@
 
   .stack:has(:global(*)) {
     padding: var(--space-1) var(--space-3);
+  }
+
+  .partial {
+    align-items: baseline;
   }
 </style>
