@@ -6,17 +6,20 @@ import { type Epoch, epochOf } from '../../../core/wire/ids.ts';
 import type { Explained } from '../timeline/select.ts';
 import type { JoinSpan } from './elections.ts';
 import { MIN_EVENT_GAP_MS } from '../timeline/causalOrder.ts';
+import { readDeparture } from '../timeline/departures.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 
 type LeaderLoss = Extract<StateCause, { kind: 'leaderLost' }>;
 
 /**
  * Without the leader's events, an election is dated by a follower that has caught up, at `syncedMs`, possibly after the epoch's first
- * writes or joins. Null if the first that is known of the epoch is a join, because its election can then be any time ago.
+ * writes or joins. Null if that could misplace it, because it can be any time ago: the first that is known of the epoch is a join, or
+ * none of its `entries` is the loss of a leader and a fault or departure is recorded earlier.
  */
 export function dateBeforeItsEffects(
   { commits, notable }: Timeline,
   epoch: Epoch,
+  entries: readonly Explained[],
   syncedMs: number,
   joins: ReadonlyMap<number, JoinSpan>,
 ): number | null {
@@ -26,8 +29,17 @@ export function dateBeforeItsEffects(
   );
   if (sync !== undefined && joins.has(sync.atMs)) return null;
   const firstMs = Math.min(write?.atMs ?? Infinity, sync?.atMs ?? Infinity);
+  const isAfterFault = notable.some(
+    ({ atMs, record: { event } }) =>
+      atMs < Math.min(firstMs, syncedMs) &&
+      (event.type === 'deed' || readDeparture(event) !== null),
+  );
+  if (isAfterFault && !entries.some(isLeaderLoss)) return null;
   return firstMs < syncedMs ? firstMs - MIN_EVENT_GAP_MS : syncedMs;
 }
+
+const isLeaderLoss = ({ record: { event } }: Explained): boolean =>
+  event.type === 'state' && event.cause.kind === 'leaderLost' && event.cause.wasJoining !== true;
 
 /** The followers' losses of another leader than the `winner`, from `fromMs` on. */
 export const listLeaderLosses = (

@@ -51,7 +51,7 @@ export function groupRoleEvents(
       const record = { spans: elections, election, healsMs };
       const row = describeElection(inOrder(entries), record);
       if (row?.record.event.type !== 'upToDate') return row;
-      const atMs = dateBeforeItsEffects(timeline, epoch, row.atMs, joins);
+      const atMs = dateBeforeItsEffects(timeline, epoch, entries, row.atMs, joins);
       return atMs === null ? null : { ...row, atMs, sinceRecordMs: atMs - row.atMs };
     }),
     ...[...joins].map(([untilMs, span]) => describeJoin(byJoinEnd.get(untilMs) ?? [], span)),

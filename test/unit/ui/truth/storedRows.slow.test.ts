@@ -641,3 +641,54 @@ test('a tab gets the past from another voter if the first never finishes catchin
       ['check'],
     ],
   ));
+
+test('a tab without the past does not date an old election by the catch-up of a promoted voter', () =>
+  replay(
+    {
+      seed: 418273698,
+      voterCount: 3,
+      tabCount: 5,
+      guests: [2],
+      linkDelayMs: 0,
+      skewMs: -3000,
+      isSlow: true,
+    },
+    [
+      ['fault', 3, 'demote 3'],
+      ['write', 2, 'w0'],
+      ['fault', 1, 'powerOff 5'],
+      ['wait', 20000],
+      ['close', 5],
+      ['open', 5, { getsPast: false }],
+      ['write', 2, 'w4'],
+      ['fault', 1, 'promote 3'],
+      ['write', 2, 'w5'],
+      ['check'],
+    ],
+  ));
+
+test('a tab without the past does not date an old election by the votes that were left over for its server', () =>
+  replay(
+    {
+      seed: 418273714,
+      voterCount: 3,
+      tabCount: 3,
+      guests: [],
+      linkDelayMs: 120,
+      skewMs: -3000,
+      isSlow: true,
+    },
+    [
+      ['close', 2],
+      ['write', 3, 'w0'],
+      ['wait', 20000],
+      ['fault', 1, 'disk 3 slow'],
+      ['wait', 3000],
+      ['open', 2, { getsPast: false }],
+      ['wait', 15000],
+      ['fault', 1, 'freeze 1'],
+      ['wait', 15000],
+      ['reload', 3, { getsPast: true }],
+      ['check'],
+    ],
+  ));
