@@ -97,7 +97,10 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   if (halt !== null) return halt === 'frozen' ? 'frozen' : 'down';
   const awaits = reports?.arrivals.get(sid)?.awaits;
   if (awaits === 'link' || (awaits === 'ownLink' && presence !== 'here')) return 'reconnecting';
-  if (presence === 'here' && reports?.outdated.has(sid) === true) return 'unknown';
+  // Its events of a new epoch can arrive before its report does.
+  const hasNewerEvents = (server.epoch ?? 0n) > (picture.seats.get(sid)?.epoch ?? Infinity);
+  if (presence === 'here' && reports?.outdated.has(sid) === true && !hasNewerEvents)
+    return 'unknown';
   if (server.isLoading) return 'starting';
   if (server.state !== null) return 'running';
   switch (presence) {

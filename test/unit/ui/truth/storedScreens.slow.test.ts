@@ -371,3 +371,37 @@ test('in slow motion, a server that was joining when its leader stepped down has
       ['check'],
     ],
   ));
+
+test('a frozen tab trusts an observer’s events of a new epoch, although its report is still of the old one', () =>
+  replay(
+    {
+      seed: 418273683,
+      voterCount: 3,
+      tabCount: 5,
+      guests: [4],
+      linkDelayMs: 0,
+      skewMs: -3600000,
+      isSlow: false,
+    },
+    [
+      ['stall', 4, { afterMs: 23, durationMs: 4400 }],
+      ['check'],
+      ['startCatchUp', 3, 'TRUNC'],
+      ['finishCatchUp'],
+      ['check'],
+      ['close', 1],
+      ['open', 1, { getsPast: false }],
+      ['write', 3, 'w0'],
+      ['close', 1],
+      ['write', 3, 'w1'],
+      ['check'],
+      ['stall', 3, { afterMs: 208, durationMs: 600 }],
+      ['check'],
+      ['fault', 2, 'freeze 2'],
+      ['write', 3, 'w2'],
+      ['open', 1, { getsPast: false }],
+      ['write', 3, 'w3'],
+      ['write', 3, 'first'],
+      ['check'],
+    ],
+  ));
