@@ -7,7 +7,7 @@ import type { Browser, Page } from '@playwright/test';
 import { PHONE_NAMES } from '../../../src/room/demo/layout.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { freeze, isFrozen, thaw } from '../../../src/testing/playwright/frozenTab.ts';
-import { openTab, read } from '../../../src/testing/playwright/tabs.ts';
+import { read } from '../../../src/testing/playwright/tabs.ts';
 import { expectAccessible } from '../harness/axe.ts';
 import { ready } from '../harness/ensemble.ts';
 import { expect, test as base } from '../harness/servers.ts';
@@ -105,6 +105,20 @@ class Talk {
     await button.or(speaker.getByRole('tab', { name })).click();
   }
 
+  /** Opens the tabs of these free seats from their cards. */
+  async openTabs(sids: readonly number[]): Promise<Page[]> {
+    const name = 'Open in a new tab';
+    this.used.push(name);
+    const tabs = [];
+    for (const sid of sids) {
+      const opened = this.speaker.context().waitForEvent('page');
+      const card = this.speaker.locator(`[data-testid=member][data-sid="${sid}"]`);
+      await card.getByRole('link', { name }).click();
+      tabs.push(this.follow(await opened));
+    }
+    return tabs;
+  }
+
   async expectMoreJobs(): Promise<void> {
     const jobs = this.speaker.getByTestId('demo-jobs');
     const count = async () => Number(await jobs.getAttribute('data-count'));
@@ -153,7 +167,6 @@ test.use({ viewport: PROJECTOR, actionTimeout: 45_000 });
 
 test('the 30-minute talk, while thirty phones queue, sleep, reload and leave', async ({
   page: speaker,
-  context,
   browser,
   homeUrl,
 }, testInfo) => {
@@ -185,8 +198,7 @@ test('the 30-minute talk, while thirty phones queue, sleep, reload and leave', a
     await talk.press('Open a room');
     await speaker.waitForURL(/#room=/);
     await expect(speaker.getByTestId('side-panel')).toBeVisible();
-    const tabs = [await openTab(context, speaker.url()), await openTab(context, speaker.url())];
-    await ready(...tabs.map((tab) => talk.follow(tab)));
+    await ready(...(await talk.openTabs([2, 3])));
     await speaker.bringToFront();
     await talk.press('Back to live');
   });
