@@ -7,7 +7,7 @@ import { IS_UNATTENDED } from './test/unattended.ts';
 const specs = (...names: readonly string[]): string[] =>
   names.map((name) => `browser/*/${name}.spec.ts`);
 
-/** Specs that open no room. They run beside the `rooms` project, so their fixture refuses one. */
+/** Specs that open no room. */
 const PAGES = specs(
   'acceptance',
   'challenges',
@@ -21,7 +21,6 @@ const PAGES = specs(
   'layout',
   'lessons',
   'longLog',
-  'pagesProject',
   'simulate',
   'site',
 );

@@ -150,10 +150,12 @@ const TABLE = {
     isOneTest: true,
   },
   rooms: {
-    purpose: 'the other specs with rooms, one at a time, also in Firefox and WebKit',
+    purpose: 'the other specs with rooms, also in Firefox and WebKit',
     tiers: TAGGED,
     needs: BROWSER,
-    command: playwright('--project=rooms'),
+    // More workers than a small machine has cores, because these tests often wait for timeouts.
+    command: playwright('--project=rooms --workers=3'),
+    isAlone: true,
   },
   pages: {
     purpose: 'the specs that open no room',

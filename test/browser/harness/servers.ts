@@ -3,7 +3,6 @@
  * with their own profile, and diagnostics from every tab when a test fails.
  */
 
-import type { BrowserContext } from '@playwright/test';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
 import { test as base } from '../../../src/testing/playwright/fixtures.ts';
 import { chromium } from '../../chromium.ts';
@@ -32,8 +31,6 @@ interface Browsers {
   readonly webkitTab: PlainWebKit;
   /** Attaches diagnostics to every failed test, and closes the contexts that a test has left open. */
   readonly cleanUp: void;
-  /** Fails a test of the `pages` project that opens a room. */
-  readonly refuseRooms: void;
 }
 
 export const test = base.extend<Browsers, Servers>({
@@ -112,27 +109,6 @@ export const test = base.extend<Browsers, Servers>({
       );
       // Their pages would keep running, and take CPU time from every later test.
       for (const open of contexts) if (!earlier.has(open)) await open.close();
-    },
-    { auto: true },
-  ],
-  // That project runs beside `rooms`, and two rooms at once starve each other on a small machine.
-  refuseRooms: [
-    async ({ browser, context }, use, testInfo) => {
-      if (testInfo.project.name !== 'pages') return use();
-      let hasOpenedRoom = false;
-      const watch = (watched: BrowserContext): void =>
-        void watched.on('framenavigated', (frame) => {
-          hasOpenedRoom ||= /#(?:.*&)?room=/.test(frame.url());
-        });
-      watch(context);
-      browser.on('context', watch);
-      await use();
-      browser.off('context', watch);
-      if (hasOpenedRoom) {
-        throw new Error(
-          'This test opened a room. Move it to a spec that PAGES in playwright.config.ts does not list.',
-        );
-      }
     },
     { auto: true },
   ],
