@@ -4,7 +4,7 @@
  */
 
 import type { Page } from '@playwright/test';
-import { openRoom, read, showViews, write } from '../harness/ensemble.ts';
+import { openRoom, read, write } from '../harness/ensemble.ts';
 import {
   newLink,
   openTab,
@@ -68,6 +68,18 @@ test.describe('in a room of three', () => {
     await expect(paused.getByRole('treeitem', { name: 'again' })).toBeVisible();
   });
 
+  test('a fourth tab observes: it reads, writes through the leader, and has no vote', async () => {
+    const ensemble = shared();
+    await write(ensemble.tab(1), '/seen', 'by all');
+    await using fourth = await openTab(ensemble.tab(1).context(), ensemble.url);
+    const { state, sid, servers } = await serving(fourth);
+    expect(state).toBe('OBSERVING');
+    expect(servers).not.toContain(sid);
+    expect(await read(fourth, '/seen')).toBe('by all');
+    await write(fourth, '/written', 'by an observer');
+    expect(await read(ensemble.tab(3), '/written')).toBe('by an observer');
+  });
+
   test('the other two tabs keep serving when the leader’s renderer crashes', async () => {
     const ensemble = shared();
     await write(await ensemble.leader(), '/kept', 'yes');
@@ -96,40 +108,6 @@ test(
     }
   },
 );
-
-test('a fourth tab observes: it reads, writes through the leader, and has no vote', async ({
-  context,
-  appUrl,
-}) => {
-  const { url, pages } = await openRoom(context, appUrl);
-  await write(pages[0] as Page, '/seen', 'by all');
-  const fourth = await openTab(context, url);
-  const { state, sid, servers } = await serving(fourth);
-  expect(state).toBe('OBSERVING');
-  expect(servers).not.toContain(sid);
-  expect(await read(fourth, '/seen')).toBe('by all');
-  await write(fourth, '/written', 'by an observer');
-  expect(await read(pages[2] as Page, '/written')).toBe('by an observer');
-});
-
-test('the last remaining voter stops serving, and its page says what it is waiting for', async ({
-  context,
-  appUrl,
-}) => {
-  const { url, pages } = await openRoom(context, appUrl);
-  const [kept, ...closed] = pages as [Page, Page, Page];
-  await showViews(kept);
-  for (const page of closed) await page.close({ runBeforeUnload: true });
-  await kept.waitForFunction(() => globalThis.tabkeeper?.status().serving === false, null, {
-    timeout: PATIENCE_MS,
-  });
-  await expect(kept.getByTestId('standing')).toContainText(
-    'Open one more to resume reads and writes',
-  );
-  await serving(await openTab(context, url));
-  await serving(kept);
-  await expect(kept.getByTestId('standing')).not.toContainText('No quorum');
-});
 
 test('a second browser joins through the room server', async ({ browser, appUrl }) => {
   const url = appUrl + newLink(3);

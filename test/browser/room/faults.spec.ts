@@ -112,6 +112,20 @@ test.describe('in a room of three', () => {
     await room.waitForQuorum();
   });
 
+  test('a test can switch slow motion on, and reset ends it but Heal does not', async () => {
+    const room = ensemble();
+    const settings = () =>
+      Promise.all(room.tabs.map((tab) => tab.evaluate(() => tabkeeper?.slowMotion())));
+    await room.setSlowMotion(true);
+    await room.fault('heal');
+    expect(await settings()).toEqual([true, true, true]);
+    await room.setSlowMotion(false);
+    expect(await settings()).toEqual([false, false, false]);
+    await room.setSlowMotion(true);
+    await room.reset();
+    expect(await settings()).toEqual([false, false, false]);
+  });
+
   test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async () => {
     const room = ensemble();
     const leader = await room.leader();

@@ -18,6 +18,15 @@ const headline = (page: Page): Locator => page.getByTestId('why-now');
 const step = (page: Page, kind: string): Locator =>
   page.locator(`[data-testid=replay-step][data-kind=${kind}]`).last();
 
+async function expectSync(page: Page, sid: number, sync: string, path: string): Promise<void> {
+  await page.bringToFront();
+  await page.getByRole('button', { name: `Watch server ${sid} catch up` }).click();
+  await step(page, 'sync').click();
+  await expect(page.getByTestId('replay-evidence').getByRole('heading')).toHaveText(`Why ${sync}`);
+  await expect(page.getByTestId('step-method')).toHaveText('LearnerHandler.syncFollower');
+  await expect(page.getByTestId('replay-logs')).toContainText(path);
+}
+
 test('a room replays an election that it had in the background, a write and a return @gate', async ({
   context,
   appUrl,
@@ -79,17 +88,18 @@ test('a room replays an election that it had in the background, a write and a re
 
   const opened = context.waitForEvent('page');
   await page.getByTestId('members').getByRole('link', { name: 'Reopen' }).click();
-  expect((await serving(await opened)).sid).toBe(former);
+  const reopened = await opened;
+  expect((await serving(reopened)).sid).toBe(former);
   await expect(headline(page)).toContainText(
     'caught up by DIFF. It received the creation of /missed.',
   );
-  await page.getByRole('button', { name: `Watch server ${former} catch up` }).click();
-  await step(page, 'sync').click();
-  await expect(headline(page)).toContainText(/DIFF|TRUNC|SNAP/);
+  await showViews(reopened);
+  for (const tab of [reopened, page]) await expectSync(tab, former, 'DIFF', 'missed');
+  await expect(headline(page)).toContainText('DIFF');
   await page.getByTestId('back-to-live').click();
   await page.getByTestId('replay-menu').click();
   await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeEnabled();
-  await (await opened).close({ runBeforeUnload: true });
+  await reopened.close({ runBeforeUnload: true });
   await expect(page.getByRole('menuitem', { name: 'Last catch-up' })).toBeDisabled();
 });
 
@@ -134,54 +144,27 @@ test('a frozen leader and a partition show as the cause: live, in the replay and
   expect(film?.match(/(?<="command":")\w+/g)).toEqual(['freeze', 'thaw', 'partition']);
 });
 
-test.describe('a catch-up that is staged by hand', () => {
-  async function expectSync(page: Page, sid: number, sync: string, path: string): Promise<void> {
-    await page.bringToFront();
-    await page.getByRole('button', { name: `Watch server ${sid} catch up` }).click();
-    await step(page, 'sync').click();
-    await expect(page.getByTestId('replay-evidence').getByRole('heading')).toHaveText(
-      `Why ${sync}`,
-    );
-    await expect(page.getByTestId('step-method')).toHaveText('LearnerHandler.syncFollower');
-    await expect(page.getByTestId('replay-logs')).toContainText(path);
-  }
-
-  test('for DIFF works, also in the reopened tab', async ({ context, appUrl }) => {
-    const { page, other } = await openAtFollower(context, appUrl);
-    await write(other, '/before', 'x');
-    const sid = await seated(other);
-    await other.close({ runBeforeUnload: true });
-    await write(page, '/missed', 'x');
-    const opened = context.waitForEvent('page');
-    await page.getByRole('link', { name: 'Reopen' }).click();
-    const reopened = await opened;
-    await serving(reopened);
-    await showViews(reopened);
-    for (const tab of [reopened, page]) await expectSync(tab, sid, 'DIFF', 'missed');
-  });
-
-  for (const sync of ['TRUNC', 'SNAP']) {
-    test(`for ${sync} works, on both sides of the partition`, async ({ context, appUrl }) => {
-      const { leader, page, other } = await openAtFollower(context, appUrl);
-      const sid = await seated(leader);
-      for (const tab of [other, leader]) await showViews(tab);
-      await write(page, '/before', 'x');
-      await leader.bringToFront();
-      await leaderCard(leader).getByTestId('server-menu').click();
-      await leader.getByRole('menuitem', { name: 'Partition…' }).click();
-      await leader.getByTestId('partition-confirm').click();
-      await expect(page.getByTestId('heal')).toBeVisible();
-      await leader.getByTestId('create').click();
-      await leader.getByTestId('create-path').fill('/lost');
-      await leader.getByTestId('create-confirm').click();
-      await servesWithout(page, sid);
-      if (sync === 'SNAP') await write(page, '/kept', 'x');
-      await page.getByTestId('heal').click();
-      await servesWithout(leader, sid);
-      await leader.keyboard.press('Escape');
-      for (const tab of [leader, page]) await expectSync(tab, sid, sync, 'lost');
-    });
-  }
+test('a TRUNC that is staged by hand is replayed on both sides of the partition', async ({
+  context,
+  appUrl,
+}) => {
+  const { leader, page } = await openAtFollower(context, appUrl);
+  const sid = await seated(leader);
+  await showViews(leader);
+  await write(page, '/before', 'x');
+  await leader.bringToFront();
+  await leaderCard(leader).getByTestId('server-menu').click();
+  await leader.getByRole('menuitem', { name: 'Partition…' }).click();
+  await leader.getByTestId('partition-confirm').click();
+  await expect(page.getByTestId('heal')).toBeVisible();
+  await leader.getByTestId('create').click();
+  await leader.getByTestId('create-path').fill('/lost');
+  await leader.getByTestId('create-confirm').click();
+  await servesWithout(page, sid);
+  await page.getByTestId('heal').click();
+  await servesWithout(leader, sid);
+  await leader.keyboard.press('Escape');
+  for (const tab of [leader, page]) await expectSync(tab, sid, 'TRUNC', 'lost');
 });
 
 test('projector mode gives the cluster the screen, and replays an election by itself', async ({

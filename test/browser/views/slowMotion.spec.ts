@@ -79,23 +79,6 @@ test('a slowed message keeps its label on a relayed link', async ({ context, app
   }
 });
 
-test('a test can switch slow motion on, and reset ends it but Heal does not', async ({
-  context,
-  appUrl,
-}) => {
-  const ensemble = await TabEnsemble.open(context, appUrl, { ui: false });
-  const settings = () =>
-    Promise.all(ensemble.tabs.map((tab) => tab.evaluate(() => tabkeeper?.slowMotion())));
-  await ensemble.setSlowMotion(true);
-  await ensemble.fault('heal');
-  expect(await settings()).toEqual([true, true, true]);
-  await ensemble.setSlowMotion(false);
-  expect(await settings()).toEqual([false, false, false]);
-  await ensemble.setSlowMotion(true);
-  await ensemble.reset();
-  expect(await settings()).toEqual([false, false, false]);
-});
-
 test('the replay menu makes a server catch up by DIFF, TRUNC and SNAP, and offers the replay', async ({
   context,
   appUrl,
