@@ -14,6 +14,7 @@ const VERSIONS = {
   '46e806b': '1.11.0',
   '7500b523': '1.12.0',
   '619d2a16': '2.0.0',
+  '825ea8f9': '3.0.0',
 };
 const soon = expect.configure({ timeout: 45_000 });
 
