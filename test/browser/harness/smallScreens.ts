@@ -16,6 +16,8 @@ export const SMALL_SCREENS = {
 export type SmallScreen = keyof typeof SMALL_SCREENS;
 
 export async function useScreen(page: Page, screen: SmallScreen): Promise<void> {
+  // A tab behind another draws once a second, and each size takes several frames.
+  await page.bringToFront();
   await page.setViewportSize(SMALL_SCREENS[screen]);
   await page.evaluate(applySize, screen === 'projector' ? 'projector' : 'desk');
 }
