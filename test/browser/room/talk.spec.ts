@@ -165,7 +165,7 @@ class Talk {
 
 test.use({ viewport: PROJECTOR, actionTimeout: 45_000 });
 
-test('the 30-minute talk, while thirty phones queue, sleep, reload and leave', async ({
+test('the 30-minute talk, while thirty phones queue, sleep, reload and leave @demanding', async ({
   page: speaker,
   browser,
   homeUrl,
