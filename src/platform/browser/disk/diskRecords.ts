@@ -11,7 +11,7 @@
 import { promisifyRequest, type UseStore } from 'idb-keyval';
 import type { DiskMeta } from '../../../room/membership/seats/seatDisks.ts';
 import type { Segment } from './diskFile.ts';
-import { isConnectionLost, isUnreadable, needsReload } from './storageErrors.ts';
+import { isConnectionLost, isUnreadable, needsReload } from './storageErrorKinds.ts';
 import {
   isStorageAbandoned,
   reportStorageDamage,
