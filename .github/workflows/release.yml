@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-latest
     # The suites use Debian 12's packages.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --shm-size 2g
     timeout-minutes: 300
     steps:

@@ -14,10 +14,10 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-latest, node: 20 }
+          - { os: ubuntu-latest, node: 26 }
           - { os: ubuntu-latest, node: current }
-          - { os: macos-latest, node: lts/* }
-          - { os: windows-latest, node: lts/* }
+          - { os: macos-latest, node: 26 }
+          - { os: windows-latest, node: 26 }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -50,7 +50,7 @@ jobs:
     runs-on: ubuntu-latest
     # The suites use Debian 12's packages, create network namespaces and mount small disks.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size 2g
     timeout-minutes: 45
     steps:

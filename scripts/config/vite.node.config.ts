@@ -30,7 +30,7 @@ const nodeBuild = (
   // Bundles everything except the packages that are installed along with this one.
   resolve: { noExternal: true, external: Object.keys({ ...dependencies, ...peerDependencies }) },
   build: {
-    target: 'node20',
+    target: 'node26',
     emitAssets: true,
     ...build,
     rolldownOptions: {

@@ -7,7 +7,7 @@ export default defineConfig({
     ssr: 'test/sim/index.ts',
     outDir: 'dist/sim',
     emptyOutDir: true,
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     // V8 can inline a module's `const`, but not the `var` that Vite would turn it into.
     rolldownOptions: { checks: { pluginTimings: false }, output: { topLevelVar: false } },

@@ -1,21 +1,15 @@
 /** Provides the Chromium that `tabkeeper/playwright` would launch. Installs one only if there is none. */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { findSystemChromium } from '../../src/testing/playwright/systemChromium.ts';
 import { installWithApt, isRoot } from './apt.mjs';
 import { runVisibly } from './programs.mjs';
 
-const FINDER = join(import.meta.dirname, '../../src/testing/playwright/systemChromium.ts');
 const CHROMIUM_ADVICE =
   'To get a browser, run npx playwright install chromium, or set CHROMIUM_PATH to an installed Chrome or Chromium.';
 
-/** Imports late, because the dependencies may only just have been installed. Node 20 needs Vite to load TypeScript. */
+/** Imports late, because the dependencies may only just have been installed. */
 export async function findChromium() {
   const { chromium } = await import('@playwright/test');
-  const { runnerImport } = await import('vite');
-  const { NODE_ENV } = process.env;
-  const { findSystemChromium } = (await runnerImport(FINDER)).module;
-  // Vite sets it to `development`, which every build started from here would inherit.
-  if (!NODE_ENV) delete process.env.NODE_ENV;
   const playwrightPath = chromium.executablePath();
   return findSystemChromium(playwrightPath, process.env) ?? playwrightPath;
 }

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest';
 import { engines, scripts } from '../../../package.json';
 
 const require = createRequire(import.meta.url);
-const semver: { satisfies(version: string, range: string): boolean } = require('semver');
+const semver: {
+  satisfies(version: string, range: string): boolean;
+  subset(inner: string, outer: string): boolean;
+} = require('semver');
 
 /** Runs a script in a Node that reports this version. */
 function runAs(version: string, ...args: readonly string[]) {
@@ -15,7 +18,7 @@ function runAs(version: string, ...args: readonly string[]) {
   });
 }
 
-test.each(['18.20.0', '20.18.3', '20.19.0', '21.7.3', '22.12.0', '22.13.0', '24.0.0'])(
+test.each(['8.17.0', '24.11.0', '25.9.0', '26.0.0', '27.0.0'])(
   'the version check agrees with npm about Node %s',
   (version) => {
     const isSupported = semver.satisfies(version, engines.node);
@@ -27,10 +30,10 @@ test.each([
   ['bin/tabkeeper.js', '--version'],
   ['scripts/suites/runSuites.mjs', 'no-such-group'],
 ])('%s refuses an old Node before it does anything else', (...args) => {
-  expect(runAs('20.18.3', ...args)).toMatchObject({
+  expect(runAs('24.11.0', ...args)).toMatchObject({
     status: 1,
     stdout: '',
-    stderr: expect.stringContaining(`needs Node ${engines.node}, but this is Node 20.18.3`),
+    stderr: expect.stringContaining('needs Node 26 or later, but this is Node 24.11.0'),
   });
 });
 
@@ -41,13 +44,13 @@ test.each(['start', 'build', 'check', 'test', 'test:all'] as const)(
   },
 );
 
-test('every dependency supports the oldest Node versions that package.json allows', () => {
+test('every dependency supports the oldest major version of Node that package.json allows', () => {
   const { packages }: { packages: Record<string, { engines?: { node?: string } }> } = JSON.parse(
     readFileSync('package-lock.json', 'utf8'),
   );
-  const oldest = engines.node.split(' || ').map((range) => range.replace(/^\D+/, ''));
-  const tooDemanding = Object.entries(packages).filter(([, dependency]) =>
-    oldest.some((version) => !semver.satisfies(version, dependency.engines?.node ?? '*')),
+  const oldest = engines.node.replace('>=', '^');
+  const tooDemanding = Object.entries(packages).filter(
+    ([, dependency]) => !semver.subset(oldest, dependency.engines?.node ?? '*'),
   );
   expect(tooDemanding.map(([path]) => path)).toEqual([]);
 });
