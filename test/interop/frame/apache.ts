@@ -53,7 +53,7 @@ export function javaCommand(main: string, folder: string, options: JavaOptions =
   const { version = DEFAULT_VERSION, logPattern = SHORT_LOG_PATTERN, logLevel = 'INFO' } = options;
   const configureLogger = version === '3.8.0' ? configureLog4j : configureLogback;
   return [
-    '/usr/bin/java',
+    'java',
     '-Xmx128m',
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
