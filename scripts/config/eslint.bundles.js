@@ -29,6 +29,8 @@ const NAMESAKES = [
   'dispose',
   'drop',
   'getName',
+  'in',
+  'number',
   'resize',
   'silent',
   'take',
@@ -46,7 +48,7 @@ const SYNTAX = [
   ],
   // Only fixed patterns: tinykeys builds one for a kind of shortcut that we do not use.
   [
-    '[callee.name=RegExp][arguments.0.type=TemplateLiteral][arguments.1.quasis.0.value.raw=/v/]',
+    '[callee.name=RegExp][arguments.0.expressions.length=0][arguments.1.quasis.0.value.raw=/v/]',
     javascript.builtins.RegExp.unicodeSets,
   ],
 ];

@@ -78,7 +78,7 @@ import { buildSetWatchesRequests } from './setWatchesRequests.ts';
 export type { CreateOptions } from './createOptions.ts';
 export type { NodeContent } from './arguments.ts';
 export type { HostResolver };
-export { MultiError, Op, Transaction } from './multi.ts';
+export { MultiError, Op } from './multi.ts';
 export type { ClientState, Session } from './clientCnxn.ts';
 export type { WatchedEvent, Watcher } from './watchRegistry.ts';
 

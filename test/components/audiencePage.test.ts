@@ -35,7 +35,7 @@ test.each([
   if (parsed.kind !== 'room') throw new Error('not a room link');
   show(AudiencePage, { audience: new AudienceState(parsed.link, 'ws://here/signal') });
   const connection = page.getByRole('region', { name: 'Connection' });
-  await expect.element(connection).toHaveTextContent(text);
+  await expect.element(connection).toMatchTextContent(text);
 });
 
 test('a right-to-left override in a poll reverses neither its verdict nor its answers', async () => {
@@ -53,7 +53,7 @@ test('a right-to-left override in a poll reverses neither its verdict nor its an
     closing: null,
     outcome: { right: 0, counts: [0, 0] },
   };
-  await expect.element(page.getByTestId('verdict')).toHaveTextContent(String.raw`is: \u202eon.`);
+  await expect.element(page.getByTestId('verdict')).toMatchTextContent(String.raw`is: \u202eon.`);
   expect(host.innerHTML).not.toContain('\u202e');
 });
 
@@ -83,14 +83,14 @@ test.each([
 ] as const)('only a stored answer counts as given: %s', async (state, whileOpen, verdict) => {
   const audience = showPoll();
   audience.own = { option: 0, state };
-  await expect.element(page.getByTestId('own-answer')).toHaveTextContent(whileOpen);
+  await expect.element(page.getByTestId('own-answer')).toMatchTextContent(whileOpen);
   const option = page.getByRole('button', { name: 'Yes' });
   await expect.element(option).toHaveAttribute('aria-pressed', String(state === 'stored'));
   audience.question = audience.question && {
     ...audience.question,
     outcome: { right: 0, counts: [0, 0] },
   };
-  await expect.element(page.getByTestId('verdict')).toHaveTextContent(verdict);
+  await expect.element(page.getByTestId('verdict')).toMatchTextContent(verdict);
 });
 
 test.each([

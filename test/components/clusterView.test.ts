@@ -201,7 +201,7 @@ describe('the cluster diagram', () => {
     await feed.addEvents([
       { sid: sid(1), timeMs: 10_000, wallTimeMs: 10_000, sequence: 100_000, event },
     ]);
-    await expect.element(page.getByRole('dialog')).toHaveTextContent(/Last logged\s*0x100000009/);
+    await expect.element(page.getByRole('dialog')).toMatchTextContent(/Last logged\s*0x100000009/);
   });
 
   test('follows an election from the first vote to the new leader', async () => {
@@ -226,10 +226,12 @@ describe('details', () => {
     await feed.addEvents(await electionOfThree());
     await page.getByRole('button', { name: 'Server 3' }).click();
     const details = page.getByRole('dialog', { name: 'Server 3' });
-    await expect.element(details).toHaveTextContent('Server 3 is the leader.');
-    await expect.element(details).toHaveTextContent('Is it serving clients?');
+    await expect.element(details).toMatchTextContent('Server 3 is the leader.');
+    await expect.element(details).toMatchTextContent('Is it serving clients?');
     await change({ members: withMember(3, { presence: 'closed', state: null, link: null }) });
-    await expect.element(details).toHaveTextContent('is closed. It does not vote or serve clients');
+    await expect
+      .element(details)
+      .toMatchTextContent('is closed. It does not vote or serve clients');
     expect(details.element().textContent).not.toMatch(/serv(es|ing) clients/);
   });
 
@@ -238,7 +240,7 @@ describe('details', () => {
     await expect.element(link('1 and 3')).toBeVisible();
     link('1 and 3').element().focus();
     await userEvent.keyboard('{Enter}');
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('A BroadcastChannel carries');
+    await expect.element(page.getByRole('dialog')).toMatchTextContent('A BroadcastChannel carries');
     await userEvent.keyboard('{Escape}');
     await expect.element(link('1 and 3')).toHaveFocus();
   });
@@ -249,7 +251,7 @@ describe('details', () => {
     });
     await expect.element(page.getByTestId('legend')).not.toBeInTheDocument();
     await page.getByRole('button', { name: 'Legend' }).click();
-    await expect.element(page.getByTestId('legend')).toHaveTextContent('PROPOSAL');
+    await expect.element(page.getByTestId('legend')).toMatchTextContent('PROPOSAL');
   });
 });
 
@@ -304,9 +306,11 @@ describe('faults', () => {
       children: createRawSnippet(() => ({ render: () => '<span></span>' })),
     };
     const { change } = show(FaultList, { ...props });
-    await expect.element(page.getByTestId('faults')).toHaveTextContent(/^Server 2/);
+    await expect.element(page.getByTestId('faults')).toMatchTextContent(/^Server 2/);
     change({ isPastShown: true });
-    await expect.element(page.getByTestId('faults')).toHaveTextContent(/^In the present: Server 2/);
+    await expect
+      .element(page.getByTestId('faults'))
+      .toMatchTextContent(/^In the present: Server 2/);
   });
 
   test('include a partition along a dragged line, which opens no details', async () => {
@@ -362,7 +366,7 @@ describe('the cluster diagram on a phone', () => {
     const onselect = vi.fn<() => void>();
     await showCluster(crowd(20), { menuItemsOf: () => [{ label: 'Close the frame', onselect }] });
     await page.getByRole('button', { name: 'Server 12' }).click();
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('Observer');
+    await expect.element(page.getByRole('dialog')).toMatchTextContent('Observer');
     await page.getByRole('button', { name: 'Actions', exact: true }).click();
     await page.getByRole('menuitem', { name: 'Close the frame' }).click();
     expect(onselect).toHaveBeenCalledOnce();
@@ -513,5 +517,5 @@ describe('a message in flight', () => {
 test('the note about the messages is visible in a calm room, since released programs wait for it', async () => {
   await showCluster(MEMBERS, { footer: createRawSnippet(() => ({ render: () => '<i></i>' })) });
   await expect.element(page.getByTestId('drawn')).toBeVisible();
-  await expect.element(page.getByTestId('drawn')).not.toHaveTextContent('slowed');
+  await expect.element(page.getByTestId('drawn')).not.toMatchTextContent('slowed');
 });

@@ -56,44 +56,44 @@ async function run(command: string): Promise<void> {
 
 test('the console says what it is for before the first command', async () => {
   await showConsole();
-  await expect.element(output).toHaveTextContent('This is zkCli');
+  await expect.element(output).toMatchTextContent('This is zkCli');
 });
 
 test('the console prints each command and the server’s answer', async () => {
   await showConsole();
   await run('create /made data');
-  await expect.element(output).toHaveTextContent('Created /made');
+  await expect.element(output).toMatchTextContent('Created /made');
   await run('get /made');
-  await expect.element(output).toHaveTextContent(/get \/made\s*data/);
+  await expect.element(output).toMatchTextContent(/get \/made\s*data/);
   await run('get /none');
-  await expect.element(output).toHaveTextContent('Node does not exist: /none');
+  await expect.element(output).toMatchTextContent('Node does not exist: /none');
 });
 
 test('quit empties the console, and the next command opens a new session', async () => {
   await showConsole();
   await run('create -e /mine');
-  await expect.element(output).toHaveTextContent('Created /mine');
+  await expect.element(output).toMatchTextContent('Created /mine');
   await run('quit');
-  await expect.element(output).toHaveTextContent('This is zkCli');
+  await expect.element(output).toMatchTextContent('This is zkCli');
   await run('ls /');
-  await expect.element(output).toHaveTextContent(/^\[zk: tab-1:2181\(CONNECTING\) 0\] ls \//);
-  await expect.element(output).toHaveTextContent('[zookeeper]');
+  await expect.element(output).toMatchTextContent(/^\[zk: tab-1:2181\(CONNECTING\) 0\] ls \//);
+  await expect.element(output).toMatchTextContent('[zookeeper]');
   await run('version');
-  await expect.element(output).toHaveTextContent('ZooKeeper CLI version');
+  await expect.element(output).toMatchTextContent('ZooKeeper CLI version');
 });
 
 test('the Tab key completes commands and paths, and lists the choices', async () => {
   await showConsole();
   await run('create /app-one');
   await run('create /app-two');
-  await expect.element(output).toHaveTextContent('Created /app-two');
+  await expect.element(output).toMatchTextContent('Created /app-two');
   await line.fill('creat');
   await userEvent.keyboard('{Tab}');
   await expect.element(line).toHaveValue('create ');
   await line.fill('get /a');
   await userEvent.keyboard('{Tab}');
   await expect.element(line).toHaveValue('get /app-');
-  await expect.element(page.getByTestId('console-offers')).toHaveTextContent('/app-one /app-two');
+  await expect.element(page.getByTestId('console-offers')).toMatchTextContent('/app-one /app-two');
   await userEvent.keyboard('t{Tab}');
   await expect.element(line).toHaveValue('get /app-two');
   await expect.element(line).toHaveFocus();
@@ -110,13 +110,13 @@ test('the Tab key moves focus out of the command line after it had nothing to co
   await showConsole();
   await run('create /app-one');
   await run('create /app-two');
-  await expect.element(output).toHaveTextContent('Created /app-two');
+  await expect.element(output).toMatchTextContent('Created /app-two');
   const offers = page.getByTestId('console-offers');
   for (const text of ['get /none', 'get /app-']) {
     await line.fill(text);
     if (text === 'get /app-') {
       await userEvent.keyboard('{Tab}');
-      await expect.element(offers).toHaveTextContent('/app-one /app-two');
+      await expect.element(offers).toMatchTextContent('/app-one /app-two');
     }
     await userEvent.keyboard('{Tab}');
     await expect.element(line).toHaveFocus();
@@ -129,7 +129,7 @@ test('the Tab key moves focus out of the command line after it had nothing to co
 test('the arrow keys recall earlier commands, and end at an empty line', async () => {
   await showConsole();
   await run('ls /');
-  await expect.element(output).toHaveTextContent('[zookeeper]');
+  await expect.element(output).toMatchTextContent('[zookeeper]');
   await run('version');
   await line.click();
   const press = async (key: string, shown: string): Promise<void> => {
@@ -146,9 +146,9 @@ test('the arrow keys recall earlier commands, and end at an empty line', async (
 test('the console shows the beginning of a very long line, and its length', async () => {
   await showConsole();
   await run(`create /long ${'x'.repeat(30_000)}`);
-  await expect.element(output).toHaveTextContent('Created /long');
+  await expect.element(output).toMatchTextContent('Created /long');
   await run('get /long');
-  await expect.element(output).toHaveTextContent(/x … and 10000 more characters$/);
+  await expect.element(output).toMatchTextContent(/x … and 10000 more characters$/);
 });
 
 test('the console shows the last of very many lines, and counts the ones before them', async () => {
@@ -157,7 +157,7 @@ test('the console shows the last of very many lines, and counts the ones before 
   await client.create('/many');
   await client.multi(names.map((name) => Op.create(name)));
   await run('ls -R /many');
-  await expect.element(output).toHaveTextContent(/^\d{4} earlier lines were dropped\..*14999$/);
+  await expect.element(output).toMatchTextContent(/^\d{4} earlier lines were dropped\..*14999$/);
   const shown = output.element().textContent.split('\n');
   expect(shown.length).toBeGreaterThan(2_000);
   expect(output.element().childElementCount).toBeLessThan(50);
@@ -165,13 +165,13 @@ test('the console shows the last of very many lines, and counts the ones before 
   await line.fill('get /many/1');
   await userEvent.keyboard('{Tab}');
   const offers = page.getByTestId('console-offers');
-  await expect.element(offers).toHaveTextContent(/^\/many\/10000 .* … and 4800 more$/);
+  await expect.element(offers).toMatchTextContent(/^\/many\/10000 .* … and 4800 more$/);
 });
 
 test('a late completion does not replace what the user typed after the Tab key', async () => {
   const other = await showConsole();
   await run('create /app-one');
-  await expect.element(output).toHaveTextContent('Created /app-one');
+  await expect.element(output).toMatchTextContent('Created /app-one');
   await line.fill('get /a');
   // Both happen in one task, so that no reply arrives in between.
   const input = line.element() as HTMLInputElement;
@@ -194,12 +194,12 @@ test('pasted lines run one after the other, without comments and empty lines', a
   clipboardData.setData('text/plain', pasted);
   const paste = new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true });
   expect(line.element().dispatchEvent(paste)).toBe(false);
-  await expect.element(output).toHaveTextContent(/Created \/app .*Created \/app\/one .*#fff$/);
+  await expect.element(output).toMatchTextContent(/Created \/app .*Created \/app\/one .*#fff$/);
   await expect.element(line).toHaveValue('');
   await run('history');
   await expect
     .element(output)
-    .toHaveTextContent(
+    .toMatchTextContent(
       /0 - create \/app "a # b" 1 - create \/app\/one #fff 2 - get \/app\/one 3 - history$/,
     );
   clipboardData.setData('text/plain', 'ls /\n');
@@ -215,22 +215,22 @@ test('Ctrl+C or a button stops commands that wait for a silent server', async ()
   const cancel = page.getByRole('button', { name: 'Cancel' });
   await run('ls /');
   await cancel.click();
-  await expect.element(output).toHaveTextContent(/ls \/\s*Cancelled/);
+  await expect.element(output).toMatchTextContent(/ls \/\s*Cancelled/);
   await expect.element(cancel).not.toBeInTheDocument();
   await expect.element(line).toHaveFocus();
 
   await run('get /first');
-  await expect.element(page.getByTestId('work')).toHaveTextContent('get /first');
+  await expect.element(page.getByTestId('work')).toMatchTextContent('get /first');
   await line.fill('get /second');
   // Ctrl+C copies the selected text, and the command continues.
   await userEvent.keyboard('{Control>}a{/Control}{Control>}c{/Control}');
   await expect.element(cancel).toBeVisible();
   await userEvent.keyboard('{End}{Control>}c{/Control}');
-  await expect.element(output).toHaveTextContent(/get \/first\s*Cancelled/);
+  await expect.element(output).toMatchTextContent(/get \/first\s*Cancelled/);
   await expect.element(line).toHaveValue('get /second');
 
   await run('history');
-  await expect.element(output).toHaveTextContent('1 - get /first');
+  await expect.element(output).toMatchTextContent('1 - get /first');
 });
 
 test.each([
@@ -256,7 +256,7 @@ test('the console supports zkCli’s quota, config, watch, ACL, history and redo
   const client = await showConsole();
   const expectOutput = async (command: string, printed: RegExp | string): Promise<void> => {
     await run(command);
-    await expect.element(output).toHaveTextContent(printed);
+    await expect.element(output).toMatchTextContent(printed);
   };
   await expectOutput('create /app data', 'Created /app');
   await expectOutput('setquota -n 5 /app', 'setquota -n 5 /app');
@@ -286,7 +286,7 @@ test('a right-to-left override in a name is escaped, and lines and tabs stay', a
   await client.create('/a\u202eb');
   await client.create('/c', 'one\r\n\ttwo');
   await run('ls /');
-  await expect.element(output).toHaveTextContent(String.raw`[a\u202eb, c`);
+  await expect.element(output).toMatchTextContent(String.raw`[a\u202eb, c`);
   await run('get /c');
-  await expect.element(output).toHaveTextContent('one two');
+  await expect.element(output).toMatchTextContent('one two');
 });

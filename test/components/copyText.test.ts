@@ -60,7 +60,7 @@ test('a dialog that could not copy has a button, which keeps the focus when it h
   show(CopyDialog, { title: 'Your answer', text: 'a link', testid: 'link', onclose: () => {} });
   const button = page.getByRole('button', { name: 'Copy' });
   await button.click();
-  await expect.element(page.getByRole('status')).toHaveTextContent('Copied to the clipboard.');
+  await expect.element(page.getByRole('status')).toMatchTextContent('Copied to the clipboard.');
   expect(writeText.mock.calls).toEqual([['a link'], ['a link']]);
   await expect.element(button).toHaveFocus();
 });

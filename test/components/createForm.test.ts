@@ -70,14 +70,14 @@ test('missing parents are announced, and created as persistent znodes even if an
   const { client, writer } = await showTree();
   await openForm();
   await newPath.fill('/app/a/b/c');
-  await expect.element(note).toHaveTextContent('Also creates /app/a and /app/a/b.');
+  await expect.element(note).toMatchTextContent('Also creates /app/a and /app/a/b.');
   await page.getByTestId('create-mode').selectOptions('Ephemeral');
   const release = holdCreates(client);
   await page.getByTestId('create-confirm').click();
   await expect.poll(() => client.create).toHaveBeenCalled();
   await writer.create('/app/a');
   release();
-  await expect.element(path).toHaveTextContent('/app/a/b/c');
+  await expect.element(path).toMatchTextContent('/app/a/b/c');
   expect((await client.exists('/app/a/b'))?.ephemeralOwner).toBe(0n);
   expect((await client.exists('/app/a/b/c'))?.ephemeralOwner).toBe(client.sessionId);
 });
@@ -86,7 +86,7 @@ test('an invalid path is explained, and creates no parents', async () => {
   const { client } = await showTree();
   await openForm();
   await userEvent.keyboard('/new//x{Enter}');
-  await expect.element(dialog.getByRole('alert')).toHaveTextContent(/^A path /);
+  await expect.element(dialog.getByRole('alert')).toMatchTextContent(/^A path /);
   expect(await client.exists('/new')).toBeNull();
 });
 
@@ -100,15 +100,15 @@ test.each([
     const release = holdCreates(client);
     await openForm();
     await userEvent.keyboard(`${wanted}{Enter}`);
-    await expect.element(note).toHaveTextContent('Waiting for a majority');
+    await expect.element(note).toMatchTextContent('Waiting for a majority');
     await userEvent.keyboard('{Escape}');
-    await expect.element(page.getByTestId('creation')).toHaveTextContent(`to save ${wanted}`);
+    await expect.element(page.getByTestId('creation')).toMatchTextContent(`to save ${wanted}`);
     await openForm();
     await userEvent.keyboard('next');
     release();
-    await expect.element(page.getByTestId(testId)).toHaveTextContent(text);
+    await expect.element(page.getByTestId(testId)).toMatchTextContent(text);
     await expect.element(newPath).toHaveValue('/next');
-    await expect.element(path).toHaveTextContent(/^\/$/);
+    await expect.element(path).toMatchTextContent(/^\/$/);
   },
 );
 
@@ -121,7 +121,7 @@ test.each([
   vi.spyOn(client, 'create').mockRejectedValue(new KeeperError(ErrorCode.ConnectionLoss, '/'));
   await openForm();
   await userEvent.keyboard('new{Enter}');
-  await expect.element(dialog).toHaveTextContent('may or may not have been applied');
+  await expect.element(dialog).toMatchTextContent('may or may not have been applied');
   await userEvent.keyboard('{Escape}');
   if (ops.length > 0) await writer.multi(ops);
   renewSession();
@@ -148,11 +148,11 @@ test('another client’s new znode is revealed, but not in a collapsed znode or 
   const { writer } = await showTree();
   await writer.create('/app/part/deep');
   await expect.element(znode('deep')).toBeVisible();
-  await expect.element(path).toHaveTextContent(/^\/$/);
+  await expect.element(path).toMatchTextContent(/^\/$/);
 
   await znode('app 1').getByRole('button', { includeHidden: true }).click();
   await writer.create('/demo', DEMO_MARK);
-  await expect.element(znode('demo')).toHaveTextContent(DEMO_MARK);
+  await expect.element(znode('demo')).toMatchTextContent(DEMO_MARK);
   await writer.multi(
     ['/app/hidden', '/demo/jobs', '/x', '/x/shown'].map((each) => Op.create(each)),
   );

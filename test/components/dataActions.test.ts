@@ -17,7 +17,7 @@ async function textOf(client: ZooKeeper, at: string): Promise<string> {
 async function select(name: string): Promise<void> {
   // A row that has unfolded for a new child also has the number of its children.
   await page.getByRole('treeitem', { name: new RegExp(`^${name}( \\d+)?$`) }).click();
-  await expect.element(path).toHaveTextContent(new RegExp(`^/${name}$`));
+  await expect.element(path).toMatchTextContent(new RegExp(`^/${name}$`));
 }
 
 test('a user finds a znode by a part of its path, and the tree opens there', async () => {
@@ -25,9 +25,9 @@ test('a user finds a znode by a part of its path, and the tree opens there', asy
   for (const each of ['/app/part/needle-1', '/needle-2']) await writer.create(each, '');
   await page.getByRole('searchbox', { name: 'Find a znode' }).fill('NEEDLE');
   await userEvent.keyboard('{Enter}');
-  await expect.element(page.getByTestId('search-count')).toHaveTextContent('2 znodes match');
+  await expect.element(page.getByTestId('search-count')).toMatchTextContent('2 znodes match');
   await page.getByTestId('search-results').getByText('/app/part/needle-1').click();
-  await expect.element(path).toHaveTextContent('/app/part/needle-1');
+  await expect.element(path).toMatchTextContent('/app/part/needle-1');
   await expect.element(znode('needle-1')).toBeVisible();
 });
 
@@ -35,13 +35,13 @@ test('the arrow keys select and expand znodes', async () => {
   await showTree();
   await select('app');
   await userEvent.keyboard('{Home}');
-  await expect.element(path).toHaveTextContent(/^\/$/);
+  await expect.element(path).toMatchTextContent(/^\/$/);
   await userEvent.keyboard('{End}{ArrowRight}');
   await expect.element(znode('quota')).toBeVisible();
   await userEvent.keyboard('{ArrowRight}');
-  await expect.element(path).toHaveTextContent('/zookeeper/config');
+  await expect.element(path).toMatchTextContent('/zookeeper/config');
   await userEvent.keyboard('{ArrowLeft}');
-  await expect.element(path).toHaveTextContent(/^\/zookeeper$/);
+  await expect.element(path).toMatchTextContent(/^\/zookeeper$/);
 });
 
 test('the reason why a znode was not created stays while the tree changes', async () => {
@@ -49,17 +49,17 @@ test('the reason why a znode was not created stays while the tree changes', asyn
   await click('create');
   await page.getByTestId('create-path').fill('/app');
   await click('create-confirm');
-  await expect.element(dialog).toHaveTextContent('Cannot create /app: it already exists.');
+  await expect.element(dialog).toMatchTextContent('Cannot create /app: it already exists.');
   await writer.create('/elsewhere', '');
   await expect.poll(() => document.querySelector('[data-path="/elsewhere"]')).not.toBeNull();
-  await expect.element(dialog).toHaveTextContent('Cannot create /app: it already exists.');
+  await expect.element(dialog).toMatchTextContent('Cannot create /app: it already exists.');
 });
 
 test('data is saved as JSON and as hex, and Undo restores the previous value', async () => {
   const { writer } = await showTree();
   await writer.setData('/app', '{"a":1}');
   await select('app');
-  await expect.element(page.getByTestId('data-format')).toHaveTextContent('JSON');
+  await expect.element(page.getByTestId('data-format')).toMatchTextContent('JSON');
   await expect.element(field).toHaveValue('{\n  "a": 1\n}');
   await field.fill('{"a":2}');
   await click('save');
@@ -85,7 +85,7 @@ test('Undo refuses to replace a newer change by another user, and says so', asyn
   await undo.click();
   await expect
     .element(page.getByTestId('problem'))
-    .toHaveTextContent('Cannot undo. The data of /app has changed to “of another”.');
+    .toMatchTextContent('Cannot undo. The data of /app has changed to “of another”.');
   await expect.element(undo).not.toBeInTheDocument();
   expect(await textOf(writer, '/app')).toBe('of another');
 });
@@ -95,7 +95,7 @@ test('the page counts a subtree before deleting it, and can restore it', async (
   await writer.create('/app/part/leaf', 'a leaf');
   await select('app');
   await click('delete');
-  await expect.element(page.getByTestId('delete-count')).toHaveTextContent('2 znodes');
+  await expect.element(page.getByTestId('delete-count')).toMatchTextContent('2 znodes');
   await click('delete-confirm');
   await expect.poll(() => writer.exists('/app')).toBeNull();
   await undo.click();
@@ -111,10 +111,10 @@ test('a user previews which znodes a new ACL affects, then sets it on a whole su
   await click('acl-preview');
   await expect
     .element(page.getByTestId('acl-plan'))
-    .toHaveTextContent('2 znodes. You can undo it.');
+    .toMatchTextContent('2 znodes. You can undo it.');
   await expect
     .element(page.getByTestId('acl-replaced'))
-    .toHaveTextContent('/app and 1 more: world:anyone:cdrwa');
+    .toMatchTextContent('/app and 1 more: world:anyone:cdrwa');
   await click('acl-apply');
   await expect.element(dialog).not.toBeInTheDocument();
   const readPerms = async () => (await writer.getACL('/app/part')).acl?.[0]?.perms;
@@ -132,7 +132,9 @@ test('an ACL that another client has set meanwhile is shown before it is replace
   await click('acl-preview');
   await writer.setACL('/app', [{ perms: 0b10001, id: { scheme: 'world', id: 'anyone' } }]);
   await click('acl-apply');
-  await expect.element(dialog).toHaveTextContent('The ACL of /app has changed to world:anyone:ra.');
+  await expect
+    .element(dialog)
+    .toMatchTextContent('The ACL of /app has changed to world:anyone:ra.');
   expect(await readPerms()).toBe(0b10001);
   await click('acl-preview');
   await click('acl-apply');
@@ -155,7 +157,7 @@ test('a user limits a znode to one login, and then signs in with it', async () =
   await znode('app').click();
   await expect
     .element(page.getByTestId('problem'))
-    .toHaveTextContent('does not let this tab do that');
+    .toMatchTextContent('does not let this tab do that');
   await click('access');
   await page.getByTestId('acl-credential').fill('anna:pass');
   await click('acl-sign-in');
@@ -174,7 +176,7 @@ test('the Delete key asks to delete the selected znode, but not the root, and no
   expect(dialog.query()).toBeNull();
   await select('zookeeper');
   await userEvent.keyboard('{ArrowUp}{Delete}');
-  await expect.element(dialog).toHaveTextContent('Delete this znode? /app');
+  await expect.element(dialog).toMatchTextContent('Delete this znode? /app');
 });
 
 test.each([18, 24, 31, 44])(
@@ -199,10 +201,10 @@ test('unsaved text is a conflict if its znode is created again while another is 
   await field.fill('mine');
   await select('app');
   await writer.multi([Op.delete('/config'), Op.create('/config', 'theirs')]);
-  await expect.element(page.getByRole('tree')).toHaveTextContent('theirs');
+  await expect.element(page.getByRole('tree')).toMatchTextContent('theirs');
   await select('config');
   await expect.element(page.getByTestId('conflict')).toBeVisible();
-  await expect.element(page.getByTestId('other-value')).toHaveTextContent('theirs');
+  await expect.element(page.getByTestId('other-value')).toMatchTextContent('theirs');
   await expect.element(field).toHaveValue('mine');
 });
 
@@ -216,7 +218,7 @@ test('the menu can undo a deletion after a later save', async () => {
   await select('config');
   await field.fill('new');
   await click('save');
-  await expect.element(page.getByTestId('undo')).toHaveTextContent('Saved /config.');
+  await expect.element(page.getByTestId('undo')).toMatchTextContent('Saved /config.');
   await click('data-menu');
   await click('earlier-actions');
   await page.getByRole('menuitem', { name: 'Deleted /app (2 znodes).' }).click();
@@ -231,7 +233,7 @@ test('Set ACL is disabled if a descendant does not allow it', async () => {
   await click('access');
   await click('acl-recursive');
   await click('acl-preview');
-  await expect.element(page.getByTestId('acl-blockers')).toHaveTextContent('/app/part');
+  await expect.element(page.getByTestId('acl-blockers')).toMatchTextContent('/app/part');
   await expect.element(page.getByTestId('acl-apply')).toBeDisabled();
 });
 
@@ -244,7 +246,7 @@ test('Undo names what it cannot restore, offers the rest, and keeps the skipped 
   await expect.element(undo).toBeVisible();
   await writer.multi([Op.create('/app', 'data'), Op.create('/app/part', 'theirs')]);
   await undo.click();
-  await expect.element(page.getByTestId('undo-skipped')).toHaveTextContent(/^\/app\/part$/);
+  await expect.element(page.getByTestId('undo-skipped')).toMatchTextContent(/^\/app\/part$/);
   expect(await writer.getAllChildrenNumber('/app')).toBe(1);
   await page.getByRole('button', { name: 'Undo the rest' }).click();
   await expect.poll(() => textOf(writer, '/app/other')).toBe('kept');
@@ -270,7 +272,9 @@ test('in a low panel, a refused Undo counts its other problems and shows its act
   await undo.click();
   const rest = page.getByRole('button', { name: 'Undo the rest' });
   await expect.element(rest).toBeInViewport({ ratio: 1 });
-  await expect.element(page.getByTestId('problem')).toHaveTextContent('There are 2 more problems.');
+  await expect
+    .element(page.getByTestId('problem'))
+    .toMatchTextContent('There are 2 more problems.');
   await page.getByText('3 subtrees to skip').click();
   await expect.element(page.getByTestId('undo-skipped')).toBeVisible();
 });
@@ -285,8 +289,8 @@ test('a save that is faster than the watch overwrites nothing, and shows the oth
     return setData(...args);
   });
   await click('save');
-  await expect.element(page.getByTestId('other-value')).toHaveTextContent('theirs');
-  await expect.element(page.getByTestId('save')).toHaveTextContent('Save anyway');
+  await expect.element(page.getByTestId('other-value')).toMatchTextContent('theirs');
+  await expect.element(page.getByTestId('save')).toMatchTextContent('Save anyway');
   expect(await textOf(writer, '/app')).toBe('theirs');
   await click('save');
   await expect.poll(() => textOf(writer, '/app')).toBe('mine');
@@ -321,7 +325,7 @@ test('after a reload, stored text marks its row, or can be copied if its znode i
   await showTree();
   await expect.element(znode('app')).toHaveAccessibleDescription('unsaved data');
   const notice = page.getByTestId('stray-drafts');
-  await expect.element(notice).toHaveTextContent('Unsaved text for /gone Show');
+  await expect.element(notice).toMatchTextContent('Unsaved text for /gone Show');
   await notice.getByRole('button').click();
   await expect.element(dialog.getByLabelText('/gone')).toHaveValue('for /gone');
   await dialog.getByRole('button', { name: 'Discard' }).click();

@@ -60,13 +60,13 @@ async function switchTo(view: string): Promise<void> {
 
 test('the editor opens the view that shows most of the bytes', async () => {
   const { change } = showZnode(znodeOf('plain'));
-  await expect.element(format).toHaveTextContent('Text');
+  await expect.element(format).toMatchTextContent('Text');
   await expect.element(field).toHaveValue('plain');
   change({ znode: znodeOf('{"a":[1]}', 2n) });
-  await expect.element(format).toHaveTextContent('JSON');
+  await expect.element(format).toMatchTextContent('JSON');
   await expect.element(field).toHaveValue('{\n  "a": [\n    1\n  ]\n}');
   change({ znode: znodeOf(new Uint8Array([0xff, 0x00, 0x41]), 3n) });
-  await expect.element(format).toHaveTextContent('Hex');
+  await expect.element(format).toMatchTextContent('Hex');
   await expect.element(field).toHaveValue('ff 00 41');
 });
 
@@ -76,10 +76,10 @@ test('the editor refuses to save invalid JSON, and says why', async () => {
   await expect.element(save).toBeDisabled();
   await field.fill('{"a":');
   await expect.element(field).toHaveAttribute('aria-invalid', 'true');
-  await expect.element(problem).not.toHaveTextContent(/^$/);
+  await expect.element(problem).not.toMatchTextContent(/^$/);
   await expect.element(save).toBeDisabled();
   await field.fill('{"a":2}');
-  await expect.element(problem).toHaveTextContent(/^$/);
+  await expect.element(problem).toMatchTextContent(/^$/);
   await save.click();
   expect(saved.map((bytes) => decoder.decode(bytes))).toEqual(['{"a":2}']);
 });
@@ -99,7 +99,7 @@ test('the editor decompresses text to show it, and compresses it again to save i
   const packing = new Blob(['packed text']).stream().pipeThrough(new CompressionStream('gzip'));
   const packed = new Uint8Array(await new Response(packing).arrayBuffer());
   const { saved } = showZnode(znodeOf(packed));
-  await expect.element(format).toHaveTextContent('Gzip');
+  await expect.element(format).toMatchTextContent('Gzip');
   await expect.element(field).toHaveValue('packed text');
   await field.fill('other text');
   await save.click();
@@ -148,7 +148,7 @@ test('a draft survives a change by another user; the editor reports the change, 
   change({ znode: znodeOf('{"by":"another"}', 2n) });
   await expect.element(page.getByTestId('conflict')).toBeVisible();
   await expect.element(field).toHaveValue('typed');
-  await expect.element(save).toHaveTextContent('Save anyway');
+  await expect.element(save).toMatchTextContent('Save anyway');
   await save.click();
   await expect.poll(() => saved.length).toBe(1);
   change({ znode: znodeOf('typed', 3n) });
@@ -171,14 +171,14 @@ test('a draft carries over to another view, or the editor says why it cannot', a
   await expect.element(field).toHaveValue('{\n  "a": 1\n}');
   await field.fill('{"a":');
   await switchTo('hex');
-  await expect.element(format).toHaveTextContent('JSON');
+  await expect.element(format).toMatchTextContent('JSON');
   await expect.element(field).toHaveValue('{"a":');
   await switchTo('text');
   await expect.element(field).toHaveValue('{"a":');
   await switchTo('hex');
   await expect.element(field).toHaveValue('7b 22 61 22 3a');
   await switchTo('gzip');
-  await expect.element(problem).toHaveTextContent('This data is not gzipped.');
+  await expect.element(problem).toMatchTextContent('This data is not gzipped.');
   await expect.element(field).toHaveValue('7b 22 61 22 3a');
   await save.click();
   expect(saved.map((bytes) => decoder.decode(bytes))).toEqual(['{"a":']);
@@ -257,7 +257,7 @@ test.each([
   change({ znode: znodeOf('{"a":1}', 2n) });
   finish(true);
   await expect.element(save).toBeEnabled();
-  await expect.element(save).toHaveTextContent(/^Save$/);
+  await expect.element(save).toMatchTextContent(/^Save$/);
   await expect.element(field).toHaveValue(typed);
   await page.getByRole('button', { name: 'Discard changes' }).click();
   await expect.element(field).toHaveValue('{"a":1}');
@@ -283,6 +283,6 @@ test.each([
   sessionStorage.setItem('tabkeeper/room/unsaved.1', stored);
   showZnode(znodeOf('old', mzxid));
   await expect.element(field).toHaveValue('mine');
-  await expect.element(save).toHaveTextContent(new RegExp(`^${label}$`));
+  await expect.element(save).toMatchTextContent(new RegExp(`^${label}$`));
   expect(sessionStorage.getItem('tabkeeper/room/unsaved.1')).toBe(stored);
 });

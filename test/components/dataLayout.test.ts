@@ -131,7 +131,7 @@ test.each(['Control', 'Meta'])(
     await showApp();
     await field.fill('first');
     await userEvent.keyboard(`{${key}>}s{/${key}}`);
-    await expect.element(znode('app')).toHaveTextContent('first');
+    await expect.element(znode('app')).toMatchTextContent('first');
     await expect.element(field).toHaveFocus();
     await userEvent.keyboard('!{Tab}');
     await expect.element(save).toHaveFocus();

@@ -17,11 +17,11 @@ const deleted = page.getByTestId('deleted');
 
 test('the tab says “No data yet” before the first quorum, and marks the data as stale after losing it', async () => {
   const { client, change, renewSession } = await showTree(false);
-  await expect.element(page.getByTestId('no-data')).toHaveTextContent('No data yet');
+  await expect.element(page.getByTestId('no-data')).toMatchTextContent('No data yet');
   change({ hasStoredData: true });
-  await expect.element(page.getByTestId('no-data')).toHaveTextContent('The data is on disk');
+  await expect.element(page.getByTestId('no-data')).toMatchTextContent('The data is on disk');
   change({ isServing: true });
-  await expect.element(znode('app')).toHaveTextContent('data');
+  await expect.element(znode('app')).toMatchTextContent('data');
   await expect.element(page.getByTestId('no-data')).not.toBeInTheDocument();
 
   change({ isServing: false });
@@ -29,8 +29,8 @@ test('the tab says “No data yet” before the first quorum, and marks the data
   const offline = (await liveServer()).client();
   await Promise.all([client.close(), offline.close()]);
   renewSession(offline);
-  await expect.element(page.getByTestId('last-known')).toHaveTextContent(/from \d+ s ago/);
-  await expect.element(znode('app')).toHaveTextContent('data');
+  await expect.element(page.getByTestId('last-known')).toMatchTextContent(/from \d+ s ago/);
+  await expect.element(znode('app')).toMatchTextContent('data');
   await expect.element(page.getByTestId('create')).toBeDisabled();
 });
 
@@ -99,9 +99,9 @@ test('rows preview their values, follow changes, and name the owner of an epheme
   const sessions = { count: 0, pages: [{ id: writer.sessionId, tab: 3 }] };
   owners.read([{ sid: sid(1), presence: 'here', serving: true, sessions }]);
   await expect.element(znode('lock')).toHaveAccessibleDescription('ephemeral · tab 3 held');
-  await expect.element(znode('binary')).toHaveTextContent('binary, 2 B');
+  await expect.element(znode('binary')).toMatchTextContent('binary, 2 B');
   await writer.setData('/app', '{\n  "replicas": 3\n}');
-  await expect.element(znode('app')).toHaveTextContent('{ "replicas": 3 }');
+  await expect.element(znode('app')).toMatchTextContent('{ "replicas": 3 }');
 });
 
 test('previews read only the rendered rows, and never a large value', async () => {
@@ -110,14 +110,14 @@ test('previews read only the rendered rows, and never a large value', async () =
   const exists = vi.spyOn(client, 'exists');
   await writer.create('/big', 'x'.repeat(100 * 1024));
   await writer.multi(Array.from({ length: 1_000 }, (_, at) => Op.create(`/n-${at}`, 'small')));
-  await expect.element(znode('big')).toHaveTextContent('100.0 KiB');
-  await expect.element(znode('n-0')).toHaveTextContent('small');
+  await expect.element(znode('big')).toMatchTextContent('100.0 KiB');
+  await expect.element(znode('n-0')).toMatchTextContent('small');
   expect(getData.mock.calls.map(([read]) => read)).not.toContain('/big');
   expect(exists.mock.calls.length).toBeLessThan(60);
 
   exists.mockClear();
   await writer.multi(Array.from({ length: 500 }, (_, at) => Op.setData('/n-0', `value ${at}`)));
-  await expect.element(znode('n-0')).toHaveTextContent('value 499');
+  await expect.element(znode('n-0')).toMatchTextContent('value 499');
   expect(exists.mock.calls.length).toBeLessThan(5);
 });
 
@@ -143,7 +143,7 @@ test('the selected znode shows its ACL, and History reports its path', async () 
   await znode('app').click();
   await expect.element(field).toHaveValue('data');
   await page.getByRole('button', { name: 'Stat and ACL' }).click();
-  await expect.element(page.getByTestId('acl')).toHaveTextContent('world:anyone:cdrwa');
+  await expect.element(page.getByTestId('acl')).toMatchTextContent('world:anyone:cdrwa');
   await expect.element(page.getByTestId('acl')).toBeInViewport();
   await page.getByRole('button', { name: 'History' }).click();
   expect(onhistory.mock.calls).toEqual([['/app']]);
@@ -153,12 +153,12 @@ test('a small tree is searched as you type, and a large one only on Enter', asyn
   const { writer } = await showTree();
   const count = page.getByTestId('search-count');
   await page.getByTestId('search').fill('part');
-  await expect.element(count).toHaveTextContent('1 znode matches “part”');
+  await expect.element(count).toMatchTextContent('1 znode matches “part”');
   await writer.multi(Array.from({ length: 2_000 }, (_, at) => Op.create(`/app/n-${at}`)));
   await page.getByTestId('search').fill('n-1999');
-  await expect.element(count).toHaveTextContent('Press Enter');
+  await expect.element(count).toMatchTextContent('Press Enter');
   await userEvent.keyboard('{Enter}');
-  await expect.element(count, { timeout: 20_000 }).toHaveTextContent('1 znode matches “n-1999”');
+  await expect.element(count, { timeout: 20_000 }).toMatchTextContent('1 znode matches “n-1999”');
 });
 
 test('the tree updates automatically when other clients make changes', async () => {
@@ -181,11 +181,11 @@ test('the selected znode, the open znodes and a draft survive the loss of the se
   await field.fill('half a sent');
   await client.close();
   renewSession();
-  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(path).toMatchTextContent('/app/part');
   await expect.element(znode('part')).toHaveAttribute('aria-selected', 'true');
   await expect.element(field).toHaveValue('half a sent');
   await page.getByTestId('save').click();
-  await expect.element(page.getByTestId('undo')).toHaveTextContent('Saved /app/part.');
+  await expect.element(page.getByTestId('undo')).toMatchTextContent('Saved /app/part.');
 });
 
 test('a notice goes when the next write starts, so “Saved” never stands beside a lost write', async () => {
@@ -198,7 +198,7 @@ test('a notice goes when the next write starts, so “Saved” never stands besi
   await znode('app').click();
   await expect.element(field).toHaveValue('data');
   await save('first');
-  await expect.element(saved).toHaveTextContent('Saved /app.');
+  await expect.element(saved).toMatchTextContent('Saved /app.');
 
   const answers: ((error: Error) => void)[] = [];
   vi.spyOn(client, 'setData').mockImplementation(
@@ -209,7 +209,7 @@ test('a notice goes when the next write starts, so “Saved” never stands besi
   await save('second');
   await expect.element(saved).not.toBeInTheDocument();
   await lose();
-  await expect.element(problem).toHaveTextContent('may or may not have been applied');
+  await expect.element(problem).toMatchTextContent('may or may not have been applied');
   await save('third');
   await expect.element(problem).not.toBeInTheDocument();
   await lose();
@@ -227,15 +227,15 @@ test('the page keeps fired watches after the session is lost, and says how many 
   await page.getByTestId('watch-children').click();
   await expect
     .element(page.getByTestId('armed-watches'))
-    .toHaveTextContent(/Data watch.*Child watch/);
+    .toMatchTextContent(/Data watch.*Child watch/);
   await writer.setData('/app', 'changed');
   const fired = page.getByTestId('fired-watches');
-  await expect.element(fired).toHaveTextContent(/NodeDataChanged/);
+  await expect.element(fired).toMatchTextContent(/NodeDataChanged/);
   await client.close();
   renewSession();
   const ended = page.getByTestId('ended-watches');
-  await expect.element(ended).toHaveTextContent(/^A watch was lost when its session ended/);
-  await expect.element(fired).toHaveTextContent(/NodeDataChanged/);
+  await expect.element(ended).toMatchTextContent(/^A watch was lost when its session ended/);
+  await expect.element(fired).toMatchTextContent(/NodeDataChanged/);
   await page.getByTestId('watch-data').click();
   await expect.element(ended).not.toBeInTheDocument();
 });
@@ -244,12 +244,12 @@ test('the page says that a znode was deleted while the session was lost', async 
   const { writer, client, renewSession } = await showTree();
   await znode('app').dblClick();
   await znode('part').click();
-  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(path).toMatchTextContent('/app/part');
   await client.close();
   await writer.delete('/app/part');
   renewSession();
   await expect.element(deleted).toBeVisible();
-  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(path).toMatchTextContent('/app/part');
   await expect.element(field).toHaveValue('a part');
 });
 
@@ -260,18 +260,18 @@ test('a draft for a znode that another client deletes can be copied, and is not 
   await expect.element(field).toHaveValue('a part');
   await field.fill('half a');
   await writer.delete('/app/part');
-  await expect.element(deleted).toHaveTextContent('This znode was deleted.');
-  await expect.element(deleted).not.toHaveTextContent('last value');
+  await expect.element(deleted).toMatchTextContent('This znode was deleted.');
+  await expect.element(deleted).not.toMatchTextContent('last value');
   await field.click();
   await userEvent.keyboard('{End} sentence');
   await expect.element(field).toHaveValue('half a sentence');
-  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(path).toMatchTextContent('/app/part');
   await expect.element(page.getByTestId('save')).toBeDisabled();
 
   await writer.create('/app/part', 'made again');
   await expect.element(deleted).not.toBeInTheDocument();
   await expect.element(field).toHaveValue('half a sentence');
-  await expect.element(page.getByTestId('save')).toHaveTextContent('Save anyway');
+  await expect.element(page.getByTestId('save')).toMatchTextContent('Save anyway');
   await page.getByRole('button', { name: 'Discard changes' }).click();
   await expect.element(field).toHaveValue('made again');
 });
@@ -283,7 +283,7 @@ test('a button leads from a deleted znode to its parent, and the arrow keys cont
   await expect.element(field).toHaveValue('a part');
   await writer.delete('/app/part');
   await page.getByRole('button', { name: 'Go to parent' }).click();
-  await expect.element(path).toHaveTextContent(/^\/app$/);
+  await expect.element(path).toMatchTextContent(/^\/app$/);
   await expect.element(page.getByRole('tree')).toHaveFocus();
   await expect.element(field).toHaveValue('data');
 
@@ -292,17 +292,17 @@ test('a button leads from a deleted znode to its parent, and the arrow keys cont
   await expect.element(znode('app')).not.toBeInTheDocument();
   (page.getByRole('tree').element() as HTMLElement).focus();
   await userEvent.keyboard('{ArrowLeft}');
-  await expect.element(path).toHaveTextContent(/^\/$/);
+  await expect.element(path).toMatchTextContent(/^\/$/);
 });
 
 test('deleting a znode selects its parent', async () => {
   await showTree();
   await znode('app').dblClick();
   await znode('part').click();
-  await expect.element(path).toHaveTextContent('/app/part');
+  await expect.element(path).toMatchTextContent('/app/part');
   await page.getByTestId('delete').click();
   await page.getByTestId('delete-confirm').click();
-  await expect.element(path).toHaveTextContent(/^\/app$/);
+  await expect.element(path).toMatchTextContent(/^\/app$/);
   await expect.element(field).toHaveValue('data');
   await expect.element(deleted).not.toBeInTheDocument();
 });
@@ -359,7 +359,7 @@ test('a search finds znodes by their own name, and leaves out the znodes below t
   const found = async (text: string): Promise<readonly string[]> => {
     await page.getByTestId('search').fill(text);
     await userEvent.keyboard('{Enter}');
-    await expect.element(page.getByTestId('search-count')).toHaveTextContent(`“${text}”`);
+    await expect.element(page.getByTestId('search-count')).toMatchTextContent(`“${text}”`);
     await expect.element(page.getByTestId('work')).not.toBeInTheDocument();
     return [...results.element().querySelectorAll('li')].map((item) => item.textContent.trim());
   };
@@ -499,17 +499,17 @@ test('a znode that this tab may not read shows the reason and no data, and a sea
   await expect.element(znode('secret')).toBeVisible();
   await writer.setACL('/secret', CREATOR_ALL_ACL);
   await znode('secret').click();
-  await expect.element(page.getByTestId('problem')).toHaveTextContent(/ACL of \/secret/);
+  await expect.element(page.getByTestId('problem')).toMatchTextContent(/ACL of \/secret/);
   await expect.element(field).not.toBeInTheDocument();
 
   await page.getByTestId('search').fill('part');
   await userEvent.keyboard('{Enter}');
   await expect
     .element(page.getByTestId('search-count'))
-    .toHaveTextContent('1 znode matches “part”');
+    .toMatchTextContent('1 znode matches “part”');
   await expect
     .element(page.getByTestId('search-unreadable'))
-    .toHaveTextContent('children of 1 znode');
+    .toMatchTextContent('children of 1 znode');
 });
 
 test('the page says which session a deleted ephemeral znode belonged to and why it ended, even later', async () => {
@@ -519,7 +519,7 @@ test('the page says which session a deleted ephemeral znode belonged to and why 
     await owner.create(name, 'x', { mode: CreateMode.EPHEMERAL });
   }
   await znode('mine').click();
-  await expect.element(path).toHaveTextContent('/mine');
+  await expect.element(path).toMatchTextContent('/mine');
   const { sessionId } = owner;
   await owner.close();
   const event = {
@@ -535,14 +535,14 @@ test('the page says which session a deleted ephemeral znode belonged to and why 
   endings.read({ sid: from, records: [record], missedCount: 0 });
   await expect
     .element(deleted)
-    .toHaveTextContent(/deleted with its session\. .* was closed by its/);
+    .toMatchTextContent(/deleted with its session\. .* was closed by its/);
 
   await writer.create('/later', '');
   await znode('app').click();
   await chooseInMenu('show-deleted-ephemerals');
   const gone = page.getByTestId('deleted-ephemerals');
-  await expect.element(gone).toHaveTextContent('started on server 1, was closed by its client');
-  await expect.element(gone).toHaveTextContent('/mine, /too');
+  await expect.element(gone).toMatchTextContent('started on server 1, was closed by its client');
+  await expect.element(gone).toMatchTextContent('/mine, /too');
 });
 
 test('an export says that it lacks a password hash, and a user who signs in can see it', async () => {
@@ -558,7 +558,7 @@ test('an export says that it lacks a password hash, and a user who signs in can 
   await chooseInMenu('export');
   await expect
     .element(page.getByTestId('problem'))
-    .toHaveTextContent('An import will skip /secret');
+    .toMatchTextContent('An import will skip /secret');
 
   await page.getByTestId('access').click();
   const id = page.getByLabelText('Id', { exact: true }).first();

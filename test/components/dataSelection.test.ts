@@ -20,18 +20,18 @@ function holdReads(client: ZooKeeper): () => void {
 test('until the server answers, the editor has the last known value, read-only, or says why it has none', async () => {
   const { client, writer, change } = await showTree();
   await writer.create('/big', 'x'.repeat(10_240));
-  await expect.element(znode('big')).toHaveTextContent('10.0 KiB');
-  await expect.element(znode('app')).toHaveTextContent('data');
+  await expect.element(znode('big')).toMatchTextContent('10.0 KiB');
+  await expect.element(znode('app')).toMatchTextContent('data');
   const answer = holdReads(client);
   await writer.setData('/app', 'newer');
 
   await znode('big').click();
-  await expect.element(page.getByTestId('no-value')).toHaveTextContent('Waiting for the server');
+  await expect.element(page.getByTestId('no-value')).toMatchTextContent('Waiting for the server');
   change({ isServing: false });
-  await expect.element(page.getByTestId('no-value')).toHaveTextContent('not serving clients');
+  await expect.element(page.getByTestId('no-value')).toMatchTextContent('not serving clients');
   await znode('app').click();
   await expect.element(field).toHaveValue('data');
-  await expect.element(path).toHaveTextContent('/app');
+  await expect.element(path).toMatchTextContent('/app');
   await expect.element(field).toHaveAttribute('readonly');
   await expect.element(page.getByText('Last known value')).toBeVisible();
 

@@ -28,9 +28,9 @@ test('it says first if Undo would lock a user out', async () => {
   const confirm = page.getByTestId('delete-confirm');
   await expect
     .element(page.getByTestId('delete-losses'))
-    .toHaveTextContent('/secret would lock out al');
-  await expect.element(page.getByTestId('delete-count')).not.toHaveTextContent('You can undo');
-  await expect.element(confirm).toHaveTextContent('Delete anyway');
+    .toMatchTextContent('/secret would lock out al');
+  await expect.element(page.getByTestId('delete-count')).not.toMatchTextContent('You can undo');
+  await expect.element(confirm).toMatchTextContent('Delete anyway');
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect(await owner.exists('/secret')).toBeNull();
@@ -47,9 +47,9 @@ test('it does not offer a deletion that an ACL forbids', async () => {
 
   await expect
     .element(page.getByTestId('delete-blockers'))
-    .toHaveTextContent('The ACL of /app does not let this tab delete children.');
+    .toMatchTextContent('The ACL of /app does not let this tab delete children.');
   await expect.element(page.getByTestId('delete-confirm')).toBeDisabled();
-  await expect.element(page.getByRole('dialog')).not.toHaveTextContent(/undo|anyway/i);
+  await expect.element(page.getByRole('dialog')).not.toMatchTextContent(/undo|anyway/i);
 });
 
 async function askToDeleteQueue() {
@@ -60,7 +60,7 @@ async function askToDeleteQueue() {
   await tree.select('/queue');
   const onclose = vi.fn<() => void>();
   show(DeleteDialog, { tree, onclose });
-  await expect.element(page.getByTestId('delete-count')).toHaveTextContent('It has no children');
+  await expect.element(page.getByTestId('delete-count')).toMatchTextContent('It has no children');
   return { other, client, tree, onclose, confirm: page.getByTestId('delete-confirm') };
 }
 
@@ -75,9 +75,9 @@ test.each<[string, (other: ZooKeeper) => Promise<unknown>]>([
   const { other, tree, onclose, confirm } = await askToDeleteQueue();
   await change(other);
   await confirm.click();
-  await expect.element(page.getByTestId('delete-changed')).toHaveTextContent(text);
+  await expect.element(page.getByTestId('delete-changed')).toMatchTextContent(text);
   await expect.element(confirm).toBeEnabled();
-  await expect.element(confirm).toHaveTextContent('Delete anyway');
+  await expect.element(confirm).toMatchTextContent('Delete anyway');
   await other.multi([Op.create('/queue/b'), Op.setData('/queue', 'last')]);
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
@@ -97,8 +97,8 @@ test('Delete anyway deletes a queue that grows before each request, and Undo res
   client.delete = (path, version) => addJob().then(() => deleteOne(path, version));
   client.multi = (ops) => addJob().then(() => multi(ops));
   await confirm.click();
-  await expect.element(page.getByTestId('delete-count')).toHaveTextContent('its only child');
-  await expect.element(confirm).toHaveTextContent('Delete anyway');
+  await expect.element(page.getByTestId('delete-count')).toMatchTextContent('its only child');
+  await expect.element(confirm).toMatchTextContent('Delete anyway');
   await confirm.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
   expect(await other.exists('/queue')).toBeNull();

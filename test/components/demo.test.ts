@@ -94,7 +94,7 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
   const state = new DemoState(room as unknown as DemoRoom, new FakeStage(3).cluster);
   onTestFinished(() => state.director.close());
   showTab({ room: state.room, views, state, isExpected: true });
-  await expect.element(page.getByTestId('demo-queue')).toHaveTextContent('Alice');
+  await expect.element(page.getByTestId('demo-queue')).toMatchTextContent('Alice');
   return { live, state, status, fault, endDemoFaults };
 }
 
@@ -104,14 +104,14 @@ test('workers whose tabs were reloaded or are not back are shown as expiring', a
   await enter(live.client(), 'Bob', 'lock', { ...status, home: 2 });
   await expect
     .element(page.getByTestId('demo-queue'))
-    .toHaveTextContent(/Alice.*running out.*Carol.*running out.*Bob.*watches Carol/);
-  await expect.element(page.getByTestId('demo-online')).toHaveTextContent('3 online, 2 expiring');
+    .toMatchTextContent(/Alice.*running out.*Carol.*running out.*Bob.*watches Carol/);
+  await expect.element(page.getByTestId('demo-online')).toMatchTextContent('3 online, 2 expiring');
   expect(state.story).toMatchObject({ detail: 'Bob gets it when that session expires.' });
 });
 
 test('a tab that is cut off shows no present holder, and suggests only Heal', async () => {
   const { state } = await openPanel({}, 'control', 1);
-  await expect.element(page.getByTestId('demo-queue')).toHaveTextContent('last known holder');
+  await expect.element(page.getByTestId('demo-queue')).toMatchTextContent('last known holder');
   expect(state.marks).toMatchObject([{ label: 'Alice', hasLock: false, status: 'last known' }]);
   expect([state.story, state.suggestion]).toEqual([null, HEAL]);
 });
@@ -142,16 +142,16 @@ test('the microphone takes one line, stays out of the headline, and the host can
   const line = page.getByTestId('demo-microphone');
   await expect.element(line).not.toBeInTheDocument();
   for (const name of ['Otter', 'Fox', 'Wren']) await enter(live.client(), name, 'microphone');
-  await expect.element(line).toHaveTextContent(/Otter has the microphone\s*2 waiting/);
+  await expect.element(line).toMatchTextContent(/Otter has the microphone\s*2 waiting/);
   expect(state.story?.title).toBe('Alice holds the lock, so only Alice does jobs.');
   await page.getByRole('button', { name: 'Skip' }).click();
-  await expect.element(line).toHaveTextContent(/Fox has the microphone\s*1 waiting/);
+  await expect.element(line).toMatchTextContent(/Fox has the microphone\s*1 waiting/);
 });
 
 test('a viewer cannot skip', async () => {
   const { live } = await openPanel({}, 'watch');
   await enter(live.client(), 'Otter', 'microphone');
-  await expect.element(page.getByTestId('demo-microphone')).toHaveTextContent('Otter');
+  await expect.element(page.getByTestId('demo-microphone')).toMatchTextContent('Otter');
   await expect.element(page.getByTestId('skip-turn')).not.toBeInTheDocument();
 });
 
@@ -160,7 +160,7 @@ test('the second click of a double click does not carry out the next suggestion'
   const { state, fault } = await openPanel();
   const button = page.getByTestId('suggestion');
   await button.click();
-  await expect.element(button).toHaveTextContent('Cut off the lock’s holder');
+  await expect.element(button).toMatchTextContent('Cut off the lock’s holder');
   await expect.element(button).toBeEnabled();
   const follow = vi.spyOn(state, 'follow');
   button.element().dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 2 }));
@@ -198,18 +198,18 @@ test('a question stays until its answer has played, and the next button does not
   const [zk, panel] = [live.client(), page.getByTestId('demo')];
   await zk.setData('/demo/step', '1');
   await enter(live.client(), 'Bob', 'lock', { ...status, home: 2 });
-  await expect.element(panel).toHaveTextContent('Who gets the lock then?');
+  await expect.element(panel).toMatchTextContent('Who gets the lock then?');
   await zk.multi([
     Op.setData('/demo/step', '2'),
     Op.setData('/demo/workers/Alice', JSON.stringify({ ...status, isAbandoned: true })),
   ]);
-  await expect.element(page.getByTestId('suggestion')).toHaveTextContent('Change the colour');
+  await expect.element(page.getByTestId('suggestion')).toMatchTextContent('Change the colour');
   // The pause after a new step is over, so only the holder's absence keeps the question.
   await expect.poll(() => state.canFollow({ ...HEAL, action: { colour: 'red' } })).toBe(true);
   expect(textOf(panel.element())).toContain('Who gets the lock then?');
   const path = state.snapshot?.queue[0]?.path ?? expect.fail();
   await zk.multi([Op.delete(path), Op.delete('/demo/workers/Alice')]);
-  await expect.element(panel).toHaveTextContent('Who will see the change?');
+  await expect.element(panel).toMatchTextContent('Who will see the change?');
   await zk.setData('/demo/workers/Bob', JSON.stringify({ ...status, isAbandoned: true }));
   await expect.element(page.getByTestId('suggestion')).toBeDisabled();
   expect(textOf(panel.element())).toContain('Who will see the change?');
@@ -237,8 +237,8 @@ test('a refusal is one sentence that can be dismissed, and the suggestion stays'
   fault.mockResolvedValue('there is no session 0x9. Open sessions: 0x1, 0x2.');
   await page.getByTestId('suggestion').click();
   const alert = page.getByRole('alert');
-  await expect.element(alert).toHaveTextContent(/^That did not work: there is no session 0x9\.$/);
-  await expect.element(page.getByTestId('suggestion')).toHaveTextContent('Crash the leader');
+  await expect.element(alert).toMatchTextContent(/^That did not work: there is no session 0x9\.$/);
+  await expect.element(page.getByTestId('suggestion')).toMatchTextContent('Crash the leader');
   await page.getByRole('button', { name: 'Dismiss' }).click();
   await expect.element(alert).not.toBeInTheDocument();
 });
@@ -258,7 +258,7 @@ test('the code opens at the lock, which is highlighted', async () => {
   await openPanel();
   await page.getByRole('button', { name: 'Show the code' }).click();
   const mark = page.getByTestId('demo-code').getByRole('mark');
-  await expect.element(mark).toHaveTextContent(/^\/\/ The lock.*withLock\(zk.*options\);$/);
+  await expect.element(mark).toMatchTextContent(/^\/\/ The lock.*withLock\(zk.*options\);$/);
   await expect.element(mark).toBeInViewport({ ratio: 0.9 });
 });
 
@@ -279,14 +279,14 @@ test('Stop waits for the servers, and says so', async () => {
     await page.getByTestId('stop-demo').click();
     await expect
       .element(page.getByTestId('demo'))
-      .toHaveTextContent('stops once there is a quorum');
+      .toMatchTextContent('stops once there is a quorum');
   });
   await expect.poll(() => [state.snapshot, state.error]).toEqual([null, null]);
 });
 
 test('without a quorum, a demo that exists is not offered to be started', async () => {
   showTab({ views: null, isExpected: true }, false);
-  await expect.element(page.getByTestId('demo-waiting')).toHaveTextContent('waiting for a quorum');
+  await expect.element(page.getByTestId('demo-waiting')).toMatchTextContent('waiting for a quorum');
   await expect.element(page.getByTestId('start-demo')).not.toBeInTheDocument();
 });
 
@@ -303,17 +303,17 @@ test('a phone is not "Connected" while its demo session is offline, and is told 
   show(AudiencePage, { audience: audience as AudienceState });
   const [card, header] = [page.getByTestId('phone-demo'), page.getByTestId('audience-state')];
   await page.getByRole('button', { name: 'Queue for the microphone' }).click();
-  await expect.element(card).toHaveTextContent('You have the microphone');
+  await expect.element(card).toMatchTextContent('You have the microphone');
   await live.client().setData('/demo/colour', 'teal');
   await expect.element(card).toHaveClass('filled');
   await live.meanwhile(async (other) => {
-    await expect.element(card).toHaveTextContent('You are offline');
+    await expect.element(card).toMatchTextContent('You are offline');
     await expect.element(card).not.toHaveClass('filled');
-    await expect.element(header).toHaveTextContent('Reconnecting');
+    await expect.element(header).toMatchTextContent('Reconnecting');
     await expect.poll(() => other.exists('/demo/microphone')).toMatchObject({ numChildren: 0 });
   });
-  await expect.element(card).toHaveTextContent('ZooKeeper released the microphone');
-  await expect.element(header).toHaveTextContent('Connected to server 1');
+  await expect.element(card).toMatchTextContent('ZooKeeper released the microphone');
+  await expect.element(header).toMatchTextContent('Connected to server 1');
   await page.getByRole('button', { name: 'Queue again' }).click();
-  await expect.element(card).toHaveTextContent('You have the microphone');
+  await expect.element(card).toMatchTextContent('You have the microphone');
 });

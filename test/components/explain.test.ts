@@ -41,7 +41,7 @@ async function afterElection(): Promise<FakeStage> {
 async function showHeadline(): Promise<FakeStage> {
   const fake = await afterElection();
   show(Headline, { cluster: fake.cluster });
-  await expect.element(headline).toHaveTextContent(ELECTED);
+  await expect.element(headline).toMatchTextContent(ELECTED);
   return fake;
 }
 
@@ -59,11 +59,11 @@ async function showEvents(): Promise<FakeStage> {
 test('an election is one row, which opens to its sentences and one source', async () => {
   show(EventList, { cluster: (await afterElection()).cluster });
   const row = page.getByTestId('reason');
-  await expect.element(row).toHaveTextContent(/Server 3 was elected.*the highest id won/);
-  await expect.element(row).not.toHaveTextContent('won the election');
+  await expect.element(row).toMatchTextContent(/Server 3 was elected.*the highest id won/);
+  await expect.element(row).not.toMatchTextContent('won the election');
   await row.click();
-  await expect.element(row).toHaveTextContent('won the election');
-  await expect.element(row.getByTestId('source')).toHaveTextContent('FastLeaderElection');
+  await expect.element(row).toMatchTextContent('won the election');
+  await expect.element(row.getByTestId('source')).toMatchTextContent('FastLeaderElection');
   expect(rows()).toHaveLength(1);
 });
 
@@ -75,17 +75,17 @@ test('a warning keeps its row, which only its own server’s filter shows', asyn
   ]);
   await expect
     .element(page.getByRole('log'))
-    .toHaveTextContent('Server 1 warned Its disk is slow.');
+    .toMatchTextContent('Server 1 warned Its disk is slow.');
   await page.getByTestId('whose').selectOptions('2');
-  await expect.element(page.getByTestId('reason')).toHaveTextContent('Server 3 was elected');
+  await expect.element(page.getByTestId('reason')).toMatchTextContent('Server 3 was elected');
 });
 
 test('the headline and the list say so when nothing has happened yet', async () => {
   const { cluster } = await FakeStage.listening();
   show(Headline, { cluster });
   show(EventList, { cluster });
-  await expect.element(headline).toHaveTextContent('Nothing has happened yet');
-  await expect.element(page.getByRole('log')).toHaveTextContent('No events yet');
+  await expect.element(headline).toMatchTextContent('Nothing has happened yet');
+  await expect.element(page.getByRole('log')).toMatchTextContent('No events yet');
   expect(whyButton.query()).toBeNull();
 });
 
@@ -96,7 +96,7 @@ test('the list names a server whose tab closed before this one opened', async ()
   const seat = { ...status, kind: 'participant', presence: 'absent', disk: 'here' } as const;
   await fake.addEvents([at(1, { topic: 'room', type: 'seat', peer: sid(3), seat })]);
   const note = page.getByTestId('unrecorded');
-  await expect.element(note).toHaveTextContent('Earlier events of server 3 are missing.');
+  await expect.element(note).toMatchTextContent('Earlier events of server 3 are missing.');
   await page.getByTestId('whose').selectOptions('2');
   await expect.element(note).not.toBeInTheDocument();
 });
@@ -114,27 +114,27 @@ test('while the past is loading, the list says so, calls nothing missing, and ha
   follow(50_000);
   show(EventList, { cluster: fake.cluster });
   const log = page.getByRole('log');
-  await expect.element(log).toHaveTextContent(/^Loading earlier events…$/);
+  await expect.element(log).toMatchTextContent(/^Loading earlier events…$/);
   await fake.addEvents([
     at(60_000, { topic: 'peer', type: 'warning', message: 'its disk is slow' }),
   ]);
-  await expect.element(page.getByTestId('reason')).toHaveTextContent('Its disk is slow.');
+  await expect.element(page.getByTestId('reason')).toMatchTextContent('Its disk is slow.');
   await page.getByTestId('steps').click();
   await expect.poll(() => rows()).toHaveLength(1);
   expect(page.getByTestId('unrecorded').query()).toBeNull();
   await page.getByTestId('steps').click();
   follow(null);
-  await expect.element(log).toHaveTextContent('Server 3 was elected');
-  await expect.element(log).not.toHaveTextContent('Loading');
+  await expect.element(log).toMatchTextContent('Server 3 was elected');
+  await expect.element(log).not.toMatchTextContent('Loading');
 });
 
 test('“Why?” marks the value that decided the election, and keeps the rule under “Details”', async () => {
   await showHeadline();
   await whyButton.click();
-  await expect.element(popover).toHaveTextContent('Server 3 won the votes of a quorum');
+  await expect.element(popover).toMatchTextContent('Server 3 won the votes of a quorum');
   await expect
     .element(popover.getByRole('row', { name: /^Server 3/ }))
-    .toHaveTextContent(/3\s*highest$/);
+    .toMatchTextContent(/3\s*highest$/);
   const source = popover.getByText('FastLeaderElection.totalOrderPredicate');
   await expect.element(source).not.toBeVisible();
   await popover.getByText('Details').click();
@@ -160,7 +160,7 @@ test('“Why?” closes on Escape and on a second click', async () => {
 test('a live headline follows the cluster at once', async () => {
   const fake = await showHeadline();
   await silence(fake, 2);
-  expect(headline.element()).toHaveTextContent('Server 2 is not responding.');
+  expect(headline.element()).toMatchTextContent('Server 2 is not responding.');
 });
 
 test('the headline stops naming a lost leader at once, without changing its height', async () => {
@@ -168,19 +168,19 @@ test('the headline stops naming a lost leader at once, without changing its heig
   const height = (): number | undefined => headline.element().closest('div')?.offsetHeight;
   const before = height();
   await silence(fake, 3);
-  expect(headline.element()).toHaveTextContent('Server 3 is not responding.');
+  expect(headline.element()).toMatchTextContent('Server 3 is not responding.');
   expect(height()).toBe(before);
   await fake.addEvents([presence(60_001, 3, 'here')]);
-  await expect.element(headline).toHaveTextContent('Server 3 is the leader.');
+  await expect.element(headline).toMatchTextContent('Server 3 is the leader.');
 });
 
 test('a page can replace the headline and its “Why?”', async () => {
   const { cluster } = await afterElection();
   const why = createRawSnippet(() => ({ render: () => '<p>Because of the page.</p>' }));
   show(Headline, { cluster, message: { title: 'Welcome.', detail: 'Open a tab.' }, why });
-  await expect.element(headline).toHaveTextContent('Welcome. Open a tab.');
+  await expect.element(headline).toMatchTextContent('Welcome. Open a tab.');
   await whyButton.click();
-  await expect.element(popover).toHaveTextContent(/^Because of the page\.$/);
+  await expect.element(popover).toMatchTextContent(/^Because of the page\.$/);
 });
 
 test('the list shows every event, newest last', async () => {
@@ -227,7 +227,7 @@ test('an event opens the votes behind it and the class in ZooKeeper, and jumps t
   await expect.element(event.getByText(/^Server \d \(LOOKING, round 1\) voted for/)).toBeVisible();
   await expect
     .element(event.getByTestId('source'))
-    .toHaveTextContent('FastLeaderElection.totalOrderPredicate');
+    .toMatchTextContent('FastLeaderElection.totalOrderPredicate');
   await event.getByRole('button', { name: 'Show this moment' }).click();
   expect(cluster.playhead.isLive).toBe(false);
   await expect.poll(() => rows().at(-1)?.textContent).toContain('the higher id won');
@@ -242,7 +242,7 @@ test('a sync opens both zxids and the packet that caused it', async () => {
   await expect.element(event.getByText(/^ACKEPOCH 0x0 from server \d$/)).toBeVisible();
   await expect
     .element(event.getByTestId('source'))
-    .toHaveTextContent('LearnerHandler.syncFollower');
+    .toMatchTextContent('LearnerHandler.syncFollower');
 });
 
 test('the list is a single Tab stop, which remembers the user’s place', async () => {
@@ -333,5 +333,5 @@ test('the single event of a departure also says whether a quorum remained', asyn
   ]);
   await expect
     .element(page.getByTestId('reasons'))
-    .toHaveTextContent('Server 2 was closed. 2 of 3 servers remained, still a quorum.');
+    .toMatchTextContent('Server 2 was closed. 2 of 3 servers remained, still a quorum.');
 });

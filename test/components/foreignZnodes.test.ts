@@ -40,7 +40,7 @@ test('the divider stays where the user has put it', async () => {
   const { top } = divider.getBoundingClientRect();
   expect(top).toBeLessThan(before);
   await znode('schema').click();
-  await expect.element(path).toHaveTextContent('/schema');
+  await expect.element(path).toMatchTextContent('/schema');
   await drawn();
   await drawn();
   expect(divider.getBoundingClientRect().top).toBe(top);
@@ -56,7 +56,7 @@ test.each(['36rem', '22rem'])(
     );
     await znode('master').click();
     const column = page.getByTestId('printable');
-    await expect.element(column).toHaveTextContent('·hostA');
+    await expect.element(column).toMatchTextContent('·hostA');
     // Both wrap into the same number of lines, and scroll as one.
     const text = document.createRange();
     text.selectNodeContents(column.element());
@@ -70,7 +70,7 @@ test.each(['36rem', '22rem'])(
     );
 
     await field.fill('ff 68 6f 73 74 42');
-    await expect.element(column).toHaveTextContent(/^·hostB$/);
+    await expect.element(column).toMatchTextContent(/^·hostB$/);
     await page.getByTestId('save').click();
     await expect
       .poll(async () => (await writer.getData('/master')).data)
@@ -90,5 +90,5 @@ test('a long name keeps its sequence number in view, and hidden characters are s
     znode(name).element().getBoundingClientRect().right,
   );
   await znode('app \\u200b␣').click();
-  await expect.element(path).toHaveTextContent('/app \\u200b␣');
+  await expect.element(path).toMatchTextContent('/app \\u200b␣');
 });

@@ -15,7 +15,7 @@ test('Enter opens a definition, and Esc returns the focus to its term', async ()
   await userEvent.tab();
   await expect.element(term).toHaveFocus();
   await userEvent.keyboard('{Enter}');
-  await expect.element(definition).toHaveTextContent('A majority of the voting servers.');
+  await expect.element(definition).toMatchTextContent('A majority of the voting servers.');
   await expect.element(definition).toHaveFocus();
   await userEvent.keyboard('{Escape}');
   await expect.element(term).toHaveFocus();

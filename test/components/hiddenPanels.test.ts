@@ -22,7 +22,7 @@ test.each([
   await fake.addEvents(await electionOfThree());
   expect(request).not.toHaveBeenCalled();
   change({ isActive: true });
-  await expect.element(page.getByTestId(testId)).toHaveTextContent(text);
+  await expect.element(page.getByTestId(testId)).toMatchTextContent(text);
 });
 
 test('a panel is mounted when it is first opened, and keeps its text while it is hidden', async () => {

@@ -37,7 +37,7 @@ test('an import creates the missing ancestors of the target', async () => {
   await page.getByTestId('import-preview').click();
   await expect
     .element(plan)
-    .toHaveTextContent(
+    .toMatchTextContent(
       /To create: 4.*create \/new create \/new\/place create \/new\/place\/hosts create \/new\/place\/hosts\/url/,
     );
   await apply.click();
@@ -52,7 +52,7 @@ test('an import names a znode that no server accepts, and writes nothing', async
   await page.getByTestId('import-preview').click();
   await expect
     .element(page.getByTestId('import-blockers'))
-    .toHaveTextContent(/\/app\/large is too large/);
+    .toMatchTextContent(/\/app\/large is too large/);
   await expect.element(apply).toBeDisabled();
   expect((await client.getChildren('/app')).children).toEqual([]);
 });
@@ -63,12 +63,12 @@ test('a user can choose the same file again, and an import names an unsupported 
     'app.txt',
     Uint8Array.from('/app=city=Z\xfcrich', (each) => each.charCodeAt(0)),
   );
-  await expect.element(problem).toHaveTextContent('Save it as UTF-8');
+  await expect.element(problem).toMatchTextContent('Save it as UTF-8');
   const field = page.getByTestId('import-file').element() as HTMLInputElement;
   expect(field.files).toHaveLength(0);
   await choose('app.txt', '/app=city=Zürich');
   await expect.element(problem).not.toBeInTheDocument();
-  await expect.element(page.getByTestId('import-chosen')).toHaveTextContent('app.txt');
+  await expect.element(page.getByTestId('import-chosen')).toMatchTextContent('app.txt');
   expect(field.files).toHaveLength(0);
 });
 
@@ -83,7 +83,7 @@ test('an import refuses to write below an ephemeral znode or among ZooKeeper’s
   ] as const) {
     await page.getByTestId('import-target').fill(target);
     await page.getByTestId('import-preview').click();
-    await expect.element(page.getByRole('alert')).toHaveTextContent(why);
+    await expect.element(page.getByRole('alert')).toMatchTextContent(why);
   }
 });
 
@@ -92,7 +92,7 @@ test('an import that merges keeps the znodes that are not in the file, and needs
   await client.create('/app/extra', 'new');
   await choose('zkui.txt', '/app=added=from the file\n');
   await page.getByTestId('import-preview').click();
-  await expect.element(plan).toHaveTextContent('To create: 1');
+  await expect.element(plan).toMatchTextContent('To create: 1');
   await page.getByTestId('import-target').fill('/app/extra');
   await expect.element(plan).not.toBeInTheDocument();
   await page.getByTestId('import-target').fill('/');
@@ -107,11 +107,11 @@ test('an import that replaces deletes no znode that was added after its preview'
   await choose('zkui.txt', '/other=a=b');
   await page.getByTestId('import-replace').click();
   await page.getByTestId('import-preview').click();
-  await expect.element(plan).toHaveTextContent('delete /app');
+  await expect.element(plan).toMatchTextContent('delete /app');
   await client.create('/app/new');
   await apply.click();
-  await expect.element(problem).toHaveTextContent('Znodes have been added under /app.');
-  await expect.element(plan).toHaveTextContent('delete /app/new');
+  await expect.element(problem).toMatchTextContent('Znodes have been added under /app.');
+  await expect.element(plan).toMatchTextContent('delete /app/new');
   expect(await client.exists('/app/new')).not.toBeNull();
 });
 
@@ -129,7 +129,7 @@ test('an export is imported to its own path, unless the user has typed another',
   expect(target.element()).toHaveValue('/app');
   await target.fill('/copy');
   await choose('again.json', APP_EXPORT);
-  await expect.element(page.getByTestId('import-chosen')).toHaveTextContent('again.json');
+  await expect.element(page.getByTestId('import-chosen')).toMatchTextContent('again.json');
   expect(target.element()).toHaveValue('/copy');
 });
 
@@ -137,11 +137,11 @@ test('a value that changes after the preview leads to a new preview', async () =
   const client = await showImport();
   await choose('app.json', APP_EXPORT);
   await page.getByTestId('import-preview').click();
-  await expect.element(plan).toHaveTextContent('set /app');
+  await expect.element(plan).toMatchTextContent('set /app');
   await client.setData('/app', 'newer');
   await apply.click();
-  await expect.element(apply).toHaveTextContent('Import anyway');
-  await expect.element(problem).toHaveTextContent('The data of /app has changed to “newer”.');
+  await expect.element(apply).toMatchTextContent('Import anyway');
+  await expect.element(problem).toMatchTextContent('The data of /app has changed to “newer”.');
   expect((await client.exists('/app'))?.version).toBe(1);
   await apply.click();
   await expect.poll(() => onclose).toHaveBeenCalledOnce();
@@ -162,7 +162,7 @@ test('a read-only parent is refused with the two ways out, and is imported witho
   await page.getByTestId('import-preview').click();
   await expect
     .element(page.getByTestId('import-advice'))
-    .toHaveTextContent(/Sign in .* import twice.* open to everyone/);
+    .toMatchTextContent(/Sign in .* import twice.* open to everyone/);
   await expect.element(apply).toBeDisabled();
   await page.getByTestId('import-acls').click();
   await page.getByTestId('import-preview').click();
@@ -175,10 +175,10 @@ test('the preview names skipped znodes, slow placeholders, and what Undo could n
   const acls = { '/': OPEN, '/answers': 'digest:al:x:r', '/j-0000099000': 'world:anyone:w' };
   await choose('new.json', exportOf(acls));
   await page.getByTestId('import-preview').click();
-  await expect.element(page.getByTestId('import-skipped')).toHaveTextContent('/new/answers');
-  await expect.element(plan).toHaveTextContent('Placeholders for them: 99,000');
-  await expect.element(page.getByTestId('import-delay')).toHaveTextContent('can take 1 min');
-  await expect.element(page.getByTestId('import-losses')).toHaveTextContent('/new/j-0000099000');
+  await expect.element(page.getByTestId('import-skipped')).toMatchTextContent('/new/answers');
+  await expect.element(plan).toMatchTextContent('Placeholders for them: 99,000');
+  await expect.element(page.getByTestId('import-delay')).toMatchTextContent('can take 1 min');
+  await expect.element(page.getByTestId('import-losses')).toMatchTextContent('/new/j-0000099000');
   await expect.element(apply).toBeEnabled();
 });
 
@@ -193,11 +193,11 @@ test('the preview explains an exposure once, and says that Undo meets the new AC
   const exposures = page.getByTestId('import-exposures');
   await expect.element(exposures).toBeInTheDocument();
   expect(exposures.element().textContent.match(/read and write/g)).toHaveLength(1);
-  await expect.element(exposures).toHaveTextContent(/sign in .*\/new\/key-39/);
+  await expect.element(exposures).toMatchTextContent(/sign in .*\/new\/key-39/);
   await expect.element(page.getByText('ACL changes: 40')).toBeInViewport();
   await expect
     .element(page.getByTestId('import-losses'))
-    .toHaveTextContent('Once this change is made: The ACL of /new/key-');
+    .toMatchTextContent('Once this change is made: The ACL of /new/key-');
 });
 
 test.each([

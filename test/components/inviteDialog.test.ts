@@ -109,7 +109,7 @@ describe.each([
       const control = invite(`${origin}/${ROOM}&control=${SECRET}`, { areSeatsTaken: true });
       await expect
         .element(page.getByTestId('share-panel'))
-        .toHaveTextContent(/not shared yet|Shared on/);
+        .toMatchTextContent(/not shared yet|Shared on/);
       const controls = ['input', 'button.ghost', '.settings', 'a'].flatMap((selector) => [
         ...page.getByRole('dialog').element().querySelectorAll(selector),
       ]);
@@ -139,13 +139,13 @@ test.each([
 ])('%s says what its guests get', async (name, text) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
   await choose(name);
-  await expect.element(page.getByTestId('link-allows')).toHaveTextContent(text);
+  await expect.element(page.getByTestId('link-allows')).toMatchTextContent(text);
 });
 
 test.each(['Watch only', 'Audience'])('%s says so if the host lets viewers edit', async (name) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, false);
   await choose(name);
-  await expect.element(page.getByTestId('edit-warning')).toHaveTextContent('can change');
+  await expect.element(page.getByTestId('edit-warning')).toMatchTextContent('can change');
 });
 
 test.each([
@@ -158,7 +158,7 @@ test.each([
   async (origin, isRoomServerAway, label) => {
     const link = `${origin}/${ROOM}&control=${SECRET}`;
     invite(link, { isRoomServerAway });
-    await expect.element(page.getByTestId('share-panel')).toHaveTextContent(label);
+    await expect.element(page.getByTestId('share-panel')).toMatchTextContent(label);
     await expect.element(field).toHaveValue(`${origin}/${ROOM}&observer`);
     await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeInViewport();
     await choose('Watch only');
@@ -175,7 +175,7 @@ test('polls start only on request, after the dialog has named the znodes that th
   await choose('Audience');
   await expect
     .element(page.getByRole('dialog'))
-    .toHaveTextContent('/tabkeeper-polls and /tabkeeper-polls/counter');
+    .toMatchTextContent('/tabkeeper-polls and /tabkeeper-polls/counter');
   expect(onstartpolls).not.toHaveBeenCalled();
   await page.getByRole('button', { name: 'Start polls' }).click();
   expect(onstartpolls).toHaveBeenCalledOnce();
@@ -214,16 +214,16 @@ test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'
   'at %s the dialog says that no other machine can open the link, and shows no code',
   async (origin) => {
     invite(`${origin}/${ROOM}`);
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('not shared yet');
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('npm start -- --host');
-    await expect.element(page.getByRole('dialog')).toHaveTextContent('--public-url');
+    await expect.element(page.getByRole('dialog')).toMatchTextContent('not shared yet');
+    await expect.element(page.getByRole('dialog')).toMatchTextContent('npm start -- --host');
+    await expect.element(page.getByRole('dialog')).toMatchTextContent('--public-url');
     await expect.element(code).not.toBeInTheDocument();
   },
 );
 
 test('without a room server the dialog says that no other browser can open the link', async () => {
   invite(`${LAN}/${ROOM}`, { isRoomServerAway: true });
-  await expect.element(page.getByRole('dialog')).toHaveTextContent('only in this browser');
+  await expect.element(page.getByRole('dialog')).toMatchTextContent('only in this browser');
   await expect.element(code).not.toBeInTheDocument();
 });
 

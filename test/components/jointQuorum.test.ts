@@ -44,14 +44,14 @@ test('both quorums are shown from the proposal until the commit', async () => {
   );
   const quorums = page.getByTestId('quorum');
   const logs = page.getByTestId('logs');
-  await expect.element(quorums.first()).toHaveTextContent('Old voters 1 of 3, needs 2');
-  await expect.element(quorums.last()).toHaveTextContent('New voters 1 of 5, needs 3');
-  await expect.element(logs).toHaveTextContent('needs both quorums');
+  await expect.element(quorums.first()).toMatchTextContent('Old voters 1 of 3, needs 2');
+  await expect.element(quorums.last()).toMatchTextContent('New voters 1 of 5, needs 3');
+  await expect.element(logs).toMatchTextContent('needs both quorums');
 
   await feed.addEvents(
     fromLeader(10, { topic: 'peer', type: 'membership', active: NEW, next: null }),
   );
   await expect.element(page.getByTestId('joint-quorum')).not.toBeInTheDocument();
-  await expect.element(logs).not.toHaveTextContent('needs both quorums');
+  await expect.element(logs).not.toMatchTextContent('needs both quorums');
   expect(page.getByTestId('member').elements()).toHaveLength(5);
 });

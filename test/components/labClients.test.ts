@@ -35,8 +35,8 @@ test('a lab with one server can add a client, write, and show the data', async (
   await showRun('ensemble 1', '@0 start 1');
   await page.getByTestId('add-client').click();
   await send('Alice', 'Create');
-  await expect.element(client('Alice')).toHaveTextContent('create /hello 42: done');
-  await expect.element(hello).toHaveTextContent(/^\/hello\s*42$/);
+  await expect.element(client('Alice')).toMatchTextContent('create /hello 42: done');
+  await expect.element(hello).toMatchTextContent(/^\/hello\s*42$/);
 });
 
 test('each request adds a command and shows its effect, and going back undoes it', async () => {
@@ -59,26 +59,26 @@ test('each request adds a command and shows its effect, and going back undoes it
     before.unshift({ position: lab.position, effect });
     await send('Alice', label);
     await expect.poll(() => lastCommand(lab)).toBe(command);
-    await expect.element(client('Alice')).toHaveTextContent(effect);
+    await expect.element(client('Alice')).toMatchTextContent(effect);
   }
   for (const { position, effect } of before) {
     lab.show(position);
-    await expect.element(client('Alice')).not.toHaveTextContent(effect);
+    await expect.element(client('Alice')).not.toMatchTextContent(effect);
   }
 });
 
 test('a client hears that a znode has changed, and can retry a write that got no reply', async () => {
   const lab = await showRun(...THREE, '@310 client Bob 2', '@400 create Alice /hello 42');
   await send('Alice', 'Watch');
-  await expect.element(client('Alice')).toHaveTextContent('“42”');
+  await expect.element(client('Alice')).toMatchTextContent('“42”');
   await send('Bob', 'Set');
-  await expect.element(client('Alice')).toHaveTextContent('Watch fired: /hello changed');
+  await expect.element(client('Alice')).toMatchTextContent('Watch fired: /hello changed');
 
   lab.cluster.playhead.pause();
   await lab.execute('set Alice /hello 43');
-  await expect.element(client('Alice')).toHaveTextContent('waiting for a reply');
+  await expect.element(client('Alice')).toMatchTextContent('waiting for a reply');
   lab.executeAndPlay('crash 1');
-  await expect.element(client('Alice')).toHaveTextContent('no reply, outcome unknown');
+  await expect.element(client('Alice')).toMatchTextContent('no reply, outcome unknown');
   await send('Alice', 'Retry');
   await expect.poll(() => lastCommand(lab)).toBe('set Alice /hello 43');
 });
@@ -91,13 +91,13 @@ test('the table marks the server that lacks a znode, at any moment', async () =>
     '@450 release 3 > 2',
     '@490 crash 1',
   );
-  await expect.element(hello).toHaveTextContent(/\/hello\s*down\s*42\s*42/);
+  await expect.element(hello).toMatchTextContent(/\/hello\s*down\s*42\s*42/);
   lab.show(440);
-  await expect.element(hello).toHaveTextContent(/\/hello\s*42\s*none\s*42/);
+  await expect.element(hello).toMatchTextContent(/\/hello\s*42\s*none\s*42/);
   await expect.element(hello.getByRole('cell', { name: 'none' })).toHaveClass('minority');
   await expect.element(page.getByText('1 znode differs')).toBeVisible();
   lab.show(480);
-  await expect.element(hello).toHaveTextContent(/\/hello\s*42\s*42\s*42/);
+  await expect.element(hello).toMatchTextContent(/\/hello\s*42\s*42\s*42/);
   await expect.element(hello).not.toHaveClass('differs');
   lab.show(405);
   await expect.element(hello).not.toBeInTheDocument();

@@ -44,7 +44,7 @@ test('a request in flight is shown between its client and the server', async () 
   if (position === undefined) throw new Error('expected two scene ends');
   const lab = await showLab();
   await lab.open(run, undefined, { position, seenMs: position.timeMs });
-  await expect.element(page.getByTestId('client-mark')).toHaveTextContent('Alice');
+  await expect.element(page.getByTestId('client-mark')).toMatchTextContent('Alice');
   const request = page.getByTestId('client-message');
   lab.show(position.timeMs + 0.05);
   await expect.element(request).toHaveAttribute('title', 'create /hello');
@@ -68,19 +68,19 @@ test('a single server serves without an election, and can be crashed', async () 
   const lab = await showLab();
   await lab.open(createInitialRun({ participantCount: 1 }));
   lab.show(1_000);
-  await expect.element(page.getByTestId('member')).toHaveTextContent('standalone');
+  await expect.element(page.getByTestId('member')).toMatchTextContent('standalone');
   await page.getByTestId('crash-leader').click();
-  await expect.element(page.getByTestId('member')).toHaveTextContent('Crashed');
+  await expect.element(page.getByTestId('member')).toMatchTextContent('Crashed');
 });
 
 test('with more servers, all of them appear in the message sequence', async () => {
   const lab = await showLab();
   await page.getByTestId('tab-messages').click();
-  await expect.element(page.getByTestId('sequence')).toHaveTextContent('Server 3');
+  await expect.element(page.getByTestId('sequence')).toMatchTextContent('Server 3');
   await lab.open(createInitialRun({ participantCount: 5 }));
   lab.show(100);
   const lanes = page.getByTestId('sequence');
-  await expect.element(lanes).toHaveTextContent('Server 5');
+  await expect.element(lanes).toMatchTextContent('Server 5');
 });
 
 test('with more servers, playback continues at the chosen speed', async () => {

@@ -74,9 +74,9 @@ test('a run from an incident says what to press until it is played', async () =>
   session.lab.cluster.playhead.pause();
   session.introduce(readIncidentIntro('#run=abc&incident=pause') ?? { title: 'No intro' });
   const headline = page.getByTestId('why-now');
-  await expect.element(headline).toHaveTextContent(/Press Play to freeze a server.*Alice/);
+  await expect.element(headline).toMatchTextContent(/Press Play to freeze a server.*Alice/);
   session.lab.toggle();
-  await expect.element(headline).not.toHaveTextContent('Press Play');
+  await expect.element(headline).not.toMatchTextContent('Press Play');
 });
 
 test('a replaced run stays among the recent runs after the offer to undo has gone', async () => {

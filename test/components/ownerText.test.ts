@@ -57,44 +57,44 @@ test('the text names the server that holds the session, and follows it to the ne
   report({ kind: 'held', sid: 2n });
   await expect
     .element(text)
-    .toHaveTextContent('session 0x200000000000007. It is connected to server 2.');
+    .toMatchTextContent('session 0x200000000000007. It is connected to server 2.');
   report({ kind: 'held', sid: 3n });
-  await expect.element(text).toHaveTextContent('started on server 2 and has moved to server 3.');
+  await expect.element(text).toMatchTextContent('started on server 2 and has moved to server 3.');
   await expect.element(text.getByRole('button', { name: 'server 3' })).toBeVisible();
   report({ kind: 'held', sid: 1n });
-  await expect.element(text).toHaveTextContent('has moved to server 1.');
+  await expect.element(text).toMatchTextContent('has moved to server 1.');
   report({ kind: 'ended' });
-  await expect.element(text).toHaveTextContent('That session has ended.');
+  await expect.element(text).toMatchTextContent('That session has ended.');
 });
 
 test('the text says when the session is this page’s own', async () => {
   const { report } = showOwner(SESSION);
   report({ kind: 'held', sid: 1n });
-  await expect.element(text).toHaveTextContent('belongs to this tab’s session');
+  await expect.element(text).toMatchTextContent('belongs to this tab’s session');
 });
 
 test('the text asks the servers when no event names the holder', async () => {
   const { servers, change } = showOwner();
-  await expect.element(text).toHaveTextContent('It started on server 2.');
+  await expect.element(text).toMatchTextContent('It started on server 2.');
   servers.answer = { kind: 'unknown' };
   change({ members: withSecond('silent') });
   await expect
     .element(text)
-    .toHaveTextContent('It started on server 2. Its current server is unknown.');
+    .toMatchTextContent('It started on server 2. Its current server is unknown.');
   servers.answer = { kind: 'held', sid: 3n };
   change({ members: withSecond('here') });
-  await expect.element(text).toHaveTextContent('started on server 2 and has moved to server 3.');
+  await expect.element(text).toMatchTextContent('started on server 2 and has moved to server 3.');
 });
 
 test('the text shows no holder when the server has gone, and a new one when the client comes back', async () => {
   const { servers, report, change } = showOwner();
   report({ kind: 'held', sid: 2n });
-  await expect.element(text).toHaveTextContent('is connected to server 2.');
+  await expect.element(text).toMatchTextContent('is connected to server 2.');
   change({ members: withSecond('closed') });
-  await expect.element(text).toHaveTextContent('last connected to server 2.');
+  await expect.element(text).toMatchTextContent('last connected to server 2.');
   servers.answer = { kind: 'nowhere' };
   report({ kind: 'away', sid: 2n });
-  await expect.element(text).toHaveTextContent('Its client is disconnected');
+  await expect.element(text).toMatchTextContent('Its client is disconnected');
   report({ kind: 'held', sid: 3n });
-  await expect.element(text).toHaveTextContent('moved to server 3');
+  await expect.element(text).toMatchTextContent('moved to server 3');
 });

@@ -26,23 +26,23 @@ function show(startedEmpty = false): void {
 
 test('the note says that a private window forgets the data', async () => {
   show();
-  await expect.element(note).toHaveTextContent(`${SPACE} ${PRIVATE}`);
-  await expect.element(note).not.toHaveTextContent('Safari');
+  await expect.element(note).toMatchTextContent(`${SPACE} ${PRIVATE}`);
+  await expect.element(note).not.toMatchTextContent('Safari');
 });
 
 test('in Safari the note also says that the data is deleted after seven days without a visit', async () => {
   vi.stubGlobal('GestureEvent', Event);
   show();
-  await expect.element(note).toHaveTextContent(`${SPACE} ${PRIVATE} ${UNVISITED}`);
+  await expect.element(note).toMatchTextContent(`${SPACE} ${PRIVATE} ${UNVISITED}`);
 });
 
 test('the note says why a server started empty, without repeating the warnings', async () => {
   show(true);
   const firstVisit = page.getByTestId('first-visit');
   await expect.element(firstVisit).toBeVisible();
-  await expect.element(firstVisit).toHaveTextContent(location.origin);
-  await expect.element(firstVisit).not.toHaveTextContent('private window');
-  await expect.element(note).toHaveTextContent(PRIVATE);
+  await expect.element(firstVisit).toMatchTextContent(location.origin);
+  await expect.element(firstVisit).not.toMatchTextContent('private window');
+  await expect.element(note).toMatchTextContent(PRIVATE);
 });
 
 test.each([
@@ -55,6 +55,6 @@ test.each([
     show();
     await page.getByText('How long the browser keeps this data').click();
     await page.getByRole('button', { name: 'Request persistent storage' }).click();
-    await expect.element(note).toHaveTextContent(text);
+    await expect.element(note).toMatchTextContent(text);
   },
 );

@@ -46,20 +46,20 @@ function playElection({ playhead, timeline }: ClusterState): void {
 test('the quiz asks for the next leader during an election, and gives the verdict when it ends', async () => {
   const cluster = await showRun('@500 crash 3');
   playElection(cluster);
-  await expect.element(question).toHaveTextContent('Which server will win the election?');
+  await expect.element(question).toMatchTextContent('Which server will win the election?');
   await expect.element(question.getByRole('button', { name: 'Server 3' })).not.toBeInTheDocument();
   await question.getByRole('button', { name: 'Server 1' }).click();
   await expect.element(question).not.toBeInTheDocument();
   await expect.element(verdict).not.toBeInTheDocument();
   cluster.playhead.show(900);
-  await expect.element(verdict).toHaveTextContent('Not quite. Server 2 won.');
+  await expect.element(verdict).toMatchTextContent('Not quite. Server 2 won.');
 });
 
 test('the quiz says at once whether clients can write, and does not soon ask again', async () => {
   const cluster = await showRun('@500 crash 1', '@600 crash 2');
-  await expect.element(question).toHaveTextContent('Can clients still write?');
+  await expect.element(question).toMatchTextContent('Can clients still write?');
   await question.getByRole('button', { name: 'Yes' }).click();
-  await expect.element(verdict).toHaveTextContent('Correct. That leaves 2 of 3 servers');
+  await expect.element(verdict).toMatchTextContent('Correct. That leaves 2 of 3 servers');
   cluster.playhead.play(600.01);
   await drawn();
   expect(question.query()).toBeNull();
@@ -71,9 +71,9 @@ test('the quiz does not call a write committed when a quorum has only logged it'
     (row) => row.type === 'mark' && row.record.event.type === 'committed',
   );
   cluster.playhead.show((commit?.atMs ?? NaN) - 0.01);
-  await expect.element(question).toHaveTextContent('Has a quorum logged 0x100000001?');
+  await expect.element(question).toMatchTextContent('Has a quorum logged 0x100000001?');
   await question.getByRole('button', { name: 'Yes' }).click();
-  await expect.element(verdict).toHaveTextContent(/^Correct\..* not committed until the leader/);
+  await expect.element(verdict).toMatchTextContent(/^Correct\..* not committed until the leader/);
 });
 
 test('one click turns the quiz off, and the browser remembers it', async () => {

@@ -41,7 +41,7 @@ test.each([
   await expect.poll(() => [replays.election, replays.join, replays.lastWrite]).not.toContain(null);
 
   show(ReplayOffers, { replays, isMenuOnly: false });
-  expect(page.getByRole('button', { name: /^Watch/ }).element()).toHaveTextContent(label);
+  expect(page.getByRole('button', { name: /^Watch/ }).element()).toMatchTextContent(label);
 });
 
 test('an old election does not pass for a server’s return after a change of voters', async () => {

@@ -29,20 +29,20 @@ async function playToEnd(button: 'rule-on' | 'rule-off'): Promise<void> {
 
 test('a rule is explained first, and the replies with and without it are compared', async () => {
   const lab = await choose('quorum');
-  await expect.element(page.getByTestId('rule-text')).toHaveTextContent(QUORUM?.text ?? '?');
+  await expect.element(page.getByTestId('rule-text')).toMatchTextContent(QUORUM?.text ?? '?');
   expect(lab.run.setup.withoutRule).toBeNull();
-  await expect.element(page.getByTestId('find-another')).not.toHaveTextContent('another');
+  await expect.element(page.getByTestId('find-another')).not.toMatchTextContent('another');
 
   await playToEnd('rule-off');
   await expect
     .element(headline)
-    .toHaveTextContent(/An acknowledged write was lost.*breaks the rule/);
-  await expect.element(replies).toHaveTextContent(/create \/hello 42\s*done\s*not run yet/);
+    .toMatchTextContent(/An acknowledged write was lost.*breaks the rule/);
+  await expect.element(replies).toMatchTextContent(/create \/hello 42\s*done\s*not run yet/);
 
   await playToEnd('rule-on');
   await expect.element(noViolation).toBeVisible();
-  await expect.element(headline).toHaveTextContent('Every guarantee holds.');
-  await expect.element(replies).toHaveTextContent(/create \/hello 42\s*done\s*no reply/);
+  await expect.element(headline).toMatchTextContent('Every guarantee holds.');
+  await expect.element(replies).toMatchTextContent(/create \/hello 42\s*done\s*no reply/);
 });
 
 test.each(['rule-on', 'rule-off'] as const)(
@@ -53,7 +53,7 @@ test.each(['rule-on', 'rule-off'] as const)(
     await expect.element(button === 'rule-on' ? noViolation : violation).toBeVisible();
     await page.getByTestId('all-rules').click();
     await page.getByTestId('rule-flush').click();
-    await expect.element(page.getByTestId('rule-text')).toHaveTextContent('flushing');
+    await expect.element(page.getByTestId('rule-text')).toMatchTextContent('flushing');
     const verdicts = [violation, noViolation, replies];
     expect(verdicts.flatMap((each) => each.elements())).toEqual([]);
   },
@@ -64,7 +64,7 @@ test('a violation appears when playback reaches it, and the headline does not de
   if (QUORUM === undefined) throw new Error('there is no rule "quorum"');
   await lab.open(buildRuleExampleRun(QUORUM, false), undefined, { position: 290, seenMs: 290 });
   lab.show(1_100);
-  await expect.element(headline).toHaveTextContent('Server 3 leads without a majority.');
+  await expect.element(headline).toMatchTextContent('Server 3 leads without a majority.');
   // The open tab already says that the rule is off.
   expect(page.getByTestId('disabled-rule').elements()).toEqual([]);
   await expect.poll(() => lab.violations.length).toBeGreaterThan(0);
@@ -73,9 +73,9 @@ test('a violation appears when playback reaches it, and the headline does not de
   await page.getByTestId('to-outcome').click();
   await violation.getByRole('button', { name: 'Show this moment' }).click();
   expect(lab.cluster.playhead.momentMs).toBe(lab.violations[0]?.timeMs);
-  await expect.element(headline).toHaveTextContent('write was lost');
+  await expect.element(headline).toMatchTextContent('write was lost');
   lab.show(405);
-  await expect.element(headline).not.toHaveTextContent('write was lost');
+  await expect.element(headline).not.toMatchTextContent('write was lost');
 });
 
 test('markup in a path stays text in a violation', async () => {
@@ -83,11 +83,11 @@ test('markup in a path stays text in a violation', async () => {
   const commands = '@0 start 1 2 3\n@300 client alice 3\n@400 crash 1\n@410 create alice /<b>x 1';
   await lab.open(parseRun(`tabkeeper run 1\nensemble 3 without=everybody\n${commands}`));
   lab.show(3_000);
-  await expect.element(violation).toHaveTextContent('Alice sent a request for /<b>x at 410 ms.');
+  await expect.element(violation).toMatchTextContent('Alice sent a request for /<b>x at 410 ms.');
 });
 
 test('a run without a bug fix says which fix it lacks', async () => {
   const lab = await showLab();
   await lab.open(parseRun('tabkeeper run 1\nensemble 3 without=fix-1154\n@0 start 1 2 3'));
-  await expect.element(page.getByTestId('disabled-rule')).toHaveTextContent('ZOOKEEPER-1154');
+  await expect.element(page.getByTestId('disabled-rule')).toMatchTextContent('ZOOKEEPER-1154');
 });

@@ -194,7 +194,7 @@ test.each([
   const audience = { ...polls, room: 'room', demoRun: '1', clientWorld: worldOf(live) };
   const { host } = show(AudiencePage, { audience: audience as AudienceState });
   const card = page.getByTestId('phone-demo');
-  await expect.element(card).toHaveTextContent('You are online');
+  await expect.element(card).toMatchTextContent('You are online');
   const name = card.element().getAttribute('data-name') ?? '';
   expect(textOf(host).replace(name, 'Otter')).toMatchSnapshot();
 });

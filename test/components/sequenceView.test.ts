@@ -20,7 +20,7 @@ async function showElection(width: string, height: string) {
   const { host } = show(MessagesPanel, { cluster: fake.cluster, isActive: true });
   Object.assign(host.style, { display: 'flex', width, height });
   await fake.addEvents(await electionOfThree());
-  await expect.element(page.getByTestId('sequence-count'), TIMEOUT).toHaveTextContent(/^[1-9]/);
+  await expect.element(page.getByTestId('sequence-count'), TIMEOUT).toMatchTextContent(/^[1-9]/);
   await drawn();
   return { cluster: fake.cluster, host };
 }
@@ -59,7 +59,7 @@ test.each(['29rem', '20rem'])('no sentence or name is cut off at a width of %s',
 test('selecting a message explains it and moves the page to its moment', async () => {
   const { cluster } = await showElection('29rem', '400rem');
   await page.getByText('LEADERINFO').first().click();
-  await expect.element(page.getByTestId('message-detail')).toHaveTextContent('its epoch is 1');
+  await expect.element(page.getByTestId('message-detail')).toMatchTextContent('its epoch is 1');
   expect(cluster.playhead.atMs).toBe(cluster.selectedRow?.atMs);
   const before = cluster.playhead.atMs;
   await userEvent.keyboard('{ArrowDown}');
@@ -70,7 +70,7 @@ test('“Show all” removes the filters', async () => {
   await showElection('29rem', '20rem');
   await page.getByTestId('sequence-path').fill('/nothing');
   await page.getByRole('button', { name: 'Show all' }).click();
-  await expect.element(page.getByTestId('sequence-count')).toHaveTextContent(/^(\d+) of \1 rows/);
+  await expect.element(page.getByTestId('sequence-count')).toMatchTextContent(/^(\d+) of \1 rows/);
 });
 
 test('closing the detail returns to the earlier moment, unless the user has chosen another', async () => {

@@ -21,18 +21,18 @@ test('the dialog of a partitioned leader shows its writes pile up, and reads onl
   const ended = vi.spyOn(Worker.prototype, 'terminate');
   await page.getByTestId('explain-server').nth(2).click();
   const processors = page.getByTestId('inside-processors');
-  await expect.element(processors).toHaveTextContent('2 writes are waiting for a majority.');
-  await expect.element(page.getByTestId('processor-Proposal')).toHaveTextContent('2 outstanding');
-  await expect.element(page.getByTestId('processor-Commit')).toHaveTextContent('2 waiting');
+  await expect.element(processors).toMatchTextContent('2 writes are waiting for a majority.');
+  await expect.element(page.getByTestId('processor-Proposal')).toMatchTextContent('2 outstanding');
+  await expect.element(page.getByTestId('processor-Commit')).toMatchTextContent('2 waiting');
   await expect
     .element(page.getByTestId('processor-ToBeApplied'))
-    .toHaveTextContent('In Apache only');
+    .toMatchTextContent('In Apache only');
   await expect
     .element(page.getByRole('row', { name: 'Server 1 3 → 1, opened by this server' }))
-    .toHaveTextContent('Send queue: empty');
+    .toMatchTextContent('Send queue: empty');
 
   lab.cluster.playhead.show(900);
-  await expect.element(processors).toHaveTextContent('Nothing is waiting.');
+  await expect.element(processors).toMatchTextContent('Nothing is waiting.');
   expect(ended).not.toHaveBeenCalled();
   await userEvent.keyboard('{Escape}');
   await expect.poll(() => ended).toHaveBeenCalledOnce();
@@ -49,10 +49,10 @@ test('a server without a leader says who must connect, and which votes wait', as
     sids: [1, 2, 3],
     reader: { canRead: () => true, read },
   });
-  await expect.element(page.getByTestId('inside-processors')).toHaveTextContent('None yet.');
+  await expect.element(page.getByTestId('inside-processors')).toMatchTextContent('None yet.');
   await expect
     .element(page.getByRole('row'))
-    .toHaveTextContent(/Server 3 has the higher id, so it must connect.\s*Send queue: 1 vote/);
+    .toMatchTextContent(/Server 3 has the higher id, so it must connect.\s*Send queue: 1 vote/);
 });
 
 test('a failed read is shown', async () => {

@@ -18,5 +18,5 @@ test.each([
   };
   show(SpeakerPanel, { ...(props as unknown as ComponentProps<typeof SpeakerPanel>) });
   await page.getByRole('button', { name: 'Remove polls' }).click();
-  await expect.element(page.getByTestId('polls-left')).toHaveTextContent(text);
+  await expect.element(page.getByTestId('polls-left')).toMatchTextContent(text);
 });

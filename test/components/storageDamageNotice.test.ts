@@ -17,7 +17,7 @@ test('a damaged disk takes a second click', async () => {
   const link = newRoomLink(3, new CryptoRandom());
   show(StorageDamageNotice, { damage: { kind: 'lostRecord', link, sids: [1, 2] } as Damage });
   await page.getByRole('button', { name: 'Open the data as a new room' }).click();
-  await expect.element(page.getByRole('alert')).toHaveTextContent(warning);
+  await expect.element(page.getByRole('alert')).toMatchTextContent(warning);
   await page.getByRole('button', { name: 'Continue anyway' }).click();
   await expect.poll(() => open.mock.calls.map(([, , shown]) => shown)).toEqual([null, warning]);
 });

@@ -46,7 +46,7 @@ async function showRoom(): Promise<FakeStage> {
   const records = await electionOfThree();
   fake.nowMs = (records.at(-1)?.timeMs ?? 0) + 18_000;
   await fake.addEvents(records);
-  await expect.element(page.getByTestId('election')).toHaveTextContent('Server 3 elected');
+  await expect.element(page.getByTestId('election')).toMatchTextContent('Server 3 elected');
   return fake;
 }
 
@@ -72,7 +72,7 @@ test('a past moment is marked, and one click returns to the present', async () =
   const { cluster } = await showRoom();
   expect(backToLive.elements()).toEqual([]);
   await slider.fill('0');
-  await expect.element(page.getByTestId('time')).toHaveTextContent('18 s ago');
+  await expect.element(page.getByTestId('time')).toMatchTextContent('18 s ago');
   expect(roles(cluster)).not.toContain('LEADING');
   await backToLive.click();
   expect(roles(cluster)).toContain('LEADING');

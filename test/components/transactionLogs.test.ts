@@ -337,11 +337,11 @@ test('the logs claim no lack of transactions while the past or the disk is loadi
       update: () => undefined,
     });
   follow({ loadingUntilMs: 0 });
-  await expect.element(logs).toHaveTextContent('Loading earlier events…');
+  await expect.element(logs).toMatchTextContent('Loading earlier events…');
   follow({ status: { isLoading: true } });
-  await expect.element(logs).not.toHaveTextContent(/Loading|yet/);
+  await expect.element(logs).not.toMatchTextContent(/Loading|yet/);
   follow({});
-  await expect.element(logs).toHaveTextContent('No transactions yet');
+  await expect.element(logs).toMatchTextContent('No transactions yet');
 });
 
 test('a failed write has a cross, and not its epoch’s colour', async () => {

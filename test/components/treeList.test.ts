@@ -85,6 +85,13 @@ test('the keyboard works after a click, even when the clicked row is scrolled ou
   expect(document.activeElement).toBe(list());
 });
 
+test('a held arrow key keeps moving the selection', async () => {
+  showTree(new WalkedTree(new Map([['/', ['a', 'b', 'c', 'd']]]), ['/']));
+  await page.getByRole('treeitem', { name: 'a', exact: true }).click();
+  await userEvent.keyboard('{ArrowDown>3/}');
+  await expect.poll(() => activeRow().dataset['path']).toBe('/d');
+});
+
 test('the selected row stays in view when the list gets shorter', async () => {
   const children = Array.from({ length: 100 }, (_, at) => `n-${String(at).padStart(2, '0')}`);
   showTree(new WalkedTree(new Map([['/', children]]), ['/']));

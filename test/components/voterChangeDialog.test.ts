@@ -55,6 +55,6 @@ test('a success after it was closed closes no other dialog', async () => {
 
 test('it names the voter that its table counts as missing', async () => {
   await startChange();
-  await expect.element(page.getByTestId('voter-change-missing')).toHaveTextContent('server 3');
+  await expect.element(page.getByTestId('voter-change-missing')).toMatchTextContent('server 3');
   await userEvent.keyboard('{Escape}');
 });

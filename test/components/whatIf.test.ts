@@ -33,21 +33,21 @@ test('the headline and the panel count the outcomes of 100 runs from the moment 
   await page.getByTestId('what-if-powerCut').click();
   await expect
     .element(headline)
-    .toHaveTextContent(/only 2 servers restart\?.*The last write survives in all 100 runs/);
-  await expect.element(continuations).toHaveTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
+    .toMatchTextContent(/only 2 servers restart\?.*The last write survives in all 100 runs/);
+  await expect.element(continuations).toMatchTextContent(/Server 3 leads\s*\d+.*Outage: \d+/);
 
   lab.show(600);
-  await expect.element(headline).toHaveTextContent('None of the runs has the last write.');
+  await expect.element(headline).toMatchTextContent('None of the runs has the last write.');
 
   lab.show(620);
   await page.getByTestId('what-if-leaderCrashes').click();
-  await expect.element(continuations).toHaveTextContent(/Server 2 leads\s*100/);
+  await expect.element(continuations).toMatchTextContent(/Server 2 leads\s*100/);
 
   lab.cluster.playhead.play();
   await expect
     .element(continuations)
-    .toHaveTextContent('Pause to see how this moment could continue.');
-  await expect.element(headline).not.toHaveTextContent('What if');
+    .toMatchTextContent('Pause to see how this moment could continue.');
+  await expect.element(headline).not.toMatchTextContent('What if');
 });
 
 test('a second crash makes the cluster unavailable, but does not lose the write', async () => {
@@ -56,15 +56,15 @@ test('a second crash makes the cluster unavailable, but does not lose the write'
   lab.show(1_500);
   await expect
     .element(headline)
-    .toHaveTextContent(/no leader in all 100 runs.*The last write survives in all 100 runs/);
-  await expect.element(continuations).toHaveTextContent('Unavailable until a quorum is back.');
+    .toMatchTextContent(/no leader in all 100 runs.*The last write survives in all 100 runs/);
+  await expect.element(continuations).toMatchTextContent('Unavailable until a quorum is back.');
 });
 
 test('a single server keeps an acknowledged write through a power failure', async () => {
   await showWrite(20, 1);
   await page.getByTestId('what-if-powerCut').click();
-  await expect.element(headline).toHaveTextContent('The last write survives in all 100 runs.');
-  await expect.element(chart).toHaveTextContent('survives a power failure in all 100 runs');
+  await expect.element(headline).toMatchTextContent('The last write survives in all 100 runs.');
+  await expect.element(chart).toMatchTextContent('survives a power failure in all 100 runs');
 });
 
 test('nothing is simulated in the background until the user asks', async () => {
@@ -78,7 +78,7 @@ test('a chart shows when the last write became safe, and its slider reaches any 
   const lab = await showWrite(2);
   await expect
     .element(chart)
-    .toHaveTextContent(
+    .toMatchTextContent(
       /survives a power failure in all 100 runs. No run acknowledges it before it is safe/,
     );
   await expect.element(page.getByText('Alice: create /hello 42', { exact: true })).toBeVisible();
@@ -113,11 +113,11 @@ test('each branch shows its outcome, and returns to the moment where the user le
   await lab.execute('crash 3');
   await expect
     .element(branches.nth(0))
-    .toHaveTextContent('Original run Server 3 leads. /hello is 42. No outage.');
+    .toMatchTextContent('Original run Server 3 leads. /hello is 42. No outage.');
   await expect
     .element(branches.nth(1))
-    .toHaveTextContent(/crash 3 at 610.00 ms Server 2 leads. \/hello is 42. Outage: \d+/);
-  await expect.element(page.getByTestId('branches')).toHaveTextContent('skips ZooKeeper’s 200 ms');
+    .toMatchTextContent(/crash 3 at 610.00 ms Server 2 leads. \/hello is 42. Outage: \d+/);
+  await expect.element(page.getByTestId('branches')).toMatchTextContent('skips ZooKeeper’s 200 ms');
   await branches.nth(0).click();
   await expect.poll(() => lab.cluster.playhead.momentMs).toBe(610);
   expect(lab.seenMs).toBe(620);

@@ -3,7 +3,7 @@
  * `npm run test:release` sets a fresh `TEST_SEED`, and `TEST_FULL=1`.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const TEST_SEED = Number(process.env['TEST_SEED'] ?? 1);
 

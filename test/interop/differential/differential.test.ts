@@ -6,7 +6,7 @@
  * TABKEEPER_DIFFERENTIAL_PATH jumps to the script that a failure names.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { firstDifference } from './compare.ts';
 import type { Outcome } from './conversation.ts';
@@ -35,6 +35,15 @@ afterEach(async () => {
   pair = null;
 });
 
+function expectPassed<Steps>(details: fc.RunDetails<[Steps]>): void {
+  const report = details.failed
+    ? `TABKEEPER_DIFFERENTIAL_SEED=${details.seed} TABKEEPER_DIFFERENTIAL_PATH=${details.counterexamplePath}\n` +
+      `${fc.stringify(details.counterexample?.[0])}\n${String(details.errorInstance)}`
+    : '';
+  // As the message, because a test that passes on its retry keeps only that, and a value would be cut short there.
+  expect(details.failed, report).toBe(false);
+}
+
 const SHAPES: readonly Shape[] = ['alone', 'ensemble'];
 
 test.for(SHAPES)(
@@ -46,8 +55,8 @@ test.for(SHAPES)(
     scriptCount = 0;
     await replacePair(shape);
     const endMs = performance.now() + seconds * 1_000;
-    const details = await fc.check(
-      fc.asyncProperty(script, async (steps) => {
+    await fc.assert(
+      fc.property(script, async (steps) => {
         if (scriptCount >= MIN_SCRIPT_COUNT && performance.now() > endMs) return;
         const { apache, tabkeeper } = await playAnswered(withoutKnown(steps), shape);
         const found = firstDifference(apache, tabkeeper);
@@ -56,20 +65,20 @@ test.for(SHAPES)(
         await replacePair(shape);
         throw new Error(found);
       }),
-      { seed, ...path, numRuns },
+      {
+        seed,
+        ...path,
+        numRuns,
+        noDefaultPlugins: true,
+        plugins: [() => ({ onAllRunsComplete: expectPassed })],
+      },
     );
     console.log(`differential, ${shape}: ${scriptCount} scripts`);
-    const report = details.failed
-      ? `TABKEEPER_DIFFERENTIAL_SEED=${seed} TABKEEPER_DIFFERENTIAL_PATH=${details.counterexamplePath}\n` +
-        `${fc.stringify(details.counterexample?.[0])}\n${String(details.errorInstance)}`
-      : '';
-    // As the message, because a test that passes on its retry keeps only that, and a value would be cut short there.
-    expect(details.failed, report).toBe(false);
   },
 );
 
-test('the random scripts hit every known difference', () => {
-  for (const steps of fc.sample(script, { seed: 1, numRuns: 2_000 })) withoutKnown(steps);
+test('the random scripts hit every known difference', async () => {
+  for (const steps of await fc.sample(script, { seed: 1, numRuns: 2_000 })) withoutKnown(steps);
   const idle = [...met].filter(([id, count]) => count === 0 && id !== 'check-watches');
   expect(idle).toEqual([]);
 });

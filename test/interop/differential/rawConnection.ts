@@ -22,7 +22,7 @@ export class RawConnection {
       port: Number(address.slice(colon + 1)),
       noDelay: true,
     });
-    this.#socket.on('data', (chunk) => {
+    this.#socket.on('data', (chunk: Buffer) => {
       this.#input = Buffer.concat([this.#input, chunk]);
       this.#cutFrames();
       this.#wake?.();

@@ -3,7 +3,7 @@
  * nodes.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
 import type { AclEntry, Acls, Damage, MultiPart, Operation, PathText } from './operations.ts';
 

@@ -1,6 +1,6 @@
 /** Generates seeded malformed input for each of a server's three ports. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   encodeNotification,
   encodePreamble,
@@ -205,7 +205,7 @@ const attackOn = (port: PortName): fc.Arbitrary<Attack> =>
     .map(([[opening, bytes], how]) => ({ port, opening, bytes, ...how }));
 
 /** The same attacks for the same seed. */
-export const attacks = (seed: number, count: number): readonly Attack[] =>
+export const attacks = (seed: number, count: number): Promise<readonly Attack[]> =>
   fc.sample(fc.oneof(attackOn('client'), attackOn('quorum'), attackOn('election')), {
     seed,
     numRuns: count,

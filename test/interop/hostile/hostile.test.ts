@@ -39,7 +39,7 @@ test(
     await writer.wrote(50);
     const before = ensemble.servers.map(residentMegabytes);
 
-    expect(await attackAll(attacks(seed, CASE_COUNT), ensemble, leader)).toBe(CASE_COUNT);
+    expect(await attackAll(await attacks(seed, CASE_COUNT), ensemble, leader)).toBe(CASE_COUNT);
 
     await expectUnharmed(ensemble, leader, writer);
     const growth = ensemble.servers.map(

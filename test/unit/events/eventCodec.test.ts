@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { recordFromJson, recordToJson } from '../../../src/events/recording/codecs/eventCodec.ts';
 import { InvalidJsonError } from '../../../src/core/wire/fieldCodec.ts';
@@ -84,13 +84,13 @@ describe('a probe record as text', () => {
     expect(throughText(packet).event).toMatchObject({ dataBytes: 1000, data: { length: 256 } });
   });
 
-  it('is refused if it is any other JSON', () => {
-    fc.assert(fc.property(fc.jsonValue(), (json) => readOrBad(json) === 'bad'));
+  it('is refused if it is any other JSON', async () => {
+    await fc.assert(fc.property(fc.jsonValue(), (json) => readOrBad(json) === 'bad'));
   });
 
-  it('is read or refused, but never crashes the reader, if one value is wrong or missing', () => {
+  it('is read or refused, but never crashes the reader, if one value is wrong or missing', async () => {
     const texts = story.filter((_, index) => index % 7 === 0).map(recordToJson);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...texts),
         fc.nat(),

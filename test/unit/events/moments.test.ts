@@ -1,6 +1,6 @@
 /** The picture of a past moment: every server as it was known then, every election, and the position of each moment on the timeline bar. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import {
@@ -106,8 +106,8 @@ describe('the scale of the timeline bar', () => {
     .array(fc.double({ min: 0, max: 1e7, noNaN: true }), { minLength: 2, maxLength: 200 })
     .map((all) => [...all].sort((a, b) => a - b));
 
-  it('follows time from start to end, and maps each position back to its moment', () => {
-    fc.assert(
+  it('follows time from start to end, and maps each position back to its moment', async () => {
+    await fc.assert(
       fc.property(times, fc.double({ min: 0, max: 1, noNaN: true }), (all, part) => {
         const scale = new TimelineScale(all);
         const [first = 0, last = 0] = [all[0], all.at(-1)];

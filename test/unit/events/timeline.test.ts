@@ -1,6 +1,6 @@
 /** Merges the events of several servers into one timeline, although clocks differ and events arrive in any order. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { EnsemblePicture } from '../../../src/events/model/servers/ensemblePicture.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
@@ -103,8 +103,8 @@ function expectCausesFirst(timeline: Timeline): void {
 }
 
 describe('with any clocks and any order of arrival,', () => {
-  it('no message arrives before it was sent, and no effect comes before its cause', () => {
-    fc.assert(
+  it('no message arrives before it was sent, and no effect comes before its cause', async () => {
+    await fc.assert(
       fc.property(telling, fc.constantFrom(...SEEDS.keys()), (how, index) => {
         const timeline = newTimeline();
         tell(timeline, stories[index] ?? [], how);
@@ -119,8 +119,8 @@ describe('with any clocks and any order of arrival,', () => {
     );
   });
 
-  it('the events of each server keep their order', () => {
-    fc.assert(
+  it('the events of each server keep their order', async () => {
+    await fc.assert(
       fc.property(telling, (how) => {
         const timeline = newTimeline();
         tell(timeline, story, how);
@@ -186,13 +186,13 @@ describe('with any clocks and any order of arrival,', () => {
     expect(timeline.takeFresh()).toEqual([]);
   });
 
-  it('any moment looks the same as after reading all events from the beginning', () => {
+  it('any moment looks the same as after reading all events from the beginning', async () => {
     const timeline = newTimeline();
     tell(timeline, story, { clockMs: [0, 0, 0], batchCount: [70, 90, 110], turns: [2, 2, 1, 0] });
     const truth = newTimeline();
     add(truth, story);
     const { fromMs, toMs } = truth.span ?? { fromMs: 0, toMs: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (part) => {
         const atMs = fromMs + part * (toMs - fromMs);
         const naive = new EnsemblePicture(1);

@@ -1,6 +1,6 @@
 /** Laws of the fault state. The scripts in `contract/` check what each fault does to real servers. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FAULT_VERBS, readFault } from '../../../src/faults/fault.ts';
 import {
@@ -34,17 +34,17 @@ test('the contract scripts use every fault', () => {
   expect(new Set(verbs)).toEqual(new Set(FAULT_VERBS));
 });
 
-test('repeating a fault changes nothing, except for a clock jump', () => {
+test('repeating a fault changes nothing, except for a clock jump', async () => {
   const lines = fc.constantFrom(...SCRIPT_LINES.filter((line) => !line.startsWith('clock')));
-  fc.assert(
+  await fc.assert(
     fc.property(anyState, lines, (state, line) => {
       expect(after(state, [line, line])).toEqual(after(state, [line]));
     }),
   );
 });
 
-test('heal repairs the network and keeps the faults of the machines', () => {
-  fc.assert(
+test('heal repairs the network and keeps the faults of the machines', async () => {
+  await fc.assert(
     fc.property(anyState, (state) => {
       const ofMachines = state.active.filter(({ kind }) =>
         ['process', 'disk', 'clock'].includes(kind),

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { type RoomServer, startRoomServer } from '../../../src/roomServer/roomServer.ts';
@@ -152,7 +152,9 @@ test('random bytes on a connection harm no other connection', async () => {
   const one = await new Tab().opened();
   const two = await new Tab().opened();
   await expectUnharmed(one, two, 'before');
-  const cases = fc.sample(fc.tuple(attack, fc.constantFrom('end', 'reset')), CASE_COUNT);
+  const cases = await fc.sample(fc.tuple(attack, fc.constantFrom('end', 'reset')), {
+    numRuns: CASE_COUNT,
+  });
   const left = cases.values();
   const attacker = async (): Promise<void> => {
     for (const [bytes, how] of left) await carryOut(bytes, how === 'end' ? 'end' : 'reset');
@@ -179,7 +181,7 @@ test('a message that no tab would send ends its sender’s connection, and reach
   expect(one.heard).toHaveLength(1);
 });
 
-test('a tab ignores messages that are not sealed with the key, and checks the content of the others', () => {
+test('a tab ignores messages that are not sealed with the key, and checks the content of the others', async () => {
   const random = testRandom(TEST_SEED);
   const sealer = new Sealer('room', random.bytes(16), random);
   const others = new Sealer('room', random.bytes(16), random);
@@ -196,7 +198,7 @@ test('a tab ignores messages that are not sealed with the key, and checks the co
     fc.string().map((text) => others.seal(text)),
     noise.map((more) => Buffer.concat([sealed, more, Buffer.of(0)])),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, (message) => {
       expect(sealer.open(message)).toBeNull();
     }),
@@ -205,7 +207,7 @@ test('a tab ignores messages that are not sealed with the key, and checks the co
   expect(sealer.open(sealed)).not.toBeNull();
 });
 
-test('a tab understands a message with the right key exactly, or ignores it', () => {
+test('a tab understands a message with the right key exactly, or ignores it', async () => {
   const envelope = encodeEnvelope({
     from: 'a'.repeat(32),
     to: null,
@@ -221,7 +223,7 @@ test('a tab understands a message with the right key exactly, or ignores it', ()
       .map(([at, by]) => envelope.slice(0, at) + by + envelope.slice(at + 1)),
     fc.jsonValue().map((message) => JSON.stringify({ ...JSON.parse(envelope), message })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(odd, (text) => {
       const read = decodeEnvelope(text);
       if (read !== null) expect(decodeEnvelope(encodeEnvelope(read))).toEqual(read);

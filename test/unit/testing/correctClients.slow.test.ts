@@ -1,6 +1,6 @@
 /** Correct clients under seeded faults: the report tells the truth about their writes, and accuses none of them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import {
   increment,
@@ -27,7 +27,7 @@ const faults = fc.array(
 );
 
 test('the recipes earn no mark, except that an increment may be a retry', async () => {
-  const property = fc.asyncProperty(faults, async (schedule) => {
+  const property = fc.property(faults, async (schedule) => {
     await using ensemble = await Ensemble.start({ servers: 1, filmData: true });
     const as = (name: string) => () => ensemble.connect({ name });
     const admin = await as('admin')();
@@ -67,7 +67,7 @@ test('the recipes earn no mark, except that an increment may be a retry', async 
 
 test('a write that a crash has left without a reply is called applied only if it was', async () => {
   const steps = fc.constantFrom('afterProposal', 'beforeCommit');
-  const property = fc.asyncProperty(steps, fc.nat(5), fc.nat(2), async (step, doomed, server) => {
+  const property = fc.property(steps, fc.nat(5), fc.nat(2), async (step, doomed, server) => {
     await using ensemble = await Ensemble.start({ servers: 3, filmData: true });
     const zk = await ensemble.connect({ server: server + 1, sessionTimeoutMs: 30_000 });
     const leader = await ensemble.leader();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { simulate } from '../../../src/extras/simulate/node/simulate.ts';
 import { connect } from '../../../src/platform/node/client.ts';
@@ -30,7 +30,7 @@ test.each<[string, (options: never) => unknown, string[]]>([
     fc.constantFrom(2 ** 40, Number.NaN, 'many', true, [3], {}),
   );
   const names = fc.constantFrom(...numbers, 'misspelt');
-  const property = fc.asyncProperty(names, wrong, async (name, value) => {
+  const property = fc.property(names, wrong, async (name, value) => {
     const outcome = (async () => call({ [name]: value } as never))();
     await expect(outcome).rejects.toBeInstanceOf(TypeError);
     await expect(outcome).rejects.toThrow(

@@ -37,7 +37,8 @@ export function listKeys(
   const bindings = Object.entries(actions).flatMap(([key, action]) =>
     action === undefined ? [] : [[key, bound(action)] as const],
   );
-  return createKeybindingsHandler(Object.fromEntries(bindings));
+  // By default tinykeys ignores a held key, which has to keep moving through a list.
+  return createKeybindingsHandler(Object.fromEntries(bindings), { ignore: () => false });
 }
 
 const bound =

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ByteQueue } from '../../../../src/core/base/byteQueue.ts';
 
-it('a queue returns bytes in order, whatever the sizes of the pushes and takes', () => {
+it('a queue returns bytes in order, whatever the sizes of the pushes and takes', async () => {
   const steps = fc.array(
     fc.oneof(
       fc.record({ push: fc.uint8Array({ maxLength: 12 }) }),
@@ -11,7 +11,7 @@ it('a queue returns bytes in order, whatever the sizes of the pushes and takes',
     ),
     { maxLength: 200 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const queue = new ByteQueue();
       let model: number[] = [];

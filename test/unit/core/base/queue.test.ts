@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Queue } from '../../../../src/core/base/queue.ts';
 
-test('a queue behaves like an array while it wraps around and grows', () => {
+test('a queue behaves like an array while it wraps around and grows', async () => {
   const operation = fc.constantFrom('push', 'push', 'push', 'shift', 'shift', 'pop');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 100, size: 'max' }), (operations) => {
       const queue = new Queue<number>();
       const model: number[] = [];

@@ -1,6 +1,6 @@
 /** Random JAAS files. `test/unit/cli/authSettings.test.ts` has the examples. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ConfigError } from '../../../../src/core/config/configError.ts';
 import { parseJaasFile } from '../../../../src/core/config/jaasFile.ts';
@@ -14,7 +14,7 @@ const parse = (text: string) =>
 const quote = (text: string): string =>
   `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
 
-test('any quoted name and password is read back, whatever separates the tokens', () => {
+test('any quoted name and password is read back, whatever separates the tokens', async () => {
   const text = fc
     .oneof(
       fc.string({ unit: fc.constantFrom('é', '“', '\u2028', '\ufeff', '🔑', '\\') }),
@@ -22,7 +22,7 @@ test('any quoted name and password is read back, whatever separates the tokens',
     )
     .filter((each) => !each.includes('${'));
   const gap = fc.constantFrom(' ', '\t', '\r\n', '\r', ' /* "; */ ', ' // }\n');
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, gap, (name, password, between) => {
       const tokens = [
         'Server',
@@ -42,13 +42,13 @@ test('any quoted name and password is read back, whatever separates the tokens',
   );
 });
 
-test('after random edits, a file is read, or refused with a line number and without its password', () => {
+test('after random edits, a file is read, or refused with a line number and without its password', async () => {
   const original = `Server {\n${MODULE} required\nuser_a="hunter2"\nuser_b='hunter2';\n};`;
   const piece = fc.oneof(
     fc.constantFrom('"', "'", '\\', '/*', '//', '${', '{', '}', ';', '=', '\n'),
     fc.string({ unit: 'binary-ascii', maxLength: 2 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.nat(original.length), fc.nat(3), piece), { maxLength: 4 }),
       (edits) => {

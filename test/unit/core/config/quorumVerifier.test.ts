@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigError } from '../../../../src/core/config/configError.ts';
 import { parseQuorumVerifier } from '../../../../src/core/config/configText.ts';
@@ -133,8 +133,8 @@ describe('every quorum system', () => {
     });
   const acks = fc.uniqueArray(fc.integer({ min: 1, max: 9 })).map((list) => sids(...list));
 
-  it('has at least one voter in common between any two quorums', () => {
-    fc.assert(
+  it('has at least one voter in common between any two quorums', async () => {
+    await fc.assert(
       fc.property(layouts, acks, acks, (lines, one, other) => {
         const system = verifier(...lines);
         if (!system.containsQuorum(one) || !system.containsQuorum(other)) return;
@@ -145,8 +145,8 @@ describe('every quorum system', () => {
     );
   });
 
-  it('accepts the set of all voters, and round-trips through its text form', () => {
-    fc.assert(
+  it('accepts the set of all voters, and round-trips through its text form', async () => {
+    await fc.assert(
       fc.property(layouts, (lines) => {
         const system = verifier(...lines);
         expect(system.containsQuorum(new Set(system.votingMembers.keys()))).toBe(true);

@@ -2,7 +2,7 @@
  * Tests complete elections, with real connection managers on a simulated network in virtual time.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makePeerConfig } from '../../../../src/core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../../../../src/core/config/peerConfig.ts';
@@ -216,8 +216,8 @@ describe('a cold start', () => {
     expect(ensemble.settled()).toBe(false);
   });
 
-  it('in any order and with any delays ends with exactly one leader', () => {
-    fc.assert(
+  it('in any order and with any delays ends with exactly one leader', async () => {
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray([1, 2, 3, 4, 5], { minLength: 5 }),
         fc.array(fc.integer({ min: 0, max: 700 }), { minLength: 5, maxLength: 5 }),
@@ -464,8 +464,8 @@ describe('when messages are lost,', () => {
     expect(ensemble.leaders()).toEqual([3]);
   });
 
-  it('at random, the servers still elect one leader', () => {
-    fc.assert(
+  it('at random, the servers still elect one leader', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.array(fc.nat(8), { maxLength: 12 }), (seed, resets) => {
         const ensemble = new Ensemble(verifierOf(5, [5]), {}, seed);
         ensemble.simulation.network.configure({ latencyMs: [0.1, 80], cutSegments: true });

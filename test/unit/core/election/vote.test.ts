@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { QuorumVerifier } from '../../../../src/core/config/quorumVerifier.ts';
 import { SyncedLearnerTracker } from '../../../../src/core/election/syncedLearnerTracker.ts';
@@ -34,11 +34,11 @@ describe('the order of votes', () => {
     expect(findWinningField(proposal(9, 9, 0), proposal(1, 0, 1))).toBeNull();
   });
 
-  it('is total: of two different votes, exactly one wins', () => {
+  it('is total: of two different votes, exactly one wins', async () => {
     const some = fc
       .tuple(fc.nat(2), fc.nat(2), fc.nat(2))
       .map(([id, logged, of]) => proposal(id, logged, of));
-    fc.assert(
+    await fc.assert(
       fc.property(some, some, (a, b) => {
         const equal = a.id === b.id && a.zxid === b.zxid && a.peerEpoch === b.peerEpoch;
         const wins = [findWinningField(a, b), findWinningField(b, a)].filter((by) => by !== null);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ServerMetrics } from '../../../../src/core/base/serverMetrics.ts';
 import {
@@ -36,8 +36,8 @@ const recordOf = (at: bigint, path: string): ChangeRecord => ({
   treeDigest: 0n,
 });
 
-it('returns each node’s latest outstanding change after any mix of applies and rollbacks', () => {
-  fc.assert(
+it('returns each node’s latest outstanding change after any mix of applies and rollbacks', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.boolean(), (steps, isBusy) => {
       const changes = new OutstandingChanges(new ServerMetrics().counters);
       let expected: ChangeRecord[] = [];

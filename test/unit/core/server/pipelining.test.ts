@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   writeCreateRequest,
@@ -107,8 +107,8 @@ function run(ops: readonly Op[], groupSizes: readonly number[]): unknown {
   return { answers, nodes };
 }
 
-test('pipelined requests give the same replies and tree as sequential ones', () => {
-  fc.assert(
+test('pipelined requests give the same replies and tree as sequential ones', async () => {
+  await fc.assert(
     fc.property(
       fc.array(op, { minLength: 5, maxLength: 40 }),
       fc.array(fc.integer({ min: 2, max: 15 }), { minLength: 1, maxLength: 5 }),

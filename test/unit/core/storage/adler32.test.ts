@@ -1,14 +1,14 @@
 import { deflateSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Adler32, adler32 } from '../../../../src/core/storage/adler32.ts';
 
 /** A zlib stream ends with the Adler-32 of its content. */
 const zlibAdler32 = (bytes: Uint8Array): number => deflateSync(bytes).subarray(-4).readUInt32BE();
 
-test("the checksum is zlib's, at any offset and however the bytes are split", () => {
+test("the checksum is zlib's, at any offset and however the bytes are split", async () => {
   const input = fc.uint8Array({ maxLength: 2000, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(input, fc.nat(5), fc.nat(2000), (whole, offset, cut) => {
       const bytes = whole.subarray(offset);
       const sum = new Adler32();

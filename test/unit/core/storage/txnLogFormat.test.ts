@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32, adler32 } from '../../../../src/core/storage/adler32.ts';
 import {
@@ -51,12 +51,12 @@ function read(file: Uint8Array, chunkBytes = file.length): Reading {
 const zxidsUpTo = (count: number): bigint[] => entries.slice(0, count).map(({ zxid }) => zxid);
 
 describe('Adler-32', () => {
-  it('matches the RFC, however the bytes are split', () => {
+  it('matches the RFC, however the bytes are split', async () => {
     expect(adler32(new TextEncoder().encode('Wikipedia'))).toBe(0x11e60398);
     expect(adler32(new Uint8Array(100_000).fill(0xff))).toBe(
       naiveAdler(new Uint8Array(100_000).fill(0xff)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 9_000 }), fc.nat(9_000), (bytes, cut) => {
         const sum = new Adler32();
         sum.update(bytes, 0, Math.min(cut, bytes.length));

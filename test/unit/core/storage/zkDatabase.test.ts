@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import {
   LOG_HEADER_BYTES,
@@ -702,8 +702,8 @@ describe('any sequence of writes, rolls, snapshots and crashes', () => {
     fc.record({ kind: fc.constant('crash' as const), after: fc.integer({ min: 0, max: 6 }) }),
   );
 
-  it('never loses a flushed transaction, never reorders any, and always starts', () => {
-    fc.assert(
+  it('never loses a flushed transaction, never reorders any, and always starts', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000 }),
         fc.array(step, { maxLength: 25 }),

@@ -1,6 +1,6 @@
 /** Tests trees that span several row blocks, so that blocks fill, empty and are reused. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DataTree } from '../../../../src/core/tree/dataTree.ts';
 import { type Zxid, zxid } from '../../../../src/core/wire/ids.ts';
@@ -66,8 +66,8 @@ function textsIn(tree: DataTree): Map<string, string> {
 }
 
 describe('a tree with many nodes', () => {
-  it('has exactly the znodes that were created and not deleted, as does a snapshot taken along the way', () => {
-    fc.assert(
+  it('has exactly the znodes that were created and not deleted, as does a snapshot taken along the way', async () => {
+    await fc.assert(
       fc.property(
         fc.array(phase, { maxLength: 6 }),
         fc.array(phase, { maxLength: 4 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
 import { contentCrcOf, nodeDigest } from '../../../../src/core/tree/treeDigest.ts';
@@ -142,8 +142,8 @@ function countedDigest(tree: DataTree, path = ''): bigint {
 }
 
 describe('a tree', () => {
-  it('matches a simple model after any transactions, and its digest matches its nodes', () => {
-    fc.assert(
+  it('matches a simple model after any transactions, and its digest matches its nodes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(operation, fc.boolean()), { maxLength: 60 }), (operations) => {
         const replica = new Replica({ extendedTypesEnabled: true });
         const model = new Model();

@@ -3,7 +3,7 @@
  * leader would propose for the current tree.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
 import { isSpecialPath } from '../../../../src/core/tree/paths.ts';
 import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '../../../../src/core/wire/dataRecords.ts';

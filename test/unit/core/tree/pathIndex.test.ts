@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PathIndex } from '../../../../src/core/tree/pathIndex.ts';
 
 const PATHS = Array.from({ length: 60 }, (_, row) => `/node-${row}`);
 
 describe('PathIndex', () => {
-  it('finds every path that was added and not removed, in any order', () => {
+  it('finds every path that was added and not removed, in any order', async () => {
     const row = fc.nat({ max: PATHS.length - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { maxLength: 300 }), (rows) => {
         const index = new PathIndex((at) => PATHS[at] ?? '');
         const present = new Set<number>();

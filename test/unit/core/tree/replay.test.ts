@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
 import type { DigestMismatch, ZxidDigest } from '../../../../src/core/tree/digestLog.ts';
@@ -117,8 +117,8 @@ const replayable = fc.array(
 );
 
 describe('replaying the log over a fuzzy snapshot', () => {
-  it('restores the tree, and every digest after the snapshot matches', () => {
-    fc.assert(
+  it('restores the tree, and every digest after the snapshot matches', async () => {
+    await fc.assert(
       fc.property(some, replayable, replayable, (before, during, after) => {
         const { live, recovered, mismatches } = crashAndRecover(before, during, after);
         expect(visible(recovered)).toEqual(visible(live.tree));
@@ -154,8 +154,8 @@ describe('replaying the log over a fuzzy snapshot', () => {
     },
   );
 
-  it('is idempotent as far as clients can see', () => {
-    fc.assert(
+  it('is idempotent as far as clients can see', async () => {
+    await fc.assert(
       fc.property(some, (operations) => {
         const replica = new Replica(options);
         perform(replica, operations);

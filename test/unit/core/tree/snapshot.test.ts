@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataTree } from '../../../../src/core/tree/dataTree.ts';
 import { TreeLoader } from '../../../../src/core/tree/treeLoader.ts';
@@ -32,9 +32,9 @@ function loadBody(body: Uint8Array): DataTree {
 const someOperations = fc.array(operation, { maxLength: 30 });
 
 describe('a snapshot', () => {
-  it('shows the tree at its start, whatever changes while it is written', () => {
+  it('shows the tree at its start, whatever changes while it is written', async () => {
     const rounds = fc.array(fc.array(operation, { maxLength: 4 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         someOperations,
         rounds,
@@ -61,8 +61,8 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is independent of a later, overlapping one', () => {
-    fc.assert(
+  it('is independent of a later, overlapping one', async () => {
+    await fc.assert(
       fc.property(someOperations, someOperations, someOperations, (first, second, third) => {
         const replica = new Replica(options);
         perform(replica, first);
@@ -180,9 +180,9 @@ describe('loading', () => {
     return { body: snapshotBody(replica.tree), tree: replica.tree };
   }
 
-  it('accepts chunks of any size', () => {
+  it('accepts chunks of any size', async () => {
     const { body, tree } = sample();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 400 }), (size) => {
         const loader = new TreeLoader({}, MAX_FIELD_BYTES);
         let rest = new Uint8Array(0);
@@ -259,8 +259,8 @@ describe('loading', () => {
     expect(load).toThrow(expect.objectContaining({ name: 'JuteError', kind: 'malformed' }));
   });
 
-  it('random bytes terminates or throws a JuteError', () => {
-    fc.assert(
+  it('random bytes terminates or throws a JuteError', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 300 }),
         fc.nat(600),

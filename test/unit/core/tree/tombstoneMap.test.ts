@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { TombstoneMap } from '../../../../src/core/tree/watchManager.ts';
@@ -10,8 +10,8 @@ const step = fc.oneof(
 );
 
 describe('a map with tombstones for deleted keys', () => {
-  it('behaves like a plain Map', () => {
-    fc.assert(
+  it('behaves like a plain Map', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 1000, size: 'max' }), (steps) => {
         const map = new TombstoneMap<number, number>();
         const plain = new Map<number, number>();

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   CRC32_START,
@@ -33,8 +33,8 @@ describe('CRC-32', () => {
     expect(crc32Finish(crc32Text(CRC32_START, '123456789'))).toBe(0xcbf43926);
   });
 
-  it('computed eight bytes at a time equals the one computed bit by bit, however the bytes are split', () => {
-    fc.assert(
+  it('computed eight bytes at a time equals the one computed bit by bit, however the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(100), (bytes, cut) => {
         const at = Math.min(cut, bytes.length);
         const state = crc32Bytes(CRC32_START, bytes, 0, at);
@@ -43,8 +43,8 @@ describe('CRC-32', () => {
     );
   });
 
-  it('of an int is that of its four bytes, most significant first', () => {
-    fc.assert(
+  it('of an int is that of its four bytes, most significant first', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer(), (state, value) => {
         const bytes = Buffer.alloc(4);
         bytes.writeInt32BE(value);
@@ -65,14 +65,14 @@ describe('CRC-32', () => {
     expect(native).toHaveBeenCalledTimes(1);
   });
 
-  it('of text uses its UTF-8 bytes, with a question mark for a lone surrogate', () => {
+  it('of text uses its UTF-8 bytes, with a question mark for a lone surrogate', async () => {
     const encoder = new TextEncoder();
     const codePoint = fc.oneof(
       fc.integer({ min: 0, max: 0x7ff }),
       fc.integer({ min: 0x800, max: 0xd7ff }),
       fc.integer({ min: 0xe000, max: 0x10ffff }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(codePoint, { maxLength: 20 }), (points) => {
         const text = String.fromCodePoint(...points);
         const expected = slowCrc32(encoder.encode(text));
@@ -84,9 +84,9 @@ describe('CRC-32', () => {
 });
 
 describe('the sum of digests', () => {
-  it('is computed with 64-bit numbers', () => {
+  it('is computed with 64-bit numbers', async () => {
     const change = fc.record({ digest: fc.nat({ max: 0xffffffff }), add: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
         const hash = new AdHash();
         let expected = 0n;

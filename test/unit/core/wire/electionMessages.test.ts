@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteQueue } from '../../../../src/core/base/byteQueue.ts';
 import {
@@ -173,8 +173,8 @@ describe('a malformed notification', () => {
     }
   });
 
-  it('of random bytes either decodes or throws JuteError', () => {
-    fc.assert(
+  it('of random bytes either decodes or throws JuteError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         try {
           decodeNotification(bytes);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   JuteError,
@@ -15,24 +15,24 @@ import { requestCodecs, responseCodecs } from './recordCodecs.ts';
 const text = fc.string({ unit: 'binary', maxLength: 100 });
 
 describe('strings', () => {
-  it('survive a round trip, whatever their characters', () => {
-    fc.assert(
+  it('survive a round trip, whatever their characters', async () => {
+    await fc.assert(
       fc.property(text, (value) => {
         expect(decodeUtf8(encodeUtf8(value))).toBe(value);
       }),
     );
   });
 
-  it('are read from standard UTF-8', () => {
-    fc.assert(
+  it('are read from standard UTF-8', async () => {
+    await fc.assert(
       fc.property(text, (value) => {
         expect(decodeUtf8(new TextEncoder().encode(value))).toBe(value);
       }),
     );
   });
 
-  it('decode valid and invalid UTF-8 as TextDecoder does', () => {
-    fc.assert(
+  it('decode valid and invalid UTF-8 as TextDecoder does', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
         const withoutReplacements = (value: string): string => value.replaceAll('\ufffd', '');
         const standard = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
@@ -74,8 +74,8 @@ describe('strings', () => {
 });
 
 describe('JuteWriter and JuteReader', () => {
-  it('survive a round trip with every kind of field', () => {
-    fc.assert(
+  it('survive a round trip with every kind of field', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: -0x80000000, max: 0x7fffffff }),
         fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
@@ -104,8 +104,8 @@ describe('JuteWriter and JuteReader', () => {
     );
   });
 
-  it('write a time as a 64-bit number', () => {
-    fc.assert(
+  it('write a time as a 64-bit number', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (time) => {
         const reader = new JuteReader(toBytes((writer) => writer.time(time)));
         expect(reader.long()).toBe(BigInt(time));
@@ -192,13 +192,13 @@ describe('an invalid length', () => {
 });
 
 describe('every request and response record', () => {
-  it('decodes random bytes or throws JuteError, and nothing else', () => {
+  it('decodes random bytes or throws JuteError, and nothing else', async () => {
     const codecs = [...requestCodecs.values(), ...responseCodecs.values(), readRequestHeader];
     // Small numbers make plausible lengths, so that the fuzzing gets beyond the first field.
     const bytes = fc.array(fc.oneof(fc.constant(0), fc.constant(0), fc.nat(8), fc.nat(255)), {
       maxLength: 120,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...codecs), bytes, (read, values) => {
         try {
           read(new JuteReader(Uint8Array.from(values)));

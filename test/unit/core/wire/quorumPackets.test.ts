@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { sid, zxid } from '../../../../src/core/wire/ids.ts';
 import {
@@ -211,8 +211,8 @@ const packetArbitrary = fc.record<QuorumPacket>(
 );
 
 describe('QuorumPacketReader', () => {
-  it('returns all packets, however their bytes are split', () => {
-    fc.assert(
+  it('returns all packets, however their bytes are split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(packetArbitrary, { maxLength: 8 }),
         fc.array(fc.nat(40), { minLength: 1 }),
@@ -234,8 +234,8 @@ describe('QuorumPacketReader', () => {
     );
   });
 
-  it('throws only JuteError for bytes that are not packets', () => {
-    fc.assert(
+  it('throws only JuteError for bytes that are not packets', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const reader = new QuorumPacketReader(MAX_FIELD_BYTES);
         reader.push(bytes);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ACL } from '../../../../src/core/wire/dataRecords.ts';
@@ -90,16 +90,16 @@ const entry: fc.Arbitrary<TxnLogEntry> = fc
   .map(({ txn, digest, ...header }) => ({ header: { ...header, type: txn.type }, txn, digest }));
 
 describe('transactions', () => {
-  it('survive a round trip', () => {
-    fc.assert(
+  it('survive a round trip', async () => {
+    await fc.assert(
       fc.property(entry, (value) => {
         expect(plain(decodeTxn(encodeTxn(value)))).toEqual(plain(value));
       }),
     );
   });
 
-  it('throw only JuteError when truncated or corrupted at any byte', () => {
-    fc.assert(
+  it('throw only JuteError when truncated or corrupted at any byte', async () => {
+    await fc.assert(
       fc.property(entry, fc.nat(), fc.nat(255), fc.nat(), (value, at, byte, length) => {
         const bytes = encodeTxn(value);
         bytes[at % bytes.length] = byte;

@@ -3,7 +3,7 @@
  * over simulated fault runs, and over films of real tabs with delayed reports and skewed clocks.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, assert, expect, it, vi } from 'vitest';
 import { Tally } from '../../../../src/core/election/tally.ts';
 import { describeCluster } from '../../../../src/events/narration/headline/describeCluster.ts';
@@ -317,10 +317,10 @@ const DELIVERIES = [
   {},
   // The others' history reaches the reopened tab before its own first event.
   { delaysMs: [651, 124, 239], skewsMs: [-4_999, -2, 4_998] },
-  ...fc.sample(
+  ...(await fc.sample(
     fc.record({ delaysMs: perServer(0, 800), skewsMs: perServer(-5_000, 5_000) }),
-    sampleSize(2, 40),
-  ),
+    { numRuns: sampleSize(2, 40) },
+  )),
 ];
 
 it.each(DELIVERIES)('real tabs are narrated without a contradiction: %j', (delivery) => {

@@ -1,6 +1,6 @@
 /** A recording of real tabs keeps its order when machines sleep, tabs reload and wall clocks disagree. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
@@ -101,13 +101,13 @@ const hasMergedSleeps = ({ sleeps }: Clocks): boolean =>
 
 const STEADY = { sleeps: [], reloadsMs: [], earlierSleepsMs: [], wallErrorsMs: [], delaysMs: [] };
 
-it('every message is sent before it is received, and each election starts with its fault', () => {
+it('every message is sent before it is received, and each election starts with its fault', async () => {
   const expected = summarize(play(STEADY));
   expect(expected).toMatchObject({
     firstSteps: expect.arrayContaining(['Server 2 closes']),
     backwards: [],
   });
-  fc.assert(
+  await fc.assert(
     fc.property(clocks, (drawn) => {
       // A viewer that stays awake sees the pause, which parts a fault from its election and a vote from its arrival.
       const seesPause = drawn.sleeps.some(({ isAwake }) => isAwake[self - 1]);

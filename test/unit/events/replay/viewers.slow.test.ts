@@ -1,6 +1,6 @@
 /** Whichever tab shows a replay, and whenever it opened, its cause, duration and winner are those of the real run. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import { sid as toSid } from '../../../../src/core/wire/ids.ts';
@@ -78,14 +78,13 @@ const lastReplay = (timeline: Timeline) =>
     fromMs: findLastElection(listElections(timeline.explained), timeline.explained)?.fromMs ?? NaN,
   });
 
-function randomCommands(seed: number): readonly string[] {
+async function randomCommands(seed: number): Promise<readonly string[]> {
   const closed = new Set<number>();
   const frozen = new Set<number>();
   let isSplit = false;
-  const choices = fc.sample(fc.tuple(fc.constantFrom(...SERVERS), fc.nat(3)), {
+  const choices = await fc.sample(fc.noBias(fc.tuple(fc.constantFrom(...SERVERS), fc.nat(3))), {
     seed,
     numRuns: 8,
-    unbiased: true,
   });
   const commands = choices.map(([sid, kind]) => {
     if (kind === 0) {
@@ -131,8 +130,8 @@ const SEEDS = Array.from({ length: sampleSize(12, 200) }, (_, at) => at + 1);
 
 it.each([...new Set([...SEEDS, ...RARE_SEEDS])])(
   'every tab tells the elections of run %i truthfully',
-  (seed) => {
-    const commands = randomCommands(seed);
+  async (seed) => {
+    const commands = await randomCommands(seed);
     const run = record(commands, seed);
     const established = run.findLast(({ event }) => event.type === 'established');
     // A leader has really served while a follower answered it and no fault had happened since.

@@ -1,6 +1,6 @@
 /** Logs in common layouts, with the prefixes that other tools add. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LogReader, type LogSource } from '../../../../src/extras/diagnose/logReader.ts';
 
@@ -86,13 +86,13 @@ test('the reader accepts UTF-16, which PowerShell writes', () => {
   expect(sourcesOf(bytes)[0]?.facts).toHaveLength(1);
 });
 
-test('the reader finds the same facts wherever the file is split', () => {
+test('the reader finds the same facts wherever the file is split', async () => {
   const line = fc.oneof(
     fc.constantFrom(...Object.values(LAYOUTS)).map((text) => encoder.encode(`${text}\n`)),
     fc.uint8Array({ maxLength: 40 }),
   );
   const cuts = fc.array(fc.nat(2_000), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 8 }), cuts, (lines, at) => {
       const bytes = Uint8Array.from(lines.flatMap((each) => [...each]));
       const places = [0, ...at.map((cut) => Math.min(cut, bytes.length)), bytes.length];
@@ -109,8 +109,8 @@ test('a CRLF that is split between two chunks ends one line', () => {
   expect(sourcesOf(...chunks)[0]?.facts.map(({ line }) => line)).toEqual([1, 2]);
 });
 
-test('the reader accepts any bytes to the end', () => {
-  fc.assert(
+test('the reader accepts any bytes to the end', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       expect(() => sourcesOf(bytes)).not.toThrow();
     }),

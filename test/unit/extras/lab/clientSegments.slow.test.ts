@@ -1,6 +1,6 @@
 /** Compares the client messages in the cluster diagram with those on the simulated network. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeSegment } from '../../../../src/extras/lab/clientSegments.ts';
 import type { LabSegmentRecord } from '../../../../src/extras/lab/labMessages.ts';
@@ -52,10 +52,10 @@ const pauses = fc.oneof(
   { weight: 1, arbitrary: fc.constant(1_500) },
 );
 
-it('Messages of clients are shown exactly where the network has them', () => {
+it('Messages of clients are shown exactly where the network has them', async () => {
   const counts = { flying: 0, waiting: 0 };
   const steps = fc.array(fc.tuple(doings, pauses), { minLength: 5, maxLength: 25 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), steps, (seed, steps) => {
       const { playback, mail, lostMs } = play(seed);
       const { world } = playback;

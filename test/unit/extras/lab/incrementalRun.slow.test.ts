@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { sid, type Zxid, zxid } from '../../../../src/core/wire/ids.ts';
 import { EventContext } from '../../../../src/events/model/timeline/eventContext.ts';
@@ -147,8 +147,8 @@ const step = fc.record({
 afterEach(() => void vi.restoreAllMocks());
 
 describe('a run that is built one command at a time', () => {
-  it('has the same events, timeline and trees as its replay from the start', () => {
-    fc.assert(
+  it('has the same events, timeline and trees as its replay from the start', async () => {
+    await fc.assert(
       fc.property(fc.nat(999), fc.array(step, { minLength: 4, maxLength: 8 }), (seed, steps) => {
         let atMs = 500;
         const page = new Page(runOf(seed), atMs + AHEAD_MS);

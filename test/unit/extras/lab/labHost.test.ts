@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UNRESOLVED_EVENT_COUNT } from '../../../../src/inspect/runs/timedCommand.ts';
 import { LabHost } from '../../../../src/extras/lab/labHost.ts';
@@ -50,11 +50,11 @@ const eventLog = (records: readonly LabRecord[]) =>
   );
 
 describe('LabHost', () => {
-  it('reports the same events, however many requests it takes to get there', () => {
+  it('reports the same events, however many requests it takes to get there', async () => {
     const whole = startHost();
     whole.host.handle({ type: 'open', id: 1, run: RUN, untilMs: 2_000 });
     whole.finish();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 2_000, noNaN: true })), (stops) => {
         const part = startHost();
         part.host.handle({ type: 'open', id: 1, run: RUN, untilMs: 0 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UNRESOLVED_EVENT_COUNT } from '../../../../src/inspect/runs/timedCommand.ts';
 import type { LabClientEvent } from '../../../../src/extras/lab/labClient.ts';
@@ -85,11 +85,11 @@ describe('A lab run', () => {
     expect(again.trace).toEqual(trace);
   });
 
-  it('reaches any moment with the same events, whatever the size of the steps', () => {
+  it('reaches any moment with the same events, whatever the size of the steps', async () => {
     const whole = play(RUN);
     whole.playback.playUntil(WHOLE.timeMs);
     const { eventCount } = whole.playback.position;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(eventCount),
         fc.nat(RUN.commands.length),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_COMMANDS_COUNT } from '../../../../src/inspect/runs/runLimits.ts';
 import { formatRun } from '../../../../src/inspect/runs/formatRun.ts';
@@ -34,8 +34,8 @@ describe('The text of a run', () => {
     expect(formatRun(parseRun(text))).toBe(text);
   });
 
-  it('keeps arguments with any characters', () => {
-    fc.assert(
+  it('keeps arguments with any characters', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'binary' })), (words) => {
         expect(splitWords(joinWords(words))).toEqual(words);
       }),

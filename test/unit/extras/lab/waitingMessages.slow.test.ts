@@ -1,6 +1,6 @@
 /** Compares the held messages in the cluster diagram with those on the simulated network. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
@@ -33,10 +33,10 @@ const faults = fc.constantFrom(
   'heal',
 );
 
-it('Packets are drawn waiting exactly where the network holds them', () => {
+it('Packets are drawn waiting exactly where the network holds them', async () => {
   let waitingCount = 0;
   const steps = fc.array(fc.tuple(faults, fc.integer({ min: 1, max: 1_500 })), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), steps, (seed, doings) => {
       const { playback, timeline } = play(seed);
       playback.do('start 1 2 3');

@@ -1,6 +1,6 @@
 /** Seeded scripts that mix network and disk faults with closing and reopening tabs. A model of the links gives the outcomes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FaultScript, Role } from './scripts.ts';
 
 const SEED = Number(process.env['TEST_SEED'] ?? 1);
@@ -19,8 +19,8 @@ const round = fc.record({
   meanwhile: faults,
 });
 
-export function generateScripts(): readonly FaultScript[] {
-  const plans = fc.sample(fc.tuple(round, round), { seed: SEED, numRuns: SCRIPT_COUNT });
+export async function generateScripts(): Promise<readonly FaultScript[]> {
+  const plans = await fc.sample(fc.tuple(round, round), { seed: SEED, numRuns: SCRIPT_COUNT });
   return plans.map((rounds, index) => {
     /** The followers whose link to the leader is held. Every network fault also separates the two followers. */
     const held = new Set<Role>();

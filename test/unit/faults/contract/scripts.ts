@@ -299,7 +299,7 @@ export const FAULT_SCRIPTS: readonly FaultScript[] = [
       refused('start B', 'Open its tab'),
     ],
   },
-  ...generateScripts(),
+  ...(await generateScripts()),
 ];
 
 export const scriptsFor = (platform: PlatformName): readonly FaultScript[] =>

@@ -1,6 +1,6 @@
 /** Which folders form one server. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findServerFolders } from '../../../../src/inspect/data/serverFolders.ts';
 
@@ -31,11 +31,13 @@ const HOSTS = [
   ['10.0.1.2', '10.0.2.1', '10.0.1.1'],
 ] as const;
 
-test('each server gets its own logs, in any ordinary layout and order', () => {
-  const suffixes = fc.infiniteStream(fc.constantFrom('', '.zip', '.tar.gz', '.tgz'));
+test('each server gets its own logs, in any ordinary layout and order', async () => {
+  const suffixes = fc.iterator(fc.constantFrom('', '.zip', '.tar.gz', '.tgz'), {
+    minLength: Infinity,
+  });
   const [layouts, hostLists] = [fc.constantFrom(...LAYOUTS), fc.constantFrom(...HOSTS)];
   const count = fc.integer({ min: 1, max: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       layouts,
       hostLists,

@@ -1,6 +1,6 @@
 /** Tests the history of a data directory: single moments, diffs, and the history of one znode. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   groupFilesByServer,
@@ -180,7 +180,7 @@ const anyTxn = (path: string, what: number, number: number): Txn => {
   }
 };
 
-test('the tree at every moment equals the real tree after the same transactions', () => {
+test('the tree at every moment equals the real tree after the same transactions', async () => {
   const paths = ['/a', '/a/b', '/a/b/c', '/d', '/zookeeper/quota/a/zookeeper_stats'] as const;
   const anyPath = fc.constantFrom(...paths);
   const any = fc.array(fc.tuple(anyPath, fc.nat({ max: 8 })), { minLength: 1, maxLength: 40 });
@@ -201,7 +201,7 @@ test('the tree at every moment equals the real tree after the same transactions'
       }
     }
   });
-  fc.assert(property, { numRuns: 15, seed: 1 });
+  await fc.assert(property, { numRuns: 15, seed: 1 });
 });
 
 test('the history finds the right version of a node with many versions', () => {

@@ -1,6 +1,6 @@
 /** How members pass on the faults that outlive a tab, and what they refuse to believe. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readFault } from '../../../../src/faults/fault.ts';
 import { applyFault, type FaultState } from '../../../../src/faults/faultState.ts';
@@ -87,13 +87,13 @@ it('a member that arrives gets a fault with the time left, also after its author
   expect(late.active).toEqual([]);
 });
 
-it('members reach the state of the other platforms, in whatever order and however often they hear the commands', () => {
+it('members reach the state of the other platforms, in whatever order and however often they hear the commands', async () => {
   const line = fc.constantFrom(
     ...['hold 1 2', 'hold 2 > 1', 'slow 1 2 5', 'release 1 > 2', 'release 1 2', 'release 2 3'],
     ...['partition 1 | 2', 'partition 3 | 1 2', 'disk 1 slow', 'disk 1 normal'],
     ...['clock 2 +5', 'clock 2 -5', 'heal'],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { minLength: 5 }), fc.gen(), (lines, generate) => {
       const room = new Room();
       const [author] = [room.open(1), room.open(2).reach.clear()];

@@ -1,6 +1,6 @@
 /** Two retransmitters on a carrier that drops messages. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Retransmitter } from '../../../../src/room/transport/retransmitter.ts';
 
@@ -34,9 +34,9 @@ function deliverAll(a: End, b: End): void {
   }
 }
 
-test('frames arrive once and in order whatever is dropped, at the latest after a heartbeat', () => {
+test('frames arrive once and in order whatever is dropped, at the latest after a heartbeat', async () => {
   const action = fc.constantFrom('send', 'deliver', 'drop', 'heartbeat');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.boolean(), action), { maxLength: 80, size: 'max' }),
       (steps) => {

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ConfigError } from '../../../../../src/core/config/configError.ts';
 import type { StoreSettings } from '../../../../../src/core/config/tlsSettings.ts';
@@ -114,12 +114,12 @@ test('an unsupported cipher or a truncated PEM key is not blamed on the password
 
 test.each(['key-keytool.jks', 'key-rc2.p12', 'key-no-mac.p12', 'key-md5-des.pem'])(
   'after random edits, %s gives the same key or a configuration error',
-  (name) => {
+  async (name) => {
     const original = readFileSync(golden(name));
     const { key } = loadKeyStore(store(golden(name)));
     const file = temporaryFile(name, original);
     const edit = fc.tuple(fc.nat(original.length), fc.nat(2), fc.uint8Array({ maxLength: 2 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 2 }), (edits) => {
         const bytes = [...original];
         for (const [at, count, inserted] of edits) bytes.splice(at, count, ...inserted);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromBase64Url, toBase64Url } from '../../../../../src/room/membership/invites/encoding.ts';
 import { newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
@@ -37,8 +37,8 @@ describe('a room link', () => {
     );
   });
 
-  it('survives a round trip through its text', () => {
-    fc.assert(
+  it('survives a round trip through its text', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(1 as const, 3 as const, 5 as const, 7 as const),
         fc.integer(),
@@ -74,8 +74,8 @@ describe('a room link', () => {
     }
   });
 
-  it('ends in a letter or digit when it is new', () => {
-    fc.assert(
+  it('ends in a letter or digit when it is new', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const link = newRoomLink(3, testRandom(seed));
         for (const each of [link, withoutControl(link), { ...link, secret: null }]) {
@@ -151,14 +151,14 @@ describe('a room link', () => {
     ]);
   });
 
-  it('never throws, whatever a user types', () => {
-    fc.assert(fc.property(fc.string(), (text) => void parseRoomLink(`#${text}`)));
+  it('never throws, whatever a user types', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => void parseRoomLink(`#${text}`)));
   });
 });
 
 describe('base64url', () => {
-  it('survives a round trip, and has one spelling for the same bytes', () => {
-    fc.assert(
+  it('survives a round trip, and has one spelling for the same bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(fromBase64Url(toBase64Url(bytes))).toEqual(bytes);
       }),

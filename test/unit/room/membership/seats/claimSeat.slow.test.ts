@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { setHeldDisk } from '../../../../../src/room/membership/seats/bindings.ts';
 import { occupantOf } from '../../../../../src/room/membership/seats/rosterView.ts';
@@ -31,7 +31,7 @@ describe('claiming a seat', () => {
 
   it('never assigns one server to two tabs, however close together they start and wherever they run', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer(),
         fc.array(fc.record({ browser: fc.integer({ min: 0, max: 2 }), atMs: fc.nat(120) }), {
           minLength: 2,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeEnvelope,
@@ -21,10 +21,10 @@ describe('a sealed message', () => {
     expect(new Sealer('a', testRandom(4).bytes(16), testRandom(3)).open(sealed)).toBeNull();
   });
 
-  it('does not open after a change of one bit or with a part missing', () => {
+  it('does not open after a change of one bit or with a part missing', async () => {
     const sealer = new Sealer('a', key, testRandom(2));
     const sealed = sealer.seal('hello');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(sealed.length * 8 - 1), (bit) => {
         const changed = Uint8Array.from(sealed);
         changed[bit >> 3] = (changed[bit >> 3] ?? 0) ^ (1 << (bit & 7));
@@ -123,8 +123,8 @@ describe('signalling', () => {
     expect([...late.roster.members.keys()]).toEqual([]);
   });
 
-  it('refuses every malformed envelope without throwing', () => {
-    fc.assert(
+  it('refuses every malformed envelope without throwing', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         expect(decodeEnvelope(text)).toBeNull();
       }),

@@ -1,15 +1,15 @@
 /** The one layer for Web Storage, which never throws if the storage is full or forbidden. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { listStoredKeys, storedText } from '../../../../../src/ui/base/util/siteData.ts';
 import { TEST_SEED } from '../../../seed.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
-it('a value is what was last written with success, however full the storage is', () => {
+it('a value is what was last written with success, however full the storage is', async () => {
   const writes = fc.array(fc.option(fc.string({ maxLength: 8 })));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(8), writes, (quota, texts) => {
       const items = new Map<string, string>();
       const stored = storedText('key', {

@@ -1,6 +1,6 @@
 /** Nothing in the cluster view overlaps or is cut off, whatever the size of the area and of the cluster. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ClientSlot } from '../../../../../src/ui/views/cluster/clientLayout.ts';
 import {
@@ -106,10 +106,10 @@ const scenarios = fc.record({
 });
 
 /** Runs `check` on random layouts, each with messages between two different servers. */
-function forAllLayouts(
+async function forAllLayouts(
   check: (layout: Layout, area: Size, messages: { from: Box; to: Box; fraction: number }[]) => void,
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(
       scenarios,
       ({ area, voterCount, observerCount, clientServers, messages, ...more }) => {
@@ -220,8 +220,8 @@ describe('messages', () => {
     expect(ends[0]).toBeLessThan(area.width / 2);
   });
 
-  it('cover no server, client or other message while paused', () => {
-    forAllLayouts((layout, area, messages) => {
+  it('cover no server, client or other message while paused', async () => {
+    await forAllLayouts((layout, area, messages) => {
       const obstacles = boxesOf(layout);
       for (const { from, to, fraction } of messages) {
         const pill = placePill({ from, to, labels: LABELS }, fraction, {
@@ -234,8 +234,8 @@ describe('messages', () => {
     });
   });
 
-  it('cover nothing with their labels at any moment of a live flight', () => {
-    forAllLayouts((layout, area, messages) => {
+  it('cover nothing with their labels at any moment of a live flight', async () => {
+    await forAllLayouts((layout, area, messages) => {
       const space = { area: layout.area, obstacles: boxesOf(layout) };
       const pills: MovingPill[] = [];
       for (const { from, to, fraction } of messages) {

@@ -1,6 +1,6 @@
 /** The places and lines of a room's observers, for 1 to 7 voters and 0 to 32 observers on every screen. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Box,
@@ -114,12 +114,12 @@ describe.each(SCREENS)('on $name', (screen) => {
     }
   });
 
-  it('an observer keeps its place when others come and go, and its corner when one is promoted', () => {
+  it('an observer keeps its place when others come and go, and its corner when one is promoted', async () => {
     const steps = fc.array(
       fc.tuple(fc.constantFrom('join', 'join', 'leave', 'promote'), fc.nat()),
       { minLength: 6, maxLength: 14 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), steps, (voterCount, actions) => {
         let [voters, observers, nextSid] = [range(voterCount), [] as number[], voterCount + 1];
         let kept: KeptPlaces = new Map();

@@ -1,6 +1,6 @@
 /** A znode's bytes as text, JSON, hex and gzip, read and written back. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import {
@@ -175,7 +175,7 @@ const texts = fc
 
 test('property: editing one place of a text changes only that place', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       texts,
       fc.nat(),
       fc.nat({ max: 6 }),
@@ -243,7 +243,7 @@ const jsons = fc.constantFrom('', '\n', '\r\n').chain((lineEnd) => {
 test('property: changing a value in the JSON view changes no other byte', async () => {
   const VALUES = /(?<=^|[[:,]\s*|^\s+)(?:"(?:[^"\\]|\\.)*"|[-\d.e]+)(?=\s*(?:[\]},]|$))/g;
   await fc.assert(
-    fc.asyncProperty(jsons, fc.nat(), async (json, which) => {
+    fc.property(jsons, fc.nat(), async (json, which) => {
       expect(await edited('json', utf8(json), (shown) => shown)).toBe(json);
       const count = json.match(VALUES)?.length ?? 0;
       if (count === 0) return;

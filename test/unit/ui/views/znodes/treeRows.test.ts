@@ -1,7 +1,7 @@
 /** Rows computed one at a time match those from a walk of the whole tree. */
 
 import { expect, test } from 'vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { childPath, parentPath } from '../../../../../src/core/tree/paths.ts';
 import { TreeRows } from '../../../../../src/ui/views/znodes/treeRows.ts';
 
@@ -35,8 +35,8 @@ function childrenOf(all: readonly string[]): Map<string, string[]> {
   return children;
 }
 
-test('the rows match the tree, whichever znodes are open', () => {
-  fc.assert(
+test('the rows match the tree, whichever znodes are open', async () => {
+  await fc.assert(
     fc.property(paths, paths, fc.boolean(), (all, open, rootOpen) => {
       const children = childrenOf(all);
       const expanded = new Set(rootOpen ? ['/', ...open] : open);

@@ -3,14 +3,14 @@
 import { expect, test } from 'vitest';
 import { unwatched } from '../../../../../src/ui/base/scheduling/longWork.ts';
 import { sortedInSlices } from '../../../../../src/ui/views/znodes/znodeNames.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 test('names end up sorted, whatever their number and order', async () => {
   const names = fc.uniqueArray(fc.string({ minLength: 1, unit: 'binary' }), { maxLength: 50 });
   // Many names that differ only at their ends, as sequential nodes do.
   const counts = fc.integer({ min: 0, max: 5_000 });
   await fc.assert(
-    fc.asyncProperty(names, counts, fc.integer({ min: 1 }), async (some, count, step) => {
+    fc.property(names, counts, fc.integer({ min: 1 }), async (some, count, step) => {
       const numbered = Array.from({ length: count }, (_, at) => `n-${(at * step) % 7_919}`);
       const all = [...numbered, ...some];
       expect(await sortedInSlices(all, unwatched)).toEqual([...all].sort());
