@@ -11,7 +11,7 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runnerImport } from 'vite';
+import { PlainChromium } from '../../test/browser/harness/plainChromium.ts';
 import { compareCheckouts, parseCount } from './comparison.mjs';
 import { measureGuestTraffic } from './guestTraffic.mjs';
 import {
@@ -53,8 +53,6 @@ function readCommandLine() {
 }
 
 const { memberCount, runCount, others } = readCommandLine();
-
-const { PlainChromium } = (await runnerImport('./test/browser/harness/plainChromium.ts')).module;
 
 const median = (values) => quantile(values, 0.5);
 

@@ -3,10 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { runnerImport } from 'vite';
+import * as programs from '../../test/interop/explore/realPrograms.ts';
 import { printTable } from './table.mjs';
 
-const { module: programs } = await runnerImport('./test/interop/explore/realPrograms.ts');
 const scratch = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
 
 function measure(name, command) {

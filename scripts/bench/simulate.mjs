@@ -2,14 +2,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runnerImport } from 'vite';
+import { CLASSIC_BUGS, counter, deposits, lock } from '../../test/unit/extras/simulate/programs.ts';
 import { simulate, SimulationError } from '../../dist/node/testing.js';
 import { printTable } from './table.mjs';
 
 const RUN_COUNT = 1_000;
 
-const { module: programs } = await runnerImport('./test/unit/extras/simulate/programs.ts');
-const { CLASSIC_BUGS, counter, deposits, lock } = programs;
 // Failures save their films in the working directory.
 const scratch = mkdtempSync(join(tmpdir(), 'tabkeeper-bench-'));
 process.chdir(scratch);

@@ -1,14 +1,11 @@
 /** `npm run conformance`: writes the table in docs/fidelity.md from the results that the interop suites have saved. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { runnerImport } from 'vite';
 import { createVitest } from 'vitest/node';
+import { readSavedOutcome } from '../../test/interop/frame/conformanceReporter.ts';
+import { conformanceText, withConformance } from '../../test/interop/frame/conformanceTable.ts';
 
 const PAGE = 'docs/fidelity.md';
-
-const load = async (name) => (await runnerImport(`./test/interop/frame/${name}.ts`)).module;
-const { readSavedOutcome } = await load('conformanceReporter');
-const { conformanceText, withConformance } = await load('conformanceTable');
 
 const vitest = await createVitest('test', { project: ['interop*'], watch: false });
 const files = (await vitest.globTestSpecifications()).map(({ project, moduleId }) => {
