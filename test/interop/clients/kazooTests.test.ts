@@ -33,7 +33,7 @@ test(
   'kazoo’s own tests pass against `tabkeeper server`',
   { timeout: (selection === SAMPLE ? 10 : 40) * 60_000 },
   async (context) => {
-    context.skip(!hasPip(), 'the Debian package python3-pip is missing');
+    context.skip(!hasPip(), 'Python or its pip is missing');
     const packages = await installPackages();
     const block = await reservePorts();
     const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-kazoo-'));

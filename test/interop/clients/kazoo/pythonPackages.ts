@@ -1,6 +1,6 @@
 /** Installs the packages of `requirements.txt` once, into a cache that all checkouts share. */
 
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -8,16 +8,20 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-export const PYTHON = '/usr/bin/python3';
-const PIP = '/usr/lib/python3/dist-packages/pip';
+export const PYTHON = 'python3';
 const REQUIREMENTS = fileURLToPath(new URL('requirements.txt', import.meta.url));
 const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'tabkeeper/python');
 
-export const hasPip = (): boolean => existsSync(PIP);
+export const hasPip = (): boolean => spawnSync(PYTHON, ['-m', 'pip', '--version']).status === 0;
 
 /** Resolves with the folder to put on `PYTHONPATH`. */
 export async function installPackages(): Promise<string> {
-  const hash = createHash('sha256').update(readFileSync(REQUIREMENTS)).digest('hex');
+  // Compiled packages work with only one version of Python.
+  const version = execFileSync(PYTHON, ['--version']);
+  const hash = createHash('sha256')
+    .update(version)
+    .update(readFileSync(REQUIREMENTS))
+    .digest('hex');
   const folder = join(CACHE, hash.slice(0, 16));
   if (existsSync(folder)) return folder;
   mkdirSync(CACHE, { recursive: true });
