@@ -38,6 +38,8 @@ const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 const TABS_LIMIT_MS = 120_000;
 const RELEASE_CHECK_LIMIT_MS = 120_000;
+/** A Playwright that does not support this Node can hang before its own timeouts start. */
+const OWN_PLAYWRIGHT_LIMIT_MS = 300_000;
 /** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
 const LAST_RELEASE = '619d2a16';
 const RECIPES = ['docs/testing-with-tabkeeper.md', 'docs/testing-details.md'];
@@ -380,7 +382,9 @@ function runOwnPlaywright(cwd, use) {
   const config = JSON.stringify({ workers: 1, reporter: 'list', use });
   writeFileSync(join(cwd, 'playwright.config.mjs'), `export default ${config};`);
   const cli = join(cwd, 'node_modules/@playwright/test/cli.js');
-  console.log(run(process.execPath, [cli, 'test'], { cwd }).trim());
+  console.log(
+    run(process.execPath, [cli, 'test'], { cwd, timeout: OWN_PLAYWRIGHT_LIMIT_MS }).trim(),
+  );
 }
 
 function onOldestPlaywright({ filename }) {

@@ -75,7 +75,7 @@ test.each([
   ['serving', serving, 2],
   ['servesWithout', (page: Page) => servesWithout(page, 3), 3],
 ])(
-  '%s waits although Playwright 1.45 cannot repeat a function in the app',
+  '%s waits although an older Playwright cannot repeat a function in the app',
   async (_, wait, last) => {
     const states = [
       undefined,
