@@ -60,6 +60,8 @@ export function javaCommand(main: string, folder: string, options: JavaOptions =
     '-XX:-UsePerfData',
     '-Xshare:auto',
     '-Djava.net.preferIPv4Stack=true',
+    // Otherwise Java warns about Netty on standard error, among what zkCli prints.
+    '-Dsun.misc.unsafe.memory.access=allow',
     configureLogger(folder, logLevel, logPattern),
     '-Dzookeeper.jmx.log4j.disable=true',
     ...(options.jvmFlags ?? []),
