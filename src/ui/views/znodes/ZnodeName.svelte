@@ -5,9 +5,11 @@
   interface Props {
     parts: readonly NamePart[];
     class?: string;
+    /** The whole name. A browser puts spaces between the parts when it names the row around them. */
+    'aria-label'?: string | null;
   }
 
-  const { parts, class: className }: Props = $props();
+  const { parts, class: className, 'aria-label': label }: Props = $props();
 
   const columns = $derived(
     parts.map(({ isKept }) => (isKept ? 'max-content' : 'minmax(2em, max-content)')).join(' '),
@@ -18,6 +20,7 @@
   class={['parts', className]}
   style:grid-template-columns={columns}
   title={parts.length > 1 ? parts.map(({ text }) => text).join('') : null}
+  aria-label={label}
   translate="no"
 >
   {#each parts as { text }, index (index)}<span class="truncate">{text}</span>{/each}
