@@ -31,7 +31,7 @@ test('the lock outlives its holder', async (context) => {
 export async function captureFilm(context) {
   const cwd = mkdtempSync(join(tmpdir(), 'tabkeeper-film-'));
   try {
-    const args = ['--input-type=module', '--eval', FAILING_TEST];
+    const args = ['--test-reporter=tap', '--input-type=module', '--eval', FAILING_TEST];
     const { stdout } = spawnSync(process.execPath, args, {
       cwd,
       encoding: 'utf8',
