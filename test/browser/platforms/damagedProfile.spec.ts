@@ -1,7 +1,8 @@
 /** Browsers lose single databases and files. The page names the cause, and offers only what helps. */
 
 import { type BrowserContext, chromium, type Page } from '@playwright/test';
-import { open, readdir, rm, stat } from 'node:fs/promises';
+import { unzipSync } from 'fflate';
+import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { read, write } from '../harness/ensemble.ts';
 import { openTab, openWithoutViews, seated, serving, status } from '../harness/room.ts';
@@ -57,6 +58,15 @@ async function listFiles(folder: string): Promise<readonly string[]> {
   return paths.filter((_, index) => stats[index]?.isFile());
 }
 
+const loseRecord = (page: Page) =>
+  page.evaluate(
+    () => new Promise((resolve) => (indexedDB.deleteDatabase('tabkeeper').onsuccess = resolve)),
+  );
+
+/** Removes the file of `/large` from one server's disk. */
+const loseLargeValue = async ({ folder }: Profile): Promise<void> =>
+  rm((await listFiles(folder)).find((path) => path.includes('.blob')) ?? '');
+
 test('a room says that the browser has deleted its databases, also if the front page found out', async ({
   appUrl,
   profile,
@@ -83,9 +93,7 @@ test('intact disks whose record is lost open as a new room, and do not vote in t
   profile,
 }) => {
   const page = await openTab(await profile.launch(), `${appUrl}icon.svg`);
-  await page.evaluate(
-    () => new Promise((resolve) => (indexedDB.deleteDatabase('tabkeeper').onsuccess = resolve)),
-  );
+  await loseRecord(page);
   await page.goto(profile.url);
   await expect(page.getByTestId('waiting')).toContainText('has lost its record of this room');
   await expect(page.getByTestId('unknown-room')).toHaveCount(0);
@@ -102,7 +110,7 @@ test('intact disks whose record is lost open as a new room, and do not vote in t
 test('a server that has lost the file of a large value offers only a wipe, and then rejoins', async ({
   profile,
 }) => {
-  await rm((await listFiles(profile.folder)).find((path) => path.includes('.blob')) ?? '');
+  await loseLargeValue(profile);
   const context = await profile.launch();
   const tabs: Page[] = [];
   while (tabs.length < 3) {
@@ -121,4 +129,40 @@ test('a server that has lost the file of a large value offers only a wipe, and t
   await notice.getByRole('button', { name: 'Wipe it and rejoin' }).click();
   await serving(page);
   await expect(async () => expect(await read(page, '/kept')).toBe('yes')).toPass();
+});
+
+test('Download and a new room skip a disk that has lost a file, and name it', async ({
+  appUrl,
+  profile,
+}) => {
+  await loseLargeValue(profile);
+  const skipped = /Server \d’s disk is damaged and was skipped/;
+  const page = await openTab(await profile.launch(), profile.url);
+  await seated(page);
+  await page.getByTestId('tab-storage').click();
+  const downloading = page.waitForEvent('download');
+  await page.getByTestId('download-zip').click();
+  await expect(page.getByTestId('storage-outcome')).toContainText(skipped);
+  const files = unzipSync(await readFile(await (await downloading).path()));
+  expect(Buffer.concat(Object.values(files)).includes('/kept')).toBe(true);
+  await expect(page.getByTestId('download-own')).toHaveCount(0);
+  await checkView(page, 'skipped-disk');
+
+  await page.goto(`${appUrl}icon.svg`);
+  await loseRecord(page);
+  await page.goto(profile.url);
+  await page.getByTestId('open-stranded-data').click();
+  await expect(damage(page)).toContainText(skipped);
+  await page.getByRole('button', { name: 'Continue anyway' }).click();
+  await serving(page);
+  expect(await read(page, '/kept')).toBe('yes');
+});
+
+test('Download names the cause if every disk has lost a file', async ({ profile }) => {
+  for (const path of await listFiles(profile.folder)) if (path.includes('.blob')) await rm(path);
+  const page = await openTab(await profile.launch(), profile.url);
+  await seated(page);
+  await page.getByTestId('tab-storage').click();
+  await page.getByTestId('download-zip').click();
+  await expect(page.getByTestId('storage-problem')).toContainText('The browser has lost a file');
 });

@@ -1,6 +1,7 @@
 /** People open a shared link at different times and in different browsers. The room keeps its data. */
 
 import type { Page } from '@playwright/test';
+import { damageLog } from '../harness/damageLog.ts';
 import { read, write } from '../harness/ensemble.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
 import {
@@ -67,6 +68,12 @@ test(
     const download = guest.waitForEvent('download');
     await guest.getByRole('button', { name: 'Download this copy' }).click();
     expect((await download).suggestedFilename()).toMatch(/^server-1-0x1\w+\.zip$/);
+    await expect(guest.getByTestId('other-copy')).not.toContainText('Restore will refuse');
+    await write(guest, '/later', 'x');
+    await damageLog(guest, '/who');
+    await guest.getByRole('button', { name: 'Download this copy' }).click();
+    await expect(guest.getByTestId('other-copy')).toContainText('because it is damaged');
+    await picture(guest, 'damaged-copy');
     await guest.getByRole('button', { name: 'Join the other copy' }).click();
     await guest.getByTestId('join-other-copy').click();
     await expect(guest.getByTestId('my-sid')).toHaveText('Server 2');

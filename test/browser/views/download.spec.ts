@@ -1,7 +1,8 @@
-/** A backup has every acknowledged write that the browser stores, whichever server's tab saves it. */
+/** A backup has every acknowledged write that the browser stores, whichever server's tab saves it, or says that it is damaged. */
 
 import { readFileSync } from 'node:fs';
 import { unzipSync } from 'fflate';
+import { damageLog } from '../harness/damageLog.ts';
 import { servesWithout, write } from '../harness/ensemble.ts';
 import {
   closeTab,
@@ -12,6 +13,7 @@ import {
   serving,
   status,
 } from '../harness/room.ts';
+import { checkView } from '../harness/screens.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test(
@@ -47,3 +49,21 @@ test(
     await expect(outcome).not.toContainText('Other browsers');
   },
 );
+
+test('a serving server says that its backup is damaged', async ({ context, appUrl }) => {
+  const page = await openTab(context, appUrl + newLink(1));
+  await serving(page);
+  await write(page, '/early', 'x');
+  await write(page, '/late', 'x');
+  await page.getByTestId('tab-storage').click();
+  const outcome = page.getByTestId('storage-outcome');
+  await page.getByTestId('download-zip').click();
+  await expect(outcome).toContainText('Unzip it to get a dataDir');
+  await expect(outcome).not.toContainText('Restore will refuse');
+
+  await damageLog(page, '/early');
+  await page.getByTestId('download-zip').click();
+  await expect(outcome).toContainText('Restore will refuse the saved zip, because it is damaged.');
+  await expect(outcome).not.toContainText('Unzip it to get a dataDir');
+  await checkView(page, 'damaged-backup');
+});

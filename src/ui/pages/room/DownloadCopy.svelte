@@ -29,7 +29,8 @@
       ]);
       storage ??= new state.StorageState(server, makeStorageWorker);
       await storage.download();
-      onerror(storage.error);
+      // The next step may discard this copy, so the user must learn if the zip is no backup of it.
+      onerror(storage.error ?? storage.refusal);
     } catch (caught) {
       onerror(errorMessage(caught));
     }

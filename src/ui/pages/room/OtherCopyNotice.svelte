@@ -32,7 +32,7 @@
     need it.
   {:else if divergedSids.length === 0}
     <strong>This room was started twice.</strong>
-    Other browsers have a separate copy with different data. Both are intact, and they do not merge.
+    Other browsers have a separate copy with different data. Both are kept, and they do not merge.
   {:else}
     <strong>The data of {serverList(divergedSids)} differs from the leader’s.</strong>
     This happens when a browser profile or data folder is copied and both are written to. The copies

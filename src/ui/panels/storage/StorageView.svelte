@@ -108,7 +108,9 @@
     {#if storage.message !== null}
       <Notice
         data-testid="storage-outcome"
-        actions={storage.hasSkippedOwnDisk ? downloadOwn : undefined}
+        actions={
+          storage.hasSkippedOwnDisk && status.hasUnreadableData !== true ? downloadOwn : undefined
+        }
         ondismiss={() => (storage.message = null)}
       >
         {storage.message}

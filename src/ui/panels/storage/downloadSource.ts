@@ -1,9 +1,12 @@
 /** Which of this browser's disks Download may save, and what it says about them. Pure. */
 
 import type { Sid } from '../../../core/wire/ids.ts';
+import { MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import type { Member } from '../../../room/membership/admin.ts';
+import { sizeText } from '../../base/util/sizeText.ts';
 import type { DiskChoice } from './newestDiskWorker.ts';
+import type { ZippedDirectory } from './storageWorker.ts';
 
 export type BrowserDisks = Pick<TabServer, 'storedSids' | 'newerData' | 'seesOtherHistory'>;
 
@@ -51,3 +54,26 @@ export function describeSource(
     ...(own.serving || !hasVoterElsewhere ? [] : ['Other browsers may have later writes.']),
   ];
 }
+
+type ZipFacts = Pick<ZippedDirectory, 'contents' | 'isDamaged'>;
+
+const LIMIT_TEXT = `Restore’s limit of ${sizeText(MAX_RESTORE_BYTES)}`;
+
+/** Says why Restore will refuse the zip, or returns null if it will not. */
+export function describeRefusal({ contents, isDamaged }: ZipFacts): string | null {
+  if (isDamaged)
+    return 'Restore will refuse the saved zip, because it is damaged. Inspect shows what can still be read.';
+  return contents === 'tooLarge'
+    ? `Restore will refuse the saved zip: even the newest snapshot and the transactions after it exceed ${LIMIT_TEXT}.`
+    : null;
+}
+
+/** Says what the zip has, and what can open it. */
+export const describeContents = (zip: ZipFacts): readonly string[] =>
+  [
+    zip.isDamaged ? null : 'Unzip it to get a dataDir for Apache ZooKeeper.',
+    zip.contents === 'newest'
+      ? `It has only the newest snapshot and the transactions after it, because all files would exceed ${LIMIT_TEXT}.`
+      : null,
+    describeRefusal(zip),
+  ].filter((sentence) => sentence !== null);

@@ -4,6 +4,7 @@ import { expose } from 'comlink';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { fileSet } from '../../../inspect/data/dataFiles.ts';
 import { type PreparedRestore, prepareRestore } from '../../../inspect/data/restorePlan.ts';
+import { isUnreadable } from '../../../platform/browser/disk/storageErrorKinds.ts';
 import { StoredDirectory } from '../../../platform/browser/disk/storedDirectory.ts';
 import { seedRoom } from '../../../platform/browser/seedRoom.ts';
 import { WorkerClock } from '../../../platform/browser/worker/workerWorld.ts';
@@ -28,9 +29,15 @@ export interface DiskChoice {
   readonly unusableSids: readonly number[];
 }
 
-async function load({ databaseName }: Disk): Promise<PreparedRestore> {
-  const files = await new StoredDirectory(databaseName).read();
-  return prepareRestore(fileSet('', files), new WorkerClock());
+/** Returns null if the browser has lost a part of the disk. Any other failure may pass, so it is no reason to skip a disk. */
+async function load({ databaseName }: Disk): Promise<PreparedRestore | null> {
+  try {
+    const files = await new StoredDirectory(databaseName).read();
+    return await prepareRestore(fileSet('', files), new WorkerClock());
+  } catch (error) {
+    if (isUnreadable(error)) return null;
+    throw error;
+  }
 }
 
 export class NewestDiskWorker {
@@ -39,7 +46,7 @@ export class NewestDiskWorker {
     let newest: NewestDisk | null = null;
     const unusableSids: number[] = [];
     for (const disk of disks) {
-      const { started } = (await load(disk)).plan;
+      const started = (await load(disk))?.plan.started ?? null;
       if (started === null) unusableSids.push(disk.sid);
       else if (started.zxid > (newest?.zxid ?? 0n)) newest = { sid: disk.sid, zxid: started.zxid };
     }
@@ -48,9 +55,10 @@ export class NewestDiskWorker {
 
   /** Starts the room `link` with the data of `disk`. @throws Error with a message for the user if it is unusable */
   async copyToNewRoom(disk: Disk, link: RoomLink, settings: AdmissionSetting): Promise<void> {
-    const { plan, files } = await load(disk);
-    if (plan.started === null) throw new Error(`Server ${disk.sid}’s disk has changed. Try again.`);
-    await seedRoom(link, files, settings);
+    const loaded = await load(disk);
+    if (loaded === null || loaded.plan.started === null)
+      throw new Error(`Server ${disk.sid}’s disk has changed. Try again.`);
+    await seedRoom(link, loaded.files, settings);
   }
 }
 

@@ -3,8 +3,10 @@
 import { proxy } from 'comlink';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { zxidToString } from '../../../core/wire/ids.ts';
-import { type BackupContents, MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
+import { MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
 import { otherDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
+import { isUnreadable } from '../../../platform/browser/disk/storageErrorKinds.ts';
+import { explainStorageError } from '../../../platform/browser/disk/storageErrors.ts';
 import type { StoredListing } from '../../../platform/browser/disk/storedDirectory.ts';
 import type { Admin } from '../../../room/membership/admin.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
@@ -14,7 +16,7 @@ import { isCancelled, WorkState } from '../../base/scheduling/work.svelte.ts';
 import { saveFile } from '../../base/util/saveFile.ts';
 import { sizeText } from '../../base/util/sizeText.ts';
 import { committedZxid } from './committedZxid.ts';
-import { describeSource } from './downloadSource.ts';
+import { describeContents, describeRefusal, describeSource } from './downloadSource.ts';
 import type { LabFile } from './labFile.ts';
 import { makeNewestDiskWorker } from './makeStorageWorker.ts';
 import type { DiskChoice, NewestDiskWorker } from './newestDiskWorker.ts';
@@ -23,13 +25,6 @@ import { sumBytes } from './storedFiles.ts';
 
 /** A copy for the lab fails if a server purges the files it needs in the meantime. */
 const MAX_COPY_ATTEMPTS = 3;
-
-const LIMIT_TEXT = `Restore’s limit of ${sizeText(MAX_RESTORE_BYTES)}`;
-const CONTENTS_TEXTS: Readonly<Record<BackupContents, string>> = {
-  everything: '',
-  newest: `It has only the newest snapshot and the transactions after it, because all files would exceed ${LIMIT_TEXT}.`,
-  tooLarge: `Restore will refuse it: even the newest snapshot and the transactions after it exceed ${LIMIT_TEXT}.`,
-};
 
 export class StorageState {
   listing: StoredListing | null = $state.raw(null);
@@ -40,6 +35,8 @@ export class StorageState {
   message: string | null = $state(null);
   /** Whether the last action was a download that skipped this server's disk as damaged. */
   hasSkippedOwnDisk = $state(false);
+  /** Why Restore will refuse the zip, if the last action saved such a one. It is also a part of `message`. */
+  refusal: string | null = $state(null);
   error: string | null = $state(null);
   readonly work = new WorkState();
   readonly server: Admin;
@@ -89,19 +86,18 @@ export class StorageState {
         if (sid === own.sid && sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
           await this.server.directory.takeSnapshot();
         const zipping = worker.remote.zip(databaseName, sid, proxy(progress));
-        const { blob, contents } = await worker.answer(zipping, signal);
+        const zipped = await worker.answer(zipping, signal);
+        const { blob } = zipped;
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
         if (sid === own.sid) await this.server.directory.downloaded?.();
         this.hasSkippedOwnDisk = sid !== own.sid && choice.unusableSids.includes(own.sid);
+        this.refusal = describeRefusal(zipped);
         return [
           `Saved ${name} (${sizeText(blob.size)}).`,
           ...describeSource(choice, own, this.server.members()),
-          'Unzip it to get a dataDir for Apache ZooKeeper.',
-          CONTENTS_TEXTS[contents],
-        ]
-          .join(' ')
-          .trim();
+          ...describeContents(zipped),
+        ].join(' ');
       } finally {
         worker.end();
       }
@@ -165,10 +161,12 @@ export class StorageState {
     this.message = null;
     this.error = null;
     this.hasSkippedOwnDisk = false;
+    this.refusal = null;
     try {
       this.message = await this.work.run(label, null, task);
     } catch (error) {
       if (isCancelled(error)) this.message = 'Cancelled. Nothing was changed.';
+      else if (isUnreadable(error)) this.error = explainStorageError(error).message;
       else this.error = errorMessage(error);
     }
     await this.#refresh();

@@ -3,6 +3,8 @@
 import { expect, test } from 'vitest';
 import { sid, zxid } from '../../../../../src/core/wire/ids.ts';
 import {
+  describeContents,
+  describeRefusal,
   describeSource,
   listDisksToCompare,
 } from '../../../../../src/ui/panels/storage/downloadSource.ts';
@@ -68,4 +70,18 @@ test('if no disk is usable, the saved disk is called damaged too', () => {
     'It is server 1’s disk, which is damaged. This browser has no usable disk.',
     'Server 2’s disk is damaged and was skipped. It may have later writes.',
   ]);
+});
+
+test.each([
+  ['everything', false, null],
+  ['newest', false, null],
+  ['tooLarge', false, expect.stringContaining('exceed Restore’s limit')],
+  ['everything', true, expect.stringContaining('it is damaged')],
+  ['newest', true, expect.stringContaining('it is damaged')],
+] as const)('a zip with %s (damaged: %s) says whether it opens', (contents, isDamaged, refusal) => {
+  expect(describeRefusal({ contents, isDamaged })).toEqual(refusal);
+  const text = describeContents({ contents, isDamaged }).join(' ');
+  expect(text.includes('Restore will refuse')).toBe(refusal !== null);
+  expect(text.includes('only the newest snapshot')).toBe(contents === 'newest');
+  expect(text.includes('dataDir for Apache ZooKeeper')).toBe(!isDamaged);
 });
