@@ -217,7 +217,9 @@ export class PastFetcher {
     this.#stage = 'merging';
     const isSameClock = minShiftMs <= CLOCK_PRECISION_MS && maxShiftMs >= -CLOCK_PRECISION_MS;
     const shiftMs = isSameClock ? 0 : (minShiftMs + maxShiftMs) / 2;
-    runSliced(this.#world, this.#store.take(parts, { shiftMs, atMs: this.openedMs }), (isValid) => {
+    const taking = this.#store.take(parts, { shiftMs, atMs: this.openedMs });
+    const isPaused = (): boolean => this.#world.isBusy();
+    runSliced(this.#world, taking, isPaused, (isValid) => {
       if (!isValid) return this.#reject(donor);
       this.#stage = 'done';
       this.#endLoading();

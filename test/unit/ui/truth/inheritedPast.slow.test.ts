@@ -202,6 +202,18 @@ test('a donor on a slow machine is waited for, so that no other voter does the s
   expect(donors()).toEqual([1]);
 });
 
+test('a donor that a fault keeps from catching up still passes on the past', async () => {
+  const room = await open();
+  const { status } = room.page(1).tab.seated;
+  const catchingUp = { ...status.call(room.page(1).tab.seated), serving: false };
+  room.page(1).tab.seated.status = () => catchingUp;
+  const { donors } = tap(room);
+  const { timeline } = await room.open(4);
+  expect(timeline.inheritance).toBeNull();
+  await room.room.run(6_000);
+  expect([timeline.inheritance !== null, donors()]).toEqual([true, [1]]);
+});
+
 test('a transfer survives the loss of its last part', async () => {
   const room = await open();
   let lostCount = 0;
