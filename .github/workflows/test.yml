@@ -50,11 +50,18 @@ jobs:
     runs-on: ubuntu-latest
     # The suites use Debian 12's packages, create network namespaces and mount small disks.
     container:
-      image: node:26-bookworm
+      image: python:3.15-bookworm
       options: --init --privileged --shm-size 2g
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       # The checkout belongs to the runner's user, and some suites run git in it.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ matrix.suites }}
