@@ -4,8 +4,10 @@ import { expose } from 'comlink';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { fileSet } from '../../../inspect/data/dataFiles.ts';
 import { type PreparedRestore, prepareRestore } from '../../../inspect/data/restorePlan.ts';
-import { isUnreadable } from '../../../platform/browser/disk/storageErrorKinds.ts';
-import { StoredDirectory } from '../../../platform/browser/disk/storedDirectory.ts';
+import {
+  StoredDirectory,
+  UnreadableDirectoryError,
+} from '../../../platform/browser/disk/storedDirectory.ts';
 import { seedRoom } from '../../../platform/browser/seedRoom.ts';
 import { WorkerClock } from '../../../platform/browser/worker/workerWorld.ts';
 import type { RoomLink } from '../../../room/membership/invites/roomLink.ts';
@@ -35,7 +37,7 @@ async function load({ databaseName }: Disk): Promise<PreparedRestore | null> {
     const files = await new StoredDirectory(databaseName).read();
     return await prepareRestore(fileSet('', files), new WorkerClock());
   } catch (error) {
-    if (isUnreadable(error)) return null;
+    if (error instanceof UnreadableDirectoryError) return null;
     throw error;
   }
 }

@@ -5,8 +5,6 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { zxidToString } from '../../../core/wire/ids.ts';
 import { MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
 import { otherDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
-import { isUnreadable } from '../../../platform/browser/disk/storageErrorKinds.ts';
-import { explainStorageError } from '../../../platform/browser/disk/storageErrors.ts';
 import type { StoredListing } from '../../../platform/browser/disk/storedDirectory.ts';
 import type { Admin } from '../../../room/membership/admin.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
@@ -166,7 +164,6 @@ export class StorageState {
       this.message = await this.work.run(label, null, task);
     } catch (error) {
       if (isCancelled(error)) this.message = 'Cancelled. Nothing was changed.';
-      else if (isUnreadable(error)) this.error = explainStorageError(error).message;
       else this.error = errorMessage(error);
     }
     await this.#refresh();

@@ -1,14 +1,16 @@
 /** Download chooses the newest usable disk, and reports the disks that it could not compare. */
 
 import { expect, test, vi } from 'vitest';
+import { UnreadableDirectoryError } from '../../../../../src/platform/browser/disk/storedDirectory.ts';
 import { NewestDiskWorker } from '../../../../../src/ui/panels/storage/newestDiskWorker.ts';
 import { DISKS } from './disks.ts';
 
 vi.mock('comlink', () => ({ expose: vi.fn() }));
-vi.mock('../../../../../src/platform/browser/disk/storedDirectory.ts', () => ({
+vi.mock('../../../../../src/platform/browser/disk/storedDirectory.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
   StoredDirectory: vi.fn(function (name: keyof typeof DISKS | 'unreadable' | 'busy') {
     const read = async () => {
-      if (name === 'unreadable') throw new DOMException('A file is missing.', 'NotReadableError');
+      if (name === 'unreadable') throw new UnreadableDirectoryError();
       if (name === 'busy') throw new Error('Try again in a moment.');
       return DISKS[name];
     };
