@@ -1,6 +1,6 @@
 /**
- * Remembers a better candidate whose vote arrived after this server had ended its election, so that later elections
- * wait for it. Otherwise each new round would void the votes for that candidate. See `shortcuts.ts`.
+ * Remembers a better candidate whose vote arrived after this server had ended its election, so that the next election
+ * waits for it. Otherwise each new round would void the votes for that candidate. See `shortcuts.ts`.
  */
 
 import type { Notification } from '../wire/electionMessages.ts';
@@ -18,8 +18,10 @@ export class MissedCandidate {
     this.#electorate = electorate;
   }
 
+  /** That election has had its wait. If the candidate is late again, {@link heard} finds it again. */
   decided(elected: Vote | null): void {
     this.#elected = elected;
+    this.#missed = null;
   }
 
   /** `current` is the server's current vote, which has a later epoch once the elected leader has succeeded. */
@@ -36,10 +38,5 @@ export class MissedCandidate {
   betterThan(proposal: LeaderProposal): Sid | null {
     const missed = this.#missed;
     return missed !== null && this.#electorate.beats(missed, proposal) ? missed.id : null;
-  }
-
-  /** Call when an election has ended without that candidate, which must not delay the next one too. */
-  forget(): void {
-    this.#missed = null;
   }
 }

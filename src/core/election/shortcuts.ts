@@ -89,7 +89,6 @@ export class Shortcuts {
   decided(kind: ElectionOutcome['kind'], vote: Vote): void {
     this.#formerVote = this.#parts.peer.currentVote();
     if (kind === 'joined') this.#withdraw(vote);
-    if (this.#missed.betterThan(vote) !== null) this.#missed.forget();
     this.#missed.decided(kind === 'elected' ? vote : null);
   }
 

@@ -1024,6 +1024,15 @@ describe('a server that hears of a better candidate only after its election', ()
     expect(fixture.peer.outcomes.map(({ tookMs }) => tookMs)).toEqual([200, 4_500, 200]);
   });
 
+  it('does not wait again for a candidate that it has elected since', () => {
+    const fixture = outvoted();
+    fixture.receive(3, { electionEpoch: 2n });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    fixture.look().receive(1, { ...vote(2), electionEpoch: 3n });
+    fixture.time.runFor(FINALIZE_WAIT_MS);
+    expect(fixture.peer.outcomes.map((outcome) => outcome.vote.id)).toEqual([2n, 3n, 2n]);
+  });
+
   it('stops waiting when that candidate disconnects', () => {
     const fixture = outvoted();
     fixture.disconnect(3);

@@ -55,3 +55,6 @@ it.each([
   ['the best candidate is on a slow link', 'test ensemble', 479],
   ['its leader loses power while a client connects', 'tabkeeper server', 435839546980],
 ] as const)('an ensemble recovers if %s', (_, name, seed) => checkRecovery(name, 'all', seed));
+
+it('an election does not wait for a missed candidate that has been elected since', () =>
+  checkRecovery('test ensemble', 'crashes', 66891148960));
