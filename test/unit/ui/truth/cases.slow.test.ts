@@ -160,6 +160,17 @@ test('an observer sees the clients of another observer', async () => {
   expect(members.at(-1)?.sessions?.connected).toEqual([client.sessionId]);
 });
 
+test('an observer’s signalled report does not hide the later zxid that the leader has forwarded', async () => {
+  const room = await openRoom(5);
+  const { roster } = room.page(5).tab.session;
+  const earlier = roster.own.report;
+  await room.write(1, 'later');
+  await room.room.run(3_000);
+  roster.setReport(earlier);
+  await room.room.run(3_000);
+  expect(findUntruths(room, 4)).toEqual([]);
+});
+
 test('a frozen leader’s tab follows the election, also if another tab reloads meanwhile', async () => {
   const room = await openRoom();
   await headlineAfter(room, 'freeze 2');
