@@ -8,8 +8,12 @@ const PACKET_BYTES = 1_400;
 const TICK_MS = 20;
 const TIMEOUT_MS = 90_000;
 
+/** Browsers offer Brotli on localhost, but not to another computer over plain HTTP. */
+const withoutBrotli = (request) =>
+  Buffer.from(request.toString('latin1').replace(/^(Accept-Encoding:).*/im, '$1 gzip'), 'latin1');
+
 /** A TCP proxy whose connections take turns. The browser's own throttling would leave out Workers. */
-async function startSlowLink({ hostname, port }) {
+async function startSlowLink({ hostname, port }, isPlainHttp) {
   /** The packets of each direction of each connection. A packet without data closes it. */
   const queues = new Set();
   let lastMs = performance.now();
@@ -41,7 +45,8 @@ async function startSlowLink({ hostname, port }) {
       const packets = [];
       const add = (data) => packets.push({ data, dueMs: performance.now() + ONE_WAY_MS });
       queues.add({ to, packets, isDownload: from === far });
-      from.on('data', (data) => {
+      from.on('data', (received) => {
+        const data = isPlainHttp && from === near ? withoutBrotli(received) : received;
         for (let at = 0; at < data.length; at += PACKET_BYTES)
           add(data.subarray(at, at + PACKET_BYTES));
       });
@@ -59,9 +64,9 @@ async function startSlowLink({ hostname, port }) {
   };
 }
 
-/** Returns when the first text was painted, and when each selector first matched. A new origin has nothing cached. */
-async function visit(context, url, selectors) {
-  const link = await startSlowLink(new URL(url));
+/** Returns when the first text was painted, and when each selector first matched something visible. A new origin has nothing cached. */
+async function visit(context, url, selectors, { isPlainHttp = false } = {}) {
+  const link = await startSlowLink(new URL(url), isPlainHttp);
   const page = await context.newPage();
   try {
     await page.goto(url.replace(new URL(url).origin, link.origin), { waitUntil: 'commit' });
@@ -72,7 +77,13 @@ async function visit(context, url, selectors) {
     return await Promise.all([
       waitFor(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime),
       ...selectors.map((each) =>
-        waitFor((selector) => document.querySelector(selector) && performance.now(), each),
+        waitFor(
+          (selector) =>
+            [...document.querySelectorAll(selector)].some((found) =>
+              found.checkVisibility({ visibilityProperty: true }),
+            ) && performance.now(),
+          each,
+        ),
       ),
     ]);
   } finally {
@@ -92,16 +103,17 @@ export async function measureLoading(appUrl) {
     await host.getByTestId('share').click();
     await host.getByTestId('invite-watch').check();
     const url = await host.getByTestId('room-link').inputValue();
-    const [textMs, diagramMs, treeMs] = await visit(context, url, [
-      '[data-testid=ring]',
-      '[role=treeitem]',
-    ]);
+    const parts = ['[data-testid=ring]', '[role=treeitem]'];
+    const [textMs, diagramMs, treeMs] = await visit(context, url, parts);
+    const [, plainDiagramMs, plainTreeMs] = await visit(context, url, parts, { isPlainHttp: true });
     return {
       'the front page shows text, ms': frontTextMs,
       'the front page is usable, ms': frontMs,
       'a watcher sees text, ms': textMs,
       'a watcher sees the diagram, ms': diagramMs,
       'a watcher sees the tree, ms': treeMs,
+      'a watcher sees the diagram over plain HTTP, ms': plainDiagramMs,
+      'a watcher sees the tree over plain HTTP, ms': plainTreeMs,
     };
   } finally {
     await close();

@@ -1,7 +1,7 @@
 <!-- The rooms of which this browser has a link or data, newest first. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import Lazy from '../../ui/base/design/Lazy.svelte';
+  import LazyDialog from '../../ui/base/design/LazyDialog.svelte';
   import { type ListedRoom, loadRoomList } from '../../ui/base/rooms/linkCopies.ts';
   import { formatRoomName, listRecentRooms } from '../../ui/base/rooms/recentRooms.ts';
 
@@ -74,11 +74,11 @@
 {/if}
 {#if entryToDelete !== undefined}
   {const entry = $derived(entryToDelete)}
-  <Lazy name="the dialog" load={loadDialog}>
+  <LazyDialog load={loadDialog} oncancel={closeDialog}>
     {#snippet children({ default: DeleteRoomDialog })}
       <DeleteRoomDialog {entry} onclose={closeDialog} />
     {/snippet}
-  </Lazy>
+  </LazyDialog>
 {/if}
 
 <style>

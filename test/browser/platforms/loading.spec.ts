@@ -126,6 +126,34 @@ test('a panel that failed while the host was away appears when it is back @gate'
   expect((await page.evaluate(() => performance.timeOrigin)) !== openedAt).toBe(hasReloaded);
 });
 
+for (const [kind, files, testid, role] of [
+  ['menu', /room-code|\/OpenedMenu-/, 'settings', 'menu'],
+  ['dialog', /room-code|\/InviteDialog-/, 'share', 'dialog'],
+] as const) {
+  test(`a button is busy and keeps the focus until its ${kind} has loaded`, async ({
+    page,
+    badNetwork,
+  }) => {
+    void badNetwork.spoil(files, 'stall');
+    await page.goto(badNetwork.url + newLink(1));
+    await expectWorkingRoom(page);
+    const button = page.getByTestId(testid);
+    await button.press('Enter');
+    await expect(button).toHaveAttribute('aria-busy', 'true');
+    await expect(button).toBeFocused();
+    await page.keyboard.press('Escape');
+    await expect(button).not.toHaveAttribute('aria-busy');
+    await page.keyboard.press('Enter');
+    await expect(button).toHaveAttribute('aria-busy', 'true');
+    badNetwork.heal();
+    await expect(page.getByRole(role)).toBeVisible();
+    await expect(button).not.toHaveAttribute('aria-busy');
+    await page.keyboard.press('Escape');
+    await expect(page.getByRole(role)).toBeHidden();
+    await expect(button).toBeFocused();
+  });
+}
+
 test('a change of the voters gives up if its code stalls, and can be repeated', async ({
   page,
   badNetwork,

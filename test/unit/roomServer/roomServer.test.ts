@@ -7,6 +7,7 @@ import { request as secureRequest } from 'node:https';
 import { Server } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { brotliCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { encodeRecords, SHARED_RELAY } from '../../../src/room/transport/sharedRecords.ts';
@@ -134,6 +135,22 @@ describe('the files of the app', () => {
     await writeFile(page, '<!doctype html>the next app');
     expect(await fetched()).toEqual({ encoding: 'gzip', text: '<!doctype html>the next app' });
     expect((await get(port, '/')).headers['content-encoding']).toBeUndefined();
+  });
+
+  it('come from their Brotli copies, for browsers that accept those', async () => {
+    const { port } = await start();
+    await writeFile(join(folder, 'app/assets/a-1234.js.br'), brotliCompressSync('export {}'));
+    async function fetched(path: string, accepted: string): Promise<unknown[]> {
+      const headers = { 'Accept-Encoding': accepted };
+      const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers });
+      const names = ['content-encoding', 'content-type', 'vary'];
+      return [...names.map((name) => response.headers.get(name)), await response.text()];
+    }
+    const script = ['text/javascript; charset=utf-8', 'Accept-Encoding', 'export {}'];
+    expect(await fetched('/assets/a-1234.js', 'gzip, br')).toEqual(['br', ...script]);
+    expect(await fetched('/assets/a-1234.js', 'gzip')).toEqual(['gzip', ...script]);
+    expect(await fetched('/assets/a-1234.js', 'gzip, br;q=0')).toEqual(['gzip', ...script]);
+    expect(await fetched('/', 'gzip, br')).toContain('gzip');
   });
 
   it('can be embedded and opened only by named sites', async () => {
