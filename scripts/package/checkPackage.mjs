@@ -41,7 +41,7 @@ const RELEASE_CHECK_LIMIT_MS = 120_000;
 /** A Playwright that does not support this Node can hang before its own timeouts start. */
 const OWN_PLAYWRIGHT_LIMIT_MS = 300_000;
 /** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
-const LAST_RELEASE = '619d2a16';
+const LAST_RELEASE = '0a9e814a';
 const RECIPES = ['docs/testing-with-tabkeeper.md', 'docs/testing-details.md'];
 const API_PAGES = ['docs/api.md', 'docs/all-events.md', 'docs/formats.md'];
 const IN_NODE = 'An ensemble in Node';

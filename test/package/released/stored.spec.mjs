@@ -15,6 +15,7 @@ const VERSIONS = {
   '7500b523': '1.12.0',
   '619d2a16': '2.0.0',
   '825ea8f9': '3.0.0',
+  '0a9e814a': '3.0.0',
 };
 const soon = expect.configure({ timeout: 45_000 });
 
@@ -24,7 +25,7 @@ for (const [release, version] of Object.entries(VERSIONS)) {
   const data = join(import.meta.dirname, release, 'data');
   const recorded = (name) => JSON.parse(readFileSync(join(data, `${name}.json`), 'utf8'));
 
-  test(`a room of ${version} reopens from its url, and its third server catches up`, async ({
+  test(`a room of ${version} (${release}) reopens from its url, and its third server catches up`, async ({
     context,
     tabkeeperUrl,
   }) => {
@@ -36,7 +37,7 @@ for (const [release, version] of Object.entries(VERSIONS)) {
     await ensemble.close();
   });
 
-  test(`a film of a failover in ${version}`, async ({ page, tabkeeperUrl }) => {
+  test(`a film of a failover in ${version} (${release})`, async ({ page, tabkeeperUrl }) => {
     await page.goto(`${tabkeeperUrl}inspect`);
     await page
       .locator('input[type=file]:not([webkitdirectory])')

@@ -1,5 +1,5 @@
 /**
- * Uses every function, method, address and test id that docs/api.md names for tabs in release 619d2a16 (2.0.0). The `guest-*`
+ * Uses every function, method, address and test id that docs/api.md names for tabs in release 0a9e814a (3.0.0). The `guest-*`
  * buttons are in `page.spec.ts`. Change it only by the changelog's upgrade steps.
  */
 

@@ -1,4 +1,4 @@
-/** The commands `ensemble`, with its HTTP routes, `server`, `diagnose` and `mark` in 2.0.0. Change it only by the changelog's upgrade steps. */
+/** The commands `ensemble`, with its HTTP routes, `server`, `diagnose` and `mark` in 3.0.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -97,6 +97,21 @@ async function ensembleLosesReplies() {
   }
 }
 
+async function ensembleNamesClients() {
+  const { match, stop } = await startCommand(program, ['ensemble', '--servers', '1'], /^.*\n/);
+  try {
+    const { faults } = JSON.parse(match[0]);
+    const post = async (path) => (await fetch(faults + path, { method: 'POST' })).json();
+    const zk = await connect((await post('/clients/w1')).connectString);
+    const { failpoint } = await post('/loseReply?client=w1');
+    await assert.rejects(zk.create('/order'), { code: ErrorCode.ConnectionLoss });
+    assert.equal((await fetch(faults + failpoint)).status, 200);
+    await zk.close();
+  } finally {
+    await stop();
+  }
+}
+
 async function ensembleTakesSettings() {
   const args = ['ensemble', '--servers', '3', '--port', '0', '--set', 'reconfigEnabled=true'];
   const { match, stop } = await startCommand(program, args, /^.*\n/);
@@ -167,16 +182,17 @@ function markPrintsNames() {
   const run = 'tabkeeper run 1\nensemble 4 seed=7\n@0 start 1 2 3 4\n@1000 partition 1 2 | 3 4\n';
   const link = `https://lab.example/#challenge=one-cut&run=${deflateRawSync(run).toString('base64url')}`;
   writeFileSync(file, `First name,Last name,Link\nAnna,Müller,${link}\n`);
-  const { stdout } = spawnSync(process.execPath, [program, 'mark', file, '--csv'], {
-    encoding: 'utf8',
-  });
-  assert.match(stdout, /^Anna Müller,One cut,solved/m);
+  const mark = (...args) =>
+    spawnSync(process.execPath, [program, 'mark', file, '--csv', ...args], { encoding: 'utf8' });
+  assert.match(mark().stdout, /^Anna Müller,One cut,solved/m);
+  assert.match(mark('--name', '2').stdout, /^Müller,One cut,solved/m);
 }
 
 try {
   await ensembleTakesFaults();
   await ensembleDelaysClients();
   await ensembleLosesReplies();
+  await ensembleNamesClients();
   await ensembleTakesSettings();
   await serverHasSaslAndMonitoring();
   diagnosePrintsJson();

@@ -1,18 +1,17 @@
-import type { ChildProcess } from 'node:child_process';
-import { dirname, join } from 'node:path';
-import { expect, type TabEnsemble, test } from 'tabkeeper/playwright';
-import { startProcess } from './startProcess';
+import { expect, type TabEnsemble } from 'tabkeeper/playwright';
+import { type StartBackend, test } from './backendFixture';
 
-const children: ChildProcess[] = [];
-test.afterEach(() => {
-  for (const child of children.splice(0)) child.kill();
-});
-
-// The test starts the backend, because Playwright's webServer runs before the ensemble has addresses.
-async function startBackend(connectString: string, program = 'backend.mjs', env = {}) {
-  const file = join(dirname(test.info().file), 'app', program);
-  const { url, child } = await startProcess(file, { ...env, ZK_HOSTS: connectString });
-  children.push(child);
+async function startInstance(
+  start: StartBackend,
+  ensemble: TabEnsemble,
+  name: string,
+  program = 'backend.mjs',
+  env = {},
+) {
+  const url = await start(name, program, {
+    ...env,
+    ZK_HOSTS: await ensemble.connectStringFor(name),
+  });
   return {
     role: async () => (await fetch(url)).text(),
     order: async (item: string) => (await fetch(`${url}/${item}`, { method: 'POST' })).text(),
@@ -24,6 +23,7 @@ const SLOW = { timeout: 30_000 };
 
 test('a backend keeps its lock through a failover, and loses it with its session', async ({
   openEnsemble,
+  startBackend,
 }) => {
   const ensemble = await openEnsemble({ servers: 3, ui: false });
   const zk = await ensemble.connect({ sessionTimeoutMs: 30_000 });
@@ -33,10 +33,9 @@ test('a backend keeps its lock through a failover, and loses it with its session
     return (await zk.getChildren('/lock')).children;
   };
 
-  const first = await startBackend(await ensemble.connectString());
+  const first = await startInstance(startBackend, ensemble, 'first');
   await expect.poll(first.role, SLOW).toBe('active');
-  const [holder] = await contenders();
-  const second = await startBackend(await ensemble.connectString());
+  const second = await startInstance(startBackend, ensemble, 'second');
   await expect.poll(contenders, SLOW).toHaveLength(2);
 
   await ensemble.closeLeader();
@@ -46,34 +45,32 @@ test('a backend keeps its lock through a failover, and loses it with its session
   expect(await second.order('coffee')).toBe('standby');
   await expect(ensemble).toHaveZnode('/last-order', 'tea');
 
-  const { stat } = await zk.getData(`/lock/${holder}`);
-  await ensemble.expire(stat.ephemeralOwner);
+  await ensemble.expire('first');
   await expect.poll(second.role, SLOW).toBe('active');
   expect(await second.order('coffee')).toBe('saved');
 });
 
 /** Starts two instances, and silences the first one's connection until the second has taken over its lock. */
-async function silenceTheHolder(ensemble: TabEnsemble, program: string) {
-  const hosts = await ensemble.connectString();
-  const first = await startBackend(hosts, program, { ZK_SESSION_TIMEOUT_MS: '10000' });
+async function silenceTheHolder(start: StartBackend, ensemble: TabEnsemble, program: string) {
+  const env = { ZK_SESSION_TIMEOUT_MS: '10000' };
+  const first = await startInstance(start, ensemble, 'first', program, env);
   await expect.poll(first.role, SLOW).toBe('active');
   const zk = await ensemble.connect();
   await zk.create('/last-order');
-  const [holder] = (await zk.getChildren('/lock')).children;
-  const { stat } = await zk.getData(`/lock/${holder}`);
-  const second = await startBackend(hosts, program);
+  const second = await startInstance(start, ensemble, 'second', program);
 
-  await ensemble.holdClient(stat.ephemeralOwner);
-  await ensemble.waitForEvent('session.closed', { sessionId: stat.ephemeralOwner });
+  await ensemble.holdClient('first');
+  await ensemble.waitForEvent('session.closed', { expired: true });
   await expect.poll(second.role, SLOW).toBe('active');
   return { first, second };
 }
 
 test('the bug: a backend that ignores Disconnected works on after losing its lock', async ({
   openEnsemble,
+  startBackend,
 }) => {
   const ensemble = await openEnsemble({ servers: 3, ui: false });
-  const { first, second } = await silenceTheHolder(ensemble, 'carelessBackend.mjs');
+  const { first, second } = await silenceTheHolder(startBackend, ensemble, 'carelessBackend.mjs');
   // Both accept orders.
   expect(await first.order('tea')).toBe('saved');
   expect(await second.order('coffee')).toBe('saved');
@@ -81,9 +78,10 @@ test('the bug: a backend that ignores Disconnected works on after losing its loc
 
 test('the fix: a backend that pauses while disconnected stops before the other takes over', async ({
   openEnsemble,
+  startBackend,
 }) => {
   const ensemble = await openEnsemble({ servers: 3, ui: false });
-  const { first, second } = await silenceTheHolder(ensemble, 'backend.mjs');
+  const { first, second } = await silenceTheHolder(startBackend, ensemble, 'backend.mjs');
   expect(await first.order('tea')).toBe('standby');
   expect(await second.order('coffee')).toBe('saved');
 });

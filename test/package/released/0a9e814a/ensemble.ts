@@ -1,4 +1,4 @@
-/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 2.0.0. Change it only by the changelog's upgrade steps. */
+/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 3.0.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,6 +10,7 @@ import {
   type EnsembleOptions,
   type EventFilter,
   type FailpointStep,
+  type LossOptions,
   type RunningTest,
   type ServerRecord,
   type SessionRef,
@@ -219,6 +220,26 @@ async function losses(): Promise<void> {
   }
 }
 
+async function namedClients(): Promise<void> {
+  const ensemble = await Ensemble.start({ servers: 1 });
+  try {
+    const zk = await connect(await ensemble.connectStringFor('w1'));
+    const other = await ensemble.connect({ name: 'w2' });
+    const options: LossOptions = { client: 'w1', path: '/total' };
+    const lost = await ensemble.loseReply(options);
+    await other.create('/total');
+    await assert.rejects(zk.setData('/total', '1'), { code: ErrorCode.ConnectionLoss });
+    await lost.reached();
+    await zk.create('/owner', null, { mode: CreateMode.EPHEMERAL });
+    await ensemble.expire('w1');
+    assert.equal(await other.exists('/owner'), null);
+    await zk.close();
+  } finally {
+    await ensemble.close();
+  }
+}
+
 export async function run(): Promise<void> {
-  for (const part of [faultsAndFilms, waits, clientFaults, failpoints, losses]) await part();
+  for (const part of [faultsAndFilms, waits, clientFaults, failpoints, losses, namedClients])
+    await part();
 }
