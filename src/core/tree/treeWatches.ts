@@ -27,6 +27,11 @@ interface ChangedNode {
   readonly acl: readonly ACL[];
 }
 
+interface WatchedTree {
+  getNode(path: string): DataNode | null;
+  aclOf(node: DataNode): readonly ACL[];
+}
+
 /** Events fired by `setWatches` are not tied to a transaction. */
 const NO_ZXID = zxid(-1n);
 
@@ -96,28 +101,27 @@ export class TreeWatches {
 
   /**
    * Restores a reconnected client's watches. A watch whose change was missed since `relativeZxid`
-   * fires immediately instead. Persistent watches are restored without firing.
+   * fires immediately instead, with the znode's current ACL, so that only a client that may read
+   * the znode is notified. A missing znode has no ACL to check. Persistent watches are restored without firing.
    */
-  setWatches(
-    watches: WatchesToSet,
-    watcher: ServerWatcher,
-    nodeAt: (path: string) => DataNode | null,
-  ): void {
-    const tell = (type: EventType, path: string): void => watcher.process(missedEvent(type, path));
+  setWatches(watches: WatchesToSet, watcher: ServerWatcher, tree: WatchedTree): void {
+    const notify = (type: EventType, path: string, node: DataNode | null): void =>
+      watcher.process(eventOf(type, { path, acl: node && tree.aclOf(node) }, NO_ZXID));
     for (const path of watches.dataWatches) {
-      const node = nodeAt(path);
-      if (node === null) tell(EventType.NodeDeleted, path);
-      else if (node.mzxid > watches.relativeZxid) tell(EventType.NodeDataChanged, path);
+      const node = tree.getNode(path);
+      if (node === null) notify(EventType.NodeDeleted, path, node);
+      else if (node.mzxid > watches.relativeZxid) notify(EventType.NodeDataChanged, path, node);
       else this.addDataWatch(path, watcher);
     }
     for (const path of watches.existWatches) {
-      if (nodeAt(path) !== null) tell(EventType.NodeCreated, path);
+      const node = tree.getNode(path);
+      if (node !== null) notify(EventType.NodeCreated, path, node);
       else this.addDataWatch(path, watcher);
     }
     for (const path of watches.childWatches) {
-      const node = nodeAt(path);
-      if (node === null) tell(EventType.NodeDeleted, path);
-      else if (node.pzxid > watches.relativeZxid) tell(EventType.NodeChildrenChanged, path);
+      const node = tree.getNode(path);
+      if (node === null) notify(EventType.NodeDeleted, path, node);
+      else if (node.pzxid > watches.relativeZxid) notify(EventType.NodeChildrenChanged, path, node);
       else this.addChildWatch(path, watcher);
     }
     for (const path of watches.persistentWatches ?? [])
@@ -162,7 +166,7 @@ export class TreeWatches {
 
 const eventOf = (
   type: EventType,
-  { path, acl }: ChangedNode,
+  { path, acl }: Pick<ServerWatchedEvent, 'path' | 'acl'>,
   causedBy: Zxid,
 ): ServerWatchedEvent => ({
   type,
@@ -170,12 +174,4 @@ const eventOf = (
   path,
   zxid: causedBy,
   acl,
-});
-
-const missedEvent = (type: EventType, path: string): ServerWatchedEvent => ({
-  type,
-  state: KeeperState.SyncConnected,
-  path,
-  zxid: NO_ZXID,
-  acl: null,
 });

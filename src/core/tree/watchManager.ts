@@ -24,9 +24,7 @@ const NO_WATCHERS: ReadonlySet<ServerWatcher> = new Set();
 export class WatchManager {
   /** The watchers of each path, with a bit mask of their modes. */
   readonly #watchTable = new TombstoneMap<string, Map<ServerWatcher, number>>();
-  /**
-   * A watcher whose watches have all fired stays here, because `wchs` counts it as a connection.
-   */
+  /** Only watchers that have a watch, because `wchs` reports their number. */
   readonly #pathsOfWatcher = new Map<ServerWatcher, TombstoneMap<string, true>>();
   #recursiveCount = 0;
 
@@ -82,7 +80,6 @@ export class WatchManager {
     const before = watchers?.get(watcher) ?? 0;
     if (watchers === undefined || (before & modes) === 0) return false;
     this.#setModes(path, watchers, watcher, before, before & ~modes);
-    if (this.#pathsOfWatcher.get(watcher)?.size === 0) this.#pathsOfWatcher.delete(watcher);
     return true;
   }
 
@@ -91,7 +88,6 @@ export class WatchManager {
     const paths = this.#pathsOfWatcher.get(watcher);
     if (paths === undefined) return;
     for (const [path] of [...paths]) this.removeWatch(path, watcher);
-    this.#pathsOfWatcher.delete(watcher);
   }
 
   summary(): WatchesSummary {
@@ -154,7 +150,9 @@ export class WatchManager {
     }
     watchers.delete(watcher);
     if (watchers.size === 0) this.#watchTable.delete(path);
-    this.#pathsOfWatcher.get(watcher)?.delete(path);
+    const paths = this.#pathsOfWatcher.get(watcher);
+    paths?.delete(path);
+    if (paths?.size === 0) this.#pathsOfWatcher.delete(watcher);
   }
 }
 

@@ -14,7 +14,7 @@ export interface ServerWatchedEvent {
   readonly zxid: Zxid;
   /**
    * The znode's ACL. Clients without READ permission must not receive the event (CVE-2024-23944).
-   * Null if no check is needed.
+   * Null if `setWatches` found the znode missing.
    */
   readonly acl: readonly ACL[] | null;
 }

@@ -210,9 +210,7 @@ describe('a client that reconnects', () => {
       },
       watcher,
     );
-    expect(watcher.events.every((event) => event.zxid === zxid(-1n) && event.acl === null)).toBe(
-      true,
-    );
+    expect(watcher.events.every((event) => event.zxid === zxid(-1n))).toBe(true);
     expect(watcher.take()).toEqual([
       'NodeDataChanged /p/n',
       'NodeDeleted /gone',
@@ -324,5 +322,23 @@ describe('the four-letter watch commands', () => {
       ['/p/n', 2],
       ['/p', 1],
     ]);
+  });
+});
+
+it('wchs stops counting a connection when its last watch has fired', () => {
+  const { replica, watcher } = world();
+  replica.tree.getData('/p', watcher);
+  replica.tree.getData('/p/n', watcher);
+  setNode(replica);
+  expect(replica.tree.watchesSummary()).toEqual({
+    connectionCount: 1,
+    pathCount: 1,
+    watchCount: 1,
+  });
+  setParent(replica);
+  expect(replica.tree.watchesSummary()).toEqual({
+    connectionCount: 0,
+    pathCount: 0,
+    watchCount: 0,
   });
 });
