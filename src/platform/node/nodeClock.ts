@@ -12,10 +12,21 @@ import {
   wallNow,
 } from './realTimers.ts';
 
+/** About 25 days. Node runs a timer with a longer delay at once. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+function afterLongDelay(delayMs: number, task: () => void): Timer {
+  let timer = nodeClock.after(MAX_TIMEOUT_MS, () => {
+    timer = nodeClock.after(delayMs - MAX_TIMEOUT_MS, task);
+  });
+  return { cancel: () => timer.cancel() };
+}
+
 export const nodeClock: Clock = {
   now: monotonicNow,
   wallTime: wallNow,
   after(delayMs: number, task: () => void): Timer {
+    if (delayMs > MAX_TIMEOUT_MS) return afterLongDelay(delayMs, task);
     const timer = setTimeout(task, Math.ceil(delayMs));
     return { cancel: () => clearTimeout(timer) };
   },
