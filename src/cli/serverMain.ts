@@ -79,7 +79,7 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   if (parsed === null) return;
   for (const warning of parsed.warnings) log('WARN', warningText(source, warning));
   const security = tryConfig(source, () => ({
-    network: serverSecurity(parsed.tls, parsed.config.secureClientAddress, warn),
+    network: serverSecurity(parsed.tls, warn),
     admin: adminHandshake(parsed.monitoring.admin, warn),
   }));
   if (security === null) return;

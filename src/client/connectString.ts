@@ -18,6 +18,9 @@ export interface ConnectString {
  */
 export function parseConnectString(text: string): ConnectString {
   if (typeof text !== 'string') throw new Error(`${String(text)} names no server: ${FORMAT_HINT}`);
+  if (text.startsWith('dns-srv://')) {
+    throw new Error(`"${text}" needs a DNS SRV lookup, which this client lacks: ${FORMAT_HINT}`);
+  }
   const slash = text.indexOf('/');
   const hosts = slash < 0 ? text : text.slice(0, slash);
   const parts = hosts.split(',').map((part) => part.trim());

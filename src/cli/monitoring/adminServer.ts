@@ -1,7 +1,7 @@
 /** Serves the AdminServer's commands over HTTP (`JettyAdminServer`). */
 
 import { createReadStream } from 'node:fs';
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import type { AdminCommands } from '../../core/admin/adminCommands.ts';
@@ -16,8 +16,15 @@ export interface AdminRoute {
   readonly warn: (message: string) => void;
 }
 
-/** The only command that ZooKeeper takes by POST. */
 const RESTORE = ['restore', 'rest'];
+/** The only command whose body is read. */
+const SHED = ['shed_connections', 'shed'];
+const MAX_BODY_BYTES = 8192;
+
+function methodsOf(name: string): readonly string[] {
+  if (SHED.includes(name)) return ['POST'];
+  return RESTORE.includes(name) ? ['GET', 'HEAD', 'POST'] : ['GET', 'HEAD'];
+}
 
 export function adminHandler(commands: AdminCommands, route: AdminRoute): HttpHandler {
   const { commandUrl } = route;
@@ -27,9 +34,9 @@ export function adminHandler(commands: AdminCommands, route: AdminRoute): HttpHa
       return;
     }
     const name = path.slice(commandUrl.length + 1);
-    const methods = RESTORE.includes(name) ? ['GET', 'HEAD', 'POST'] : ['GET', 'HEAD'];
+    const methods = methodsOf(name);
     if (!methods.includes(message.method ?? '')) {
-      sendText(response.setHeader('Allow', methods.join(', ')), 405, 'Use GET.\n');
+      sendText(response.setHeader('Allow', methods.join(', ')), 405, `Use ${methods[0]}.\n`);
       return;
     }
     if (name === '') {
@@ -47,8 +54,29 @@ export function adminHandler(commands: AdminCommands, route: AdminRoute): HttpHa
       remoteHost: remoteIpOf(message.socket),
       certificateSubject,
     };
-    commands.run(request, (result) => send(response, result, route));
+    const run = (body: string): void =>
+      commands.run({ ...request, body }, (result) => send(response, result, route));
+    if (SHED.includes(name)) readBody(message, response, run);
+    else run('');
   };
+}
+
+/** Calls `received` unless the body is too large, or the client stalls or disconnects. */
+function readBody(
+  message: IncomingMessage,
+  response: ServerResponse,
+  received: (body: string) => void,
+): void {
+  let body = Buffer.alloc(0);
+  const ended = (): void => received(body.toString());
+  const add = (chunk: Buffer): void => {
+    body = Buffer.concat([body, chunk]);
+    if (body.length <= MAX_BODY_BYTES) return;
+    message.off('data', add).off('end', ended);
+    sendText(response, 413, `The request body is larger than ${MAX_BODY_BYTES} bytes.\n`);
+  };
+  message.on('data', add).on('end', ended);
+  message.on('timeout', () => message.destroy());
 }
 
 function send(

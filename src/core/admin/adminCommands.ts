@@ -19,6 +19,7 @@ import {
 import { ENSEMBLE_COMMANDS, zabState } from './ensembleCommands.ts';
 import type { JsonObject } from './json.ts';
 import { SERVER_COMMANDS } from './serverCommands.ts';
+import { shedConnections } from './shedConnections.ts';
 
 type SnapshotSettings = AdminSettings['snapshots'];
 
@@ -62,6 +63,9 @@ export class AdminCommands {
       always(['set_trace_mask', 'stmk'], () => failure(501, NO_TRACING)),
       this.#guarded(['snapshot', 'snap'], (serving, request, reply) => {
         this.#takeSnapshot(serving, request, reply);
+      }),
+      this.#guarded(['shed_connections', 'shed'], ({ factory }, { body }, reply) => {
+        reply(shedConnections(factory, body));
       }),
       // ZooKeeper's status when restoring is disabled.
       this.#guarded(['restore', 'rest'], (_, __, reply) => reply(failure(503, NO_RESTORE))),

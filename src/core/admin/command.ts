@@ -19,6 +19,8 @@ export interface AdminHost {
 export interface CommandRequest {
   readonly name: string;
   readonly parameters: ReadonlyMap<string, string>;
+  /** The body of a POST; otherwise empty. */
+  readonly body: string;
   /** The `Authorization` header. */
   readonly authorization: string | null;
   /** The caller's IP address. */

@@ -88,7 +88,7 @@ function configuration({ factory, server }: CommandContext): JsonObject {
   const { dataDir, dataLogDir, maxClientCnxns } = factory.options;
   const { tickTimeMs, minSessionTimeoutMs, maxSessionTimeoutMs, serverId } = server.options;
   return {
-    client_port: portOf(factory.options.clientAddress),
+    client_port: portOf(factory.addresses.clientAddress),
     data_dir: versionFolderOf(dataDir),
     data_log_dir: versionFolderOf(dataLogDir),
     tick_time: tickTimeMs,

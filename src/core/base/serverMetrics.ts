@@ -77,7 +77,7 @@ export class SummaryMetric extends Summary {
 }
 
 export class ServerMetrics {
-  /** In the order of ZooKeeper's `mntr`. */
+  /** Up to `revalidate_count`, in the order of `mntr` in ZooKeeper 3.8. */
   readonly counters = {
     proposal_count: 0,
     watch_bytes: 0,
@@ -102,6 +102,32 @@ export class ServerMetrics {
     sync_processor_request_queued: 0,
     outstanding_changes_queued: 0,
     revalidate_count: 0,
+    ttl_node_created_count: 0,
+    ttl_node_deleted_count: 0,
+    op_count_total: 0,
+    op_count_add_watch: 0,
+    op_count_check: 0,
+    op_count_check_watches: 0,
+    op_count_close_session: 0,
+    op_count_create: 0,
+    op_count_create_session: 0,
+    op_count_delete: 0,
+    op_count_exists: 0,
+    op_count_get_acl: 0,
+    op_count_get_all_children_number: 0,
+    op_count_get_children: 0,
+    op_count_get_data: 0,
+    op_count_get_ephemerals: 0,
+    op_count_multi: 0,
+    op_count_multi_read: 0,
+    op_count_ping: 0,
+    op_count_reconfig: 0,
+    op_count_remove_watches: 0,
+    op_count_set_acl: 0,
+    op_count_set_data: 0,
+    op_count_set_watches: 0,
+    op_count_sync: 0,
+    op_count_who_am_i: 0,
   };
 
   /** Times are in milliseconds. */

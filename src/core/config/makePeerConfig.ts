@@ -22,7 +22,7 @@ type Defaulted = Omit<PeerConfig, Derived | 'sid' | 'quorumVerifier' | 'dataDir'
 export const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
 
 /**
- * ZooKeeper 3.9's defaults, from `QuorumPeerConfig` and the classes that read system properties.
+ * ZooKeeper 3.10's defaults, from `QuorumPeerConfig` and the classes that read system properties.
  */
 const DEFAULTS: Defaulted = {
   ...AUTH_DEFAULTS,
@@ -76,7 +76,10 @@ const DEFAULTS: Defaulted = {
   emulate353TTLNodes: false,
   containerCheckIntervalMs: 60_000,
   maxContainersPerMinute: 10_000,
+  // ZooKeeper 3.10 has five minutes, which would delete stored znodes after an upgrade.
   maxNeverUsedIntervalMs: 0,
+  multiReadMaxOps: 1_000,
+  multiReadMaxResponseBytes: 64 * 1024 * 1024,
   superDigest: null,
   x509Enabled: false,
   x509SuperUser: null,

@@ -99,7 +99,12 @@ export const intendedRestriction = (
 
 function readAdmin(cfg: Entries): AdminSettings | null {
   if (!readFlag(cfg, 'admin.enableServer', cfg.get('admin.serverPort') !== null)) return null;
-  // ZooKeeper 3.9 reads this interval as microseconds, despite its name.
+  if (cfg.get('admin.enableServer') === null) {
+    const message =
+      'admin.serverPort opens the AdminServer, but ZooKeeper 3.10 keeps it closed; set admin.enableServer to true or false';
+    cfg.warn(cfg.get('admin.serverPort')?.line ?? null, 'admin.serverPort', message);
+  }
+  // ZooKeeper reads this interval as microseconds, despite its name.
   const intervalMs = readInteger(cfg, 'admin.rateLimiterIntervalInMS', 300_000, 0) / 1000;
   return {
     host: readHost(cfg, 'admin.serverAddress'),
@@ -134,6 +139,7 @@ function readAdminTls(cfg: Entries): HttpSettings['tls'] {
   }
   const endpoint: TlsEndpointSettings = {
     ...readEndpoint(cfg, 'ssl.quorum.'),
+    dialling: null,
     clientAuth: needsClientAuth ? 'need' : 'none',
     verifiesClientHost: false,
   };

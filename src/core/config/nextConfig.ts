@@ -69,12 +69,12 @@ function applyIncrement(current: QuorumVerifier, request: ReconfigRequest): Quor
   return new QuorumMaj(servers.values());
 }
 
-/** Parses `server.4=host:2888:3888;2181`. As in ZooKeeper, `server.` is optional and the client port is not. */
+/** Parses `server.4=host:2888:3888;2181`. As in ZooKeeper, `server.` is optional, and a plain or a secure client port is required. */
 function parseJoiner(line: string): QuorumServer {
   const [key, value, ...extra] = split(line, '=');
   if (key === undefined || value === undefined || extra.length > 0) throw badArguments();
   const server = parseQuorumServer(parseSid(key.slice(key.lastIndexOf('.') + 1)), value, null);
-  if (server.clientAddress === null) throw badArguments();
+  if (server.clientAddress === null && server.secureClientAddress === null) throw badArguments();
   return server;
 }
 
@@ -85,11 +85,11 @@ function parseSid(text: string): Sid {
 
 /** The addresses that two servers must not share. Loopback and wildcard addresses may be on different machines. */
 function routableAddresses(server: QuorumServer): readonly Address[] {
-  const { quorumAddress, electionAddresses, clientAddress } = server;
+  const { quorumAddress, electionAddresses, clientAddress, secureClientAddress } = server;
   return [
     quorumAddress,
     ...electionAddresses,
-    ...(clientAddress === null ? [] : [clientAddress]),
+    ...[clientAddress, secureClientAddress].filter((address) => address !== null),
   ].filter((address) => !/^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[[0:]+1?\]):\d+$/.test(address));
 }
 

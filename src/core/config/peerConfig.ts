@@ -22,7 +22,7 @@ export interface PeerConfig extends AuthConfig {
    * for no client port.
    */
   readonly clientAddress: Address | null;
-  /** `secureClientPortAddress:secureClientPort`; null for no TLS port. The network does the TLS. */
+  /** The same for TLS, with `secureClientPortAddress:secureClientPort`. The network does the TLS. */
   readonly secureClientAddress: Address | null;
   /** Maximum number of connections from one client address; 0 or less for no limit. */
   readonly maxClientCnxns: number;
@@ -68,7 +68,7 @@ export interface PeerConfig extends AuthConfig {
 
   /** `autopurge.snapRetainCount` */
   readonly snapRetainCount: number;
-  /** `autopurge.purgeInterval`, in hours; 0 for never. */
+  /** `autopurge.purgeInterval`, in hours, which may be a fraction; 0 for never. */
   readonly purgeIntervalHours: number;
   readonly snapCount: number;
   /** `snapSizeLimitInKb`; 0 or less for no limit. */
@@ -149,6 +149,10 @@ export interface PeerConfig extends AuthConfig {
   readonly maxContainersPerMinute: number;
   /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */
   readonly maxNeverUsedIntervalMs: number;
+  /** `multiRead.maxOps`: how many reads a `multiRead` may have; 0 for no limit. */
+  readonly multiReadMaxOps: number;
+  /** `multiRead.maxResponseBytes`: how much data and how many names it may return; 0 for no limit. */
+  readonly multiReadMaxResponseBytes: number;
   /**
    * `DigestAuthenticationProvider.superDigest`: `user:base64(sha1(user:password))`; null for no
    * super user.

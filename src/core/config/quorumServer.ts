@@ -26,7 +26,7 @@ export interface ServerEndpoint {
 }
 
 const SYNTAX =
-  'host:quorumPort:electionPort[:participant|observer][;[clientAddress:]clientPort], IPv6 hosts in brackets';
+  'host:quorumPort:electionPort[:participant|observer][;[[address:]clientPort][;[address:]secureClientPort]], IPv6 hosts in brackets';
 
 export class QuorumServer {
   readonly sid: Sid;
@@ -35,17 +35,21 @@ export class QuorumServer {
   readonly type: LearnerType;
   /** The address for clients, `host:port`; null if the line has none. */
   readonly clientAddress: Address | null;
+  /** The address for clients that use TLS; null if the line has none. */
+  readonly secureClientAddress: Address | null;
 
   constructor(
     sid: Sid,
     endpoints: readonly [ServerEndpoint, ...ServerEndpoint[]],
     type: LearnerType = 'participant',
     clientAddress: Address | null = null,
+    secureClientAddress: Address | null = null,
   ) {
     this.sid = sid;
     this.endpoints = endpoints;
     this.type = type;
     this.clientAddress = clientAddress;
+    this.secureClientAddress = secureClientAddress;
   }
 
   /** The address on which this server accepts learners when it leads. Uses the first endpoint. */
@@ -71,7 +75,11 @@ export class QuorumServer {
         ({ host, quorumPort, electionPort }) => `${joinHostPort(host, quorumPort)}:${electionPort}`,
       )
       .join('|');
-    return `${addresses}:${this.type}${this.clientAddress === null ? '' : `;${this.clientAddress}`}`;
+    const server = `${addresses}:${this.type}`;
+    const { clientAddress, secureClientAddress } = this;
+    if (secureClientAddress !== null)
+      return `${server};${clientAddress ?? ''};${secureClientAddress}`;
+    return clientAddress === null ? server : `${server};${clientAddress}`;
   }
 }
 
@@ -84,8 +92,8 @@ export function parseQuorumServer(sid: Sid, value: string, line: number | null):
   const fail = (what: string): never => {
     throw new ConfigError(line, `server.${sid}=${value}: ${what}; expected ${SYNTAX}`);
   };
-  const [serverPart = '', clientPart, ...extra] = value.split(';');
-  if (extra.length > 0) return fail('there is more than one ";"');
+  const [serverPart = '', clientPart = '', securePart = '', ...extra] = value.split(';');
+  if (extra.length > 0) return fail('there are more than two ";"');
   const parts = serverPart.split('|').map((address) => parseEndpoint(address.trim(), fail));
   const [first, ...others] = parts;
   if (first === undefined) return fail('there is no address');
@@ -97,8 +105,13 @@ export function parseQuorumServer(sid: Sid, value: string, line: number | null):
   const types = new Set(parts.flatMap((part) => (part.type === null ? [] : [part.type])));
   if (types.size > 1) return fail('its addresses specify different roles');
   const [type = 'participant'] = types;
-  const clientAddress = clientPart === undefined ? null : parseClient(clientPart.trim(), fail);
-  return new QuorumServer(sid, [firstEndpoint, ...otherEndpoints], type, clientAddress);
+  return new QuorumServer(
+    sid,
+    [firstEndpoint, ...otherEndpoints],
+    type,
+    parseClient(clientPart.trim(), fail),
+    parseClient(securePart.trim(), fail),
+  );
 }
 
 type Fail = (what: string) => never;
@@ -131,7 +144,8 @@ function parseLearnerType(text: string, fail: Fail): LearnerType {
   return fail(`"${text}" is not a valid role`);
 }
 
-function parseClient(text: string, fail: Fail): Address {
+function parseClient(text: string, fail: Fail): Address | null {
+  if (text === '') return null;
   const parts = splitHostAndPorts(text) ?? [];
   const [first, second, ...extra] = parts;
   if (first === undefined || extra.length > 0) return fail(`"${text}" is not a client address`);

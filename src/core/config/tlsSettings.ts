@@ -3,9 +3,7 @@
  * contain passwords and only the host's network uses them.
  */
 
-import type { Address } from '../ports/network.ts';
 import { ConfigError } from './configError.ts';
-import { ANY_IPV4_HOST, canonicalHost, isHost, joinHostPort } from './hostPort.ts';
 import type { PropertyEntry } from './javaProperties.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import { isSimilarKey, parseBooleanProperty, parseIntegerProperty } from './zooCfgKeys.ts';
@@ -22,12 +20,19 @@ export interface StoreSettings {
   readonly passwordPath: string | null;
 }
 
-/** The `ssl.*` keys for clients, or the `ssl.quorum.*` keys for other servers. */
-export interface TlsEndpointSettings {
-  readonly prefix: Prefix;
+export interface Stores {
   readonly keyStore: StoreSettings;
   /** Null only if no certificate is ever checked. */
   readonly trustStore: StoreSettings | null;
+}
+
+/** The `ssl.*` keys for clients, or the `ssl.quorum.*` keys for other servers. */
+export interface TlsEndpointSettings {
+  readonly prefix: Prefix;
+  /** The stores for connections that this server accepts. */
+  readonly accepting: Stores;
+  /** The stores for connections that it opens. Null for `ssl.`, because a server never connects to a client. */
+  readonly dialling: Stores | null;
   readonly clientAuth: 'none' | 'want' | 'need';
   /** In ascending order, and never empty. */
   readonly versions: readonly TlsVersion[];
@@ -42,8 +47,14 @@ export interface TlsEndpointSettings {
 }
 
 export interface TlsSettings {
-  /** Null if no client port accepts TLS. */
+  /** Null if no client port accepts TLS at the start. */
   readonly client: TlsEndpointSettings | null;
+  /**
+   * Reads the `ssl.*` keys when a reconfiguration opens the first secure client port. Until then they are unused, and
+   * a mistake in them must not stop the server.
+   * @throws ConfigError
+   */
+  readClient(): TlsEndpointSettings;
   /** Null if the election and quorum ports do not accept TLS. */
   readonly quorum: TlsEndpointSettings | null;
   /** Whether this server uses TLS when it connects to another. */
@@ -64,7 +75,6 @@ export interface Entries {
 type Prefix = 'ssl.' | 'ssl.quorum.';
 
 const DEFAULT_HANDSHAKE_TIMEOUT_MS = 5_000;
-const PORT_MAX = 65_535;
 const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
 /** Java accepts these names but disables the protocols. */
 const OBSOLETE_VERSIONS = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1'];
@@ -81,7 +91,7 @@ const SWITCHES = [
 ];
 
 const ENDPOINT_KEYS = [
-  ...['keyStore', 'trustStore'].flatMap((store) =>
+  ...['keyStore', 'trustStore', 'client.keyStore', 'server.trustStore'].flatMap((store) =>
     ['location', 'password', 'passwordPath', 'type'].map((field) => `${store}.${field}`),
   ),
   'protocol',
@@ -120,40 +130,19 @@ export const isTlsEntry = (entry: PropertyEntry): boolean =>
   // ZooKeeper needs Netty for TLS.
   (entry.key === 'serverCnxnFactory' && entry.value.endsWith('.NettyServerCnxnFactory'));
 
-/** The settings that the core needs: the secure port's address and the `x509` scheme. */
-export function readSecureClientConfig(
+/** The settings of the `x509` scheme, which the core needs. */
+export function readX509Config(
   cfg: Entries,
-  clientAddress: Address | null,
-): Pick<PeerConfig, 'secureClientAddress' | 'x509Enabled' | 'x509SuperUser'> {
-  const secureClientAddress = readSecureClientAddress(cfg, clientAddress);
+  hasSecureClientPort: boolean,
+): Pick<PeerConfig, 'x509Enabled' | 'x509SuperUser'> {
   return {
-    secureClientAddress,
     x509Enabled:
-      secureClientAddress !== null ||
+      hasSecureClientPort ||
       readFlag(cfg, 'client.portUnification', false) ||
       cfg.all().some(isX509Provider),
     // An empty value must not match a certificate with an empty subject.
     x509SuperUser: cfg.get('X509AuthenticationProvider.superUser')?.value || null,
   };
-}
-
-function readSecureClientAddress(cfg: Entries, clientAddress: Address | null): Address | null {
-  const port = cfg.get('secureClientPort');
-  const host = cfg.get('secureClientPortAddress');
-  if (port === null) {
-    if (host === null) return null;
-    throw new ConfigError(host.line, `${host.key} is set, but secureClientPort is not; add it`);
-  }
-  const portNumber = parseIntegerProperty(port, 1, PORT_MAX);
-  if (clientAddress?.endsWith(`:${portNumber}`) === true) {
-    throw invalid(
-      port,
-      'secureClientPort must differ from the plain client port; to serve both on one port, set client.portUnification=true',
-    );
-  }
-  if (host !== null && !isHost(host.value))
-    throw invalid(host, 'expected a host name or IP address');
-  return joinHostPort(host === null ? ANY_IPV4_HOST : canonicalHost(host.value), portNumber);
 }
 
 /** @throws ConfigError for a setting that is invalid, or that asks for protection we do not implement */
@@ -174,6 +163,7 @@ export function readTlsSettings(
       hasSecureClientPort || clientPortUnification
         ? readEndpoint(cfg, 'ssl.')
         : warnUnused(cfg, 'ssl.', 'secureClientPort or client.portUnification=true'),
+    readClient: () => readEndpoint(cfg, 'ssl.'),
     quorum:
       sslQuorum || portUnification
         ? readEndpoint(cfg, 'ssl.quorum.')
@@ -210,13 +200,26 @@ export function readEndpoint(cfg: Entries, prefix: Prefix): TlsEndpointSettings 
   const timeout = cfg.get(`${prefix}handshakeDetectionTimeoutMillis`);
   const timeoutMs = timeout === null ? 0 : parseIntegerProperty(timeout, -(2 ** 31));
   const suites = splitList(cfg.get(`${prefix}ciphersuites`));
+  /** Apache's names describe the role in the handshake: `client.` dials, and `server.` accepts. */
+  const nameFor = (role: 'client.' | 'server.', store: string): string =>
+    cfg.get(`${prefix}${role}${store}.location`)?.value ? prefix + role + store : prefix + store;
+  const keyStore = (name: string): StoreSettings =>
+    readStore(cfg, name, 'this server’s private key and certificate');
+  const trustStore = (name: string): StoreSettings =>
+    readStore(cfg, name, 'the certificates to trust');
   return {
     prefix,
-    keyStore: readStore(cfg, `${prefix}keyStore`, 'this server’s private key and certificate'),
-    trustStore:
-      isQuorum || clientAuth !== 'none'
-        ? readStore(cfg, `${prefix}trustStore`, 'the certificates to trust')
-        : null,
+    accepting: {
+      keyStore: keyStore(`${prefix}keyStore`),
+      trustStore:
+        isQuorum || clientAuth !== 'none' ? trustStore(nameFor('server.', 'trustStore')) : null,
+    },
+    dialling: isQuorum
+      ? {
+          keyStore: keyStore(nameFor('client.', 'keyStore')),
+          trustStore: trustStore(`${prefix}trustStore`),
+        }
+      : null,
     clientAuth,
     versions: readVersions(cfg, prefix),
     cipherSuites: suites.length === 0 ? null : suites,

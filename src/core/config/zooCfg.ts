@@ -3,14 +3,13 @@
  * include the line number.
  */
 
-import type { Address } from '../ports/network.ts';
 import { sid, type Sid } from '../wire/ids.ts';
 import type { AuthConfig } from './authConfig.ts';
 import { isAuthKey, readAuthSettings } from './authKeys.ts';
+import { readClientAddresses } from './clientAddresses.ts';
 import { ConfigError, type ConfigWarning } from './configError.ts';
 import { findSessionIdClashes } from './serverIds.ts';
 import { isMemberKey, buildQuorumVerifier } from './configText.ts';
-import { ANY_IPV4_HOST, canonicalHost, isWildcardHost, joinHostPort } from './hostPort.ts';
 import { parseProperties, type PropertyEntry } from './javaProperties.ts';
 import {
   toConfigError,
@@ -27,15 +26,9 @@ import {
 import type { PeerConfig } from './peerConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
-import {
-  isTlsEntry,
-  readSecureClientConfig,
-  readTlsSettings,
-  type TlsSettings,
-} from './tlsSettings.ts';
+import { isTlsEntry, readTlsSettings, readX509Config, type TlsSettings } from './tlsSettings.ts';
 import {
   FILE_ONLY_KEYS,
-  parseIntegerProperty,
   KEYS_WITHOUT_EFFECT,
   MIN_COMMIT_LOG_COUNT,
   MIN_SNAP_COUNT,
@@ -67,7 +60,6 @@ export interface ParsedConfig {
 
 const NO_SOURCES: ConfigSources = { myid: null, dynamicConfig: null };
 const SUPPORTED_ELECTION_ALG = 3;
-const PORT_MAX = 65_535;
 
 /** The value of `dynamicConfigFile`, if set. The caller must read that file before parsing. */
 export const findDynamicConfigFile = (text: string): string | null =>
@@ -89,7 +81,7 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
   const verifier = readMembers(cfg, sources);
   const own = sources.myid === null ? null : parseMyid(sources.myid);
   const self = own === null ? undefined : verifier?.allMembers.get(own);
-  const clientAddress = readClientAddress(cfg, self?.clientAddress ?? null);
+  const addresses = readClientAddresses(cfg, self);
   const config = withDefaults({
     ...values,
     ...auth,
@@ -98,8 +90,8 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
     sid: own,
     quorumVerifier: verifier,
     learnerType: self?.type ?? readPeerType(cfg) ?? 'participant',
-    clientAddress,
-    ...readSecureClientConfig(cfg, clientAddress),
+    ...addresses,
+    ...readX509Config(cfg, addresses.secureClientAddress !== null),
     ...clampToRange(cfg, values),
   });
   const [problem] = findConfigProblems(config);
@@ -308,36 +300,6 @@ function readPeerType(cfg: ZooCfg): LearnerType | null {
   const type = entry.value.toLowerCase();
   if (type === 'observer' || type === 'participant') return type;
   throw new ConfigError(entry.line, `peerType=${entry.value}: expected participant or observer`);
-}
-
-/**
- * The client address from this server's own line. `clientPort` and `clientPortAddress` must not
- * contradict it (`setupClientPort`).
- */
-function readClientAddress(cfg: ZooCfg, serverLineAddress: Address | null): Address | null {
-  const portEntry = cfg.get('clientPort');
-  const hostEntry = cfg.get('clientPortAddress');
-  const port = portEntry === null ? null : parseIntegerProperty(portEntry, 0, PORT_MAX);
-  // 0 means any free port, which the one in the server's line satisfies.
-  if (port === 0 && serverLineAddress !== null) return serverLineAddress;
-  if (port === null) {
-    if (hostEntry === null) return serverLineAddress;
-    throw new ConfigError(
-      hostEntry.line,
-      'clientPortAddress is set, but clientPort is not; add it',
-    );
-  }
-  const host = hostEntry === null ? ANY_IPV4_HOST : canonicalHost(hostEntry.value);
-  const address = joinHostPort(host, port);
-  if (serverLineAddress === null) return address;
-  const agrees = isWildcardHost(host)
-    ? serverLineAddress.endsWith(`:${port}`)
-    : serverLineAddress === address;
-  if (agrees) return serverLineAddress;
-  throw new ConfigError(
-    cfg.lineOf('clientPort'),
-    `clientPort sets the client address to ${address}, but this server's own line says ${serverLineAddress}; remove clientPort`,
-  );
 }
 
 function clampToRange(cfg: ZooCfg, values: Partial<PeerConfig>): Partial<PeerConfig> {

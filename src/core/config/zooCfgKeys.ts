@@ -72,7 +72,7 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['observerMasterPort', (e) => ({ observerMasterPort: portOrNone(e) })],
   ['observer.reconnectDelayMs', (e) => ({ observerReconnectDelayMs: atLeast0(e) })],
   ['autopurge.snapRetainCount', (e) => ({ snapRetainCount: parseIntegerProperty(e, INT_MIN) })],
-  ['autopurge.purgeInterval', (e) => ({ purgeIntervalHours: atLeast0(e) })],
+  ['autopurge.purgeInterval', (e) => ({ purgeIntervalHours: intervalHours(e) })],
   ['snapCount', (e) => ({ snapCount: parseIntegerProperty(e, INT_MIN) })],
   ['snapSizeLimitInKb', (e) => ({ snapSizeLimitBytes: parseIntegerProperty(e, -1) * KIB })],
   ['preAllocSize', (e) => ({ preAllocSizeBytes: parseIntegerProperty(e, 1) * KIB })],
@@ -126,6 +126,8 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
   ['emulate353TTLNodes', (e) => ({ emulate353TTLNodes: boolean(e) })],
   ['znode.container.maxPerMinute', (e) => ({ maxContainersPerMinute: parseIntegerProperty(e, 1) })],
   ['znode.container.maxNeverUsedIntervalMs', (e) => ({ maxNeverUsedIntervalMs: longMs(e) })],
+  ['multiRead.maxOps', (e) => ({ multiReadMaxOps: atLeast0(e) })],
+  ['multiRead.maxResponseBytes', (e) => ({ multiReadMaxResponseBytes: longBytes(e) })],
   [
     'znode.container.checkIntervalMs',
     (e) => ({ containerCheckIntervalMs: parseIntegerProperty(e, 1) }),
@@ -137,6 +139,7 @@ export const VALUE_KEYS: ReadonlyMap<string, Read> = new Map<string, Read>([
 
 const JVM_ONLY = 'it only tunes the threads or memory of the Java server';
 const GROUP_COMMIT = 'all pending writes are flushed as soon as the previous flush completes';
+const JAVA_CLIENT = 'it configures the Java client';
 const UNSUPPORTED = 'this server does not support that feature';
 
 /**
@@ -199,7 +202,9 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
     'requireClientAuthScheme',
     'ZooKeeper ignores it too; to require SASL, set sessionRequireClientSASLAuth=true',
   ],
-  ['sasl.', 'it configures the Java client'],
+  ['sasl.', JAVA_CLIENT],
+  ['shuffleDnsResponse', JAVA_CLIENT],
+  ['hostProvider.', JAVA_CLIENT],
   ['log.', 'the log goes to standard output'],
   ['root.logger', 'the log goes to standard output'],
   ['jmx.', 'there is no JMX'],
@@ -263,10 +268,33 @@ function fraction(entry: PropertyEntry): number {
   return fail(entry, 'expected a decimal number such as 0.33');
 }
 
+const HOUR_MS = 3_600_000;
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: HOUR_MS,
+  d: 24 * HOUR_MS,
+};
+
+/** A number of hours, or a number with a unit. A negative one means 0, as in ZooKeeper. */
+function intervalHours(entry: PropertyEntry): number {
+  const [, count, unit = 'h'] = /^([+-]?\d{1,10})([a-z]+)?$/.exec(entry.value.toLowerCase()) ?? [];
+  const hours = (Number(count) * (UNIT_MS[unit] ?? Number.NaN)) / HOUR_MS;
+  if (!Number.isNaN(hours)) return Math.max(0, hours);
+  return fail(entry, 'expected a whole number of hours, or of ms, s, m, h or d, as in 30m');
+}
+
 /** A duration that Java reads as a `long`. */
 function longMs(entry: PropertyEntry): number {
   if (/^\d{1,19}$/.test(entry.value)) return Number(entry.value);
   return fail(entry, 'expected a whole number of milliseconds');
+}
+
+/** A size that Java reads as a `long`. A negative one means 0. */
+function longBytes(entry: PropertyEntry): number {
+  if (/^[+-]?\d{1,19}$/.test(entry.value)) return Math.max(0, Number(entry.value));
+  return fail(entry, 'expected a whole number of bytes');
 }
 
 function counter(entry: PropertyEntry): bigint {

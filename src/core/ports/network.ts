@@ -24,6 +24,14 @@ export interface Network {
     accept: (connection: Connection) => ConnectionHandler,
     failed: (reason: string) => void,
   ): Listener;
+  /** On a network with TLS, like `listen` for a client port that accepts only TLS. */
+  readonly listenSecurely?:
+    | ((
+        address: Address,
+        accept: (connection: Connection) => ConnectionHandler,
+        failed: (reason: string) => void,
+      ) => Listener)
+    | undefined;
   /**
    * Opens a connection and reports the result through `opened` or `closed`, never synchronously.
    * The network applies its own timeout (`DIAL_TIMEOUT`); the caller may close earlier.

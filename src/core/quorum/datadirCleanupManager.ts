@@ -20,7 +20,7 @@ export class DatadirCleanupManager {
     this.#scope = scope;
     this.#db = db;
     this.#retainCount = config.snapRetainCount;
-    this.#intervalMs = config.purgeIntervalHours * HOUR_MS;
+    this.#intervalMs = Math.round(config.purgeIntervalHours * HOUR_MS);
   }
 
   /**

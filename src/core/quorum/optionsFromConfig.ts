@@ -22,6 +22,8 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     containerCheckIntervalMs: config.containerCheckIntervalMs,
     maxContainersPerMinute: config.maxContainersPerMinute,
     maxNeverUsedIntervalMs: config.maxNeverUsedIntervalMs,
+    multiReadMaxOps: config.multiReadMaxOps,
+    multiReadMaxResponseBytes: config.multiReadMaxResponseBytes,
     reconfigEnabled: config.reconfigEnabled,
     restrictedReconfig: config.restrictedReconfig,
     writePolicy: config.writePolicy,

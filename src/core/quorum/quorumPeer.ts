@@ -56,6 +56,7 @@ import type {
   PeerStatus,
   SnapshotRequestResult,
 } from './runningPeer.ts';
+import { findClientAddresses } from './reconfiguredPorts.ts';
 import { buildDatabaseOptions, buildServerOptions } from './optionsFromConfig.ts';
 import { takeSnapshotNow } from './snapshotNow.ts';
 
@@ -454,9 +455,8 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     const { active } = this.configs;
     this.observerMasters = ObserverMasters.of(this.config, active, this.world.random);
     this.#election.membersChanged();
-    const address = active.allMembers.get(this.sid)?.clientAddress ?? null;
-    if (address === null || address === previous.allMembers.get(this.sid)?.clientAddress) return;
-    this.cnxnFactory?.moveTo(address);
+    const { cnxnFactory, config } = this;
+    cnxnFactory?.reconfigure(findClientAddresses(cnxnFactory.addresses, config, previous, active));
   }
 
   lookingPeer(sid: Sid, vote: Vote): void {

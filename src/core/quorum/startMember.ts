@@ -39,7 +39,9 @@ export function newCnxnFactory(
 ): ServerCnxnFactory | null {
   const { clientAddress, secureClientAddress } = config;
   const { maxClientCnxns, fourLetterWordWhitelist, dataDir, dataLogDir } = config;
-  if (clientAddress === null && secureClientAddress === null) return null;
+  // A reconfiguration can open a port later.
+  if (clientAddress === null && secureClientAddress === null && !config.reconfigEnabled)
+    return null;
   return new ServerCnxnFactory(world, {
     clientAddress,
     secureClientAddress,

@@ -37,6 +37,7 @@ export function withQuorumSasl(world: World, config: PeerConfig): World {
 }
 
 class AuthenticatingNetwork implements Network {
+  readonly listenSecurely: Network['listenSecurely'];
   readonly #world: World;
   readonly #config: PeerConfig;
   readonly #events: HandshakeEvents;
@@ -44,6 +45,7 @@ class AuthenticatingNetwork implements Network {
 
   constructor(world: World, config: PeerConfig) {
     this.#world = world;
+    this.listenSecurely = world.network.listenSecurely?.bind(world.network);
     this.#config = config;
     this.#events = new HandshakeEvents(world.probe, config);
     this.#passwords = jaasPasswords(config, config.quorumServerLoginContext);

@@ -17,6 +17,7 @@ import { readMultiRequest, writeMultiResponse, type MultiResult } from '../wire/
 import { OpCode, Xid } from '../wire/opCodes.ts';
 import type { TxnHeader } from '../wire/txns.ts';
 import { assert } from '../base/assert.ts';
+import { countOperation, lastOpOf } from './operationStats.ts';
 import { handleLocalRequest } from './readOperations.ts';
 import type { Request } from './request.ts';
 import type { RequestProcessor } from './requestProcessor.ts';
@@ -53,6 +54,8 @@ export class FinalRequestProcessor implements RequestProcessor {
       this.#sessionMoved(request, cnxn);
       return;
     }
+    // As in ZooKeeper, a refused write is not counted, but a failed read or multi is.
+    if (errorCode === null) countOperation(this.#server.counters, request.type);
     if (request.type === OpCode.createSession && errorCode === null) {
       this.#recordReply(request, cnxn, lastZxid, ErrorCode.Ok, isWrite);
       this.#server.finishSessionInit(cnxn, true);
@@ -250,37 +253,3 @@ function required<T extends string | Stat>(value: T | null): T {
   assert(value !== null, 'a successful multi operation must have a result');
   return value;
 }
-
-/** The names that `cons` prints as `lop`. */
-const LAST_OPS: ReadonlyMap<number, string> = new Map<number, string>([
-  [OpCode.ping, 'PING'],
-  [OpCode.createSession, 'SESS'],
-  [OpCode.multi, 'MULT'],
-  [OpCode.multiRead, 'MLTR'],
-  [OpCode.create, 'CREA'],
-  [OpCode.create2, 'CREA'],
-  [OpCode.createTTL, 'CREA'],
-  [OpCode.createContainer, 'CREA'],
-  [OpCode.delete, 'DELE'],
-  [OpCode.deleteContainer, 'DELE'],
-  [OpCode.setData, 'SETD'],
-  [OpCode.reconfig, 'RECO'],
-  [OpCode.setACL, 'SETA'],
-  [OpCode.closeSession, 'CLOS'],
-  [OpCode.sync, 'SYNC'],
-  [OpCode.exists, 'EXIS'],
-  [OpCode.getData, 'GETD'],
-  [OpCode.setWatches, 'SETW'],
-  [OpCode.setWatches2, 'STW2'],
-  [OpCode.addWatch, 'ADDW'],
-  [OpCode.getACL, 'GETA'],
-  [OpCode.getChildren, 'GETC'],
-  [OpCode.getChildren2, 'GETC'],
-  [OpCode.getAllChildrenNumber, 'GETACN'],
-  [OpCode.checkWatches, 'CHKW'],
-  [OpCode.removeWatches, 'REMW'],
-  [OpCode.whoAmI, 'HOMI'],
-  [OpCode.getEphemerals, 'GETE'],
-]);
-
-const lastOpOf = (type: number): string => LAST_OPS.get(type) ?? 'NA';

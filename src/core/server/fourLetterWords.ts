@@ -32,7 +32,7 @@ type Word = (typeof WORDS)[number];
 
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
 /** The release whose protocol this server implements. */
-const ZOOKEEPER_RELEASE = '3.9.6';
+const ZOOKEEPER_RELEASE = '3.10.0';
 
 /**
  * The version in `srvr`, `stat`, `mntr` and `envi`, in ZooKeeper's form so that tools can parse it.
@@ -209,8 +209,8 @@ function confText(factory: ServerCnxnFactory, server: ZooKeeperServer, sizeText:
   const { options } = factory;
   const roleLines = server.confLines();
   const lines = [
-    `clientPort=${portOf(factory.clientAddress)}`,
-    `secureClientPort=${portOf(options.secureClientAddress)}`,
+    `clientPort=${portOf(factory.addresses.clientAddress)}`,
+    `secureClientPort=${portOf(factory.addresses.secureClientAddress)}`,
     `dataDir=${versionFolderOf(options.dataDir)}`,
     `dataDirSize=${sizeText}`,
     `dataLogDir=${versionFolderOf(options.dataLogDir)}`,

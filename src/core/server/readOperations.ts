@@ -181,17 +181,35 @@ function getEphemerals(
   };
 }
 
-/** Each read succeeds or fails independently, and none can set a watch. */
+/**
+ * Each read succeeds or fails independently, and none can set a watch. The limits exist because a small request can
+ * name one large znode thousands of times.
+ */
 function multiRead(
   server: ZooKeeperServer,
   request: Request,
   ops: readonly MultiOp[],
   cnxn: ServerCnxn,
 ): ReplyBody {
-  const results = ops.map((op) => readOne(server, request, op, cnxn));
+  const { multiReadMaxOps, multiReadMaxResponseBytes } = server.options;
+  if (multiReadMaxOps > 0 && ops.length > multiReadMaxOps) throw refusal(ErrorCode.BadArguments);
+  let remainingBytes = multiReadMaxResponseBytes || Infinity;
+  const results = ops.map((op) => {
+    const result = readOne(server, request, op, cnxn);
+    remainingBytes -= countResultBytes(result);
+    if (remainingBytes < 0) throw refusal(ErrorCode.BadArguments);
+    return result;
+  });
   return (writer) => {
     writeMultiResponse(writer, results);
   };
+}
+
+/** ZooKeeper's estimate: a znode's data, or each child's name and the four bytes of its length. */
+function countResultBytes(result: MultiResult): number {
+  if (result.type === OpCode.getData) return result.data?.length ?? 0;
+  if (result.type !== OpCode.getChildren) return 0;
+  return result.children.reduce((sum, name) => sum + name.length + 4, 0);
 }
 
 function readOne(

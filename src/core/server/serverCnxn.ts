@@ -58,6 +58,7 @@ export type DisconnectReason =
   | 'failed_handshake'
   | 'unknown_request_type'
   | 'slow_reader'
+  | 'shed_connections_command'
   | 'malformed_frame'
   | 'not_serving';
 

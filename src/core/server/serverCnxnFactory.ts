@@ -6,10 +6,11 @@
 
 import { assert } from '../base/assert.ts';
 import { ServerMetrics } from '../base/serverMetrics.ts';
-import type { Address, Connection, ConnectionHandler, Listener } from '../ports/network.ts';
+import type { Address, Connection, ConnectionHandler } from '../ports/network.ts';
 import type { World } from '../ports/world.ts';
 import type { SessionId } from '../wire/ids.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
+import { type ClientAddresses, ClientPorts } from './clientPorts.ts';
 import { ExpiryQueue } from './expiryQueue.ts';
 import { runFourLetterWord, decodeFourLetterWord } from './fourLetterWords.ts';
 import { ServerCnxn, type DisconnectReason } from './serverCnxn.ts';
@@ -23,10 +24,7 @@ export interface FileDescriptors {
   readonly maxCount: number;
 }
 
-export interface ServerCnxnFactoryOptions {
-  /** At least one of the two ports is set. The network decides which of them uses TLS. */
-  readonly clientAddress: Address | null;
-  readonly secureClientAddress: Address | null;
+export interface ServerCnxnFactoryOptions extends ClientAddresses {
   /** Maximum number of connections from one host to each port; 0 for no limit. */
   readonly maxClientCnxns: number;
   /**
@@ -59,9 +57,7 @@ export class ServerCnxnFactory {
   readonly #sessions = new Map<SessionId, ServerCnxn>();
   readonly #countsByHost = new Map<string, number>();
   readonly #expiryQueue: ExpiryQueue<ServerCnxn>;
-  #clientAddress: Address | null;
-  #plainListener: Listener | null = null;
-  #secureListener: Listener | null = null;
+  readonly #ports: ClientPorts;
   #state: ListenState = 'initial';
   #server: ZooKeeperServer | null = null;
   /** For the log: why a server that is part of a quorum refuses clients. The next `setServer` clears it. */
@@ -70,7 +66,9 @@ export class ServerCnxnFactory {
   constructor(world: World, options: ServerCnxnFactoryOptions) {
     this.world = world;
     this.options = options;
-    this.#clientAddress = options.clientAddress;
+    this.#ports = new ClientPorts(world, options, (connection, isSecurePort) =>
+      this.#accept(connection, isSecurePort),
+    );
     this.#expiryQueue = new ExpiryQueue(world.clock, SESSIONLESS_CNXN_TIMEOUT_MS, (cnxns) => {
       this.#expire(cnxns);
     });
@@ -81,55 +79,27 @@ export class ServerCnxnFactory {
     assert(this.#state === 'initial', 'the client port has already been started');
     this.#state = 'listening';
     this.#expiryQueue.start();
-    this.#plainListener = this.#listen(this.#clientAddress, false, failed);
-    this.#secureListener = this.#listen(this.options.secureClientAddress, true, failed);
+    this.#ports.open(failed);
   }
 
-  /** The address of the port without TLS, which a reconfiguration can change. */
-  get clientAddress(): Address | null {
-    return this.#clientAddress;
+  /** The current addresses. Those in `options` applied at the start. */
+  get addresses(): ClientAddresses {
+    return this.#ports.addresses;
   }
 
-  /**
-   * Moves the port after a reconfiguration, and keeps the open connections. If the new port cannot be
-   * opened, the server continues without one, because the ensemble may need its vote. A server that
-   * accepts only TLS gets no plaintext port.
-   */
-  moveTo(address: Address): void {
-    if (address === this.#clientAddress) return;
-    if (this.#clientAddress === null) {
-      this.#warn(`the reconfigured address ${address} stays closed: this server accepts only TLS`);
-      return;
+  /** Applies a reconfiguration. As in ZooKeeper, a port that moves keeps its connections, and one that closes does not. */
+  reconfigure(addresses: ClientAddresses): void {
+    this.#ports.change(addresses);
+    for (const cnxn of [...this.#cnxns]) {
+      const address = cnxn.isSecurePort ? addresses.secureClientAddress : addresses.clientAddress;
+      if (address === null) cnxn.closeAfterReplies('server_shutdown');
     }
-    this.#clientAddress = address;
-    if (this.#state !== 'listening') return;
-    this.#plainListener?.close();
-    this.#plainListener = this.#listen(address, false, (reason) => {
-      this.#warn(`clients cannot connect at the reconfigured address ${address}: ${reason}`);
-    });
-  }
-
-  #warn(message: string): void {
-    const { probe } = this.world;
-    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
-  }
-
-  #listen(
-    address: Address | null,
-    isSecurePort: boolean,
-    failed: (reason: string) => void,
-  ): Listener | null {
-    if (address === null) return null;
-    const accept = (connection: Connection) => this.#accept(connection, isSecurePort);
-    return this.world.network.listen('client', address, accept, failed);
   }
 
   /** Stops listening and closes all connections. */
   shutdown(): void {
     this.#state = 'shutdown';
-    this.#plainListener?.close();
-    this.#secureListener?.close();
-    this.#plainListener = this.#secureListener = null;
+    this.#ports.close();
     this.#server = null;
     this.#expiryQueue.stop();
     this.#closeAll();
@@ -151,6 +121,13 @@ export class ServerCnxnFactory {
   /** Closes all connections, but lets the replies that were already written arrive. */
   closeAllAfterReplies(): void {
     for (const cnxn of [...this.#cnxns]) cnxn.closeAfterReplies('server_shutdown');
+  }
+
+  /** Closes each connection with this probability, from 0 to 1, and returns how many it closed. Sessions stay. */
+  shedConnections(probability: number): number {
+    const shed = [...this.#cnxns].filter(() => this.world.random.uint32() < probability * 2 ** 32);
+    for (const cnxn of shed) cnxn.close('shed_connections_command');
+    return shed.length;
   }
 
   /** Runs `task` and then sends its replies, in one write for each connection. */

@@ -44,6 +44,10 @@ export interface ServerOptions {
   readonly maxContainersPerMinute: number;
   /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */
   readonly maxNeverUsedIntervalMs: number;
+  /** `multiRead.maxOps`: how many reads a `multiRead` may have; 0 for no limit. */
+  readonly multiReadMaxOps: number;
+  /** `multiRead.maxResponseBytes`: how much data and how many names it may return; 0 for no limit. */
+  readonly multiReadMaxResponseBytes: number;
   readonly reconfigEnabled: boolean;
   /** See `PeerConfig.restrictedReconfig`. */
   readonly restrictedReconfig?: true | undefined;
@@ -61,7 +65,7 @@ export interface ServerOptions {
   readonly auth: AuthConfig;
 }
 
-/** ZooKeeper 3.9's defaults for a server with this tick time. */
+/** The defaults for a server with this tick time. */
 export function defaultServerOptions(serverId: bigint, tickTimeMs: number): ServerOptions {
   return {
     serverId,
@@ -78,6 +82,8 @@ export function defaultServerOptions(serverId: bigint, tickTimeMs: number): Serv
     containerCheckIntervalMs: 60_000,
     maxContainersPerMinute: 10_000,
     maxNeverUsedIntervalMs: 0,
+    multiReadMaxOps: 1_000,
+    multiReadMaxResponseBytes: 64 * 1024 * 1024,
     reconfigEnabled: false,
     enforceQuota: false,
     skipACL: false,

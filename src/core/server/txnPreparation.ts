@@ -14,6 +14,7 @@ import {
   ttlToEphemeralOwner,
 } from '../tree/ephemeralType.ts';
 import { CONFIG_NODE, isSpecialPath, sequentialPath, validatePath } from '../tree/paths.ts';
+import { findQuotaProblem } from '../tree/quotas.ts';
 import type {
   CheckVersionRequest,
   CreateRequest,
@@ -78,12 +79,7 @@ export class TxnPreparation {
       type === OpCode.createContainer ? { ...body, flags: CreateMode.CONTAINER } : body;
     this.#checkPolicy(request, 'create', effective);
     const parentPath = parentOf(body.path);
-    const acl = fixupACL(
-      body.path,
-      request.authInfo,
-      body.acl,
-      this.#server.options.optionalSchemes,
-    );
+    const acl = fixupACL(body.path, request.authInfo, body.acl, this.#server.optionalSchemes);
     const parent = this.pendingTree.node(parentPath);
     this.#checkACL(request, parent.acl, Perms.CREATE, body.path);
     const path = isSequential(mode) ? sequentialPath(body.path, parent.stat.cversion) : body.path;
@@ -92,6 +88,7 @@ export class TxnPreparation {
     if (this.#ephemeralType(parent) === 'NORMAL') {
       throw refusal(ErrorCode.NoChildrenForEphemerals, path);
     }
+    this.#checkQuotaData(path, body.data);
     this.#checkQuota(path, sizeOf(body.data), 1);
     const parentCVersion = (parent.stat.cversion + 1) | 0;
     this.pendingTree.update(stamp.zxid, parentPath, parent, {
@@ -124,8 +121,7 @@ export class TxnPreparation {
 
   /**
    * Deletes an empty container or expired TTL node on the server's own request. A client's request
-   * is rejected. ZooKeeper accepts this op code from any client, for any empty node, without
-   * checking the ACL.
+   * is rejected, because this op code has no ACL check.
    */
   deleteContainer(request: Request, path: string, stamp: TxnStamp): Txn {
     if (request.sessionId !== 0n) throw refusal(ErrorCode.BadArguments, path);
@@ -145,6 +141,7 @@ export class TxnPreparation {
     validatePath(body.path);
     const node = this.pendingTree.node(body.path);
     this.#checkACL(request, node.acl, Perms.WRITE, body.path);
+    this.#checkQuotaData(body.path, body.data);
     this.#checkQuota(body.path, sizeOf(body.data) - node.dataLength, 0);
     const version = nextVersion(node.stat.version, body.version, body.path);
     this.pendingTree.update(stamp.zxid, body.path, node, {
@@ -179,12 +176,7 @@ export class TxnPreparation {
     this.#checkSession(request);
     this.#checkPolicy(request, 'setACL', body);
     validatePath(body.path);
-    const acl = fixupACL(
-      body.path,
-      request.authInfo,
-      body.acl,
-      this.#server.options.optionalSchemes,
-    );
+    const acl = fixupACL(body.path, request.authInfo, body.acl, this.#server.optionalSchemes);
     const node = this.pendingTree.node(body.path);
     this.#checkACL(request, node.acl, Perms.ADMIN, body.path);
     const version = nextVersion(node.stat.aversion, body.version, body.path);
@@ -306,6 +298,16 @@ export class TxnPreparation {
     throw refusal(ErrorCode.NoAuth, path);
   }
 
+  /** Only new writes are refused. A malformed quota that is already stored still loads, and limits nothing. */
+  #checkQuotaData(path: string, data: Uint8Array | null): void {
+    const problem = findQuotaProblem(path, data);
+    if (problem === null) return;
+    const { probe } = this.#server.world;
+    const message = `refused a write to the quota znode ${path}: ${problem}`;
+    if (probe.watches('peer')) probe.emit({ topic: 'peer', type: 'warning', message });
+    throw refusal(ErrorCode.BadArguments, path);
+  }
+
   #checkQuota(path: string, bytesDiff: number, countDiff: number): void {
     if (!this.#server.options.enforceQuota) return;
     const exceeded = this.#server.db.tree.checkQuota(path, bytesDiff, countDiff);
@@ -341,10 +343,11 @@ function parentOfDeleted(path: string): string {
 
 /**
  * The version after this write. Throws BadVersion unless `expected` is the current version or -1.
+ * A version that has wrapped around skips -1, because a client could not ask for that one (ZOOKEEPER-4743).
  */
 function nextVersion(current: number, expected: number, path: string): number {
   if (expected !== -1 && expected !== current) throw refusal(ErrorCode.BadVersion, path);
-  return (current + 1) | 0;
+  return current === -2 ? 0 : (current + 1) | 0;
 }
 
 /** As in ZooKeeper, the operation makes a container, not the flag: a plain create with that flag is persistent. */

@@ -124,6 +124,11 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     return [];
   }
 
+  /** The ACL schemes that writes may use now, in addition to `digest` and `ip`. */
+  get optionalSchemes(): readonly string[] {
+    return this.options.optionalSchemes;
+  }
+
   /**
    * The text of the configuration that a `reconfig` request with this zxid asks for. Throws
    * `KeeperError` if the change is not possible now. Only a leader can reconfigure.

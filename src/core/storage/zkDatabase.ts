@@ -106,6 +106,9 @@ export class ZKDatabase {
       digestEnabled: options.digestEnabled,
       extendedTypesEnabled: options.extendedTypesEnabled,
       emulate353TTLNodes: options.emulate353TTLNodes,
+      ttlNodeChanged: (change: 'created' | 'deleted'): void => {
+        metrics.counters[`ttl_node_${change}_count`] += 1;
+      },
       digestMismatched: (mismatch: { zxid: Zxid; expected: bigint; actual: bigint }): void => {
         metrics.counters.digest_mismatches_count += 1;
         if (probe.watches('storage')) {

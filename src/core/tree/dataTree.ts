@@ -46,12 +46,14 @@ export class DataTree {
   readonly #digestLog: DigestLog;
   readonly #digestEnabled: boolean;
   readonly #ttlSettings: TTLSettings;
+  readonly #ttlNodeChanged: DataTreeOptions['ttlNodeChanged'];
   readonly #switches: RuleSwitches | undefined;
 
   /** Builds the initial tree of a new ensemble, or wraps `contents` loaded by `TreeLoader`. */
   constructor(options: DataTreeOptions = {}, contents: TreeContents = emptyContents(options)) {
     this.#digestEnabled = options.digestEnabled ?? true;
     this.#ttlSettings = options;
+    this.#ttlNodeChanged = options.ttlNodeChanged;
     this.#switches = options.switches;
     this.#digestLog = new DigestLog(options.digestMismatched ?? (() => undefined));
     this.#nodes = contents.nodes;
@@ -158,7 +160,7 @@ export class DataTree {
 
   /** Restores a reconnected client's watches, firing those whose changes it missed. */
   setWatches(watches: WatchesToSet, watcher: ServerWatcher): void {
-    this.#watches.setWatches(watches, watcher, (path) => this.getNode(path));
+    this.#watches.setWatches(watches, watcher, this);
   }
 
   containsWatcher(path: string, type: WatcherType, watcher: ServerWatcher): boolean {
@@ -224,6 +226,7 @@ export class DataTree {
     this.#adoptChild(parent, child, node.parentCVersion, causedBy);
     this.#nodes.put(child);
     this.#owned.add(path, ephemeralOwner);
+    if (this.#owned.isTTL(ephemeralOwner)) this.#ttlNodeChanged?.('created');
     this.#quotas.nodeCreated(path, child.dataLength);
     if (!this.#watches.isEmpty)
       this.#watches.nodeCreated(this.#eventSubject(child), this.#eventSubject(parent), causedBy);
@@ -426,6 +429,7 @@ export class DataTree {
   #removeNode(node: DataNode): void {
     this.#aclCache.removeUsage(node.acl);
     this.#owned.remove(node.path, node.ephemeralOwner);
+    if (this.#owned.isTTL(node.ephemeralOwner)) this.#ttlNodeChanged?.('deleted');
     this.#nodes.remove(node);
   }
 

@@ -32,6 +32,10 @@ export class OwnedNodes {
     return this.#ephemerals.get(session) ?? NO_PATHS;
   }
 
+  isTTL(owner: bigint): boolean {
+    return owner !== 0n && this.#specialSet(owner) === this.#ttls;
+  }
+
   add(path: string, owner: bigint): void {
     if (owner === 0n) return;
     const special = this.#specialSet(owner);

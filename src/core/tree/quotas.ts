@@ -6,8 +6,14 @@
 
 import type { DataNode } from './dataNode.ts';
 import type { NodeHashMap } from './nodeHashMap.ts';
-import { childPath, parentPath, QUOTA_ZOOKEEPER, ROOT } from './paths.ts';
-import { formatStatsTrack, parseStatsTrack, type StatsTrack, statValue } from './statsTrack.ts';
+import { childName, childPath, parentPath, QUOTA_ZOOKEEPER, ROOT } from './paths.ts';
+import {
+  formatStatsTrack,
+  isValidStatsTrack,
+  parseStatsTrack,
+  type StatsTrack,
+  statValue,
+} from './statsTrack.ts';
 
 const LIMIT_NODE = 'zookeeper_limits';
 const STAT_NODE = 'zookeeper_stats';
@@ -27,6 +33,14 @@ export interface QuotaExceeded {
 }
 
 const QUOTA_PREFIX = `${QUOTA_ZOOKEEPER}/`;
+
+/** Why a client may not write this data to a quota's limit or stat znode. Null if it may, and for any other znode. */
+export function findQuotaProblem(path: string, data: Uint8Array | null): string | null {
+  if (!path.startsWith(QUOTA_PREFIX) || ![LIMIT_NODE, STAT_NODE].includes(childName(path)))
+    return null;
+  if (parentPath(path) === QUOTA_ZOOKEEPER) return 'the root cannot have a quota';
+  return isValidStatsTrack(data) ? null : 'expected data such as count=10,bytes=1000';
+}
 
 export class Quotas {
   readonly #nodes: NodeHashMap;

@@ -15,6 +15,8 @@ export interface DataTreeOptions extends TTLSettings {
   readonly digestEnabled?: boolean;
   /** Called on each digest mismatch, which means this server's data differs from the ensemble's. */
   readonly digestMismatched?: (mismatch: DigestMismatch) => void;
+  /** Called when a transaction creates or deletes a TTL znode. */
+  readonly ttlNodeChanged?: (change: 'created' | 'deleted') => void;
   readonly switches?: RuleSwitches | undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * A table of common failures, with their log messages in ZooKeeper 3.4 to 3.9, their causes and
+ * A table of common failures, with their log messages in ZooKeeper 3.4 to 3.10, their causes and
  * their remedies. The first matching row wins, and fallback rows are tried last. Failures that take
  * several logs or a timeline to detect, such as a slow disk, a pause or a network partition, are in
  * `causes/`. Pure.
@@ -24,7 +24,7 @@ const TABLE = {
     patterns: [/^(?:Unable to start|Problem starting) AdminServer/],
     title: '{servers} could not start the AdminServer: {reason}.',
     cause:
-      'Since 3.5, ZooKeeper opens an HTTP port, 8080 by default, which other programs often use. A standalone server exits if that fails; an ensemble member runs without it.',
+      'The AdminServer is an HTTP port, 8080 by default, which other programs often use. ZooKeeper 3.5 to 3.9 opens it unless it is disabled. A standalone server exits if that fails; an ensemble member runs without it.',
     remedy: 'Set admin.serverPort to a free port, or set admin.enableServer=false.',
   },
   metricsPort: {
@@ -245,7 +245,7 @@ const TABLE = {
     title: '{servers} could not load a Java class or method: {reason}.',
     cause: 'The Java version or the class path does not fit this build of ZooKeeper.',
     remedy:
-      'Install the binary release (-bin.tar.gz), remove jars of other versions, and use a Java version that the release supports.',
+      'Install the binary release (-bin.tar.gz), remove jars of other versions, and use a Java version that the release supports. Since 3.10, a project that embeds ZooKeeper must add netty-handler itself to use TLS.',
   },
   lostLock: {
     kind: 'stoppedServer',
@@ -648,6 +648,15 @@ const TABLE = {
     cause:
       'A subtree has more znodes or bytes than its quota. Writes fail only for a hard quota with enforceQuota on.',
     remedy: 'Delete znodes under the path in the log, or raise the quota.',
+  },
+  malformedQuota: {
+    kind: 'malformedQuota',
+    certainty: 'certain',
+    patterns: [/^Rejecting (?:malformed quota data write|quota \w+ node with empty namespace)/],
+    title: '{servers} refused a write to a quota’s znode.',
+    cause:
+      'A client wrote malformed data to zookeeper_limits or zookeeper_stats, or set a quota on the root. The write failed with BadArguments, so that quota was not set.',
+    remedy: 'Set the quota with setquota in zkCli.sh, on a znode below the root.',
   },
   slowClient: {
     kind: 'slowClient',

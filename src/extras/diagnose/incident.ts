@@ -203,6 +203,7 @@ export type CauseKind =
   | 'clientAhead'
   | 'wrongProtocol'
   | 'quotaExceeded'
+  | 'malformedQuota'
   | 'slowClient'
   | 'wrongSetting'
   | 'roomProblem';

@@ -1,5 +1,5 @@
 /**
- * Parses the relevant log messages of ZooKeeper 3.4 to 3.9 into events. Warnings and errors that
+ * Parses the relevant log messages of ZooKeeper 3.4 to 3.10 into events. Warnings and errors that
  * match no pattern become `unrecognized` instead of being dropped. Pure.
  */
 

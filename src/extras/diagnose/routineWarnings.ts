@@ -21,9 +21,11 @@ const ROUTINE: readonly RegExp[] = [
   /^zookeeper\.ssl\.\S+ not specified/,
   /^skipACL is set, reconfig operation will skip ACL checks/,
   /^Got EOF exception while reading the digest/,
+  /^The configuration numWorkerThreads and maxQueueSize are deprecated and ignored/,
   // The same from `tabkeeper server`, after the name of its zoo.cfg.
   /: the ensemble cannot tolerate a failure; /,
   /: \d+ participants tolerate no more failures than /,
+  /: admin\.serverPort opens the AdminServer, /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
   // The messages that were repeated are judged themselves. They may be harmless, such as frequent snapshots.

@@ -217,6 +217,10 @@ const TRANSLATIONS: readonly (readonly [RegExp, Translate])[] = [
     /^A client cannot resume session (0x\w+)/,
     (id) => `Invalid session ${id} for client unknown, probably expired`,
   ],
+  [
+    /^refused a write to the quota znode (.*): /,
+    (path) => `Rejecting malformed quota data write to ${path}`,
+  ],
   [/^quota of (.*)/, (rest) => `Quota exceeded: ${rest}`],
   [
     /^Starting without a new snapshot, which could not be written: (.*)/,

@@ -14,6 +14,7 @@ import { dirname } from 'node:path';
 import { errorMessage } from '../../core/base/errors.ts';
 import { isMemberKey, parseQuorumVerifier, withoutVersion } from '../../core/config/configText.ts';
 import { parseProperties } from '../../core/config/javaProperties.ts';
+import type { QuorumServer } from '../../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../../core/config/quorumVerifier.ts';
 import type { ConfigStore, StoredConfigs } from '../../core/storage/configStore.ts';
 import { failure, type StorageDone, type StorageResult } from '../../core/storage/storageError.ts';
@@ -74,10 +75,9 @@ export class DynamicConfigFiles implements ConfigStore {
       replaceFile(`${file}.bak`, readFileSync(file), file);
     }
     syncFolder(dirname(file));
-    const hasClientAddress = (active.allMembers.get(this.#sid)?.clientAddress ?? null) !== null;
     // Only a file that was Latin-1 is not valid UTF-8. It stays Latin-1, or a folder's name would change.
     const isLatin1 = Buffer.from(text, 'latin1').equals(readFileSync(file));
-    const edited = withDynamicConfigFile(text, dynamicFile, hasClientAddress);
+    const edited = withDynamicConfigFile(text, dynamicFile, active.allMembers.get(this.#sid));
     replaceFile(file, Buffer.from(edited, isLatin1 ? 'latin1' : 'utf8'), file);
     this.#active = active;
   }
@@ -85,15 +85,16 @@ export class DynamicConfigFiles implements ConfigStore {
 
 /**
  * Replaces the lines that describe the members with `dynamicConfigFile`. Unlike ZooKeeper, this keeps comments and the
- * order of the other lines. `clientPort` stays unless the server's own line has a client address (ZOOKEEPER-2847).
+ * order of the other lines. `clientPort` and `secureClientPort` stay unless the server's own line has that address (ZOOKEEPER-2847).
  */
 function withDynamicConfigFile(
   text: string,
   dynamicFile: string,
-  hasClientAddress: boolean,
+  self: QuorumServer | undefined,
 ): string {
   const replaced = ['dynamicConfigFile', 'peerType'];
-  if (hasClientAddress) replaced.push('clientPort', 'clientPortAddress');
+  if (self?.clientAddress) replaced.push('clientPort', 'clientPortAddress');
+  if (self?.secureClientAddress) replaced.push('secureClientPort', 'secureClientPortAddress');
   const firstLines = new Set(
     parseProperties(text)
       .filter(({ key }) => isMemberKey(key) || replaced.includes(key))

@@ -2,6 +2,7 @@
 
 import type { LookupAddress } from 'node:dns';
 import { createServer, isIP, type Server, type Socket } from 'node:net';
+import { ConfigError } from '../../core/config/configError.ts';
 import { ANY_IPV4_HOST, parsePort, splitHostAndPorts } from '../../core/config/hostPort.ts';
 import type {
   Address,
@@ -34,7 +35,12 @@ interface ReservedPort {
 
 /** Chooses the TLS handshake for a connection. Null means plaintext. */
 export interface TransportSecurity {
-  accepting(port: Port, address: Address): Handshake | null;
+  accepting(port: Port): Handshake | null;
+  /**
+   * Only a server's security has this.
+   * @throws ConfigError if the stores for clients are missing or cannot be loaded
+   */
+  acceptingSecureClients?(): Handshake;
   connecting(host: string): Handshake | null;
 }
 
@@ -56,7 +62,7 @@ export class TcpNetwork implements Network {
    * Binds a port ahead of {@link listen}. Until then, connections wait and the port does not keep
    * the process alive. Rejects with the reason that `listen` would pass to `failed`. Resolves with the
    * address to listen on, in which port 0 is replaced by the port that the system chose.
-   * Listening for clients on any other address gives up the reservations.
+   * Listening on any other address gives up the reservations.
    */
   reserve(address: Address): Promise<Address> {
     return new Promise((resolve, reject) => {
@@ -80,7 +86,32 @@ export class TcpNetwork implements Network {
     accept: (connection: Connection) => ConnectionHandler,
     failed: (reason: string) => void,
   ): Listener {
-    const handshake = this.#security?.accepting(port, address) ?? null;
+    return this.#listen(port, address, this.#security?.accepting(port) ?? null, accept, failed);
+  }
+
+  listenSecurely(
+    address: Address,
+    accept: (connection: Connection) => ConnectionHandler,
+    failed: (reason: string) => void,
+  ): Listener {
+    try {
+      const handshake = this.#security?.acceptingSecureClients?.();
+      if (handshake === undefined) throw new ConfigError(null, 'this server has no TLS');
+      return this.#listen('client', address, handshake, accept, failed);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      setImmediate(() => failed(error.message));
+      return { close: () => {} };
+    }
+  }
+
+  #listen(
+    port: Port,
+    address: Address,
+    handshake: Handshake | null,
+    accept: (connection: Connection) => ConnectionHandler,
+    failed: (reason: string) => void,
+  ): Listener {
     const connected = (socket: Socket): void => {
       this.#setKeepAlive(socket, port);
       const connection =
@@ -89,8 +120,8 @@ export class TcpNetwork implements Network {
           : new HandshakeConnection(this.#nextId(), socket, handshake);
       connection.handle(accept(connection));
     };
-    // A saved reconfiguration has moved the port, possibly to the same number on another interface.
-    if (port === 'client' && !this.#reserved.has(address)) this.#closeReserved();
+    // A saved reconfiguration may have closed a client port, or moved it to the same number on another interface.
+    if (!this.#reserved.has(address)) this.#closeReserved();
     const server =
       this.#takeReserved(address, connected) ??
       openPort(address, this.#ownLookups, connected, ({ message }) => failed(message));

@@ -321,7 +321,7 @@ export class SimEnsemble {
   }
 
   clientAddress(sid: Sid | number): Address {
-    return this.loadedPeer(sid)?.cnxnFactory?.clientAddress ?? `${machineName(sid)}:2181`;
+    return this.loadedPeer(sid)?.cnxnFactory?.addresses.clientAddress ?? `${machineName(sid)}:2181`;
   }
 
   /** Creates a machine for a client. */

@@ -492,6 +492,7 @@ test(
     const lines = [
       ...alone(0),
       `clientPortAddress=${HOST}`,
+      'admin.enableServer=true',
       'admin.serverPort=0',
       `admin.serverAddress=${HOST}`,
     ];

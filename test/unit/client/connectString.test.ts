@@ -20,6 +20,7 @@ test('an invalid connect string is named in the error', () => {
   expect(() => parseConnectString(missing())).toThrow('undefined names no server: expected host:p');
   expect(() => parseConnectString('a:1,b:x/app')).toThrow('"b:x" in "a:1,b:x/app"');
   expect(() => parseConnectString('a:0')).toThrow('is not a valid host:port');
+  expect(() => parseConnectString('dns-srv://_zk._tcp.test')).toThrow('needs a DNS SRV lookup');
   expect(() => parseConnectString('::1')).toThrow('is not a valid host:port');
   expect(() => parseConnectString('a b:1')).toThrow('is not a valid host:port');
 });

@@ -69,6 +69,15 @@ export class LeaderZooKeeperServer extends ZooKeeperServer {
     this.#proposalProcessor?.processRequest(request);
   }
 
+  /** A secure port in any member's line enables `x509`, since that member forwards its clients' ACLs. */
+  override get optionalSchemes(): readonly string[] {
+    const configured = this.options.optionalSchemes;
+    for (const { secureClientAddress } of this.#peer.configs.active.allMembers.values()) {
+      if (secureClientAddress !== null) return [...configured, 'x509'];
+    }
+    return configured;
+  }
+
   override prepareReconfig(request: ReconfigRequest, zxid: Zxid): Uint8Array {
     const { active, next } = this.#peer.configs;
     if (next !== null) throw refusal(ErrorCode.ReconfigInProgress);

@@ -79,6 +79,7 @@ const CLIENT_KINDS: readonly CauseKind[] = [
   'twoOwners',
   'wrongProtocol',
   'quotaExceeded',
+  'malformedQuota',
   'expiredSession',
   'slowClient',
   'wrongSetting',

@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import type { TlsSettings } from '../../../core/config/tlsSettings.ts';
-import type { Address } from '../../../core/ports/network.ts';
 import type { TransportSecurity } from '../tcpNetwork.ts';
 import type { Handshake } from './handshakeConnection.ts';
 import { TlsEndpoint } from './tlsEndpoint.ts';
@@ -14,16 +13,18 @@ const HANDSHAKE_RECORD = 0x16;
 /** Loads the stores. Throws a `ConfigError` if one cannot be used. */
 export function serverSecurity(
   settings: TlsSettings,
-  secureClientAddress: Address | null,
   warn: (message: string) => void,
 ): TransportSecurity {
-  const client = settings.client === null ? null : new TlsEndpoint(settings.client, warn);
+  let client = settings.client === null ? null : new TlsEndpoint(settings.client, warn);
   const quorum = settings.quorum === null ? null : new TlsEndpoint(settings.quorum, warn);
   return {
-    accepting(port, address) {
-      if (port !== 'client') return acceptHandshake(quorum, settings.portUnification);
-      if (address === secureClientAddress) return acceptHandshake(client, false);
-      return settings.clientPortUnification ? acceptHandshake(client, true) : null;
+    accepting(port) {
+      if (port !== 'client') return quorum && acceptHandshake(quorum, settings.portUnification);
+      return settings.clientPortUnification ? client && acceptHandshake(client, true) : null;
+    },
+    acceptingSecureClients() {
+      client ??= new TlsEndpoint(settings.readClient(), warn);
+      return acceptHandshake(client, false);
     },
     connecting(host) {
       if (quorum === null || !settings.sslQuorum) return null;
@@ -35,11 +36,7 @@ export function serverSecurity(
   };
 }
 
-export function acceptHandshake(
-  endpoint: TlsEndpoint | null,
-  allowsPlaintext: boolean,
-): Handshake | null {
-  if (endpoint === null) return null;
+export function acceptHandshake(endpoint: TlsEndpoint, allowsPlaintext: boolean): Handshake {
   return {
     timeoutMs: endpoint.settings.handshakeTimeoutMs,
     async run(socket) {

@@ -11,9 +11,11 @@ import {
   type TlsOptions,
   type TLSSocket,
 } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import { assert } from '../../../core/base/assert.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { ConfigError } from '../../../core/config/configError.ts';
-import type { TlsEndpointSettings } from '../../../core/config/tlsSettings.ts';
+import type { Stores, TlsEndpointSettings } from '../../../core/config/tlsSettings.ts';
 import { remoteIpOf } from '../tcpConnection.ts';
 import { contextOptions } from './contextOptions.ts';
 import { dialTls } from './dialTls.ts';
@@ -40,23 +42,24 @@ interface Credentials {
 
 export class TlsEndpoint {
   readonly settings: TlsEndpointSettings;
-  readonly #warn: (message: string) => void;
-  #credentials: Credentials;
-  #filesVersion: string;
+  readonly #accepting: () => Credentials;
+  readonly #dialling: (() => Credentials) | null;
 
   /** @throws ConfigError if a store cannot be loaded */
   constructor(settings: TlsEndpointSettings, warn: (message: string) => void) {
     this.settings = settings;
-    this.#warn = warn;
-    this.#filesVersion = filesVersion(settings);
-    this.#credentials = loadCredentials(settings, warn);
+    const { accepting, dialling } = settings;
+    this.#accepting = trackCredentials(settings, accepting, warn);
+    this.#dialling = isDeepStrictEqual(dialling, accepting)
+      ? this.#accepting
+      : dialling && trackCredentials(settings, dialling, warn);
   }
 
   /** Performs the handshake on an accepted socket, and checks the client's certificate. */
   async accept(socket: Socket): Promise<SecuredSocket> {
     const { clientAuth, verifiesClientHost, allowsReverseDns } = this.settings;
     const ip = remoteIpOf(socket);
-    const credentials = this.#currentCredentials();
+    const credentials = this.#accepting();
     const secured = await acceptTls(socket, credentials);
     const certificate = secured.getPeerX509Certificate();
     if (certificate === undefined) {
@@ -72,7 +75,8 @@ export class TlsEndpoint {
   async connect(socket: Socket, host: string): Promise<SecuredSocket> {
     const { verifiesServerHost, allowsReverseDns } = this.settings;
     const remote = { ip: remoteIpOf(socket), name: isIP(host) === 0 ? host : null };
-    const credentials = this.#currentCredentials();
+    assert(this.#dialling !== null, 'only the endpoint for other servers opens connections');
+    const credentials = this.#dialling();
     // The checks below replace Node's, which differ from ZooKeeper's.
     const secured = await dialTls(socket, host, {
       secureContext: credentials.context,
@@ -85,31 +89,42 @@ export class TlsEndpoint {
     if (verifiesServerHost) await verifyHost(certificate, remote, allowsReverseDns);
     return { socket: secured };
   }
+}
 
-  #currentCredentials(): Credentials {
-    if (!this.settings.reloadsStores) return this.#credentials;
-    const version = filesVersion(this.settings);
-    if (version === this.#filesVersion) return this.#credentials;
-    this.#filesVersion = version;
+/**
+ * Loads the stores, and returns a function that gives their current contents.
+ * @throws ConfigError
+ */
+function trackCredentials(
+  settings: TlsEndpointSettings,
+  stores: Stores,
+  warn: (message: string) => void,
+): () => Credentials {
+  let loadedVersion = filesVersion(stores);
+  let credentials = loadCredentials(settings, stores, warn);
+  return () => {
+    if (!settings.reloadsStores) return credentials;
+    const version = filesVersion(stores);
+    if (version === loadedVersion) return credentials;
+    loadedVersion = version;
     try {
-      this.#credentials = loadCredentials(this.settings, this.#warn);
+      credentials = loadCredentials(settings, stores, warn);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      this.#warn(
-        `Cannot reload the certificates, so the previous ones stay in use: ${error.message}`,
-      );
+      warn(`Cannot reload the certificates, so the previous ones stay in use: ${error.message}`);
     }
-    return this.#credentials;
-  }
+    return credentials;
+  };
 }
 
 function loadCredentials(
   settings: TlsEndpointSettings,
+  stores: Stores,
   warn: (message: string) => void,
 ): Credentials {
-  const { name, location } = settings.keyStore;
-  const keyStore = loadKeyStore(settings.keyStore);
-  const trusted = settings.trustStore === null ? [] : loadTrustStore(settings.trustStore);
+  const { name, location } = stores.keyStore;
+  const keyStore = loadKeyStore(stores.keyStore);
+  const trusted = stores.trustStore === null ? [] : loadTrustStore(stores.trustStore);
   const [own] = keyStore.chain;
   const problem = validityProblem(own);
   if (problem !== null) {
@@ -178,7 +193,7 @@ function validityProblem({ validFrom, validTo }: X509Certificate): string | null
 }
 
 /** A text that changes when a store or a password file is modified or replaced. */
-function filesVersion({ keyStore, trustStore }: TlsEndpointSettings): string {
+function filesVersion({ keyStore, trustStore }: Stores): string {
   const files = [keyStore, trustStore].flatMap((store) => [store?.location, store?.passwordPath]);
   return files.map((file) => (typeof file === 'string' ? fileVersion(file) : '')).join();
 }

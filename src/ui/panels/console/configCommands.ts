@@ -35,9 +35,9 @@ async function config(
   if (options.has('s')) print(...statLines(stat));
 }
 
-/** The output of `config -c`: the version and the client addresses. A port alone means every address of its host. */
-function clientConfig(text: string): string {
-  const addresses = [...text.matchAll(/^server\.\d+=.*;(.+)$/gm)].map(([, address = '']) =>
+/** The output of `config -c`: the version and the plain client addresses. A port alone means every address of its host. */
+export function clientConfig(text: string): string {
+  const addresses = [...text.matchAll(/^server\.\d+=[^;\n]*;([^;\n]+)/gm)].map(([, address = '']) =>
     address.includes(':') ? address : `0.0.0.0:${address}`,
   );
   return `${/^version=(.+)$/m.exec(text)?.[1] ?? ''} ${addresses.join(',')}`;

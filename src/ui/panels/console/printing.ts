@@ -92,7 +92,7 @@ const RECONFIG_MESSAGES = new Map<number, string>([
   ],
   [
     ErrorCode.NewConfigNoQuorum,
-    'No quorum of new config is connected and up-to-date with the leader of last commmitted config - try invoking reconfiguration after new servers are connected and synced',
+    'No quorum of new config is connected and up-to-date with the leader of last committed config - try invoking reconfiguration after new servers are connected and synced',
   ],
 ]);
 

@@ -1,4 +1,4 @@
-/** The request processor chains of Apache ZooKeeper 3.9, as `setupRequestProcessors` builds them for each role. Pure. */
+/** The request processor chains of Apache ZooKeeper 3.10, as `setupRequestProcessors` builds them for each role. Pure. */
 
 import type { ProcessorQueues, ServerMode } from '../../../core/ports/inside.ts';
 

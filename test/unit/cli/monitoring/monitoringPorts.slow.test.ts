@@ -32,7 +32,7 @@ async function start(...lines: readonly string[]) {
   const clientPort = (await freePorts())();
   const configText = [
     `dataDir=${configPath(dataDir)}\nclientPortAddress=${HOST}\nclientPort=${clientPort}\npreAllocSize=1`,
-    `admin.serverAddress=${HOST}\nadmin.serverPort=0`,
+    `admin.enableServer=true\nadmin.serverAddress=${HOST}\nadmin.serverPort=0`,
     'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     `metricsProvider.httpHost=${HOST}\nmetricsProvider.httpPort=0`,
     ...lines,
@@ -117,6 +117,44 @@ describe('the AdminServer', () => {
     expect(settings[1]).toContain('"zookeeper.snapCount" : "500"');
     expect(settings.join()).not.toContain('ter2');
     expect(settings.join()).not.toContain(digest);
+  });
+
+  test('sheds connections only for a valid POST from a caller with every permission on the root', async () => {
+    const server = await start();
+    const client = server.client();
+    const id = { scheme: 'digest', id: generateDigest('root:pw') };
+    await client.setACL('/', [{ perms: Perms.ALL, id }]);
+    const shed = (body: string, authorization = 'digest root:pw') =>
+      server.get('/commands/shed', { method: 'POST', body, headers: { authorization } });
+    const all = '{"percentage": 100}';
+    const invalid = [
+      '',
+      '{',
+      '[]',
+      ...['101', '-1', '"all"', 'null'].map((value) => `{"percentage": ${value}}`),
+    ];
+    for (const body of invalid) expect((await shed(body)).status, body).toBe(400);
+    expect((await shed(all, 'digest root:no')).status).toBe(403);
+    expect((await shed(all + ' '.repeat(9_000))).status).toBe(413);
+    expect((await server.get('/commands/shed')).status).toBe(405);
+    expect(await (await shed('{"percentage": 0}')).json()).toMatchObject({ connections_shed: 0 });
+
+    const { sessionId } = client;
+    expect(await (await shed(all)).json()).toEqual({
+      connections_shed: 1,
+      percentage_requested: 100,
+      command: 'shed_connections',
+      error: null,
+    });
+    await until('the client is back', async () =>
+      (await (await server.get('/commands/cons')).text()).includes(String(sessionId)),
+    );
+  });
+
+  test('closes a connection whose request body stalls', async () => {
+    const { port } = await start('admin.idleTimeout=200');
+    const request = 'POST /commands/shed HTTP/1.1\r\nHost: a\r\nContent-Length: 20\r\n\r\n{';
+    expect(await exchange(port, request)).not.toContain('HTTP/1.1 200');
   });
 
   test('sends a snapshot only to a caller with every permission on the root', async () => {

@@ -32,7 +32,7 @@ async function start(config: Partial<PeerConfig> = {}) {
     const responses: CommandResponse[] = [];
     const caller = { authorization: null, remoteHost: '127.0.0.1', certificateSubject: null };
     new AdminCommands(peer(sid), HOST, { isEnabled: true, intervalMs: 0 }).run(
-      { name, parameters: new Map(), ...caller },
+      { name, parameters: new Map(), body: '', ...caller },
       (response) => responses.push(response),
     );
     await ensemble.until(() => responses.length > 0, `${name} is answered`);

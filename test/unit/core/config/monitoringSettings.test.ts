@@ -12,11 +12,19 @@ test.for([
   [['admin.serverAddress=127.0.0.1'], undefined],
   [['admin.enableServer=false', 'admin.serverPort=9090', 'admin.forceHttps=true'], undefined],
   [['admin.enableServer=TRUE'], 8080],
-  [['admin.serverPort=9090'], 9090],
+  [['admin.enableServer=true', 'admin.serverPort=9090'], 9090],
 ] as const)('with %j the AdminServer’s port is %s', ([lines, port]) => {
   const { monitoring, warnings } = parse(...lines);
   expect(monitoring.admin?.port).toBe(port);
   expect(warnings).toEqual([]);
+});
+
+test('admin.serverPort alone opens the AdminServer, with a warning that ZooKeeper does not', () => {
+  const { monitoring, warnings } = parse('admin.serverPort=9090');
+  expect(monitoring.admin?.port).toBe(9090);
+  expect(warnings).toMatchObject([
+    { line: 3, message: expect.stringContaining('keeps it closed') },
+  ]);
 });
 
 test('only the Prometheus provider opens a metrics port', () => {
@@ -46,7 +54,7 @@ test.for([
 test.for([
   ['zookeeper.admin.enableServer=false'],
   ['metricsProvider.httphost=127.0.0.1'],
-  ['admin.serverPort=9090', 'zookeeper.admin.snapshot.enabled=true'],
+  ['admin.enableServer=true', 'zookeeper.admin.snapshot.enabled=true'],
 ])('a misspelt key that leaves nothing open only causes a warning: %j', (lines) => {
   expect(parse(...lines).warnings).toHaveLength(1);
 });

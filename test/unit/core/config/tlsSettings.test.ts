@@ -87,3 +87,38 @@ test('a password appears in no warning, error or PeerConfig', () => {
     /^(?!.*hunter2).*did you mean/,
   );
 });
+
+const parseMember = (ending: string, ...lines: readonly string[]) =>
+  parseZooCfg(
+    [
+      'dataDir=/data\ninitLimit=5\nsyncLimit=5',
+      `server.1=a:1:2${ending}`,
+      'server.2=b:1:2\nserver.3=c:1:2',
+      ...lines,
+    ].join('\n'),
+    { myid: '1', dynamicConfig: null },
+  );
+
+test('the secure port can come from the server’s own line, and secureClientPort must agree with it', () => {
+  const { config, tls, warnings } = parseMember(';;a:2281', ...stores('ssl'));
+  expect(config).toMatchObject({
+    clientAddress: null,
+    secureClientAddress: 'a:2281',
+    x509Enabled: true,
+  });
+  expect([tls.client?.clientAuth, warnings]).toEqual(['need', []]);
+  const withPort = (port: number) =>
+    parseMember(';;a:2281', ...stores('ssl'), `secureClientPort=${port}`);
+  expect(withPort(2281).config.secureClientAddress).toBe('a:2281');
+  expect(() => withPort(2282)).toThrow("this server's own line says a:2281");
+  expect(() => parseMember(';2281;2281', ...stores('ssl'))).toThrow('must differ');
+});
+
+test('a server without a key store starts although its line has a secure port, which stays closed', () => {
+  const { config, warnings } = parseMember(';2181;2281');
+  expect(config).toMatchObject({ clientAddress: '0.0.0.0:2181', secureClientAddress: null });
+  expect(warnings).toMatchObject([{ message: expect.stringContaining('stays closed') }]);
+  expect(() => parseMember(';2181;2281', 'secureClientPort=2281')).toThrow(
+    'ssl.keyStore.location is not set',
+  );
+});

@@ -417,3 +417,35 @@ describe('a configuration built from values', () => {
     expect(() => makePeerConfig({ ...values, sid: sid(9) })).toThrow(/no line server\.9/);
   });
 });
+
+describe('settings of ZooKeeper 3.10', () => {
+  const configOf = (line: string) => parseZooCfg(`dataDir=/data\nclientPort=2181\n${line}`).config;
+
+  it.each([
+    ['2', 7_200_000],
+    ['2H', 7_200_000],
+    ['30m', 1_800_000],
+    ['45s', 45_000],
+    ['500MS', 500],
+    ['30d', 2_592_000_000],
+    ['-1h', 0],
+  ])('autopurge.purgeInterval=%s is %d ms', (value, intervalMs) => {
+    const { purgeIntervalHours } = configOf(`autopurge.purgeInterval=${value}`);
+    expect(Math.round(purgeIntervalHours * 3_600_000)).toBe(intervalMs);
+  });
+
+  it.each(['1w', '1.5h', 'h', '', '1constructor'])(
+    'autopurge.purgeInterval=%s is refused',
+    (value) => {
+      expect(() => configOf(`autopurge.purgeInterval=${value}`)).toThrow('as in 30m');
+    },
+  );
+
+  it('has limits for multiRead, and keeps containers that never had a child', () => {
+    expect(configOf('multiRead.maxOps=5\nmultiRead.maxResponseBytes=5000000000')).toMatchObject({
+      multiReadMaxOps: 5,
+      multiReadMaxResponseBytes: 5_000_000_000,
+      maxNeverUsedIntervalMs: 0,
+    });
+  });
+});

@@ -79,7 +79,9 @@ describe('the answers have the format of ZooKeeper’s', () => {
   test("mntr has ZooKeeper's names in ZooKeeper's order, and no other", () => {
     const names = (text: string): string[] =>
       text.split('\n').flatMap((line) => (line === '' ? [] : [line.split('\t')[0] ?? '']));
-    const ours = names(ask(busyServer(), 'mntr'));
+    // The recording is of 3.8.0. The interop suite compares the counters that 3.10 added.
+    const isNew = (name: string): boolean => /^zk_(op_count|ttl_node)_/.test(name);
+    const ours = names(ask(busyServer(), 'mntr')).filter((name) => !isNew(name));
     const theirs = names(golden('standalone', 'mntr'));
     expect(ours.length).toBeGreaterThan(50);
     expect(ours.filter((name) => !theirs.includes(name))).toEqual([]);
@@ -152,6 +154,6 @@ test('crst and srst reset the counters', () => {
 
 test('envi prints the version and the details of its environment', () => {
   expect(ask(new TestServer(), 'envi')).toBe(
-    'Environment:\nzookeeper.version=3.9.6-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC\nhost.name=server1\n',
+    'Environment:\nzookeeper.version=3.10.0-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC\nhost.name=server1\n',
   );
 });

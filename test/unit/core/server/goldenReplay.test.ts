@@ -27,8 +27,8 @@ interface Difference {
   readonly id: string;
   readonly kind: 'ours' | 'harness';
   readonly reason: string;
-  /** The only version that differs. Otherwise both do. */
-  readonly only?: string;
+  /** The versions that differ. Default: all. */
+  readonly only?: readonly string[];
   readonly golden: readonly { file: string; session: string; labels: readonly string[] }[];
 }
 
@@ -205,7 +205,7 @@ describe('replaying traffic recorded from ZooKeeper 3.8.0:', () => {
   });
 
   test('every listed difference still exists', () => {
-    expect(differences.find(({ id }) => id === EVENT_ZXID)?.only).toBe('3.8.0');
+    expect(differences.find(({ id }) => id === EVENT_ZXID)?.only).toEqual(['3.8.0']);
     expect(exempted.has(EVENT_ZXID)).toBe(true);
     for (const { id, golden } of differences) {
       for (const { file, session, labels } of golden) {

@@ -78,7 +78,7 @@ export class TestServer {
       secureClientAddress: null,
       maxClientCnxns: this.#options.maxClientCnxns ?? 60,
       fourLetterWordWhitelist: this.#options.whitelist ?? ['*'],
-      version: '3.9.6-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC',
+      version: '3.10.0-tabkeeper-0.0.0, built on 2026-11-23 18:00 UTC',
       dataDir: '/data/version-2',
       dataLogDir: '/data/version-2',
       environment: [['host.name', SERVER_HOST]],

@@ -258,6 +258,10 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
     warn('Message: Quota exceeded: /app [current count=11, hardCountLimit=10]'),
     warn('[main] [7 times] Message: Quota exceeded: /app [current bytes=11, hardByteLimit=10]'),
   ],
+  malformedQuota: [
+    warn('Rejecting malformed quota data write to /zookeeper/quota/app/zookeeper_limits'),
+    warn('Rejecting quota limit node with empty namespace: /zookeeper/quota/zookeeper_limits'),
+  ],
   extraArguments: [
     error(
       'Invalid arguments, exiting abnormally | java.lang.NumberFormatException: For input string: "/conf/zoo.cfg"',
@@ -486,4 +490,12 @@ test('a TLS socket that is closed while the leader sends is as routine as a plai
     'Exception while sending packets in LearnerHandler | java.net.SocketException: Connection or outbound has been closed',
   );
   expect((await read(one, two, [...three, closed])).finding.outcome).toBe('nothingWrong');
+});
+
+test('the Prometheus provider’s warning about obsolete settings is routine', async () => {
+  const [one = [], two = [], three = []] = START;
+  const obsolete = warn(
+    'The configuration numWorkerThreads and maxQueueSize are deprecated and ignored. See ZOOKEEPER-4741.',
+  );
+  expect((await read(one, two, [...three, obsolete])).finding.outcome).toBe('nothingWrong');
 });

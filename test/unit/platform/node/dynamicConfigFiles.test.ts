@@ -94,3 +94,15 @@ test('a file that cannot be read or written is an error that names it', async ()
     error: { message: expect.stringContaining('zoo.cfg cannot be updated') },
   });
 });
+
+test('secureClientPort stays until the server’s own line has a secure address', async () => {
+  const stores = 'ssl.keyStore.location=key.pem\nssl.trustStore.location=ca.pem';
+  const { file, save } = setUp((text) => `${text}secureClientPort=2281\n${stores}\n`);
+  await save({ active: config([`${OLD[0]};2999`, ...OLD.slice(1)], '100000001'), next: null });
+  expect(readConfig(file, {}).config.secureClientAddress).toBe('0.0.0.0:2281');
+  await save({ active: config([`${OLD[0]};;2282`, ...OLD.slice(1)], '100000002'), next: null });
+  expect(readConfig(file, {}).config).toMatchObject({
+    clientAddress: null,
+    secureClientAddress: '0.0.0.0:2282',
+  });
+});

@@ -338,23 +338,95 @@ test('auth_failed_count counts failed TLS handshakes and no refused credentials,
   expect(await mntr()).toContain('zk_auth_failed_count\t1\n');
 });
 
-test('a reconfiguration opens no plaintext port on a server that has none', async () => {
-  const nextPort = await freePorts();
-  const [port, plainPort] = [nextPort(), nextPort()];
-  const line = `server.1=${HOST}:${nextPort()}:${nextPort()}`;
-  const server = startServer([
-    `${line}\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false\nreconfigEnabled=true\nskipACL=yes`,
-    `secureClientPort=${port}\nsecureClientPortAddress=${HOST}`,
-    ...storeLines('ssl', host, ca.cert),
-  ]);
-  await allServe(server);
-  const client = await open(port, as(alice));
-  await client.reconfigure({
-    joiningServers: `${line};${HOST}:${plainPort}`,
-    leavingServers: null,
-    newMembers: null,
-    curConfigId: -1n,
+describe('a reconfiguration', () => {
+  /** A single voter, whose line ends with `ending(ports)`. */
+  async function member(ending: (ports: readonly number[]) => string, lines: readonly string[]) {
+    const nextPort = await freePorts();
+    const ports = [nextPort(), nextPort(), nextPort()] as const;
+    const line = `server.1=${HOST}:${nextPort()}:${nextPort()}`;
+    const server = startServer([
+      `${line}${ending(ports)}\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false\nreconfigEnabled=true\nskipACL=yes`,
+      ...lines.map((each) => each.replace('FIRST', String(ports[0]))),
+    ]);
+    await allServe(server);
+    const request = {
+      joiningServers: null,
+      leavingServers: null,
+      newMembers: null,
+      curConfigId: -1n,
+    };
+    const change = (client: ZooKeeper, added: string, key = 'joiningServers') =>
+      client.reconfigure({ ...request, [key]: line + added });
+    return { server, ports, change };
+  }
+  const ruok = (port: number) => text(connectTcp(port, HOST).end('ruok'));
+  const STORES = (): readonly string[] => storeLines('ssl', host, ca.cert);
+
+  test('opens, moves and closes either port, and enables x509', async () => {
+    const { ports, change } = await member(([first]) => `;${HOST}:${first}`, STORES());
+    const [first, second, third] = ports;
+    const plain = await open(first, false);
+    await expect(plain.create('/a', null, { acl: x509Acl('CN=alice') })).rejects.toMatchObject({
+      code: ErrorCode.InvalidACL,
+    });
+    await change(plain, `;${HOST}:${first};${HOST}:${second}`);
+    const secure = await open(second, as(alice));
+    await secure.create('/a', null, { acl: CREATOR_ALL_ACL });
+
+    // The secure port takes the number of the plain one, whose clients are disconnected.
+    await change(secure, `;;${HOST}:${first}`);
+    await until('the plain client is disconnected', () => plain.state !== 'connected');
+    await expect(ruok(second)).rejects.toThrow('ECONNREFUSED');
+    expect(await subjectsOf(await open(first, as(bob)))).toEqual(['CN=bob']);
+
+    await change(secure, `;${HOST}:${third};${HOST}:${first}`);
+    expect(await ruok(third)).toBe('imok');
+    await change(await open(third, false), `;${HOST}:${third}`);
+    await expect(ruok(first)).rejects.toThrow('ECONNREFUSED');
   });
-  await expect(text(connectTcp(plainPort, HOST).end('ruok'))).rejects.toThrow('ECONNREFUSED');
-  await server.logs('this server accepts only TLS');
+
+  test('keeps a port from zoo.cfg that no line has', async () => {
+    const lines = ['secureClientPort=FIRST', `secureClientPortAddress=${HOST}`, ...STORES()];
+    const { ports, change } = await member(() => '', lines);
+    const client = await open(ports[0], as(alice));
+    await change(client, `;${HOST}:${ports[1]};${HOST}:${ports[0]}`);
+    await change(client, '', 'newMembers');
+    await expect(ruok(ports[1])).rejects.toThrow('ECONNREFUSED');
+    expect(await subjectsOf(await open(ports[0], as(bob)))).toEqual(['CN=bob']);
+  });
+
+  test('leaves a secure port closed on a server without a key store, which goes on serving', async () => {
+    const { server, ports, change } = await member(([first]) => `;${HOST}:${first}`, []);
+    await change(await open(ports[0], false), `;${HOST}:${ports[0]};${HOST}:${ports[1]}`);
+    await server.logs(`reconfigured address ${HOST}:${ports[1]}: ssl.keyStore.location is not set`);
+    await expect(ruok(ports[1])).rejects.toThrow('ECONNREFUSED');
+    expect(await ruok(ports[0])).toBe('imok');
+  });
+
+  test('refuses a secure address that another member uses', async () => {
+    const { ports, change } = await member(([first]) => `;${HOST}:${first}`, []);
+    const [client, own] = [await open(ports[0], false), `;${HOST}:${ports[0]}`];
+    const observers = `${own},server.2=b.test:1:2:observer;;b.test:3,server.3=c.test:1:2:observer;;b.test:3`;
+    await expect(change(client, observers)).rejects.toMatchObject({ code: ErrorCode.BadArguments });
+  });
+});
+
+test('a member with SASL between servers has its secure client port too', async () => {
+  const login = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
+  const jaas = `QuorumServer { ${login} user_peer="pw"; }; QuorumLearner { ${login} username="peer" password="pw"; };`;
+  const nextPort = await freePorts();
+  const { port } = await secureServer([
+    `server.1=${HOST}:${nextPort()}:${nextPort()}\ninitLimit=10\nsyncLimit=5\nstandaloneEnabled=false`,
+    `quorum.auth.enableSasl=true\njava.security.auth.login.config=${configPath(temporaryFile('jaas.conf', jaas))}`,
+  ]);
+  expect(await subjectsOf(await open(port, as(alice)))).toEqual(['CN=alice']);
+});
+
+test('ssl.server.trustStore replaces the common trust store for clients', async () => {
+  const location = configPath(temporaryFile('clients.pem', otherCa.cert));
+  const server = await secureServer([`ssl.server.trustStore.location=${location}`]);
+  const carol = issue('carol', { issuer: otherCa });
+  expect(await subjectsOf(await open(server.port, as(carol)))).toEqual(['CN=carol']);
+  keepTrying(server.port, as(alice));
+  await server.logs('the TLS handshake failed');
 });

@@ -1,5 +1,6 @@
 /** TLS between servers. */
 
+import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseZooCfg } from '../../../../../src/core/config/zooCfg.ts';
@@ -7,7 +8,7 @@ import { readJaas } from '../../../../../src/platform/node/readJaas.ts';
 import { TcpNetwork } from '../../../../../src/platform/node/tcpNetwork.ts';
 import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecurity.ts';
 import { type Identity, issue } from './certificates.ts';
-import { allServe, freePorts, HOST, startServer, storeLines } from './tlsServers.ts';
+import { allServe, freePorts, HOST, startServer, storeLines, temporaryFile } from './tlsServers.ts';
 
 const ca = issue('Test CA', { isCa: true });
 const member = issue('member', { issuer: ca, hosts: [HOST] });
@@ -89,7 +90,7 @@ test('a dial reports the start of its handshake, so that the election does not c
     [...lines, ...members, 'initLimit=5', 'syncLimit=5'].join('\n'),
     files,
   );
-  const network = new TcpNetwork(serverSecurity(tls, null, (text) => expect.fail(text)));
+  const network = new TcpNetwork(serverSecurity(tls, (text) => expect.fail(text)));
   const idle = { opened() {}, received() {}, drained() {}, closed() {} };
   const address = await network.reserve(`${HOST}:${port}`);
   const listener = network.listen('election', address, () => idle, expect.fail);
@@ -131,4 +132,31 @@ test.each([
     const { start } = await ensemble();
     await allServe(start(1, follower), start(2, leader));
   }
+});
+
+test('servers dial with client.keyStore and accept by server.trustStore, and reload both', async () => {
+  const { start } = await ensemble();
+  const diallers = issue('CA for dialling', { isCa: true });
+  const dialler = issue('dialler', { issuer: diallers, hosts: [HOST] });
+  const withStores = (id: number, { key, cert }: Identity, trusted: string) => {
+    const files = {
+      key: temporaryFile('client.pem', key + cert),
+      trust: temporaryFile('server.pem', trusted),
+    };
+    const lines = [
+      `ssl.quorum.client.keyStore.location=${files.key}`,
+      `ssl.quorum.server.trustStore.location=${files.trust}`,
+    ];
+    return { ...files, server: start(id, [SECURE, 'sslQuorumReloadCertFiles=true', ...lines]) };
+  };
+  const [first, second] = [withStores(1, member, diallers.cert), withStores(2, dialler, ca.cert)];
+  await allServe(first.server, second.server);
+
+  // Neither accepts the other in either direction, until the files of server 3 are replaced.
+  await first.server.stop();
+  const third = withStores(3, dialler, issue('Wrong CA', { isCa: true }).cert);
+  await second.server.logs('at the election port: the TLS handshake failed');
+  writeFileSync(third.key, member.key + member.cert);
+  writeFileSync(third.trust, diallers.cert);
+  await allServe(second.server, third.server);
 });

@@ -63,7 +63,7 @@ export function startServer(lines: readonly string[], myid = 1): TlsServer {
   const world = {
     clock: nodeClock,
     random: nodeRandom,
-    network: new TcpNetwork(serverSecurity(tls, config.secureClientAddress, write)),
+    network: new TcpNetwork(serverSecurity(tls, write)),
     disk: new MemoryDisk(new Map(), nodeClock),
     probe: new LogProbe(sid(myid), () => {}, { clock: nodeClock, write }),
   };

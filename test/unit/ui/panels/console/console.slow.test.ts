@@ -120,12 +120,12 @@ it('local commands work without a connection, and then print “Not connected”
     expect(await run(`${typed} /a`)).toEqual([`! Command not found: ${typed}. ${advice}`]);
 });
 
-it('quit resets the console to its initial state', async () => {
+it.each(['quit', 'exit'])('%s resets the console to its initial state', async (name) => {
   const { run, quits, session, addresses } = await consoleOf();
   const [first = '', second = ''] = addresses;
   await run(`connect ${second}`);
   await run('create -e /mine');
-  expect(await run('quit')).toEqual(CLOSED);
+  expect(await run(name)).toEqual(CLOSED);
   expect(quits()).toBe(1);
   expect(session.prompt).toBe(`[zk: ${first}(CONNECTING) 0]`);
   expect(await run('ls /')).toContain('[zookeeper]');
@@ -313,7 +313,7 @@ it.each([
   ],
   [
     ErrorCode.NewConfigNoQuorum,
-    'No quorum of new config is connected and up-to-date with the leader of last commmitted config - try invoking reconfiguration after new servers are connected and synced',
+    'No quorum of new config is connected and up-to-date with the leader of last committed config - try invoking reconfiguration after new servers are connected and synced',
   ],
 ])(
   'reconfig prints a room’s refusal %i as zkCli does, and then explains it',

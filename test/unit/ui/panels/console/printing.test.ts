@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { clientConfig } from '../../../../../src/ui/panels/console/configCommands.ts';
 import { ErrorCode, KeeperError } from '../../../../../src/core/wire/errorCodes.ts';
 import { InvitePermissionError } from '../../../../../src/platform/browser/openClient.ts';
 import { dateText, explainError } from '../../../../../src/ui/panels/console/printing.ts';
@@ -25,4 +26,9 @@ it.each([
   [new KeeperError(ErrorCode.NoAuth, '/a'), 'set', /^null$/],
 ])('explains %s after %s', (error, command, text) => {
   expect(String(explainError(error, command))).toMatch(text);
+});
+
+it('config -c lists only the plain client ports', () => {
+  const text = 'server.1=a:1:2;a:3;a:4\nserver.2=b:1:2;;b:4\nserver.3=c:1:2;5\nversion=7';
+  expect(clientConfig(text)).toBe('7 a:3,0.0.0.0:5');
 });
