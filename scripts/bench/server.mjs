@@ -94,7 +94,7 @@ npm run bench -- server [--only <parts>] [--outstanding 1,100,1000]
                         [--seconds <per measurement>] [--rounds <number>] [--port <first port>]
                         [--profile <folder for V8 CPU profiles of the Tabkeeper servers>]
 Parts: ${PARTS.join(', ')}
-APACHE_VERSION=3.8.0 runs Debian's Apache ZooKeeper instead of 3.9.6.`);
+APACHE_VERSION=3.9.6 or 3.8.0 runs that Apache ZooKeeper instead of 3.10.0.`);
     process.exit(2);
   }
 }

@@ -1,10 +1,10 @@
 /**
  * The servers that `--kinds` can name: `tabkeeper`, `apache`, or the folder of another built checkout of Tabkeeper.
- * `apache` is ZooKeeper 3.9.6, or Debian's 3.8.0 with `APACHE_VERSION=3.8.0`, as in `test/interop`.
+ * `apache` is ZooKeeper 3.10.0, or the version that `APACHE_VERSION` names, as in `test/interop`.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
-import { downloadJars, jarFolder, ZOOKEEPER_POM } from '../setup/mavenJars.mjs';
+import { downloadJars, jarFolder, zooKeeperPom } from '../setup/mavenJars.mjs';
 
 const TABKEEPER_SCRIPT = 'dist/node/tabkeeper.js';
 const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2'].map(
@@ -13,13 +13,16 @@ const DEBIAN_JARS = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2'].map(
 /** Both log4j and Logback understand it. */
 const LOG_PATTERN = '%d{ISO8601} %-5p [%t:%C{1}@%L] %m%n';
 
+const fromMaven = (version) => ({
+  classPath: [join(jarFolder(zooKeeperPom(version)), '*')],
+  prepare: () => downloadJars(zooKeeperPom(version)),
+  configureLogger: configureLogback,
+});
+
 /** `prepare` returns why the version cannot run, or undefined. */
 const APACHE_VERSIONS = {
-  '3.9.6': {
-    classPath: [join(jarFolder(ZOOKEEPER_POM), '*')],
-    prepare: () => downloadJars(ZOOKEEPER_POM),
-    configureLogger: configureLogback,
-  },
+  '3.10.0': fromMaven('3.10.0'),
+  '3.9.6': fromMaven('3.9.6'),
   '3.8.0': {
     classPath: DEBIAN_JARS,
     prepare: () =>
@@ -35,7 +38,7 @@ const APACHE_VERSIONS = {
  */
 export function parseKinds(list) {
   return list.split(',').flatMap((word) => {
-    if (word === 'apache') return apache(process.env.APACHE_VERSION ?? '3.9.6') ?? [];
+    if (word === 'apache') return apache(process.env.APACHE_VERSION ?? '3.10.0') ?? [];
     return word === 'tabkeeper' ? tabkeeper(word, '.') : tabkeeper(basename(word), word);
   });
 }

@@ -11,9 +11,8 @@ const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'tab
 const COPY_GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies';
 const DOWNLOAD_LIMIT_MS = 600_000;
 
-export const ZOOKEEPER_POM = fileURLToPath(
-  new URL('../../test/interop/frame/pom.xml', import.meta.url),
-);
+export const zooKeeperPom = (version) =>
+  fileURLToPath(new URL(`../../test/interop/frame/pom-${version}.xml`, import.meta.url));
 
 export const KAFKA_POM = fileURLToPath(new URL('../../test/kafka/pom.xml', import.meta.url));
 

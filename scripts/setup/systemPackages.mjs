@@ -1,7 +1,7 @@
 /** The Debian packages that the slow suites need, each with a file that shows it is installed. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { downloadJars, KAFKA_POM, SOLR_POM, ZOOKEEPER_POM } from './mavenJars.mjs';
+import { downloadJars, KAFKA_POM, SOLR_POM, zooKeeperPom } from './mavenJars.mjs';
 
 const ZOOKEEPER = {
   'default-jre-headless': '/usr/bin/java',
@@ -101,7 +101,10 @@ function namespaceProblem() {
 
 /** Each returns why a suite cannot run on this machine, or undefined if it can. */
 export const REQUIREMENTS = {
-  zookeeper: () => packageProblem(ZOOKEEPER) ?? downloadJars(ZOOKEEPER_POM),
+  zookeeper: () =>
+    packageProblem(ZOOKEEPER) ??
+    downloadJars(zooKeeperPom('3.10.0')) ??
+    downloadJars(zooKeeperPom('3.9.6')),
   kafka: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(KAFKA_POM),
   solr: () => packageProblem(JAVA_APPLICATIONS) ?? downloadJars(SOLR_POM),
   languages: () => packageProblem(LANGUAGES),

@@ -229,10 +229,17 @@ const TABLE = {
     isOneTest: true,
   },
   interop: {
-    purpose: 'the servers, clients and data directories of ZooKeeper 3.9.6',
+    purpose: 'the servers, clients and data directories of ZooKeeper 3.10.0',
     tiers: { gate: 'interop/leaders', all: '', release: '' },
     needs: 'zookeeper node',
     command: vitest('interop'),
+    isAlone: true,
+  },
+  'interop-3.9': {
+    purpose: 'the servers and data directories of ZooKeeper 3.9.6',
+    tiers: RELEASE,
+    needs: 'zookeeper node',
+    command: vitest('interop-3.9'),
     isAlone: true,
   },
   'interop-3.8': {

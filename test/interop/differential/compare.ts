@@ -115,18 +115,25 @@ function decodeAll(
   return asked.some(({ code }) => code === OpCode.closeSession) ? sortedEvents(decoded) : decoded;
 }
 
-/** Each ensemble's configuration contains its own ports. */
+interface ReadResult {
+  readonly data?: unknown;
+  readonly stat?: object;
+  /** Those of a `multiRead`. */
+  readonly results?: readonly ReadResult[];
+}
+
 function withoutPorts(frame: unknown): unknown {
-  const { body } = frame as { body?: { data?: unknown } };
-  if (!(body?.data instanceof Uint8Array)) return frame;
-  const data = Buffer.from(body.data).toString('latin1');
-  if (!data.startsWith('server.1=')) return frame;
-  const { stat } = body as { stat?: object };
+  const { body } = frame as { body?: ReadResult | null };
+  return body ? { ...(frame as object), body: hidePorts(body) } : frame;
+}
+
+/** Each ensemble's configuration contains its own ports. */
+function hidePorts(result: ReadResult): ReadResult {
+  if (result.results !== undefined) return { ...result, results: result.results.map(hidePorts) };
+  const data = result.data instanceof Uint8Array ? Buffer.from(result.data).toString('latin1') : '';
+  if (!data.startsWith('server.1=')) return result;
   const shown = data.replace(/:\d+/g, ':port');
-  return {
-    ...(frame as object),
-    body: { stat: { ...stat, dataLength: shown.length }, data: shown },
-  };
+  return { ...result, stat: { ...result.stat, dataLength: shown.length }, data: shown };
 }
 
 const sortedEvents = (frames: readonly unknown[]): unknown[] =>

@@ -4,6 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { findQuotaProblem } from '../../../src/core/tree/quotas.ts';
 import {
   readCreateRequest,
   readCreateTTLRequest,
@@ -48,7 +49,7 @@ interface Pattern {
     | 'in a batch'
     | 'the path has a watch of another mode'
     | 'the znode may become unreadable'
-    | 'a znode of a quota gets null data'
+    | 'a quota is malformed'
     | 'the flags are not those of its record';
 }
 
@@ -61,8 +62,8 @@ interface AnswerPattern {
 
 interface Difference {
   readonly id: string;
-  /** The only version that differs. Otherwise both do. */
-  readonly only?: string;
+  /** The versions that differ. Default: all. */
+  readonly only?: readonly string[];
   readonly leftOut?: readonly Pattern[];
   readonly answers?: readonly AnswerPattern[];
 }
@@ -71,7 +72,7 @@ const listed = JSON.parse(
   readFileSync(new URL('../../fidelity.json', import.meta.url), 'utf8'),
 ) as { differences: readonly Difference[] };
 const differences = listed.differences.filter(
-  ({ only = DEFAULT_VERSION }) => only === DEFAULT_VERSION,
+  ({ only }) => only?.includes(DEFAULT_VERSION) ?? true,
 );
 
 /** Whether the version under test sends watch events without a zxid. */
@@ -141,7 +142,7 @@ interface MatchFields {
   /** Whether it is a write whose body cannot be decoded. */
   readonly isUnreadable?: boolean;
   readonly path?: string | null;
-  readonly data?: unknown;
+  readonly data?: string | Uint8Array | null;
   readonly paths?: readonly (readonly (string | null)[])[];
   readonly parts?: readonly MatchFields[];
 }
@@ -166,8 +167,7 @@ function matches(pattern: Pattern, looked: MatchFields, circumstances: Circumsta
   if (when === 'damaged') return circumstances.damage.kind !== 'none';
   if (when === 'unreadable') return looked.isUnreadable === true;
   if (when === 'in a batch') return circumstances.batch;
-  if (when === 'a znode of a quota gets null data')
-    return looked.data === null && /\/zookeeper_(limits|stats)$/.test(looked.path ?? '');
+  if (when === 'a quota is malformed') return isMalformedQuota(looked);
   if (when === 'the znode may become unreadable') {
     return circumstances.damage.kind === 'patch' || !isReadableByAll(looked.acl ?? null);
   }
@@ -176,6 +176,11 @@ function matches(pattern: Pattern, looked: MatchFields, circumstances: Circumsta
     return mode === null || isTTL(mode);
   }
   return when === undefined || circumstances.isOther;
+}
+
+function isMalformedQuota({ path, data }: MatchFields): boolean {
+  const bytes = typeof data === 'string' ? Buffer.from(data, 'latin1') : data;
+  return findQuotaProblem(path?.replaceAll('~', scriptBase(0)) ?? '', bytes ?? null) !== null;
 }
 
 const isReadableByAll = (acl: Acls): boolean =>

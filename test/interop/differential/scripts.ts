@@ -200,6 +200,7 @@ const quota = fc.record({
   op: fc.constant('create' as const),
   path: fc.constantFrom(
     '/zookeeper/quota~',
+    '/zookeeper/quota/zookeeper_limits',
     '/zookeeper/quota~/zookeeper_limits',
     '/zookeeper/quota~/zookeeper_stats',
     '/zookeeper/quota~/a',
@@ -213,6 +214,11 @@ const quota = fc.record({
     'count=0,bytes=0',
     'count=0,bytes=0=;byteHardLimit=0;countHardLimit=0',
     'nonsense',
+    'count=ten',
+    'count=',
+    ',count=1',
+    'count==,bytes=3;',
+    'count=9223372036854775808',
     '',
     null,
   ),
@@ -418,9 +424,61 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** Creates some nodes first, so that most later operations find something. */
-export const script: fc.Arbitrary<readonly Step[]> = fc.array(step, {
-  minLength: 1,
-  maxLength: 40,
-  size: 'max',
+const request = (index: number, sent: Operation): Step => ({
+  kind: 'request',
+  session: index,
+  operation: sent,
+  xid: null,
+  damage: { kind: 'none' },
 });
+
+/**
+ * Session 1 watches a znode, which session 0 protects and changes. Session 1 then reconnects, perhaps signs in, and
+ * restores its watches. Independent random steps almost never line up like this.
+ */
+const restoredWatches: fc.Arbitrary<readonly Step[]> = fc
+  .record({
+    at: fc.constantFrom('~/a', '~/b'),
+    readers: fc.constantFrom<AclEntry[]>(
+      [],
+      [world(1)],
+      [{ perms: 1, scheme: 'digest', id: ALICE }],
+      [{ perms: 1, scheme: 'ip', id: '10.0.0.1' }],
+    ),
+    changes: fc.subarray(['data', 'children', 'deleted'] as const),
+    signsIn: fc.boolean(),
+    op: fc.constantFrom('setWatches' as const, 'setWatches2' as const),
+    lists: fc.array(fc.boolean(), { minLength: 5, maxLength: 5 }),
+  })
+  .map(({ at, readers, changes, signsIn, op, lists }) => {
+    // Everybody keeps every permission except READ.
+    const protectedAcl = [world(30), ...readers];
+    const child = `${at}/child`;
+    const writes: Record<(typeof changes)[number], readonly Operation[]> = {
+      data: [{ op: 'setData', path: at, data: 'secret', version: -1 }],
+      children: [{ op: 'create', path: child, data: '', acl: [world(31)], flags: 0 }],
+      deleted: [child, at].map((deleted) => ({ op: 'delete', path: deleted, version: -1 })),
+    };
+    const paths = lists.slice(0, op === 'setWatches' ? 3 : 5).map((has) => (has ? [at] : []));
+    return [
+      request(1, { op: 'exists', path: at, watch: true }),
+      request(0, { op: 'create', path: at, data: '', acl: protectedAcl, flags: 0 }),
+      request(0, { op: 'setACL', path: at, acl: protectedAcl, version: -1 }),
+      ...changes.flatMap((change) => writes[change].map((write) => request(0, write))),
+      { kind: 'reattach', session: 1, password: 'right', twice: false },
+      ...(signsIn ? [request(1, { op: 'auth', scheme: 'digest', auth: 'alice:secret' })] : []),
+      request(1, { op, seen: changes.length > 0 ? 'none' : 'last', paths }),
+      // Shows which of the watches were registered again.
+      ...writes.data.map((write) => request(0, write)),
+    ];
+  });
+
+export const script: fc.Arbitrary<readonly Step[]> = fc
+  .array(
+    fc.oneof(
+      { weight: 30, arbitrary: step.map((one) => [one]) },
+      { weight: 1, arbitrary: restoredWatches },
+    ),
+    { minLength: 1, maxLength: 40, size: 'max' },
+  )
+  .map((parts) => parts.flat());

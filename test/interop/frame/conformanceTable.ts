@@ -89,7 +89,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'leaders.test.ts',
     'mixed ensembles: leaders killed under load, election results, observers of the other implementation',
   ],
-  ['monitoring.test.ts', 'the AdminServer’s JSON, and the names and types of metrics'],
+  ['monitoring.test.ts', 'the AdminServer’s JSON, and the Prometheus pages of 3.10 and 3.9'],
   [
     'reconfig.test.ts',
     'servers joining, leaving and changing roles in mixed ensembles, and the dynamic files',
@@ -101,7 +101,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ['startOrders.test.ts', 'mixed ensembles, started in every order'],
   [
     'tls.test.ts',
-    'mixed ensembles and clients over TLS, x509 ids, and the validity of x509 and IPv6 ACLs',
+    'mixed ensembles and clients over TLS, reconfigured secure ports, and x509 and IPv6 ACLs',
   ],
   ['truncatedLogs.test.ts', 'the tree that each implementation recovers from a truncated log'],
 ]);
@@ -112,7 +112,9 @@ const END = '<!-- to here -->';
 /** A run with failures is recorded too, with the names of the failed tests. */
 export function conformanceText(run: ConformanceRun): string {
   const { day, runtimes, suites, conversationCount } = run;
-  const versions = [...new Set(suites.map(({ version }) => version))].sort().reverse();
+  const versions = [...new Set(suites.map(({ version }) => version))].sort((a, b) =>
+    b.localeCompare(a, 'en', { numeric: true }),
+  );
   const files = [...new Set(suites.map(({ file }) => file))].sort();
   const rows = files.map((file) => [
     `\`${file}\``,

@@ -8,7 +8,7 @@ import type { Kind, ServerProcess } from './serverProcess.ts';
 /**
  * Resolves when all serve. The load continues meanwhile, unless an Apache server joins an Apache leader. Such a leader
  * sends COMMITs between NEWLEADER and UPTODATE, on which 3.8.0 followers fail and may end with a different tree
- * (ZOOKEEPER-4394). It also sends fuzzy snapshots, after which 3.9.6 followers report digest mismatches. Our leaders do
+ * (ZOOKEEPER-4394). It also sends fuzzy snapshots, after which newer followers report digest mismatches. Our leaders do
  * neither, so any difference found after this is a real fault.
  */
 export async function rejoin(

@@ -12,7 +12,7 @@ export function temporaryFolder(): string {
   return folder;
 }
 
-/** Writes a file with these options per section. ZooKeeper 3.9 logs in with DIGEST-MD5 only outside FIPS mode. */
+/** Writes a file with these options per section. Since 3.9, ZooKeeper logs in with DIGEST-MD5 only outside FIPS mode. */
 export function jaasFlags(sections: Readonly<Record<string, string>>): string[] {
   const file = join(temporaryFolder(), 'jaas.conf');
   const text = Object.entries(sections).map(

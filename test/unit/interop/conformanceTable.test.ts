@@ -9,7 +9,7 @@ import {
   withConformance,
 } from '../../interop/frame/conformanceTable.ts';
 
-const PASSED = { version: '3.9.6', failed: [], skippedCount: 0, secondAttemptCount: 0 };
+const PASSED = { version: '3.10.0', failed: [], skippedCount: 0, secondAttemptCount: 0 };
 const RUN: ConformanceRun = {
   day: '26 November 2026',
   runtimes: 'OpenJDK 17 and Node 20',
@@ -26,7 +26,7 @@ describe('the conformance table', () => {
     expect(conformanceText(RUN).split('\n')).toEqual([
       'Last run on 26 November 2026 with OpenJDK 17 and Node 20: 14 cases, including 812 random conversations; none failed.',
       '',
-      '| Suite                 | What is compared                        | 3.9.6    | 3.8.0    |',
+      '| Suite                 | What is compared                        | 3.10.0   | 3.8.0    |',
       '| --------------------- | --------------------------------------- | -------- | -------- |',
       '| `exitCodes.test.ts`   | exit codes of servers that cannot start | 3 passed |          |',
       '| `startOrders.test.ts` | mixed ensembles, started in every order | 6 passed | 5 passed |',
@@ -56,7 +56,7 @@ describe('the conformance table', () => {
     expect(text).toContain('9 cases, including 812 random conversations; 1 failed.');
     expect(text).toMatch(/startOrders.*\| 4 passed, 1 failed, 1 left out/);
     expect(text).toMatch(/sessions.*\| 1 passed, 1 at the second attempt, 2 left out/);
-    expect(text).toMatch(/\n- Failed: 1, 2, 3 \(3\.9\.6\)$/);
+    expect(text).toMatch(/\n- Failed: 1, 2, 3 \(3\.10\.0\)$/);
   });
 
   test('replaces the previous table on the page', () => {

@@ -6,6 +6,12 @@
   <artifactId>curator-recipe-tests</artifactId>
   <version>0</version>
   <dependencies>
+    <!-- Replaces the older client that Curator asks for. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>3.10.0</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
