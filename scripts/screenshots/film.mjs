@@ -42,7 +42,12 @@ export async function captureFilm(context) {
     const films = join(cwd, 'tabkeeper-films');
     const page = await context.newPage();
     await page.goto('/inspect');
-    await page.getByTestId('inspect-files').setInputFiles(join(films, readdirSync(films)[0]));
+    await page.getByTestId('inspect-files').setInputFiles(
+      join(
+        films,
+        readdirSync(films).find((name) => name.endsWith('.gz')),
+      ),
+    );
     await page.getByRole('button', { name: 'Servers' }).click();
     await page.getByTestId('member').first().waitFor();
     await save(page, 'film');

@@ -15,7 +15,7 @@ import { ArgumentError } from '../client/optionChecks.ts';
 import { TEST_ROUTES, TestRoutes } from './testRoutes.ts';
 
 const HOST = '127.0.0.1';
-/** Far more than the longest fault command. */
+/** Far more than the longest fault command or note. */
 const MAX_BODY_BYTES = 4096;
 
 interface JsonResponse {
@@ -149,7 +149,7 @@ async function readBody(request: IncomingMessage): Promise<string> {
     const bytes = Buffer.from(chunk);
     sizeBytes += bytes.length;
     if (sizeBytes > MAX_BODY_BYTES) {
-      throw new FaultError(`a fault command may have at most ${MAX_BODY_BYTES} bytes`);
+      throw new FaultError(`a request's body may have at most ${MAX_BODY_BYTES} bytes`);
     }
     chunks.push(bytes);
   }

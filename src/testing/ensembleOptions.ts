@@ -16,7 +16,7 @@ import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { LearnerType } from '../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
 import { intendedTlsKey } from '../core/config/tlsSettings.ts';
-import type { RunningTest } from './ensembleFilm.ts';
+import type { RunningTest } from './runningTest.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
 import { sid as sidOf } from '../core/wire/ids.ts';
 import { readJaas } from '../platform/node/readJaas.ts';
@@ -68,8 +68,8 @@ export interface EnsembleOptions {
   /** Topics to add to those of `onEvent` and `events()`, such as `packet` and `txn`. */
   readonly topics?: readonly ProbeTopic[];
   /**
-   * The test context of Vitest or `node:test`. If the test fails or times out, a recording is saved as
-   * `tabkeeper-films/<name>.film.gz`.
+   * The test context of Vitest or `node:test`. If the test fails or times out, its report and its recording are saved in
+   * `tabkeeper-films`. An error in a watcher or listener of the ensemble's clients fails that test.
    */
   readonly test?: RunningTest;
   /** Include the first bytes of znode data in recordings (default false). */

@@ -520,7 +520,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     return result;
   }
 
-  private applySessionTxn({ clientId, cxid }: TxnHeader, txn: Txn | null): void {
+  private applySessionTxn({ clientId, cxid, zxid }: TxnHeader, txn: Txn | null): void {
     if (txn?.type === OpCode.createSession) {
       this.sessionTracker.commitSession(clientId, txn.timeOut);
     } else if (txn?.type === OpCode.closeSession) {
@@ -532,6 +532,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
         topic: 'session',
         type: 'closed',
         sessionId: clientId,
+        zxid,
         expired: cxid === Xid.SERVER,
         timeoutMs,
         ephemerals: txn.paths2Delete ?? [...this.db.tree.ephemerals(clientId)],

@@ -1,6 +1,6 @@
 /**
- * Reports the errors of watchers and listeners in Node. They are uncaught, as for an `EventEmitter`, so that a failed
- * assertion fails its test. A request that a test's cleanup has interrupted is only logged.
+ * Reports the errors of watchers and listeners in Node. They are uncaught, as for an `EventEmitter`, unless a test owns the
+ * client's ensemble and takes them. A request that a test's cleanup has interrupted is only logged.
  */
 
 import { hasCloseCause } from '../../client/closeCause.ts';
@@ -15,6 +15,18 @@ const CLOSED_ADDRESSES = Symbol.for('tabkeeper.closedAddresses');
 const closedAddresses = ((globalThis as { [CLOSED_ADDRESSES]?: Set<Address> })[CLOSED_ADDRESSES] ??=
   new Set());
 
+/** Returns whether it has taken the error of a client with these addresses. */
+type ErrorOwner = (error: unknown, addresses: readonly Address[]) => boolean;
+
+const OWNERS = Symbol.for('tabkeeper.listenerErrorOwners');
+const owners = ((globalThis as { [OWNERS]?: Set<ErrorOwner> })[OWNERS] ??= new Set());
+
+/** Returns the function that removes the owner. */
+export function addErrorOwner(owner: ErrorOwner): () => void {
+  owners.add(owner);
+  return () => void owners.delete(owner);
+}
+
 /** Call when an ensemble in this process closes a client address, and when one opens it. */
 export function setAddressClosed(address: Address, isClosed: boolean): void {
   if (isClosed) closedAddresses.add(address);
@@ -22,10 +34,12 @@ export function setAddressClosed(address: Address, isClosed: boolean): void {
 }
 
 /** `addresses` are those of the client whose listener has thrown the error. */
-export function reportListenerError(error: unknown, addresses: readonly Address[] = []): void {
+export function reportListenerError(error: unknown, addresses: readonly Address[]): void {
   const isEnsembleClosed = addresses.some((address) => closedAddresses.has(address));
-  if (!isCausedByClose(error, isEnsembleClosed)) return reportAsUncaught(error);
-  console.error('Tabkeeper: a watcher or listener was interrupted by a close:', error);
+  if (isCausedByClose(error, isEnsembleClosed))
+    return console.error('Tabkeeper: a watcher or listener was interrupted by a close:', error);
+  // The newest comes first, because an ensemble can get the port of a closed one.
+  if (![...owners].reverse().some((take) => take(error, addresses))) reportAsUncaught(error);
 }
 
 function isCausedByClose(error: unknown, isEnsembleClosed: boolean, depth = 0): boolean {

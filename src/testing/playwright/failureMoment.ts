@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../../core/base/errors.ts';
 import type { Gate } from '../shared/tappedConnection.ts';
-import { hasTestFailed } from './report.ts';
+import { hasEndedInFailure } from './report.ts';
 
 export class FailureMoment {
   readonly #describeEphemerals: () => Promise<string>;
@@ -23,7 +23,8 @@ export class FailureMoment {
   }
 
   readonly gate: Gate = (call) => {
-    const isOpen = this.#timeMs !== undefined || (this.#ephemerals === null && !hasTestFailed());
+    const isOpen =
+      this.#timeMs !== undefined || (this.#ephemerals === null && !hasEndedInFailure());
     if (isOpen) return call();
     this.#waiting.push(call);
     void this.describeEphemerals();

@@ -4,21 +4,27 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
+import type { TestInfo } from '@playwright/test';
 
 interface Pending {
   readonly controller: AbortController;
-  readonly fail: () => void;
+  readonly fail: (wasCutShort: boolean) => void;
+  /** Set when it is stopped. */
+  wasCutShort?: boolean;
 }
 
 const pending = new Set<Pending>();
 
-/** Settles as `retry` does, unless the test ends first. Its signal then aborts, and the result is `abandoned`. */
+/** Settles as `retry` does, unless the test ends first. Its signal then aborts, and `abandon` gives the result. */
 export function untilTestEnds<Result>(
   retry: (signal: AbortSignal) => Promise<Result>,
-  abandoned: Result,
+  abandon: (wasCutShort: boolean) => Result,
 ): Promise<Result> {
   return new Promise((resolve) => {
-    const matcher = { controller: new AbortController(), fail: () => resolve(abandoned) };
+    const matcher: Pending = {
+      controller: new AbortController(),
+      fail: (wasCutShort) => resolve(abandon(wasCutShort)),
+    };
     const { signal } = matcher.controller;
     pending.add(matcher);
     const result = retry(signal);
@@ -31,16 +37,22 @@ export function untilTestEnds<Result>(
   });
 }
 
-/** Call before a test's rooms are reset or closed, which could make a matcher pass. */
-export function stopMatchers(): void {
-  for (const { controller } of pending) controller.abort();
+/**
+ * Call before a test's rooms are reset or closed, which could make a matcher pass. Playwright abandons a test's body at a
+ * timeout or an uncaught error, so only in a test that has not failed does a waiting matcher prove that it was not awaited.
+ */
+export function stopMatchers({ status }: TestInfo): void {
+  for (const matcher of pending) {
+    matcher.wasCutShort ??= status !== 'passed' && status !== 'skipped';
+    matcher.controller.abort();
+  }
 }
 
 /** Call last, because an unhandled rejection interrupts the fixture that is being torn down. */
-export async function failStoppedMatchers(): Promise<void> {
+export async function failStoppedMatchers(testInfo: TestInfo): Promise<void> {
   if (pending.size === 0) return;
-  stopMatchers();
-  for (const { fail } of pending) fail();
+  stopMatchers(testInfo);
+  for (const { fail, wasCutShort = false } of pending) fail(wasCutShort);
   pending.clear();
   // Node reports an unhandled rejection after the microtasks, and the test must still be running then.
   await setImmediate();

@@ -11,6 +11,7 @@ import {
 } from '../../../src/testing/playwright/fixtures.ts';
 import { CASES, TOPICS } from '../../unit/testing/contract/cases.ts';
 import { built } from '../harness/built.ts';
+import { readHistory } from '../harness/history.ts';
 
 test.use({ tabkeeperApp: built('app') });
 
@@ -33,6 +34,9 @@ for (const [title, run] of Object.entries(CASES)) {
       clearEvents: () => ensemble.clearEvents(),
       failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
       lose: (method, options) => ensemble[method](options),
+      connectStringFor: (name, options) => ensemble.connectStringFor(name, options),
+      note: (client, text) => ensemble.note(client, text),
+      report: () => readHistory(ensemble),
     });
   });
 }

@@ -1,7 +1,7 @@
 /** An ensemble records its events, to show why a test failed. */
 
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -132,10 +132,13 @@ test.each([
   await ensemble.close();
   for (const listener of failed) await listener();
 
-  const file = join(folder, 'tabkeeper-films', 'no-such-lock.film.gz');
-  expect(said).toHaveBeenCalledWith(expect.stringContaining(filmCommand(file)));
+  const names = (await readdir(join(folder, 'tabkeeper-films'))).sort();
+  const [file = '', text = ''] = names.map((name) => join(folder, 'tabkeeper-films', name));
+  expect(names.join()).toMatch(/^(no-such-lock-[\w-]+)\.film\.gz,\1\.txt$/);
+  const report = await readFile(text, 'utf8');
+  expect(report).toMatch(/^What happened:\n +[\d.]+ s  start 1\n$/);
   expect(said).toHaveBeenCalledWith(
-    expect.stringMatching(/^What happened:\n +[\d.]+ s  start 1\n$/),
+    `${report}All steps: ${text}\nTo replay the ensemble's events: ${filmCommand(file)}\n`,
   );
   expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });

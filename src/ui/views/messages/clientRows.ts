@@ -30,7 +30,7 @@ export function listClientRows(rows: readonly TimelineRow[], startMs: number): r
 
 /** In the order of their first steps. */
 export const listClientNames = (rows: readonly TimelineRow[]): readonly string[] => [
-  ...new Set(rows.flatMap((row) => findClientNote(row)?.name ?? [])),
+  ...new Set(rows.flatMap((row) => findClientNote(row)?.name || [])),
 ];
 
 interface ClientFilter {
@@ -46,13 +46,29 @@ export function filterClientRows(
   rows: readonly MarkRow[],
   { query, session, details }: ClientFilter,
 ): readonly MarkRow[] {
+  if (query === '' && session === '') return details ? rows : withGaps(rows);
   const id = `0x${session.toLowerCase().replace(/^0x/, '')}`;
   return rows.filter(({ record: { event } }) => {
     if (event.type !== 'note' || event.client === undefined) return true;
     const { client, text } = event;
-    if (query === '' && session === '') return details || client.isMinor !== true;
     const isOwn =
       client.name.startsWith(session) || sessionIdToString(client.session).startsWith(id);
     return isOwn && text.includes(query);
+  });
+}
+
+/** Without a sign of the steps that are left out, a correct lock whose delete is among them would read as an orphan. */
+function withGaps(rows: readonly MarkRow[]): readonly MarkRow[] {
+  let hiddenCount = 0;
+  return rows.flatMap((row, at) => {
+    const { event } = row.record;
+    if (event.type !== 'note' || event.client?.isMinor !== true) return row;
+    hiddenCount++;
+    const next = rows[at + 1];
+    if (next !== undefined && findClientNote(next)?.isMinor === true) return [];
+    const text = `… ${hiddenCount} ${hiddenCount === 1 ? 'step' : 'steps'}`;
+    hiddenCount = 0;
+    const client = { name: '', session: event.client.session, kind: 'state' } as const;
+    return { ...row, record: { ...row.record, event: { ...event, text, client } } };
   });
 }

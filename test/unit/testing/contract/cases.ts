@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { ErrorCode, Op, type ZooKeeper } from '../../../../src/platform/node/client.ts';
+import { connect, ErrorCode, Op, type ZooKeeper } from '../../../../src/platform/node/client.ts';
 
 export const TOPICS = ['packet', 'txn'] as const;
 
@@ -12,7 +12,7 @@ type Fields = Readonly<Record<string, unknown>>;
 type Maybe<T> = T | Promise<T>;
 
 export interface Armed {
-  reached(options?: { timeout: number }): Promise<void>;
+  reached(options?: { timeout: number }): Promise<unknown>;
   disarm(): Promise<void>;
 }
 
@@ -28,6 +28,16 @@ export interface Subject {
   clearEvents(): Maybe<void>;
   failpoint(server: number, step: string, options?: Fields): Promise<Armed>;
   lose(method: 'loseReply' | 'loseRequest', options?: Fields): Promise<Armed>;
+  connectStringFor(name: string, options?: Fields): Promise<string>;
+  note(client: string, text: string): Maybe<void>;
+  /** With all steps. */
+  report(): Maybe<string>;
+}
+
+/** A session id may be a bigint or text. */
+async function reach(loss: Armed): Promise<Fields> {
+  const { sessionId, ...write } = (await loss.reached()) as Fields;
+  return { ...write, sessionId: BigInt(String(sessionId)) };
 }
 
 const BRIEFLY = { timeout: 200 };
@@ -210,12 +220,83 @@ export const CASES: Readonly<Record<string, (subject: Subject) => Promise<void>>
     assert.equal(await zk.create('/requested'), '/requested');
   },
 
+  'a loss for one kind of write to a path’s children spares the others, and returns its write':
+    async (subject) => {
+      await using zk = await connect(await subject.connectStringFor('locker'));
+      const who = { client: 'locker', sessionId: zk.sessionId };
+      const lost = await subject.lose('loseReply', { childrenOf: '/lock', op: 'create' });
+      await zk.create('/lock');
+      await zk.setData('/lock', '');
+      await zk.create('/locked');
+      await assert.rejects(lost.reached(BRIEFLY), /Only a successful create of a child/);
+      await assert.rejects(zk.create('/lock/n-', '', { mode: 2 }), LOST);
+      assert.deepEqual(await reach(lost), { op: 'create', path: '/lock/n-0000000000', ...who });
+
+      const inMulti = await subject.lose('loseRequest', { childrenOf: '/lock', op: 'delete' });
+      await zk.create('/lock/a');
+      await zk.create('/lock/a/b');
+      await zk.delete('/lock/a/b');
+      await assert.rejects(zk.multi([Op.setData('/lock', ''), Op.delete('/lock/a')]), LOST);
+      assert.deepEqual(await reach(inMulti), { op: 'multi', path: '/lock/a', ...who });
+
+      const multi = await subject.lose('loseRequest', { op: 'multi' });
+      await zk.setData('/lock', '');
+      await assert.rejects(zk.multi([Op.check('/lock/a', 0), Op.setData('/lock', '')]), LOST);
+      assert.deepEqual(await reach(multi), { op: 'multi', path: '/lock', ...who });
+    },
+
+  'a note stands among its client’s steps, also before it has a session': async (subject) => {
+    const hosts = await subject.connectStringFor('payer');
+    await subject.note('payer', 'is starting');
+    await using zk = await connect(hosts);
+    await zk.create('/invoice');
+    await subject.note('payer', 'paid invoice 7');
+    await zk.delete('/invoice');
+    const steps = [...(await subject.report()).matchAll(/ s +payer +([^(\n]*)/g)];
+    assert.deepEqual(
+      steps.map(([, step]) => step?.trim()),
+      [
+        'noted: is starting',
+        'opened a session',
+        'create /invoice',
+        'noted: paid invoice 7',
+        'delete /invoice',
+      ],
+    );
+    await assert.rejects(async () => subject.note('payee', 'x'), /No client is named "payee"/);
+    for (const text of ['', 'x'.repeat(501)])
+      await assert.rejects(async () => subject.note('payer', text), /1 to 500 characters/);
+  },
+
+  'a named client keeps to its server, which the report names for a stale read': async (
+    subject,
+  ) => {
+    const leader = await subject.leader();
+    const [server = 0] = await subject.followers();
+    const writer = await subject.connect(leader);
+    await writer.create('/pinned');
+    const hosts = await subject.connectStringFor('reader', { server });
+    assert.ok(!hosts.includes(','));
+    await using reader = await connect(hosts);
+    await subject.fault(`hold ${leader} > ${server}`);
+    await writer.setData('/pinned', '');
+    await reader.getData('/pinned');
+    await subject.fault('heal');
+    const stale = `reader +getData /pinned: version 0 \\(stale: server ${server} lacked`;
+    assert.match(await subject.report(), new RegExp(`setData /pinned: version 1[^]*${stale}`));
+    await assert.rejects(subject.connectStringFor('reader', { server: 9 }), /1, 2, 3/);
+    await assert.rejects(subject.connectStringFor('reader', { sever: 1 }), /no option "sever"/);
+  },
+
   'a loss that is disarmed or wrong never happens': async (subject) => {
     await assert.rejects(
       subject.lose('loseReply', { paht: '/a' }),
       /no option "paht"; its options are path/,
     );
     await assert.rejects(subject.lose('loseRequest', { path: 'a' }), /must start with \//);
+    await assert.rejects(subject.lose('loseReply', { op: 'getData' }), /one of create, delete/);
+    await assert.rejects(subject.lose('loseReply', { childrenOf: 'a' }), /must start with \//);
+    await assert.rejects(subject.lose('loseReply', { path: '/', childrenOf: '/' }), /not both/);
     const lost = await subject.lose('loseReply');
     const waiting = assert.rejects(lost.reached(), /was disarmed/);
     await lost.disarm();

@@ -3,6 +3,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { serveFaults } from '../../../../src/cli/faultServer.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
+import { reportOf } from '../reportOf.ts';
 import { type Armed, CASES, type Subject, TOPICS } from './cases.ts';
 
 async function start(topics: typeof TOPICS | readonly []): Promise<Ensemble> {
@@ -24,6 +25,9 @@ async function inProcess(): Promise<Subject> {
     clearEvents: () => ensemble.clearEvents(),
     failpoint: (server, step, options) => ensemble.failpoint(server, step as never, options),
     lose: (method, options) => ensemble[method](options),
+    connectStringFor: (name, options) => ensemble.connectStringFor(name, options),
+    note: (client, text) => ensemble.note(client, text),
+    report: () => reportOf(ensemble).fullText,
   };
 }
 
@@ -74,6 +78,10 @@ async function overHttp(): Promise<Subject> {
     clearEvents: () => ask('DELETE', '/events'),
     failpoint: (server, step, options) => arm(`/servers/${server}/failpoint/${step}`, options),
     lose: (method, options) => arm(`/${method}`, options),
+    connectStringFor: async (name, options) =>
+      (await ask('POST', `/clients/${name}`, options)).connectString,
+    note: (client, text) => ask('POST', `/clients/${client}/notes`, {}, text),
+    report: async () => (await ask('GET', '/report')).report,
   };
 }
 

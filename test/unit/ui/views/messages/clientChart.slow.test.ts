@@ -92,6 +92,13 @@ test('the chart has the report’s steps, and a search finds the others', () => 
   expect(stepsFor({ session: id }).join()).toMatch(/^till: (?!.*shop)/);
 });
 
+test('the chart shows a gap for the steps that it leaves out', () => {
+  const [shown, all] = [stepsFor({}), stepsFor({ details: true })];
+  const gaps = shown.flatMap((text) => /^… (\d+) steps?$/.exec(text)?.[1] ?? []).map(Number);
+  expect(gaps).not.toEqual([]);
+  expect(gaps.reduce((sum, count) => sum + count, shown.length - gaps.length)).toBe(all.length);
+});
+
 test('a lost reply is an arrow back that stops short, also in the exported image', async () => {
   const rows = listClientRows(timeline.rows, 0);
   const lost =
