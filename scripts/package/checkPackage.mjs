@@ -1,9 +1,9 @@
 /**
  * Installs the tarball of `pack.mjs` in an empty project and uses it there. `--suite` selects the steps:
  *
- * - `package`: the types, publint and attw, every command, the recipes in
+ * - `package`: the types, publint and attw, every command, failed tests in Vitest and node:test, the recipes in
  *   docs/testing-with-tabkeeper.md, the last release's programs, and every release's data directories (test/package/released)
- * - `examples`: docs/examples/playwright, and the fixtures on the oldest supported Playwright
+ * - `examples`: docs/examples/playwright, and failed tests and the fixtures on the latest and the oldest supported Playwright
  * - `released`: the last release's Playwright specs, and every release's browser data. Other arguments select files.
  * - `firefox`: the manual's test, a partition, a crash and a restart of the browser, in the system's Firefox
  * - `languages`: the examples for pytest, JUnit, C and Jest
@@ -28,6 +28,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { checkCommands, InstalledProgram } from './packageCommands.mjs';
+import { checkFailures } from './packageFailures.mjs';
 import { checkNotices } from './packageNotices.mjs';
 import { simulateInJest, simulateInNodeTest, simulateInVitest } from './packageRunners.mjs';
 import { checkDocumentedTypes, checkExactExports } from './packageTypes.mjs';
@@ -387,13 +388,14 @@ function runOwnPlaywright(cwd, use) {
   );
 }
 
-function onOldestPlaywright({ filename }) {
+async function onOldestPlaywright({ filename }) {
   const cwd = join(scratch, 'oldest');
   const range = json(join(project, 'package.json')).peerDependencies['@playwright/test'];
   installPlaywright(cwd, filename, `@playwright/test@${range.replace('>=', '')}.0`);
   // It asks for the old headless mode, which today's Chromium no longer has.
   const launchOptions = { ignoreDefaultArgs: ['--headless'], args: ['--headless=new'] };
   runOwnPlaywright(cwd, { launchOptions });
+  await checkFailures(cwd, 'playwright', { launchOptions });
 }
 
 function inFirefox({ filename }) {
@@ -425,6 +427,8 @@ const PACKAGE_STEPS = [
   ['every build of tabkeeper/recipes', recipeBuilds],
   ['simulate() in node:test', () => simulateInNodeTest(project, scratch)],
   ['simulate() in Vitest', () => simulateInVitest(project, scratch)],
+  ['failed tests in node:test', () => checkFailures(scratch, 'node:test')],
+  ['failed tests in Vitest', () => checkFailures(scratch, 'vitest')],
   ['an ensemble exits with its parent', exitsWithItsParent],
   ['programs of the last release, and data directories of all', releaseChecks],
   ['recipes of the last release', releasedRecipes],
@@ -436,6 +440,7 @@ const SUITES = {
   package: PACKAGE_STEPS,
   examples: [
     ['the Playwright examples', playwrightExamples],
+    ['failed tests in Playwright', () => checkFailures(scratch, 'playwright')],
     ['the fixtures on the oldest Playwright', onOldestPlaywright],
   ],
   released: [
