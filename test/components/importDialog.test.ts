@@ -162,12 +162,22 @@ test('a read-only parent is refused with the two ways out, and is imported witho
   await page.getByTestId('import-preview').click();
   await expect
     .element(page.getByTestId('import-advice'))
-    .toMatchTextContent(/Sign in .* import twice.* open to everyone/);
+    .toMatchTextContent(/Sign in .* import twice.* anyone can change/);
   await expect.element(apply).toBeDisabled();
   await page.getByTestId('import-acls').click();
   await page.getByTestId('import-preview').click();
   await apply.click();
   await expect.poll(() => client.exists('/new/child')).not.toBeNull();
+});
+
+test('the import of a protected parent is not advised to go without ACLs', async () => {
+  await showImport();
+  const bob = `digest:${generateDigest('bob:pw')}:cdrwa`;
+  await choose('new.json', exportOf({ '/': READ_ONLY, '/child': bob }));
+  await page.getByTestId('import-preview').click();
+  const advice = page.getByTestId('import-advice');
+  await expect.element(advice).toMatchTextContent('Sign in');
+  expect(advice.element().textContent).not.toContain('without');
 });
 
 test('the preview names skipped znodes, slow placeholders, and what Undo could not take back', async () => {
@@ -177,12 +187,13 @@ test('the preview names skipped znodes, slow placeholders, and what Undo could n
   await page.getByTestId('import-preview').click();
   await expect.element(page.getByTestId('import-skipped')).toMatchTextContent('/new/answers');
   await expect.element(plan).toMatchTextContent('Placeholders for them: 99,000');
+  await expect.element(page.getByTestId('several-requests')).toBeInTheDocument();
   await expect.element(page.getByTestId('import-delay')).toMatchTextContent('can take 1 min');
   await expect.element(page.getByTestId('import-losses')).toMatchTextContent('/new/j-0000099000');
   await expect.element(apply).toBeEnabled();
 });
 
-test('the preview explains an exposure once, and says that Undo meets the new ACLs', async () => {
+test('an import that would expose data is refused, and the preview says once what to do', async () => {
   const client = await showImport();
   const paths = Array.from({ length: 40 }, (_, index) => `/key-${index}`);
   await client.multi(['', ...paths].map((path) => Op.create(`/new${path}`, 'old')));
@@ -190,14 +201,13 @@ test('the preview explains an exposure once, and says that Undo meets the new AC
   const acls = Object.fromEntries(paths.map((path) => [path, bob]));
   await choose('new.json', exportOf({ '/': OPEN, ...acls }));
   await page.getByTestId('import-preview').click();
-  const exposures = page.getByTestId('import-exposures');
-  await expect.element(exposures).toBeInTheDocument();
-  expect(exposures.element().textContent.match(/read and write/g)).toHaveLength(1);
-  await expect.element(exposures).toMatchTextContent(/sign in .*\/new\/key-39/);
-  await expect.element(page.getByText('ACL changes: 40')).toBeInViewport();
   await expect
-    .element(page.getByTestId('import-losses'))
-    .toMatchTextContent('Once this change is made: The ACL of /new/key-');
+    .element(page.getByTestId('import-blockers'))
+    .toMatchTextContent(/\/new\/key-0 would show protected data to world:anyone.* 30 more/);
+  await expect
+    .element(page.getByTestId('import-exposures'))
+    .toMatchTextContent(/Sign in .* or delete them first/);
+  await expect.element(apply).toBeDisabled();
 });
 
 test.each([

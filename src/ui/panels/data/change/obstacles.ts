@@ -7,15 +7,18 @@ import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { aclText } from '../../../../inspect/data/aclText.ts';
 import { previewText } from '../../../views/znodes/contentViews.ts';
-import { findAclProblem, type Identity, mayAllow, sameAcl } from '../subtree/permissions.ts';
-import { contentOf, type Found } from '../subtree/readZnodes.ts';
+import { findAclProblem, findExposure, hasExtraReaders, type Identity, mayAllow, sameAcl } from '../subtree/permissions.ts';
+import { type Content, contentOf, type Found } from '../subtree/readZnodes.ts';
 import { sameBytes } from '../subtree/subtreeFile.ts';
-import { type Edit, sizeOf } from './change.ts';
+import { type Edit, REQUEST_BYTES, sizeOf } from './change.ts';
 
 export interface Obstacle {
   readonly path: string;
-  /** `closedParent` is the blocker of a parent that the change itself creates, with an ACL that forbids its children. */
-  readonly kind: 'conflict' | 'blocker' | 'closedParent';
+  /**
+   * Two blockers have their own advice. `closedParent`: the change itself creates the parent, with an ACL that forbids
+   * its children. `exposure`: the znode's ACL has readers who may not see the data to write.
+   */
+  readonly kind: 'conflict' | 'blocker' | 'closedParent' | 'exposure';
   readonly text: string;
 }
 
@@ -28,6 +31,7 @@ export class ChangeRefusedError extends Error {
   readonly paths: readonly string[];
   /** Only conflicts are in the way, so the user can confirm the new state. */
   readonly isConflict: boolean;
+  readonly hasExposure: boolean;
 
   constructor(obstacles: readonly Obstacle[], options?: ErrorOptions) {
     const [first, ...others] = textsOf(obstacles);
@@ -38,6 +42,7 @@ export class ChangeRefusedError extends Error {
     super(others.length === 0 ? first : `${first} ${more}`, options);
     this.paths = [...new Set(obstacles.map(({ path }) => path))];
     this.isConflict = obstacles.every(({ kind }) => kind === 'conflict');
+    this.hasExposure = obstacles.some(({ kind }) => kind === 'exposure');
   }
 }
 
@@ -83,10 +88,12 @@ export function findObstacle(
   if (found !== undefined && isHidden(edit, found))
     return as('blocker', `The ACL of ${pathText(path)} does not let this tab read it.`);
   const isClosed = edit.kind === 'create' && isParentNew;
+  const allowed = edit.kind === 'set' ? edit.afterAcl : undefined;
   return (
     as('conflict', findConflict(edit, found, parent)) ??
     as('blocker', findInvalidContent(edit, identity)) ??
-    as(isClosed ? 'closedParent' : 'blocker', findDenial(edit, found, parent, identity))
+    as(isClosed ? 'closedParent' : 'blocker', findDenial(edit, found, parent, identity)) ??
+    as('exposure', allowed && found ? findExposure(pathText(path), contentOf(found).acl, allowed) : null)
   );
 }
 
@@ -107,10 +114,7 @@ function findConflict(edit: Edit, found?: Found, parent?: Found): string | null 
     if (now.ephemeral) return `${path} has been created as an ephemeral znode.`;
     return `${path} has been created with other data.`;
   }
-  const seen =
-    edit.kind === 'delete'
-      ? edit.before
-      : { ...now, ...(edit.kind === 'set' ? { data: edit.before } : { acl: edit.before }) };
+  const seen = { ...now, ...expectedBy(edit, found) };
   if (!sameBytes(now.data, seen.data))
     return `The data of ${path} has changed to “${previewText(now.data)}”.`;
   if (!sameAcl(now.acl, seen.acl))
@@ -126,10 +130,18 @@ function findConflict(edit: Edit, found?: Found, parent?: Found): string | null 
   return edit.kind === 'delete' && hasChildren ? `Znodes have been added under ${path}.` : null;
 }
 
+function expectedBy(edit: Exclude<Edit, { kind: 'create' }>, found: Found): Partial<Content> {
+  if (edit.kind === 'delete') return edit.before;
+  if (edit.kind === 'set') return { data: edit.before };
+  const { data, before: acl, after } = edit;
+  const isOpening = data !== undefined && found.value !== null && hasExtraReaders(after, acl);
+  return isOpening ? { acl, data } : { acl };
+}
+
 /** Why no server would accept what the edit writes. */
 function findInvalidContent(edit: Edit, identity: Identity): string | null {
   if (edit.kind === 'delete') return null;
-  const [path, sizeBytes] = [pathText(edit.path), sizeOf(edit)];
+  const [path, sizeBytes] = [pathText(edit.path), REQUEST_BYTES + sizeOf(edit)];
   if (sizeBytes > JUTE_MAX_BUFFER_BYTES)
     return `${path} is too large: the request needs about ${sizeBytes} bytes, and the limit is ${JUTE_MAX_BUFFER_BYTES}.`;
   if (edit.kind === 'set') return null;

@@ -1,4 +1,4 @@
-<!-- Says before a change what its Undo would not restore, and whether that would be slow. -->
+<!-- Says before a change whether it can stop halfway, what its Undo would not restore, and whether that would be slow. -->
 <script lang="ts">
   import type { Preview } from '../change/planChange.ts';
   import { describeDelay } from '../change/sequenceCounters.ts';
@@ -14,6 +14,12 @@
   reasons={preview.undoLosses}
   {testid}
 />
+{#if preview.isSplit}
+  <p class="muted small" data-testid="several-requests">
+    This needs several requests, because a <code>multi</code> holds 1 MiB and cannot set an ACL. A conflict
+    or a lost connection can stop it halfway.
+  </p>
+{/if}
 {#if delay !== null}<p class="muted small">Undo would be slow. {delay}</p>{/if}
 {#if preview.change.some(({ kind }) => kind === 'delete')}
   <p class="muted small">

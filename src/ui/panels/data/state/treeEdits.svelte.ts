@@ -132,7 +132,8 @@ export class TreeEdits {
         if (!(cause instanceof ChangeRefusedError)) throw cause;
         if (undo.kind === 'save' && cause.isConflict) this.#replace(undo, []);
         const skipped = cause.paths;
-        const problem = `Cannot undo. ${cause.message}`;
+        const advice = cause.hasExposure ? ' Restore the earlier ACL first.' : '';
+        const problem = `Cannot undo. ${cause.message}${advice}`;
         const rest = withoutSubtrees(change, skipped);
         if (rest.length > 0 || skipped.length > 1)
           this.partialUndo = { undo, problem, skipped, rest };

@@ -28,9 +28,17 @@ export interface Effect {
   readonly isBlind: boolean;
 }
 
+/** After one of the tab's writes, someone could read a value for the first time. */
+export interface Disclosure {
+  readonly path: string;
+  readonly data: string;
+  readonly reader: string;
+}
+
 export interface Click {
   readonly error: Error | null;
   readonly effects: readonly Effect[];
+  readonly disclosures: readonly Disclosure[];
   /** The paths that the other client wrote meanwhile. */
   readonly disturbed: readonly string[];
   readonly isStopped: boolean;
@@ -54,6 +62,7 @@ const RESTRICTED: readonly (readonly ACL[])[] = [
   [user(PASSWORD), anyone(Perms.ALL)],
 ];
 const NAMES = ['/', '/a', '/b', '/a/x', '/a/y', '/b/x'];
+const LARGE_BYTES = 400_000;
 const WRITES = ['multi', 'delete', 'setData', 'setACL'];
 
 export const inRoot = (name: string): string => (name === '/' ? '/r' : `/r${name}`);
@@ -61,6 +70,12 @@ export const isBelow = (path: string, root: string): boolean => `${path}/`.start
 export const aclKey = (acl: readonly ACL[]): string => acl.map(aclText).sort().join(' ');
 export const textOf = (data: Uint8Array | null): string =>
   new TextDecoder().decode(data ?? undefined);
+
+const ANYONE = 'world:anyone';
+const readersOf = (acl: string): readonly string[] =>
+  acl.split(' ').flatMap((entry) => /^(.*):\w*r\w*$/.exec(entry)?.[1] ?? []);
+export const mayRead = (reader: string, acl: string): boolean =>
+  readersOf(acl).some((each) => each === reader || each === ANYONE);
 
 type Intercept = (name: string, path: unknown, send: () => Promise<unknown>) => Promise<unknown>;
 const passOn: Intercept = (_name, _path, send) => send();
@@ -77,6 +92,8 @@ export class BusyTree {
   #intercept = passOn;
   #queue: Promise<unknown> = Promise.resolve();
   #valueCount = 0;
+  /** The ACLs that each value has had. */
+  readonly #aclsOfValue = new Map<string, Set<string>>();
 
   constructor(ensemble: SimEnsemble, random: SimRandom) {
     const addresses = [ensemble.clientAddress(1)];
@@ -99,23 +116,24 @@ export class BusyTree {
     });
   }
 
-  drawValue(): Uint8Array {
-    return new TextEncoder().encode(`v${this.#valueCount++}`);
+  drawValue(minBytes = 0): Uint8Array {
+    return new TextEncoder().encode(`v${this.#valueCount++}`.padEnd(minBytes));
   }
 
   drawAcl(openChance: number): readonly ACL[] {
     return this.#random.chance(openChance) ? OPEN : this.#random.pick(RESTRICTED);
   }
 
-  /** Sometimes too many for one `multi`. */
+  /** Sometimes too large for one `multi`. */
   drawZnodes(): readonly SubtreeZnode[] {
     const random = this.#random;
     const names = NAMES.filter((name) => name.length < 3 || random.chance(0.6));
-    const many = Array.from({ length: random.chance(0.08) ? 105 : 0 }, (_, at) => `/b/${at}`);
-    return [...names, ...many].map((path) => ({
+    const large = Array.from({ length: random.chance(0.08) ? 3 : 0 }, (_, at) => `/b/${at}`);
+    const drawSmall = () => (random.chance(0.5) ? null : this.drawValue());
+    return [...names, ...large].map((path) => ({
       path,
       acl: this.drawAcl(NAMES.includes(path) ? 0.7 : 1),
-      data: random.chance(0.5) ? null : this.drawValue(),
+      data: large.includes(path) ? this.drawValue(LARGE_BYTES) : drawSmall(),
       ephemeral: path.endsWith('/x') && random.chance(0.3),
     }));
   }
@@ -123,11 +141,8 @@ export class BusyTree {
   async plant(znodes: readonly SubtreeZnode[]): Promise<void> {
     const other = this.#other;
     await other.addAuth('digest', PASSWORD);
-    await other.multi(
-      znodes.map(({ path, data, ephemeral }) =>
-        Op.create(inRoot(path), data, ephemeral ? { mode: CreateMode.EPHEMERAL } : {}),
-      ),
-    );
+    for (const { path, data, ephemeral } of znodes)
+      await other.create(inRoot(path), data, ephemeral ? { mode: CreateMode.EPHEMERAL } : {});
     for (const { path, acl } of znodes) if (acl !== OPEN) await other.setACL(inRoot(path), acl);
   }
 
@@ -181,6 +196,7 @@ export class BusyTree {
     let [leftCount, isLost, isStopped] = [random.pick([0, 0, 1, 1, 2, 3]), false, false];
     const lost = new KeeperError(ErrorCode.ConnectionLoss, null);
     const effects: Effect[] = [];
+    const disclosures: Disclosure[] = [];
     /** How many writes of the other client the tab's last read of a path has seen. */
     const readAt = new Map<unknown, number>();
     let previous = { name: '', path: null as unknown, count: 0 };
@@ -198,11 +214,19 @@ export class BusyTree {
       const before = this.look();
       const [outcome] = await Promise.allSettled([send()]);
       const after = this.look();
+      for (const { data, acl } of before.values())
+        this.#aclsOfValue.getOrInsert(data, new Set()).add(acl);
       for (const at of new Set([...before.keys(), ...after.keys()])) {
         const since = theirs.slice(readAt.get(at) ?? start).filter((write) => write.path === at);
         const isBlind = since.some(
           ({ kind }) => kind.endsWith('create') || (kind === 'acl' && !after.has(at)),
         );
+        const { data = '', acl = '' } = after.get(at) ?? {};
+        const earlier = [...(this.#aclsOfValue.get(data) ?? [])];
+        // No request can test both the data and the ACL.
+        for (const reader of data === '' || since.length > 0 ? [] : readersOf(acl))
+          if (!earlier.some((each) => mayRead(reader, each)))
+            disclosures.push({ path: at, data, reader });
         const wasEphemeral = before.get(at)?.isEphemeral === true;
         for (const field of FIELDS) {
           const [from, to] = [before.get(at)?.[field], after.get(at)?.[field]];
@@ -223,6 +247,7 @@ export class BusyTree {
     }
     await this.#queue;
     this.#intercept = passOn;
-    return { error, effects, isStopped, disturbed: theirs.slice(start).map(({ path }) => path) };
+    const disturbed = theirs.slice(start).map(({ path }) => path);
+    return { error, effects, disclosures, isStopped, disturbed };
   }
 }

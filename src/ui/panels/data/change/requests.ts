@@ -1,0 +1,79 @@
+/** Packs a plan into as few requests as ZooKeeper allows, since only a single request is atomic. No I/O. */
+
+import { Op } from '../../../../client/zooKeeper.ts';
+import { childPath, parentPath } from '../../../../core/tree/paths.ts';
+import { OPEN_ACL_UNSAFE } from '../../../../core/wire/dataRecords.ts';
+import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
+import type { MultiOp } from '../../../../core/wire/multiRecords.ts';
+import { REQUEST_BYTES, sizeOf } from './change.ts';
+import type { Plan, Step } from './planChange.ts';
+import { PLACEHOLDER_NAME } from './sequenceCounters.ts';
+
+/** A step, or a placeholder, which no client can see because its two operations share a `multi`. */
+export interface Part {
+  readonly step?: Step;
+  /** Empty for an ACL. */
+  readonly ops: () => readonly MultiOp[];
+  readonly sizeBytes: number;
+}
+
+/** One `multi`, or consecutive ACLs. A `multi` cannot set an ACL, so each of those is a request of its own. */
+interface Batch {
+  readonly isAcl: boolean;
+  readonly parts: readonly Part[];
+}
+
+type Writes = Pick<Plan, 'steps' | 'counters'>;
+
+/** In the order of the plan. */
+export function* packPlan(plan: Writes): Generator<Batch, void> {
+  let [parts, sizeBytes, wasAcl]: [Part[], number, boolean] = [[], REQUEST_BYTES, false];
+  for (const part of partsOf(plan)) {
+    const isAcl = part.step?.edit.kind === 'setAcl';
+    const isFull = !isAcl && sizeBytes + part.sizeBytes > JUTE_MAX_BUFFER_BYTES;
+    if (parts.length > 0 && (isFull || isAcl !== wasAcl)) {
+      yield { isAcl: wasAcl, parts };
+      [parts, sizeBytes] = [[], REQUEST_BYTES];
+    }
+    parts.push(part);
+    sizeBytes += part.sizeBytes;
+    wasAcl = isAcl;
+  }
+  if (parts.length > 0) yield { isAcl: wasAcl, parts };
+}
+
+export function needsSeveralRequests(plan: Writes): boolean {
+  const [first, second] = packPlan(plan);
+  return second !== undefined || (first?.isAcl === true && first.parts.length > 1);
+}
+
+/** A parent's placeholders come before its first new child, so that a second attempt finds both or a child to create. */
+function* partsOf({ steps, counters }: Writes): Generator<Part> {
+  const remaining = new Map(counters.placeholders);
+  for (const step of steps) {
+    const parent = parentPath(step.edit.path);
+    if (step.edit.kind === 'create' && remaining.has(parent)) {
+      const part = placeholderOf(childPath(parent, PLACEHOLDER_NAME));
+      for (let left = remaining.get(parent) ?? 0; left > 0; left--) yield part;
+      remaining.delete(parent);
+    }
+    // The transaction has the session's users in place of `auth`, and must fit as well.
+    const sizeBytes = Math.max(sizeOf(step.edit), sizeOf(step.stored));
+    yield { step, ops: () => opsOf(step), sizeBytes };
+  }
+}
+
+function placeholderOf(path: string): Part {
+  const content = { data: null, acl: OPEN_ACL_UNSAFE, ephemeral: false };
+  const ops = [Op.create(path), Op.delete(path)];
+  const sizeBytes =
+    sizeOf({ kind: 'create', path, before: null, after: content }) +
+    sizeOf({ kind: 'delete', path, before: content, after: null });
+  return { ops: () => ops, sizeBytes };
+}
+
+function opsOf({ edit: { kind, path, after }, version }: Step): readonly MultiOp[] {
+  if (kind === 'create') return [Op.create(path, after.data, { acl: after.acl })];
+  if (kind === 'delete') return [Op.delete(path, version)];
+  return kind === 'set' ? [Op.setData(path, after, version)] : [];
+}
