@@ -107,3 +107,20 @@ async function injectFault(page: Page, server: number, what: string): Promise<vo
   if (what === 'Wipe the disk') await page.getByTestId('more-faults').click();
   await page.getByRole('menuitem', { name: what }).click();
 }
+
+test('an unfinished attempt survives a reload, and a visit to another challenge', async ({
+  page,
+  appUrl,
+}) => {
+  await page.goto(`${appUrl}learn.html#challenge=one-cut`);
+  const standing = page.getByTestId('standing');
+  await expect(standing).toHaveText('Server 4 leads, and clients can write.');
+  await page.getByTestId('crash-leader').click();
+  await expect(standing).toHaveText('Server 3 leads, and clients can write.');
+  await page.reload();
+  await expect(page.getByTestId('faults')).toContainText('1 of 1');
+  await page.goto(`${appUrl}learn.html#challenge=observers`);
+  await expect(page.getByRole('heading', { name: 'Three left, but no quorum' })).toBeVisible();
+  await page.goBack();
+  await expect(standing).toHaveText('Server 3 leads, and clients can write.');
+});

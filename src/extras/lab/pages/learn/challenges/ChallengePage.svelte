@@ -1,6 +1,6 @@
 <!-- A challenge: its task beside a cluster on which every fault is allowed. -->
 <script lang="ts">
-  import { onMount, untrack } from 'svelte';
+  import { onDestroy, onMount, untrack } from 'svelte';
   import { errorMessage } from '../../../../../core/base/errors.ts';
   import {
     buildChallengeRun,
@@ -20,6 +20,7 @@
   import Workspace from '../../../../../ui/views/workspace/Workspace.svelte';
   import OpenInLab from '../OpenInLab.svelte';
   import { startLab } from '../startLab.ts';
+  import { clearAttempt, loadAttempt, saveAttempt } from './attempts.ts';
   import { loadBestRun } from './bestRuns.ts';
   import ChallengePanel from './ChallengePanel.svelte';
 
@@ -34,9 +35,11 @@
   const { challenge, chapter, encodedRun, isEmbedded }: Props = $props();
 
   // Another challenge gets another page.
+  const { id } = untrack(() => challenge);
   const lab = untrack(() =>
     startLab(buildChallengeRun(challenge), getChallengeStartView(challenge)),
   );
+  const startCommandCount = lab.run.commands.length;
   // Most challenges wait for a timeout of several seconds, which is tedious at the lab's usual speed.
   lab.cluster.playhead.slowdown = 10;
   const cluster = $derived(lab.cluster);
@@ -67,13 +70,28 @@
     cluster.playhead.pause();
     await lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
     isOwnRun = true;
+    clearAttempt(id);
   }
 
   onMount(() => {
     if (encodedRun !== null) return void openAnswer(encodedRun);
-    const best = loadBestRun(challenge.id);
-    if (best !== null) void lab.open(best.run, best.branches, best.view);
+    const saved = loadAttempt(id) ?? loadBestRun(id);
+    if (saved !== null) void lab.open(saved.run, saved.branches, saved.view);
   });
+
+  function keepAttempt(): void {
+    const { run, branches, view } = lab;
+    // The page shows the start while it opens a stored attempt, which must not be replaced by that.
+    const isStart = run.commands.length === startCommandCount && branches.all.length === 1;
+    if (isOwnRun && !isStart) saveAttempt(id, { run, branches, view, savedAtMs: Date.now() });
+  }
+
+  // A phone can discard a tab without `pagehide`. Leaving the page only adds the moment on screen.
+  $effect(() => {
+    void lab.run;
+    untrack(keepAttempt);
+  });
+  onDestroy(keepAttempt);
 
   const TABS: readonly Tab[] = [
     { id: 'data', label: 'Data', content: data },
@@ -81,6 +99,8 @@
     { id: 'script', label: 'Script', content: script },
   ];
 </script>
+
+<svelte:window onpagehide={keepAttempt} />
 
 <svelte:head>
   <title>{challenge.name} · Tabkeeper</title>
