@@ -199,3 +199,28 @@ test('deletes data that has no link', async ({ context, appUrl }) => {
   await expect(tab.getByTestId('recent-rooms')).toHaveCount(0);
   expect(await listStored(tab)).not.toContain(readRoomId(link));
 });
+
+test('Delete… calls a room empty only if it was empty when it was left', async ({
+  page,
+  appUrl,
+}) => {
+  const link = appUrl + newLink(1);
+  const visit = async (): Promise<void> => {
+    await page.goto(link);
+    await ready(page);
+    await expect.poll(() => listStored(page)).toContain('summary.1');
+    await expect.poll(() => listStored(page)).not.toContain('outdated.1');
+  };
+  await visit();
+  await expect(await askToDelete(page, appUrl)).toContainText('it had no znodes');
+
+  await visit();
+  await page.evaluate(async () => {
+    // The page is left before it can store another summary.
+    indexedDB.open = () => new EventTarget() as IDBOpenDBRequest;
+    await globalThis.tabkeeper?.client.create('/new', 'x');
+  });
+  const dialog = await askToDelete(page, appUrl);
+  await expect(dialog).toContainText('cannot be undone');
+  await expect(dialog).not.toContainText('no znodes');
+});

@@ -16,7 +16,7 @@ import {
   roomOf,
   type Visit,
 } from '../../../room/membership/invites/visits.ts';
-import { mayKeepData } from '../util/siteData.ts';
+import { mayKeepData, storedText, type StoredValue } from '../util/siteData.ts';
 
 /** The room's entry in the list, which is restored from its copy if necessary. */
 export async function loadVisit(room: string): Promise<Visit | null> {
@@ -40,13 +40,25 @@ export interface ListedRoom extends RoomSummary {
   readonly visit: RecentRoom | null;
 }
 
+/**
+ * Set while the room's top level may differ from its summary. It is in `localStorage`, because a page that is being left
+ * cannot finish a write to IndexedDB.
+ */
+export const outdatedSummaryMark = (room: string): StoredValue<string> =>
+  storedText(`tabkeeper/${room}/outdated.1`);
+
+const withoutFalseEmptiness = (room: string, summary: RoomSummary = {}): RoomSummary =>
+  summary.topLevel?.count === 0 && outdatedSummaryMark(room).read() !== null
+    ? { ...summary, topLevel: undefined }
+    : summary;
+
 /** The rooms of which this browser has a link or data, newest first. Restores the links that `localStorage` has lost. */
 export async function loadRoomList(): Promise<readonly ListedRoom[]> {
   const stored = await ifStorageWorks(readStoredRooms);
   const refused = (stored?.linkCopies ?? []).filter(isVisit).filter((copy) => !rememberVisit(copy));
   const visits = new Map(listRecentRooms(refused).map((visit) => [visit.room, visit]));
   return [...new Set([...visits.keys(), ...(stored?.roomsWithData ?? [])])].map((room) => ({
-    ...stored?.summaries.get(room),
+    ...withoutFalseEmptiness(room, stored?.summaries.get(room)),
     room,
     visit: visits.get(room) ?? null,
   }));

@@ -4,11 +4,12 @@ import type { Watcher, ZooKeeper } from '../../../client/zooKeeper.ts';
 import { excerpt } from '../../../core/base/userText.ts';
 import { PROC_ZOOKEEPER } from '../../../core/tree/paths.ts';
 import { ErrorCode, hasCode } from '../../../core/wire/errorCodes.ts';
+import { EventType } from '../../../core/wire/watchTypes.ts';
 import { AUDIENCE_PATH, DEMO_PATH } from '../../../events/recording/index.ts';
 import { type RoomSummary, updateSummary } from '../../../platform/browser/disk/storedRooms.ts';
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import { WatchFollower } from '../../../room/audience/nodeFollower.ts';
-import { ifStorageWorks } from '../../base/rooms/linkCopies.ts';
+import { ifStorageWorks, outdatedSummaryMark } from '../../base/rooms/linkCopies.ts';
 
 const PATH_COUNT = 3;
 /** A program may create thousands of top-level znodes, and each read lists them all. */
@@ -17,24 +18,67 @@ const READ_INTERVAL_MS = 2_000;
 /** Many rooms have these, so they are named last. */
 const isCommon = (path: string): boolean => path === DEMO_PATH || path === AUDIENCE_PATH;
 
+interface Reading {
+  readonly summary: RoomSummary;
+  /** Whether nothing suggests that the top level differs by now. */
+  isCurrent(): boolean;
+}
+
 /** Returns a function that stops it. */
 export function keepSummaryStored(server: TabServer): () => void {
+  const mark = outdatedSummaryMark(server.room);
   let client: ZooKeeper | null = null;
-  let follower: WatchFollower<RoomSummary> | null = null;
-  const follow = (): void => {
-    const { pageClient, clientWorld } = server.clients;
-    if (pageClient === client) return;
-    client = pageClient;
+  let follower: WatchFollower<Reading> | null = null;
+  /** Counts the signs that the top level may have changed. */
+  let changeCount = 0;
+  let lastZxid = server.status().zxid;
+  let wasEmpty = false;
+  let hasHurried = false;
+
+  const markOutdated = (): void => {
+    changeCount += 1;
+    mark.write('true');
+  };
+  const read = async (pageClient: ZooKeeper, watch: Watcher): Promise<Reading> => {
+    let hasFired = false;
+    const summary = await readTopLevel(pageClient, (event) => {
+      if (event.type === EventType.None) return;
+      hasFired = true;
+      markOutdated();
+      if (!wasEmpty || hasHurried) return watch(event);
+      // The room's first znode is named at once.
+      hasHurried = true;
+      follow(pageClient);
+    });
+    const seenCount = changeCount;
+    wasEmpty = summary.topLevel?.count === 0;
+    // A server without a leader may lack znodes that another disk of this browser has.
+    const isExact = !pageClient.readOnly;
+    return { summary, isCurrent: () => isExact && !hasFired && changeCount === seenCount };
+  };
+  const store = async ({ summary, isCurrent }: Reading): Promise<void> => {
+    await updateSummary(server.room, summary);
+    if (isCurrent()) mark.write(null);
+  };
+  const follow = (pageClient: ZooKeeper): void => {
     follower?.stop();
     follower = new WatchFollower(
-      (watch) => readTopLevel(pageClient, watch),
-      clientWorld.clock,
+      (watch) => read(pageClient, watch),
+      server.clients.clientWorld.clock,
       READ_INTERVAL_MS,
-      (summary) => void ifStorageWorks(() => updateSummary(server.room, summary)),
+      (reading) => void ifStorageWorks(() => store(reading)),
     );
   };
-  follow();
-  const stopListening = server.onChange(follow);
+  const update = (): void => {
+    const [{ pageClient }, { zxid }] = [server.clients, server.status()];
+    // No watch reports what the server receives while the client is away.
+    if (pageClient !== client || (zxid !== lastZxid && pageClient.state !== 'connected'))
+      markOutdated();
+    if (pageClient !== client) follow((client = pageClient));
+    lastZxid = zxid;
+  };
+  update();
+  const stopListening = server.onChange(update);
   return () => {
     stopListening();
     follower?.stop();
