@@ -11,8 +11,8 @@ export const MAX_RESTORE_BYTES = 512 * 1024 * 1024;
 /** The zip adds the file `myid`. */
 const MYID_BYTES = 4;
 
-/** `newest` and `tooLarge` have only the newest snapshot and the transactions after it. */
-export type BackupContents = 'everything' | 'newest' | 'tooLarge';
+/** `newest` and `tooLarge` have only the newest snapshot and the transactions after it, and `snapshot` has no log. */
+export type BackupContents = 'everything' | 'newest' | 'tooLarge' | 'snapshot';
 
 type Progress = (doneBytes: number, totalBytes: number) => void;
 
@@ -21,17 +21,38 @@ interface Directory {
   read(progress: Progress, isWanted?: (name: string) => boolean): Promise<readonly NamedBytes[]>;
 }
 
+interface Backup {
+  readonly files: readonly NamedBytes[];
+  readonly contents: BackupContents;
+}
+
+const sumOf = (files: readonly NamedBytes[]): number =>
+  files.reduce((sum, { bytes }) => sum + bytes.length, MYID_BYTES);
+
+/** Reads the newest snapshot and the epochs. Tabkeeper's snapshots are exact, so they need no log. */
+export async function readSnapshotBackup(
+  directory: Directory,
+  maxBytes: number,
+  progress: Progress,
+): Promise<Backup> {
+  const { snapshots } = readDirectory((await directory.list()).files);
+  const files = await directory.read(
+    progress,
+    (name) => name === snapshots[0]?.name || !/^(?:log|snapshot)\./.test(name),
+  );
+  return { files, contents: sumOf(files) <= maxBytes ? 'snapshot' : 'tooLarge' };
+}
+
 export async function readBackup(
   directory: Directory,
   maxBytes: number,
   progress: Progress,
-): Promise<{ readonly files: readonly NamedBytes[]; readonly contents: BackupContents }> {
+): Promise<Backup> {
   const { files: entries } = await directory.list();
   const { logs, snapshots } = readDirectory(entries);
   const [snapshot] = snapshots;
   // The server keeps writing, so only the files that were read tell whether they fit.
-  const fits = (files: readonly NamedBytes[]): boolean =>
-    files.reduce((sum, { bytes }) => sum + bytes.length, MYID_BYTES) <= maxBytes;
+  const fits = (files: readonly NamedBytes[]): boolean => sumOf(files) <= maxBytes;
   if (
     snapshot === undefined ||
     entries.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) < maxBytes

@@ -1,9 +1,9 @@
-/** A backup has every acknowledged write that the browser stores, whichever server's tab saves it, or says that it is damaged. */
+/** A backup has every acknowledged write that the browser stores, whichever server's tab saves it, also if a log is damaged. */
 
 import { readFileSync } from 'node:fs';
 import { unzipSync } from 'fflate';
 import { damageLog } from '../harness/damageLog.ts';
-import { servesWithout, write } from '../harness/ensemble.ts';
+import { read, servesWithout, write } from '../harness/ensemble.ts';
 import {
   closeTab,
   newLink,
@@ -50,7 +50,10 @@ test(
   },
 );
 
-test('a serving server says that its backup is damaged', async ({ context, appUrl }) => {
+test('a serving server with a damaged log saves a backup that Restore accepts', async ({
+  context,
+  appUrl,
+}) => {
   const page = await openTab(context, appUrl + newLink(1));
   await serving(page);
   await write(page, '/early', 'x');
@@ -62,8 +65,17 @@ test('a serving server says that its backup is damaged', async ({ context, appUr
   await expect(outcome).not.toContainText('Restore will refuse');
 
   await damageLog(page, '/early');
+  await write(page, '/last', 'x');
+  const downloading = page.waitForEvent('download');
   await page.getByTestId('download-zip').click();
-  await expect(outcome).toContainText('Restore will refuse the saved zip, because it is damaged.');
-  await expect(outcome).not.toContainText('Unzip it to get a dataDir');
+  await expect(outcome).toContainText('It has a new snapshot of the whole tree, but no history');
+  await expect(outcome).not.toContainText('Restore will refuse');
   await checkView(page, 'damaged-backup');
+
+  await page.getByTestId('storage-menu').click();
+  await page.getByTestId('restore').click();
+  await page.getByTestId('restore-files').setInputFiles(await (await downloading).path());
+  await Promise.all([page.waitForEvent('load'), page.getByTestId('restore-new-room').click()]);
+  await serving(page);
+  for (const path of ['/early', '/late', '/last']) expect(await read(page, path)).toBe('x');
 });

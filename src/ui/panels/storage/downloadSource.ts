@@ -75,5 +75,8 @@ export const describeContents = (zip: ZipFacts): readonly string[] =>
     zip.contents === 'newest'
       ? `It has only the newest snapshot and the transactions after it, because all files would exceed ${LIMIT_TEXT}.`
       : null,
+    zip.contents === 'snapshot'
+      ? 'It has a new snapshot of the whole tree, but no history, because this server’s stored files are damaged.'
+      : null,
     describeRefusal(zip),
   ].filter((sentence) => sentence !== null);

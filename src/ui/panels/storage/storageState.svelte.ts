@@ -18,7 +18,7 @@ import { describeContents, describeRefusal, describeSource } from './downloadSou
 import type { LabFile } from './labFile.ts';
 import { makeNewestDiskWorker } from './makeStorageWorker.ts';
 import type { DiskChoice, NewestDiskWorker } from './newestDiskWorker.ts';
-import type { StorageWorker } from './storageWorker.ts';
+import type { StorageWorker, ZippedDirectory } from './storageWorker.ts';
 import { sumBytes } from './storedFiles.ts';
 
 /** A copy for the lab fails if a server purges the files it needs in the meantime. */
@@ -83,8 +83,12 @@ export class StorageState {
         // Otherwise the newest snapshot may be from before the whole log.
         if (sid === own.sid && sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
           await this.server.directory.takeSnapshot();
-        const zipping = worker.remote.zip(databaseName, sid, proxy(progress));
-        const zipped = await worker.answer(zipping, signal);
+        const zip = (isSnapshotOnly: boolean): Promise<ZippedDirectory> =>
+          worker.answer(
+            worker.remote.zip(databaseName, sid, proxy(progress), { isSnapshotOnly }),
+            signal,
+          );
+        const zipped = await (sid === own.sid ? this.#zipOwn(zip) : zip(false));
         const { blob } = zipped;
         const name = `server-${sid}-${zxidToString(zxid)}.zip`;
         saveFile(name, blob);
@@ -100,6 +104,19 @@ export class StorageState {
         worker.end();
       }
     });
+  }
+
+  /** A serving server has the whole tree in memory, so a new snapshot needs none of its damaged or unreadable files. */
+  async #zipOwn(
+    zip: (isSnapshotOnly: boolean) => Promise<ZippedDirectory>,
+  ): Promise<ZippedDirectory> {
+    const whole = zip(false);
+    const isDamaged = await whole.then(
+      (zipped) => zipped.isDamaged,
+      (error: unknown) => !isCancelled(error),
+    );
+    if (!isDamaged || !this.server.status().serving) return whole;
+    return (await this.server.directory.takeSnapshot()).kind === 'taken' ? zip(true) : whole;
   }
 
   #databaseOf(sid: number): string {
