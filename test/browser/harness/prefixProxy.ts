@@ -6,6 +6,8 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 
 const PREFIX = '/whiteboard';
+/** Another app on the host makes the browser clear the origin's site data here. */
+export const SIGN_OUT_PATH = '/sign-out';
 
 export interface PrefixProxy {
   /** The page's URL, with a trailing slash. */
@@ -25,6 +27,10 @@ export async function prefixProxy(appUrl: string, webSockets: boolean): Promise<
     return null;
   };
   const server = createServer((incoming, response) => {
+    if (incoming.url === SIGN_OUT_PATH) {
+      response.writeHead(200, { 'Clear-Site-Data': '"storage"' }).end();
+      return;
+    }
     const path = inner(incoming);
     if (path === null) {
       response.writeHead(404).end();
