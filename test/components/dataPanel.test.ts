@@ -466,17 +466,18 @@ test('a new session offers the undo of a deletion, which works once the parent i
 test('a user can restore what a cancelled deletion removed, even in a new session and on a second try', async () => {
   const server = await liveServer();
   const client = server.client();
-  const names = Array.from({ length: 250 }, (_, index) => `/old/${index}`);
+  // A multi has room for two of these paths.
+  const names = [0, 1, 2].map((index) => `/old/${index}`.padEnd(400_000, 'x'));
   await client.create('/old', 'kept');
-  await client.multi(names.map((name) => Op.create(name, `of ${name}`)));
+  for (const name of names) await client.create(name, 'a part');
   const first = new TreeState(client);
   const cancelling = new AbortController();
   const cancelAt = (wanted: number) => (count: number) => {
     if (count >= wanted) cancelling.abort();
   };
-  const work = { signal: cancelling.signal, progress: cancelAt(100) };
+  const work = { signal: cancelling.signal, progress: cancelAt(1) };
   await expect(remove(first, '/old', work)).rejects.toThrow('abort');
-  expect(await client.getAllChildrenNumber('/old')).toBe(150);
+  expect(await client.getAllChildrenNumber('/old')).toBe(1);
   expect(first.edits.undos[0]?.description).toContain('Part of /old');
 
   const second = new TreeState(server.client(), first.snapshot);
@@ -485,9 +486,9 @@ test('a user can restore what a cancelled deletion removed, even in a new sessio
   expect(await undoing).toBe(false);
   expect(await undoLast(second)).toBe(true);
   expect(second.edits.undos).toEqual([]);
-  expect(await client.getAllChildrenNumber('/old')).toBe(250);
-  const { data } = await client.getData('/old/249');
-  expect(new TextDecoder().decode(data ?? undefined)).toBe('of /old/249');
+  expect(await client.getAllChildrenNumber('/old')).toBe(3);
+  const { data } = await client.getData(names[2] ?? '');
+  expect(new TextDecoder().decode(data ?? undefined)).toBe('a part');
 });
 
 test('a znode that this tab may not read shows the reason and no data, and a search still works', async () => {

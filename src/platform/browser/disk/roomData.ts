@@ -5,7 +5,7 @@ import { initialMembership } from '../../../room/membership/seats/roomMembership
 import { allSids } from '../../../room/membership/seats/seats.ts';
 import { readRoomRecord } from '../../../room/membership/seats/storedRecord.ts';
 import { VOTER_COUNTS } from '../../../room/membership/invites/roomLink.ts';
-import { diskDatabaseName } from './diskRecords.ts';
+import { diskDatabaseName, undoDatabaseName } from './diskRecords.ts';
 import { deleteJournal } from './journalAccess.ts';
 import { linkCopyKey, roomsStore, summaryKey } from './storedRooms.ts';
 
@@ -30,5 +30,6 @@ export async function deleteRoomData(room: string): Promise<void> {
       deleteJournal(name),
     ]),
   );
+  await promisifyRequest(indexedDB.deleteDatabase(undoDatabaseName(room)));
   await delMany([room, linkCopyKey(room), summaryKey(room)], roomsStore);
 }

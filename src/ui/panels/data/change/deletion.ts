@@ -6,7 +6,7 @@ import { pathText } from '../../../../events/narration/index.ts';
 import { batchesOf, type LongWork, withoutProgress } from '../../../base/scheduling/longWork.ts';
 import { identityOf } from '../subtree/permissions.ts';
 import { checkFound, readTree, readZnodes, type Znodes } from '../subtree/readZnodes.ts';
-import { writePlan } from './applyChange.ts';
+import { type WriteAhead, writePlan } from './applyChange.ts';
 import { type Change, deletionOf, type Edit } from './change.ts';
 import { isConflict } from './obstacles.ts';
 import { planChange, type Preview, previewChange } from './planChange.ts';
@@ -38,13 +38,15 @@ export async function deleteAnyway(
   root: string,
   work: LongWork,
   written: Edit[],
+  writeAhead?: WriteAhead,
 ): Promise<void> {
   const identity = await identityOf(client);
   const quiet = withoutProgress(work);
   /** Resolves with false after a conflict. */
   const tryToWrite = async (change: Change, znodes: Znodes): Promise<boolean> => {
     try {
-      await writePlan(client, await planChange(change, znodes, identity, quiet), work, written);
+      const plan = await planChange(change, znodes, identity, quiet);
+      await writePlan(client, plan, work, written, writeAhead);
       return true;
     } catch (error) {
       if (!isConflict(error)) throw error;

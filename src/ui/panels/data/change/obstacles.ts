@@ -7,7 +7,14 @@ import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { aclText } from '../../../../inspect/data/aclText.ts';
 import { previewText } from '../../../views/znodes/contentViews.ts';
-import { findAclProblem, findExposure, hasExtraReaders, type Identity, mayAllow, sameAcl } from '../subtree/permissions.ts';
+import {
+  findAclProblem,
+  findExposure,
+  hasExtraReaders,
+  type Identity,
+  mayAllow,
+  sameAcl,
+} from '../subtree/permissions.ts';
 import { type Content, contentOf, type Found } from '../subtree/readZnodes.ts';
 import { sameBytes } from '../subtree/subtreeFile.ts';
 import { type Edit, REQUEST_BYTES, sizeOf } from './change.ts';
@@ -93,7 +100,10 @@ export function findObstacle(
     as('conflict', findConflict(edit, found, parent)) ??
     as('blocker', findInvalidContent(edit, identity)) ??
     as(isClosed ? 'closedParent' : 'blocker', findDenial(edit, found, parent, identity)) ??
-    as('exposure', allowed && found ? findExposure(pathText(path), contentOf(found).acl, allowed) : null)
+    as(
+      'exposure',
+      allowed && found ? findExposure(pathText(path), contentOf(found).acl, allowed) : null,
+    )
   );
 }
 

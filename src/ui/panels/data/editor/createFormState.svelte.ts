@@ -1,6 +1,16 @@
-/** Which Create form is open, and the input of those that were closed without a znode. */
+/** Which Create form is open, and the input of those that were closed without a znode. The tab keeps it across a reload. */
 
-import { CreateMode } from '../../../../core/wire/createModes.ts';
+import { CreateMode, createModeFromFlags } from '../../../../core/wire/createModes.ts';
+import {
+  anyText,
+  flag,
+  listOf,
+  nullable,
+  number,
+  shape,
+  whole,
+} from '../../../../core/wire/fieldCodec.ts';
+import { storedJson } from '../../../base/util/storedJson.ts';
 import type { Creation } from '../state/creation.svelte.ts';
 import type { TreeState } from '../state/treeState.svelte.ts';
 
@@ -13,6 +23,38 @@ export class CreationInput {
   ttlSeconds = $state(60);
 }
 
+interface StoredInput {
+  readonly path: string | null;
+  readonly data: string;
+  readonly mode: number;
+  /** Null while the field is empty. */
+  readonly ttlSeconds: number | null;
+}
+
+/** The last of `inputs` is that of the open form, if one is open. */
+const storedField = shape<{ inputs: readonly StoredInput[]; isOpen: boolean }>({
+  inputs: listOf(
+    shape<StoredInput>({
+      path: nullable(anyText),
+      data: anyText,
+      mode: whole,
+      ttlSeconds: nullable(number),
+    }),
+    Infinity,
+  ),
+  isOpen: flag,
+});
+
+function restoreInput({ path, data, mode, ttlSeconds }: StoredInput): CreationInput {
+  const input = new CreationInput();
+  return Object.assign(input, {
+    path,
+    data,
+    mode: createModeFromFlags(mode) ?? input.mode,
+    ttlSeconds: ttlSeconds ?? input.ttlSeconds,
+  });
+}
+
 export class CreateFormState {
   /** A new object gives an empty form. */
   open: { creation: Creation | null; entered: CreationInput } | null = $state(null);
@@ -21,7 +63,9 @@ export class CreateFormState {
     () => this.#tree().edits.creations.find((each) => each === this.open?.creation) ?? null,
   );
   /** Newest last. The next form starts with it. */
-  readonly #unsent: CreationInput[] = [];
+  readonly #unsent: CreationInput[] = $state([]);
+  /** Those that wait for a reply. Without a quorum, a reload would lose the write. */
+  #sent: readonly CreationInput[] = $state.raw([]);
   readonly #tree: () => TreeState;
   readonly #onclosing: () => void;
 
@@ -29,6 +73,24 @@ export class CreateFormState {
   constructor(tree: () => TreeState, onclosing: () => void) {
     this.#tree = tree;
     this.#onclosing = onclosing;
+  }
+
+  /** Restores the input from before a reload, and stores it from now on. Call it while a component initialises. */
+  keepStored(room: string): void {
+    const stored = storedJson(`tabkeeper/${room}/create.1`, storedField, 'sessionStorage');
+    const { inputs = [], isOpen = false } = stored.read() ?? {};
+    this.#unsent.push(...inputs.map(restoreInput));
+    if (isOpen) this.start();
+    $effect(() => {
+      const open = this.creation?.outcome.kind === 'created' ? undefined : this.open?.entered;
+      const closed = [...this.#unsent, ...this.#sent].filter((each) => each !== open);
+      const inputs = open === undefined ? closed : [...closed, open];
+      const isStored = stored.write(
+        inputs.length === 0 ? null : { inputs, isOpen: open !== undefined },
+      );
+      // A reload must not bring back older input.
+      if (!isStored) stored.write(null);
+    });
   }
 
   /** Whether the open form has input that is not on its way to the server. */
@@ -56,7 +118,9 @@ export class CreateFormState {
     if (this.open !== null) this.open.creation = creation;
     const entered = this.open?.entered;
     const { selectedPath, edits } = this.#tree();
+    if (entered !== undefined) this.#sent = [...this.#sent, entered];
     const path = await edits.create(creation);
+    this.#sent = this.#sent.filter((each) => each !== entered);
     if (path === null) {
       if (entered !== undefined && this.open?.entered !== entered) this.#unsent.push(entered);
       return;

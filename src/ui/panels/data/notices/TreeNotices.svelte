@@ -89,6 +89,15 @@
       {/if}
     </Notice>
   {/if}
+  {#if edits.undoList.problem !== null}
+    <Notice
+      tone="danger"
+      ondismiss={() => (edits.undoList.problem = null)}
+      data-testid="undo-problem"
+    >
+      {edits.undoList.problem}
+    </Notice>
+  {/if}
   {#each creations.filter(({ isProblem }) => isProblem) as creation (creation)}
     <CreationNotice {creation} ondismiss={() => edits.dismiss(creation)} />
   {/each}

@@ -87,7 +87,7 @@ export class Selection {
   #showFailure(error: unknown): void {
     if (isNoAuth(error)) {
       this.refusedPath = this.path;
-      if (this.znode?.isLastKnown === true) this.znode = null;
+      this.znode = null;
     }
     this.showLastKnown();
   }

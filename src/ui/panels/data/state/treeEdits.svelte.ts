@@ -5,7 +5,7 @@ import { type LongWork, unwatched } from '../../../base/scheduling/longWork.ts';
 import { WorkState } from '../../../base/scheduling/work.svelte.ts';
 import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
 import { describeError, isConnectionLoss } from '../../../views/znodes/problemText.ts';
-import { applyChange } from '../change/applyChange.ts';
+import { applyChange, type WriteAhead } from '../change/applyChange.ts';
 import { type Change, type Edit, saveOf, withoutEdits, withoutSubtrees } from '../change/change.ts';
 import { deleteAnyway } from '../change/deletion.ts';
 import { ChangeRefusedError, isConflict } from '../change/obstacles.ts';
@@ -14,7 +14,8 @@ import type { Creation } from './creation.svelte.ts';
 import { type UnansweredWrite, wasDropped } from './droppedWrite.ts';
 import type { Problems } from './problems.svelte.ts';
 import type { SelectedZnode } from './selection.svelte.ts';
-import { type Action, addUndo, type Undo, undoOf } from './undo.ts';
+import { type Action, isCovered, type Undo } from './undo.ts';
+import { UndoList } from './undoList.svelte.ts';
 
 /** The tree of the current session. */
 export interface EditedTree {
@@ -45,8 +46,7 @@ export class TreeEdits {
   readonly work = new WorkState();
   /** The creations that wait, or whose outcome is still shown. */
   creations: readonly Creation[] = $state.raw([]);
-  /** Newest first. */
-  undos: readonly Undo[] = $state.raw([]);
+  readonly undoList = new UndoList();
   /** The undo of the last action, until its notice goes. It then remains in the menu. */
   offeredUndo: Undo | null = $state.raw(null);
   partialUndo: PartialUndo | null = $state.raw(null);
@@ -55,6 +55,11 @@ export class TreeEdits {
 
   constructor(tree: EditedTree) {
     this.tree = tree;
+  }
+
+  /** Newest first. */
+  get undos(): readonly Undo[] {
+    return this.undoList.all;
   }
 
   /** Resolves with the new znode's path, or null after an error. */
@@ -72,8 +77,8 @@ export class TreeEdits {
   save(after: Uint8Array, znode: SelectedZnode): Promise<boolean> {
     const { path } = znode;
     const written: Edit[] = [];
-    const write = () =>
-      applyChange(this.tree.client, saveOf(path, znode, after), unwatched, written);
+    const write = (ahead: WriteAhead) =>
+      applyChange(this.tree.client, saveOf(path, znode, after), unwatched, written, ahead);
     return this.tree.problems.attempt(async () => {
       try {
         await this.#record({ kind: 'save', root: path }, written, 'setData', write);
@@ -93,10 +98,10 @@ export class TreeEdits {
     const { root, written } = deletion;
     // A subtree takes several writes, of which some may have been committed.
     const op = preview?.change.length === 1 && written.length === 0 ? 'delete' : null;
-    await this.#record(deletion, written, op, async () => {
+    await this.#record(deletion, written, op, async (ahead) => {
       await (preview === null
-        ? deleteAnyway(this.tree.client, root, work, written)
-        : applyChange(this.tree.client, preview, work, written));
+        ? deleteAnyway(this.tree.client, root, work, written, ahead)
+        : applyChange(this.tree.client, preview, work, written, ahead));
       this.tree.showDeleted(root);
     });
     await this.tree.readSelected();
@@ -105,8 +110,8 @@ export class TreeEdits {
   /** Applies the preview of Edit ACL or Import. */
   async apply(action: Action, preview: Preview, work: LongWork): Promise<void> {
     const written: Edit[] = [];
-    await this.#record(action, written, null, async () => {
-      await applyChange(this.tree.client, preview, work, written).finally(
+    await this.#record(action, written, null, async (ahead) => {
+      await applyChange(this.tree.client, preview, work, written, ahead).finally(
         () => void this.tree.refresh(),
       );
       if (action.kind === 'import') void this.tree.reveal(action.root);
@@ -115,7 +120,7 @@ export class TreeEdits {
 
   /**
    * Runs an Undo, or its {@link PartialUndo.rest}. What is not undone stays in the menu, since it may be the only copy,
-   * except for a save that has been overwritten.
+   * except for a save that someone else has overwritten.
    */
   runUndo(undo: Undo, change = undo.change): Promise<boolean> {
     const { client, problems } = this.tree;
@@ -130,7 +135,8 @@ export class TreeEdits {
         if (written.length > 0)
           throw new Error(`Undo may be incomplete. ${describeError(cause)}`, { cause });
         if (!(cause instanceof ChangeRefusedError)) throw cause;
-        if (undo.kind === 'save' && cause.isConflict) this.#replace(undo, []);
+        if (undo.kind === 'save' && cause.isConflict && !isCovered(undo, this.undos))
+          await this.#replace(undo, []);
         const skipped = cause.paths;
         const advice = cause.hasExposure ? ' Restore the earlier ACL first.' : '';
         const problem = `Cannot undo. ${cause.message}${advice}`;
@@ -139,7 +145,7 @@ export class TreeEdits {
           this.partialUndo = { undo, problem, skipped, rest };
         throw new Error(problem, { cause });
       }
-      this.#replace(undo, withoutEdits(undo.change, change));
+      await this.#replace(undo, withoutEdits(undo.change, change));
       void this.tree.refresh();
     });
   }
@@ -165,8 +171,8 @@ export class TreeEdits {
     if (this.#unanswered !== write) return;
     this.#unanswered = null;
     if (!isDropped) return;
-    const undo = this.undos.find(({ subject }) => subject === write.action);
-    if (undo !== undefined) this.#replace(undo, []);
+    const undo = this.undoList.of(write.action);
+    if (undo !== undefined) await this.#replace(undo, []);
     this.showDropped(write.path);
     ondropped?.(write.path);
   }
@@ -182,29 +188,26 @@ export class TreeEdits {
     action: Action,
     written: Change,
     op: UnansweredWrite['op'] | null,
-    write: () => Promise<void>,
+    write: (ahead: WriteAhead) => Promise<void>,
   ): Promise<void> {
     this.#startWrite();
     const seenZxid = this.tree.client.lastZxid;
     if (op !== null) this.#unanswered = null;
     let isComplete = false;
     try {
-      await write();
+      await write((edits) => this.undoList.announce(action, edits));
       isComplete = true;
     } catch (error) {
       if (op !== null && isConnectionLoss(error))
         this.#unanswered = { op, path: action.root, seenZxid, action };
       throw error;
     } finally {
-      this.offeredUndo = undoOf(action, written, isComplete);
-      if (this.offeredUndo !== null) this.undos = addUndo(this.undos, this.offeredUndo);
+      this.offeredUndo = await this.undoList.finish(action, written, isComplete);
     }
   }
 
-  /** Leaves only `change` of an Undo, and removes it if that is empty. */
-  #replace(undo: Undo, change: Change): void {
-    const left = change.length === 0 ? [] : [{ ...undo, change }];
-    this.undos = this.undos.flatMap((each) => (each === undo ? left : each));
+  #replace(undo: Undo, change: Change): Promise<void> {
     if (this.offeredUndo === undo) this.offeredUndo = null;
+    return this.undoList.replace(undo, change);
   }
 }

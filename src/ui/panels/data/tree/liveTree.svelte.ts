@@ -6,6 +6,7 @@ import { childPath, parentPath } from '../../../../core/tree/paths.ts';
 import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { AddWatchMode, EventType } from '../../../../core/wire/watchTypes.ts';
 import { frameBudget } from '../../../base/scheduling/frameBudget.ts';
+import { eachOf, unwatched } from '../../../base/scheduling/longWork.ts';
 import { isNoAuth, isNoNode, readProblemOf } from '../../../views/znodes/problemText.ts';
 import { ChangeBatch, withChanges } from '../../../views/znodes/treeChanges.ts';
 import { TreeRows } from '../../../views/znodes/treeRows.ts';
@@ -162,6 +163,17 @@ export class LiveTree {
   refreshPreviews(): void {
     this.previews.invalidateAll();
     void this.previews.refresh();
+  }
+
+  /** Reads the rows again, and collapses the znodes whose children this session may no longer list. */
+  async recheckAccess(): Promise<void> {
+    this.refreshPreviews();
+    await eachOf([...this.#expanded], unwatched, (path) =>
+      this.#client.exists(path).catch((error: unknown) => {
+        if (!isNoAuth(error)) throw error;
+        this.forget(path);
+      }),
+    );
   }
 
   /** Records whether a znode is a leaf, without listing its children. */

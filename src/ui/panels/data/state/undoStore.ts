@@ -1,0 +1,143 @@
+/**
+ * Keeps one seat's Undo list in IndexedDB, since an Undo may hold the only copy of a subtree. A record's key is
+ * `[sid, id, part]`. A finished action has one part. A running one adds a part before it writes, so that its Undo is
+ * complete wherever a reload interrupts it.
+ */
+
+import { promisifyRequest } from 'idb-keyval';
+import { errorMessage } from '../../../../core/base/errors.ts';
+import { readOrNull } from '../../../../core/wire/fieldCodec.ts';
+import {
+  completed,
+  createDurableStore,
+  undoDatabaseName,
+} from '../../../../platform/browser/disk/diskRecords.ts';
+import { sizeOfChange } from '../change/change.ts';
+import { MAX_STORED_UNDO_BYTES, type Undo } from './undo.ts';
+import { undoField } from './undoFormat.ts';
+
+interface Stored {
+  /** Null if it is in several parts, or its action is running. */
+  readonly undo: Undo | null;
+  readonly partCount: number;
+  readonly sizeBytes: number;
+}
+
+export class UndoStore {
+  readonly #databaseName: string;
+  readonly #sid: number;
+  readonly #maxBytes: number;
+  readonly #stored = new Map<number, Stored>();
+  readonly #sizes = new WeakMap<Undo, number>();
+
+  constructor(room: string, sid: number, maxBytes = MAX_STORED_UNDO_BYTES) {
+    this.#databaseName = undoDatabaseName(room);
+    this.#sid = sid;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Newest first. Call it before the other methods. */
+  async load(): Promise<readonly Undo[]> {
+    const [keys, values] = await this.#use('readonly', (records) => {
+      const range = keysFrom(this.#sid);
+      return Promise.all([
+        promisifyRequest(records.getAllKeys(range)),
+        promisifyRequest<unknown[]>(records.getAll(range)),
+      ]);
+    });
+    const partsById = new Map<number, (Undo | null)[]>();
+    for (const [at, key] of keys.entries()) {
+      const id = Number(Object(key)[1]);
+      partsById.set(id, [readOrNull(undoField, values[at]), ...(partsById.get(id) ?? [])]);
+    }
+    const undos: Undo[] = [];
+    for (const [id, parts] of partsById) {
+      const joined = joinParts(parts.filter((part) => part !== null));
+      if (joined !== null) undos.unshift(joined);
+      // The next `keep` rewrites those with several parts, and deletes damaged ones.
+      const undo = parts.length === 1 ? joined : null;
+      this.#stored.set(id, {
+        undo,
+        partCount: parts.length,
+        sizeBytes: undo ? this.#sizeOf(undo) : 0,
+      });
+    }
+    return undos;
+  }
+
+  /** Adds to the Undo of a running action, unless that gets too large. */
+  async append(part: Undo): Promise<void> {
+    const { partCount = 0, sizeBytes: earlierBytes = 0 } = this.#stored.get(part.id) ?? {};
+    const sizeBytes = earlierBytes + this.#sizeOf(part);
+    if (sizeBytes > this.#maxBytes) return;
+    this.#stored.set(part.id, { undo: null, partCount: partCount + 1, sizeBytes });
+    await this.#use('readwrite', (records) => {
+      records.put(undoField.write(part), [this.#sid, part.id, partCount]);
+      return completed(records.transaction);
+    });
+  }
+
+  /**
+   * Stores the newest of `undos` that fit, and deletes all others.
+   * @param runningIds of the actions whose parts must stay
+   */
+  async keep(undos: readonly Undo[], runningIds: ReadonlySet<number>): Promise<void> {
+    const usedBytes = { save: 0, delete: 0, acl: 0, import: 0 };
+    const kept = undos.filter((undo) => {
+      const sizeBytes = usedBytes[undo.kind] + this.#sizeOf(undo);
+      if (sizeBytes <= this.#maxBytes) usedBytes[undo.kind] = sizeBytes;
+      return sizeBytes <= this.#maxBytes && !runningIds.has(undo.id);
+    });
+    const added = kept.filter((undo) => this.#stored.get(undo.id)?.undo !== undo);
+    const outdated = [...this.#stored]
+      .filter(([id, { undo }]) => !runningIds.has(id) && (undo === null || !kept.includes(undo)))
+      .map(([id]) => id);
+    for (const id of outdated) this.#stored.delete(id);
+    for (const undo of added)
+      this.#stored.set(undo.id, { undo, partCount: 1, sizeBytes: this.#sizeOf(undo) });
+    if (added.length + outdated.length === 0) return;
+    await this.#use('readwrite', (records) => {
+      for (const id of outdated) records.delete(keysFrom(this.#sid, id));
+      for (const undo of added) records.put(undoField.write(undo), [this.#sid, undo.id, 0]);
+      return completed(records.transaction);
+    }).catch((error: unknown) => {
+      // The transaction has changed nothing, so the next call must try all of it again.
+      for (const id of [...outdated, ...added.map((undo) => undo.id)])
+        this.#stored.set(id, { undo: null, partCount: 1, sizeBytes: 0 });
+      throw error;
+    });
+  }
+
+  #sizeOf(undo: Undo): number {
+    const sizeBytes = this.#sizes.get(undo) ?? sizeOfChange(undo.change);
+    this.#sizes.set(undo, sizeBytes);
+    return sizeBytes;
+  }
+
+  /** Each connection closes once its transaction has finished, so that none delays the room's deletion. */
+  #use<Result>(
+    mode: IDBTransactionMode,
+    use: (records: IDBObjectStore) => Promise<Result>,
+  ): Promise<Result> {
+    return createDurableStore(this.#databaseName)(mode, (records) => {
+      records.transaction.db.close();
+      // A plain error, or the page would report an unreadable Undo as damage to the server's disk.
+      return use(records).catch((cause: unknown) => {
+        throw new Error(errorMessage(cause), { cause });
+      });
+    });
+  }
+}
+
+/** All keys that start with `prefix`. Numbers sort before arrays. */
+const keysFrom = (...prefix: number[]): IDBKeyRange => IDBKeyRange.bound(prefix, [...prefix, []]);
+
+/** Takes the parts newest first. Delete anyway can announce a znode more than once, and its newest content counts. */
+function joinParts([newest, ...older]: readonly Undo[]): Undo | null {
+  if (newest === undefined) return null;
+  const seen = new Set<string>();
+  const change = [newest, ...older]
+    .flatMap((part) => part.change)
+    .filter(({ kind, path }) => kind !== 'create' || (!seen.has(path) && seen.add(path)));
+  return { ...newest, change };
+}
