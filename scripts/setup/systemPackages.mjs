@@ -46,6 +46,9 @@ const BROWSER_TESTS = {
   xvfb: '/usr/bin/Xvfb',
 };
 
+/** For test/unit/inspect/packagings.slow.test.ts. bsdtar is the tar of macOS. */
+const ARCHIVERS = { 'libarchive-tools': '/usr/bin/bsdtar', tar: '/usr/bin/tar' };
+
 const HEADLESS_SHELL = { 'chromium-headless-shell': '/usr/lib/chromium/chromium-headless-shell' };
 
 /**
@@ -76,7 +79,14 @@ const JAVA_APPLICATIONS = {
 
 const ALL_KAZOO_TESTS = { 'python3-objgraph': '/usr/lib/python3/dist-packages/objgraph.py' };
 
-export const PACKAGE_SETS = [ZOOKEEPER, LANGUAGES, NETWORKS, BROWSER_TESTS, HEADLESS_SHELL];
+export const PACKAGE_SETS = [
+  ZOOKEEPER,
+  LANGUAGES,
+  NETWORKS,
+  BROWSER_TESTS,
+  ARCHIVERS,
+  HEADLESS_SHELL,
+];
 export const RELEASE_PACKAGE_SETS = [PATRONI, ALL_KAZOO_TESTS];
 
 export const missingFrom = (packages) =>

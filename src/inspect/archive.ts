@@ -5,8 +5,9 @@ export class ArchiveError extends Error {
   override readonly name = 'ArchiveError';
 }
 
-/** The most files in one archive. */
-export const MAX_ENTRY_COUNT = 10_000;
+/** Whether a file with these first bytes is a zip. An empty zip has only its end record. */
+export const isZip = (start: Uint8Array): boolean =>
+  ['PK\x03\x04', 'PK\x05\x06'].includes(String.fromCharCode(...start.subarray(0, 4)));
 
 export interface ArchivedFile {
   readonly path: string;
@@ -16,12 +17,30 @@ export interface ArchivedFile {
   readonly chunks: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
+export interface ArchivedLink {
+  /** A hard link's target is a path in the archive. A symbolic link's is as the file system had it. */
+  readonly kind: 'hardLink' | 'symlink';
+  readonly path: string;
+  readonly target: string;
+}
+
+export type ArchiveEntry =
+  | ({ readonly kind: 'file' } & ArchivedFile)
+  | ArchivedLink
+  | { readonly kind: 'folder'; readonly path: string };
+
+/** As on Linux. It also limits the target of a link. */
+export const MAX_PATH_BYTES = 4_096;
+
 /**
  * Nothing is extracted to disk, so a path is only a label, and may be absolute or contain `..`.
  * Windows PowerShell's Compress-Archive separates folders with backslashes.
  */
 export const pathOf = (filename: string): string =>
-  filename.replaceAll('\\', '/').replace(/^(?:\.?\/)+/, '');
+  filename
+    .replaceAll('\\', '/')
+    .replace(/^(?:\.?\/)+/, '')
+    .replace(/\/$/, '');
 
 /** @throws ArchiveError */
 export async function readArchived({

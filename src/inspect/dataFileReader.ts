@@ -1,11 +1,10 @@
 /** Reads one file of a data directory within a memory limit. The zeros at the end of a log are never held. */
 
-import { GzipReader } from '../core/storage/gzipReader.ts';
 import { readArchived } from './archive.ts';
 import type { NamedBytes } from './data/dataFiles.ts';
 import { lengthWithoutZeros, SMALLEST_LOG_BYTES } from './data/directoryFiles.ts';
 import { roleOf } from './data/serverFolders.ts';
-import { chunksOf } from './gunzip.ts';
+import { chunksOf, gunzip } from './gunzip.ts';
 import { type ByteSource, readBytes, type UnpackedInput } from './inputFile.ts';
 import { ZIP_LIMITS } from './unzip.ts';
 
@@ -37,10 +36,16 @@ export async function readDataFile(
   return { path, bytes, sizeBytes: sizes.sizeBytes };
 }
 
-/** The size of a log without its padding. Returns null if it stopped reading at `maxBytes`. */
-export async function measureLog(log: UnpackedInput, maxBytes: number): Promise<number | null> {
-  if (canSeek(log)) return findUsedBytes(log.bytes);
-  return (await scan(log, maxBytes, () => {}))?.usedBytes ?? null;
+interface Sizes {
+  /** Without the zeros at the end. */
+  readonly usedBytes: number;
+  readonly sizeBytes: number;
+}
+
+/** Returns null if it stopped reading at `maxBytes`. */
+export async function measureLog(log: UnpackedInput, maxBytes: number): Promise<Sizes | null> {
+  if (!canSeek(log)) return scan(log, maxBytes, () => {});
+  return { usedBytes: await findUsedBytes(log.bytes), sizeBytes: log.bytes.size };
 }
 
 const canSeek = ({ archive, isGzip }: UnpackedInput): boolean => archive === null && !isGzip;
@@ -69,7 +74,7 @@ async function scan(
   input: UnpackedInput,
   maxBytes: number,
   onPart: (at: number, part: Uint8Array) => void,
-): Promise<{ readonly usedBytes: number; readonly sizeBytes: number } | null> {
+): Promise<Sizes | null> {
   let [usedBytes, sizeBytes] = [0, 0];
   for await (const chunk of contentOf(input)) {
     const length = lengthWithoutZeros(chunk);
@@ -90,9 +95,7 @@ async function scan(
 }
 
 /** The gzip trailer is not verified, so that the inspector can show where a snapshot is damaged. */
-async function* contentOf({ bytes, isGzip }: UnpackedInput): AsyncGenerator<Uint8Array> {
-  if (!isGzip) return yield* chunksOf(bytes.stream());
-  const reader = new GzipReader();
-  for await (const chunk of chunksOf(bytes.stream())) yield* reader.read(chunk);
-  yield* reader.end();
+function contentOf({ bytes, isGzip }: UnpackedInput): AsyncGenerator<Uint8Array> {
+  const chunks = chunksOf(bytes.stream());
+  return isGzip ? gunzip(chunks, { isVerified: false }) : chunks;
 }

@@ -33,8 +33,11 @@ export interface UnpackedInput {
   readonly isGzip: boolean;
   /** Its first bytes, after decompression. */
   readonly start: Uint8Array;
-  /** Set for an archive whose files are missing from the list, or some of them. */
-  readonly problem: { readonly kind: 'unsupported' | 'damaged'; readonly text: string } | null;
+  /** Set for an archive whose files are missing from the list, or some of them, and for a link to no file. */
+  readonly problem: {
+    readonly kind: 'unsupported' | 'damaged' | 'link';
+    readonly text: string;
+  } | null;
 }
 
 /** Adds the path to an error of unpacking or of the browser, which do not name the file. */

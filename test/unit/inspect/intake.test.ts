@@ -5,7 +5,9 @@ import { packTar } from 'modern-tar';
 import { describe, expect, test } from 'vitest';
 import { type InputFile, readBytes } from '../../../src/inspect/inputFile.ts';
 import { type IntakeLimits, listFiles } from '../../../src/inspect/intake.ts';
+import { loadServers } from '../../../src/inspect/loadServers.ts';
 import { input, inputsOf, noise, pack, SUFFIXES, tarOf } from './archives.ts';
+import { HAS_TARS, packWithTar, TAR_COMMANDS } from './systemTars.ts';
 
 const NO_LIMITS: IntakeLimits = {
   archiveBytes: Infinity,
@@ -35,7 +37,6 @@ describe.each(SUFFIXES)('a folder packed as "%s"', (suffix) => {
       'log.1:Zone.Identifier',
       '__MACOSX/._a.zip',
     ];
-    // modern-tar loses a large file after an entry that is skipped without being read.
     const large = noise(1_500_000);
     const files = {
       ...Object.fromEntries(added.map((name) => [name, TEXT])),
@@ -102,9 +103,48 @@ describe('a tar', () => {
     });
   });
 
-  test('is refused for sparse files in the pax format', async () => {
-    const tar = await tarOf({ 'data/GNUSparseFile.0/log.1': TEXT });
-    await expect(read(input('a.tar', tar))).rejects.toThrow(/sparse files.* Unpack it first/);
+  test.skipIf(!HAS_TARS).each(TAR_COMMANDS)(
+    'of %s has the holes of a sparse file',
+    async (command) => {
+      // More regions than GNU's header and its first extension have room for.
+      const holes = new Uint8Array(1_000_000);
+      for (let at = 20_000; at < 900_000; at += 20_000) holes.set(noise(100), at);
+      const name = `${'a-long-folder-name/'.repeat(8)}log.1`;
+      const files = { [name]: holes, empty: new Uint8Array(50_000), z: TEXT };
+      const tar = packWithTar(files, { command, moved: 'nothing', isAppended: false });
+      expect(tar.length).toBeLessThan(holes.length / 2);
+      const found = await read(input('a', tar));
+      expect(Object.keys(found).sort()).toEqual(Object.keys(files).map((path) => `a/${path}`));
+      for (const [path, bytes] of Object.entries(files))
+        expect(Buffer.from(bytes).equals(found[`a/${path}`] as Uint8Array), path).toBe(true);
+    },
+  );
+
+  test.each([
+    ['overlap', '0,4,2,2'],
+    ['exceed the file', '0,3,99,3'],
+    ['are not what it has stored', '0,5'],
+    ['are no numbers', '0,x'],
+  ])('is damaged if the regions of a sparse file %s', async (_, map) => {
+    const pax = { 'GNU.sparse.size': '100', 'GNU.sparse.map': map };
+    const tar = await packTar([{ header: { name: 'log.1', size: 6, pax }, body: TEXT }]);
+    expect(await read(input('a', tar))).toEqual({
+      a: expect.objectContaining({ kind: 'damaged' }),
+    });
+  });
+
+  test('has only the last copy of a path, also if that is an archive', async () => {
+    const entry = (name: string, body: Uint8Array) => ({
+      header: { name, size: body.length },
+      body,
+    });
+    const tar = await packTar([
+      entry('myid', strToU8('1')),
+      entry('in.zip', zipSync({ old: TEXT })),
+      entry('./myid', TEXT),
+      entry('in.zip', zipSync({ new: TEXT })),
+    ]);
+    expect(await read(input('a', tar))).toEqual({ 'a/myid': TEXT, 'a/in.zip/new': TEXT });
   });
 
   test.each([
@@ -143,6 +183,86 @@ describe('a tar', () => {
       if (sizeBytes === 50_000) throw new Error('too large');
     };
     await expect(list([input('a.tar', header)], { count })).rejects.toThrow(/^too large$/);
+  });
+});
+
+/** A string is the target of a symbolic link. */
+type Linked = Readonly<Record<string, Uint8Array | string>>;
+const [UNIX, SYMLINK_MODE] = [3, 0o120777];
+
+describe.each<[string, (files: Linked) => Promise<Uint8Array> | Uint8Array]>([
+  [
+    'tar',
+    (files) =>
+      packTar(
+        Object.entries(files).map(([name, body]) =>
+          typeof body === 'string'
+            ? { header: { name, size: 0, type: 'symlink', linkname: body } }
+            : { header: { name, size: body.length }, body },
+        ),
+      ),
+  ],
+  [
+    'zip',
+    (files) =>
+      zipSync(
+        Object.fromEntries(
+          Object.entries(files).map(([name, body]) => [
+            name,
+            typeof body === 'string'
+              ? [strToU8(body), { os: UNIX, attrs: SYMLINK_MODE * 2 ** 16 }]
+              : body,
+          ]),
+        ),
+      ),
+  ],
+])('symbolic links in a %s', (_, packLinked) => {
+  test.each<[string, Linked, readonly string[]]>([
+    ['a moved log', { 'zk/log.1': '../big/log.1', 'big/log.1': TEXT }, ['zk/log.1']],
+    ['an absolute target', { 'big/saved': TEXT, 'zk/log.1': '/big/saved' }, ['zk/log.1']],
+    ['a moved folder', { 'zk/version-2': '../big', 'big/log.1': TEXT }, ['zk/version-2/log.1']],
+    [
+      'a link through a link',
+      { 'zk/log.1': '../disk/log.1', disk: 'mnt/b', 'mnt/b/log.1': TEXT },
+      ['zk/log.1'],
+    ],
+    [
+      'a copy that links to a server’s log',
+      { 'copy/log.1': '../zk/version-2/log.1', 'zk/version-2/log.1': TEXT, 'zk/myid': TEXT },
+      ['copy/log.1', 'zk/myid', 'zk/version-2/log.1'],
+    ],
+    ['a text log, once', { 'zk.log': 'old/zk.log', 'old/zk.log': TEXT }, ['old/zk.log']],
+    ['a loop', { 'zk/loop': '..', 'zk/log.1': TEXT }, ['zk/log.1']],
+  ])('are followed: %s', async (_name, files, paths) => {
+    const expected = Object.fromEntries(paths.map((path) => [`a/${path}`, TEXT]));
+    expect(await read(input('a', await packLinked(files)))).toEqual(expected);
+  });
+
+  test('that lead nowhere in it are named, except for jars', async () => {
+    const files = { myid: '/etc/myid', logs: '../../logs', self: 'self', 'a.jar': '/usr/a.jar' };
+    const named = (target: string) => ({ kind: 'link', text: expect.stringContaining(target) });
+    expect(await read(input('a', await packLinked(files)))).toEqual({
+      'a/myid': named('/etc/myid'),
+      'a/logs': named('../../logs'),
+      'a/self': named('self'),
+    });
+  });
+
+  test('keep a data directory from opening without one of its logs, but not without its myid', async () => {
+    const load = async (link: string) =>
+      loadServers([input('a', await packLinked({ 'zk/log.1': TEXT, [link]: '/big/x' }))], Infinity);
+    for (const link of ['zk/log.2', 'zk2/version-2'])
+      await expect(load(link)).rejects.toThrow(`a/${link}: It is a link to “/big/x”`);
+    const { sets, warnings } = await load('zk/myid');
+    expect([sets[0]?.epochs, warnings]).toEqual([[], [expect.stringContaining('a/zk/myid')]]);
+  });
+
+  test('cannot multiply the files without limit', async () => {
+    const levels = Array.from({ length: 30 }, (_each, at) =>
+      ['a', 'b'].map((name) => [`${at}/${name}`, `../${at + 1}`]),
+    );
+    const files = { ...Object.fromEntries(levels.flat()), '30/log.1': TEXT };
+    await expect(read(input('a', await packLinked(files)))).rejects.toThrow(/more than \d+ /);
   });
 });
 

@@ -1,13 +1,15 @@
 /** The limits of the intake that take large input to reach. */
 
 import { strToU8, zipSync } from 'fflate';
+import { packTar } from 'modern-tar';
 import { gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
+import { unpackInputFiles } from '../../../src/extras/diagnose/contents.ts';
 import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
-import { type ByteSource, readBytes } from '../../../src/inspect/inputFile.ts';
+import { type ByteSource, type InputFile, readBytes } from '../../../src/inspect/inputFile.ts';
 import { listFiles } from '../../../src/inspect/intake.ts';
 import { archiveLimits, loadServers } from '../../../src/inspect/loadServers.ts';
-import { input, inputsOf, tarOf } from './archives.ts';
+import { type Files, input, inputsOf, tarOf } from './archives.ts';
 
 const [MIB, GIB] = [1024 ** 2, 1024 ** 3];
 const emptySpace = new ArrayBuffer(64 * MIB);
@@ -64,4 +66,59 @@ test('a zip of many small logs needs no more streams than its folder, since thos
   const loose = await new IncidentHost().read(inputsOf(files), () => {});
   expect(zipped.servers).toEqual(loose.servers);
   expect(pipeCount).toBe(0);
+});
+
+const EMPTY = new Uint8Array();
+const numbered = (count: number, suffix: string, bytes: Uint8Array) =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`${at}${suffix}`, bytes]));
+const tgzOf = async (files: Files): Promise<Uint8Array> => gzipSync(await tarOf(files));
+const diagnose = (...given: readonly InputFile[]) => new IncidentHost().read(given, () => {});
+
+test.each(['.log', '.jar', '/.DS_Store'])(
+  'files named %s count across nested archives',
+  async (suffix) => {
+    for (const packAll of [tgzOf, zipSync]) {
+      const inner = await packAll(numbered(3_000, suffix, EMPTY));
+      const outer = input('all', await packAll(numbered(4, '.part', inner)));
+      await expect(diagnose(outer)).rejects.toThrow('more than 10000 files');
+    }
+  },
+);
+
+test('loose files and those of an archive share the limit, which one archive may use up', async () => {
+  const archive = input('all', await tarOf(numbered(10_000, '.txt', EMPTY)));
+  expect((await loadServers([archive], GIB)).sets).toEqual([]);
+  await expect(loadServers([archive, input('one', EMPTY)], GIB)).rejects.toThrow('10000 files');
+});
+
+test('the padding of tars counts across nested archives', async () => {
+  const inner = Buffer.concat([await tgzOf({ a: EMPTY }), gzipSync(new Uint8Array(50 * MIB))]);
+  await expect(diagnose(input('all', await tgzOf(numbered(3, '.tgz', inner))))).rejects.toThrow(
+    'too much data outside of its files',
+  );
+});
+
+/** A tar of sparse files with these names, each of which is one hole. */
+const holesOf = (names: readonly string[], sizeBytes: number): Promise<Uint8Array> => {
+  const pax = { 'GNU.sparse.size': String(sizeBytes), 'GNU.sparse.map': `${sizeBytes},0` };
+  return packTar(names.map((name) => ({ header: { name, size: 0, pax } })));
+};
+const logNames = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, at) => `log.${at + 1}`);
+
+test('unpacked bytes count whatever a file is named, and 500 padded logs fit', async () => {
+  const list = (tar: Uint8Array) => unpackInputFiles([input('all', tar)]);
+  const padded = await holesOf(logNames(100), 64 * MIB);
+  expect(await list(await tarOf(numbered(5, '.tar', padded)))).toHaveLength(500);
+  await expect(list(await tarOf(numbered(6, '.tar', padded)))).rejects.toThrow(
+    'more than 32.0 GiB',
+  );
+  await expect(list(await holesOf(['log.1'], 5 * GIB))).rejects.toThrow('exceeds the limit');
+  await expect(list(await holesOf(['a.jar', 'b.jar'], 3 * GIB))).rejects.toThrow('more than 4 GB');
+});
+
+test('logs in gzip count towards the unpacked bytes', async () => {
+  const log = gzipSync(new Uint8Array(500 * MIB), { level: 1 });
+  const logs = logNames(70).map((name) => input(`${name}.gz`, log));
+  await expect(loadServers(logs, GIB)).rejects.toThrow('more than 32.0 GiB');
 });

@@ -10,7 +10,7 @@ const NOT_UTF_8 = 'The file is not UTF-8 text. Save it as UTF-8 and choose it ag
 
 /** Decompresses gzip, up to `maxBytes`. @throws Error if the file is not Unicode text */
 export async function fileText(bytes: Uint8Array, maxBytes = MAX_TEXT_BYTES): Promise<string> {
-  return decodeUnicode(isGzip(bytes) ? await decompress(bytes, maxBytes) : bytes);
+  return decodeStrictly(isGzip(bytes) ? await decompress(bytes, maxBytes) : bytes);
 }
 
 async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
@@ -24,7 +24,7 @@ async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Arr
   throw new Error(`The file decompresses to more than ${sizeText(maxBytes)}, which is too large.`);
 }
 
-function decodeUnicode(bytes: Uint8Array): string {
+function decodeStrictly(bytes: Uint8Array): string {
   // No format starts with a zero byte, but UTF-16 without a mark does, and it can be valid UTF-8.
   if (bytes.subarray(0, 2).includes(0)) throw new Error(NOT_UTF_8);
   try {

@@ -1,15 +1,22 @@
 /** Reads the text of a file that may be compressed with gzip, up to a limit, and without holding the rest. */
 
-import { chunksOf, gunzip, GzipError, isGzip } from '../../../inspect/gunzip.ts';
+import { GzipError, isGzip } from '../../../inspect/gunzip.ts';
+import { readHead, streamContent } from '../../../inspect/inputFile.ts';
+import { decoderFor } from '../../../inspect/textDecoder.ts';
+
+/** Enough for gzip's magic number, and for the byte order mark of UTF-16. */
+const HEAD_BYTES = 2;
 
 /** At most the first `maxLength` characters, and the rest of the piece in which they end. */
 export async function beginningOf(file: File, maxLength: number): Promise<string> {
-  const head = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  const chunks = chunksOf(file.stream());
-  const decoder = new TextDecoder();
+  const content = {
+    bytes: file,
+    isGzip: isGzip(await readHead({ bytes: file, isGzip: false }, HEAD_BYTES)),
+  };
+  const decoder = decoderFor(await readHead(content, HEAD_BYTES));
   let text = '';
   try {
-    for await (const chunk of isGzip(head) ? gunzip(chunks) : chunks) {
+    for await (const chunk of streamContent(content)) {
       text += decoder.decode(chunk, { stream: true });
       if (text.length >= maxLength) return text;
     }

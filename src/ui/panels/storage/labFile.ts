@@ -6,6 +6,13 @@ export interface LabFile extends Omit<ImportedData, 'pieces'> {
   readonly content: Blob;
 }
 
+/** A directory that may be a server or a backup. */
+export interface LabChoice {
+  readonly index: number;
+  readonly name: string;
+  readonly isCertain: boolean;
+}
+
 export function toLabFile(data: ImportedData | null): LabFile | null {
   if (data === null) return null;
   const { pieces, ...rest } = data;

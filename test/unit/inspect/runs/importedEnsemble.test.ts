@@ -10,6 +10,7 @@ import { groupFilesByServer, type FileSet } from '../../../../src/inspect/data/d
 import {
   identifyEnsemble,
   importDirectories,
+  listDoubtfulChoices,
 } from '../../../../src/inspect/runs/importedEnsemble.ts';
 import { lastZxid } from '../../../../src/inspect/runs/truncateDataDirectory.ts';
 import { sessionId } from '../../../../src/core/wire/ids.ts';
@@ -85,44 +86,24 @@ test.each<[string, Record<string, number | null>, readonly string[]]>([
   ['a directory without a myid gets the free id', { a: 3, b: null, c: 1 }, ['1 c', '2 b', '3 a']],
   ['large ids are renumbered', { a: 30, b: 10, c: 20 }, ['1 b', '2 c', '3 a']],
   ['an old history is no server', { a: 1, 'a/superseded-1': null }, ['1 a']],
-  ['a backup within a directory is no server', { a: 1, 'a/version-2.bak': null }, ['1 a']],
-  [
-    'an archive within a directory is no server',
-    { zk1: 1, 'zk1/backup.tar.gz': null, zk3: 3 },
-    ['1 zk1', '3 zk3'],
-  ],
-  [
-    'an archive beside a directory is no server',
-    { 'zk1/data': 1, 'zk1/backup.tar.gz': null, 'zk3/data': 3 },
-    ['1 zk1/data', '3 zk3/data'],
-  ],
-  [
-    'an archive beside the only directory is no server',
-    { 'zk1/backup.tar.gz/data': null, 'zk1/data': 1 },
-    ['1 zk1/data'],
-  ],
-  [
-    'a backup elsewhere on a server’s host is no server',
-    { 'oak/var/lib/zk': 1, 'oak/tmp/zk': null, 'elm/var/lib/zk': 3 },
-    ['1 oak/var/lib/zk', '3 elm/var/lib/zk'],
-  ],
-  [
-    'a directory on another host is no backup',
-    { 'all/zk1/data': 1, 'all/zk2/data': null },
-    ['1 all/zk1/data', '2 all/zk2/data'],
-  ],
-  [
-    'a server beside another is no backup',
-    { 'east/zk1': 1, 'east/zk2.tar.gz': null, 'west/zk3': 3 },
-    ['1 east/zk1', '2 east/zk2.tar.gz', '3 west/zk3'],
-  ],
-  ['a backup within the top level is no server', { '': 1, 'old/copy': null }, ['1 ']],
-  ['a folder with a longer name is no backup', { zk1: 1, zk10: null }, ['1 zk1', '2 zk10']],
+  ['a chosen backup is a server', { a: 1, 'a/version-2.bak': null }, ['1 a', '2 a/version-2.bak']],
 ])('if the voters are unknown, %s', (_, ids, expected) => {
   const { servers } = identifyEnsemble(youngIn(ids));
   expect(
     servers.map(({ sid, files }) => `${sid} ${new TextDecoder().decode(files[0]?.bytes)}`),
   ).toEqual(expected);
+});
+
+test.each<[string, Record<string, number | null>, readonly string[] | null]>([
+  ['distinct ids', { a: 1, b: 2 }, null],
+  ['a single directory', { a: null }, null],
+  ['an old history', { a: 1, 'a/superseded-1': null }, null],
+  ['a folder without a myid', { a: 1, 'a/version-2.bak': null }, ['0 true', '1 false']],
+  ['no ids at all', { a: null, 'a/superseded-1': null, b: null }, ['0 false', '2 false']],
+  ['one id twice', { a: 1, b: 1, c: 2 }, ['0 false', '1 false', '2 true']],
+])('the lab asks only if it cannot tell the servers: %s', (_, ids, expected) => {
+  const choices = listDoubtfulChoices(youngIn(ids));
+  expect(choices?.map(({ index, isCertain }) => `${index} ${isCertain}`) ?? null).toEqual(expected);
 });
 
 test('a server that has only its myid starts empty', () => {

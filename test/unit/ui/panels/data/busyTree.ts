@@ -215,7 +215,7 @@ export class BusyTree {
       const [outcome] = await Promise.allSettled([send()]);
       const after = this.look();
       for (const { data, acl } of before.values())
-        this.#aclsOfValue.getOrInsert(data, new Set()).add(acl);
+        this.#aclsOfValue.set(data, new Set(this.#aclsOfValue.get(data)).add(acl));
       for (const at of new Set([...before.keys(), ...after.keys()])) {
         const since = theirs.slice(readAt.get(at) ?? start).filter((write) => write.path === at);
         const isBlind = since.some(

@@ -1,5 +1,6 @@
 /** Converts runs to text, links and files, and back. A Worker writes and checks the text, since both replay the run. */
 
+import { isZip } from '../../../../../inspect/archive.ts';
 import { decoderFor } from '../../../../../inspect/textDecoder.ts';
 import { readRunFile } from '../../../../../inspect/readRunFile.ts';
 import type { RunFile } from '../../../../../inspect/runs/runFile.ts';
@@ -15,7 +16,6 @@ import { askOnce } from '../askOnce.ts';
 /** Some chat and mail programs truncate longer links. */
 export const LONGEST_LINK_LENGTH = 8 * 1024;
 const FILE_IN_LINK = /[#&]file=([^&]*)/;
-const ZIP_SIGNATURE = 'PK';
 const FORMAT_LINE = /^[ \t\u00a0]*tabkeeper\s+(run|lesson)\b/m;
 
 export const runAsText = (run: Run, position: RunPosition): Promise<string> =>
@@ -34,25 +34,27 @@ export const runFromLink = async (encoded: string): Promise<SharedRun> =>
   runFromText(await decompressFromLink(encoded));
 
 export async function runFromFile(file: Blob): Promise<SharedRun> {
-  const isZip = (await file.slice(0, ZIP_SIGNATURE.length).text()) === ZIP_SIGNATURE;
-  const maxBytes = isZip ? MAX_RUN_FILE_BYTES : MAX_RUN_LENGTH;
+  const isZipped = isZip(await readStart(file));
+  const maxBytes = isZipped ? MAX_RUN_FILE_BYTES : MAX_RUN_LENGTH;
   if (file.size > maxBytes) {
     throw new Error(
       `This file is too large for a lab run: it has ${sizeText(file.size)}, and the limit is ${sizeText(maxBytes)}.`,
     );
   }
   const bytes = new Uint8Array(await file.arrayBuffer());
-  if (!isZip) return runFromText(await fileText(bytes, maxBytes));
+  if (!isZipped) return runFromText(await fileText(bytes, maxBytes));
   const { text, disks } = await readRunFile(bytes);
   return runFromText(text, disks);
 }
 
 /** Tells a run from a lesson. Comments of any length may precede the line that names the format. */
 export async function isRunFile(file: Blob): Promise<boolean> {
-  const bytes = new Uint8Array(await file.slice(0, MAX_RUN_LENGTH).arrayBuffer());
-  const start = decoderFor(bytes).decode(bytes);
-  return start.startsWith(ZIP_SIGNATURE) || FORMAT_LINE.exec(start)?.[1] === 'run';
+  const start = await readStart(file);
+  return isZip(start) || FORMAT_LINE.exec(decoderFor(start).decode(start))?.[1] === 'run';
 }
+
+const readStart = async (file: Blob): Promise<Uint8Array> =>
+  new Uint8Array(await file.slice(0, MAX_RUN_LENGTH).arrayBuffer());
 
 /** Reads the run that a URL fragment contains or points to. Returns null if it has none. */
 export function readLinkedRun(fragment: string): Promise<SharedRun> | null {
