@@ -66,6 +66,12 @@ export interface ReportedStatus {
   readonly logEnd?: LogEnd | undefined;
 }
 
+/** What only the server's own page is told. It is paced. */
+export interface LocalStatus {
+  /** Changes with each ACL that the server sets, for which no watch fires. */
+  readonly aclChangeCount?: number | undefined;
+}
+
 /** A change of an `urgent` field is announced and drawn at once. A `paced` one changes too often for that. */
 const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   state: 'urgent',
@@ -107,7 +113,10 @@ export type KnownStatus = Pick<ReportedStatus, 'serving'> & {
 export const pickStatus = (source: KnownStatus): KnownStatus =>
   Object.fromEntries(Object.entries(source).filter(([name]) => name in FIELDS)) as KnownStatus;
 
-const PACED = Object.entries(FIELDS).flatMap(([name, pace]) => (pace === 'paced' ? [name] : []));
+const PACED = [
+  ...Object.entries(FIELDS).flatMap(([name, pace]) => (pace === 'paced' ? [name] : [])),
+  'aclChangeCount' satisfies keyof LocalStatus,
+];
 
 /** Compares two objects that contain a status. `paced` means that only such fields differ. */
 export function compareStatus<Status extends Partial<KnownStatus>>(

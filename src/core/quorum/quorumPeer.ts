@@ -477,6 +477,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
     const { next } = this.configs;
     const isLearning = this.#serving && this.serverState() !== 'LEADING';
     const { syncedBytes = 0 } = this.#lifecycle.kind === 'inRole' ? this.#lifecycle.role : {};
+    const aclChangeCount = this.db.initialized ? this.db.tree.aclChangeCount : 0;
     return {
       sid: this.sid,
       state: this.serverState(),
@@ -486,6 +487,7 @@ export class QuorumPeer implements RolePeer, ElectionPeer, MonitoredPeer {
       loggedZxid: this.db.initialized ? this.db.lastDurableZxid : asZxid(0n),
       serving: this.#serving,
       ...(syncedBytes > 0 ? { syncedBytes } : {}),
+      ...(aclChangeCount > 0 ? { aclChangeCount } : {}),
       ...(this.#readOnlyMode.isActive ? { readOnly: true } : {}),
       ...(isLearning && this.db.initialized && this.db.tree.hasDiverged
         ? { hasDiverged: true }

@@ -3,7 +3,7 @@
 import type { Oracle } from '../config/quorumOracleMaj.ts';
 import type { QuorumServer } from '../config/quorumServer.ts';
 import type { ServerInside } from '../ports/inside.ts';
-import type { ReportedStatus } from '../ports/serverStatus.ts';
+import type { LocalStatus, ReportedStatus } from '../ports/serverStatus.ts';
 import type { FileDescriptors, ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { ZooKeeperServer } from '../server/zooKeeperServer.ts';
 import type { ConfigStore } from '../storage/configStore.ts';
@@ -25,7 +25,7 @@ export interface PeerOptions {
   readonly configStore?: ConfigStore;
 }
 
-export interface PeerStatus extends ReportedStatus {
+export interface PeerStatus extends ReportedStatus, LocalStatus {
   readonly sid: Sid;
   /** Null if the leader is unknown. */
   readonly leader: Sid | null;

@@ -37,6 +37,8 @@ export type { DataTreeOptions } from './treeContents.ts';
 export class DataTree {
   /** The last applied transaction. A new leader sets it to the start of its epoch. */
   lastProcessedZxid: Zxid = NO_ZXID;
+  /** Since this tree was loaded. */
+  aclChangeCount = 0;
 
   readonly #nodes: NodeHashMap;
   readonly #aclCache: ReferenceCountedACLCache;
@@ -286,6 +288,7 @@ export class DataTree {
     this.#aclCache.removeUsage(node.acl);
     node.acl = this.#aclCache.convertAcls(acl);
     node.aversion = version;
+    this.aclChangeCount++;
     this.#nodes.postChange(node);
     return this.#statOf(node);
   }

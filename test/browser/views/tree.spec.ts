@@ -3,6 +3,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { CreateMode } from '../../../src/core/wire/createModes.ts';
+import { Perms } from '../../../src/core/wire/dataRecords.ts';
 import { openAtFollower, openRoom, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
@@ -121,6 +122,55 @@ test.describe('in a room of three', () => {
     await expect(page.getByTestId('data')).toHaveValue('mine');
     await page.getByTestId('save').click();
     await expect.poll(() => read(page, '/draft')).toBe('mine');
+  });
+
+  test('Undo and the Create form survive a reload', async () => {
+    const { page } = room();
+    for (const path of ['/only', '/only/copy']) await write(page, path, 'kept');
+    await show(page, '/only');
+    await page.getByRole('button', { name: 'Delete' }).click();
+    await page.getByTestId('delete-confirm').click();
+    await expect(page.getByTestId('undo')).toBeVisible();
+    await page.getByTestId('create').click();
+    await page.getByTestId('create-path').fill('/typed');
+    await page.getByTestId('create-data').fill('a long text');
+    await page.getByTestId('create-mode').selectOption('Container');
+    await page.reload();
+    await ready(page);
+    await expect(page.getByTestId('create-data')).toHaveValue('a long text');
+    await expect(page.getByTestId('create-mode').locator(':checked')).toHaveText('Container');
+    await page.getByTestId('create-confirm').click();
+    await expect(page.getByTestId('create-path')).toHaveCount(0);
+    expect(await read(page, '/typed')).toBe('a long text');
+
+    await page.reload();
+    await ready(page);
+    await expect(page.getByTestId('create-path')).toHaveCount(0);
+    await page.getByTestId('data-menu').click();
+    await page.getByRole('menuitem', { name: /^Undo/ }).click();
+    await expect.poll(() => read(page, '/only/copy')).toBe('kept');
+  });
+
+  test('rows and the editor follow an ACL that another tab sets', async () => {
+    const { page, other } = room();
+    for (const path of ['/vault', '/vault/key']) await write(other, path, 'secret');
+    const allow = (perms: number) =>
+      other.evaluate(async (perms) => {
+        const acl = [{ perms, id: { scheme: 'world', id: 'anyone' } }];
+        await globalThis.tabkeeper?.client.setACL('/vault', acl);
+      }, perms);
+    await show(page, '/vault/key');
+    const row = page.getByRole('treeitem', { name: 'vault' });
+    await row.click();
+    await expect(page.getByTestId('data')).toHaveValue('secret');
+    await allow(Perms.ADMIN);
+    await expect(row).toContainText('no access');
+    await expect(page.getByTestId('data')).toHaveCount(0);
+    await expect(page.getByTestId('tree-view')).not.toContainText('secret');
+    await allow(Perms.ALL);
+    await expect(row).toContainText('secret');
+    await expect(page.getByTestId('data')).toHaveValue('secret');
+    await expect(page.getByTestId('problem')).toHaveCount(0);
   });
 
   test('a user creates znodes of every kind, and the page shows their times, versions and owners', async () => {

@@ -3,6 +3,7 @@
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, vi } from 'vitest';
 import { page } from 'vitest/browser';
+import { deleteRoomData } from '../../../src/platform/browser/disk/roomData.ts';
 import { SessionEndings } from '../../../src/ui/state/sessionEndings.ts';
 import { SessionOwners } from '../../../src/ui/state/sessionOwners.ts';
 import DataPanel from '../../../src/ui/panels/data/DataPanel.svelte';
@@ -29,6 +30,7 @@ function holdConfirmations(): () => void {
 
 export async function showTree(isServing = true) {
   onTestFinished(() => sessionStorage.clear());
+  onTestFinished(() => deleteRoomData(''));
   const ageConfirmation = holdConfirmations();
   const server = await liveServer();
   const writer = server.client();
@@ -53,6 +55,7 @@ export async function showTree(isServing = true) {
   const { host, change } = show(DataPanel, {
     server: {
       shareUrl: 'http://here/',
+      sid: 1,
       onChange: (listener: () => void) => {
         notify = listener;
         return () => undefined;
