@@ -191,7 +191,7 @@ test('format 1 opens, beside a damaged record', async () => {
     { kind: 'create', path: '/app', before: null, after, czxid: '7' },
     { kind: 'set', path: '/app', before: after.data, after: bytesOf('set'), afterAcl: acl },
   ];
-  expect(undoDatabaseName(ROOM)).toBe(`tabkeeper.undo.1.${ROOM}`);
+  expect(undoDatabaseName(ROOM)).toBe(`tabkeeper-undo-1-${ROOM}`);
   await createDurableStore(undoDatabaseName(ROOM))('readwrite', (records) => {
     records.put({ id: 5, kind: 'import', description: 'Imported to /app.', change }, [1, 5, 0]);
     records.put({ id: 6, kind: 'delete', description: 'Deleted /b.', change: [{}] }, [1, 6, 0]);

@@ -30,7 +30,7 @@ export const OWNER_KEY = 'owner';
 export const ROOMS_DATABASE = 'tabkeeper';
 export const diskDatabaseName = (room: string, sid: number): string => `tabkeeper/${room}/${sid}`;
 /** Has the Undo lists of a room's seats. It is apart from their disks, so no download includes it. The number is the format's version. */
-export const undoDatabaseName = (room: string): string => `tabkeeper.undo.1.${room}`;
+export const undoDatabaseName = (room: string): string => `tabkeeper-undo-1-${room}`;
 /** Returns the database name of another server in the same room. */
 export const otherDatabaseName = (databaseName: string, sid: number): string =>
   databaseName.replace(/[^/]*$/, String(sid));

@@ -82,7 +82,7 @@ test('a text with millions of lines is refused within a second', () => {
 });
 
 test('a file that is far too large is refused before it is read', async () => {
-  const file = new Blob(['PK']);
+  const file = new Blob(['PK\x03\x04']);
   Object.defineProperty(file, 'size', { value: 1024 ** 3 });
   file.arrayBuffer = () => Promise.reject(new Error('it was read'));
   await expect(runFromFile(file)).rejects.toThrow('it has 1.0 GiB, and the limit is 17.0 MiB.');

@@ -33,6 +33,8 @@
         value={drafts.all.get(path)?.text}
       ></textarea>
     </label>
-    <div class="row"><button onclick={() => discard(path)}>Discard this text</button></div>
+    <div class="row">
+      <button onclick={() => discard(path)} data-destructive>Discard this text</button>
+    </div>
   {/each}
 </Dialog>

@@ -78,6 +78,7 @@
             class="link"
             disabled={!isServing || partial.rest.length === 0}
             onclick={() => edits.runUndo(partial.undo, partial.rest)}
+            data-destructive
           >
             Undo the rest
           </button>
@@ -143,7 +144,12 @@
       >
         {undo.description}
         {#snippet action()}
-          <button class="link" disabled={!isServing} onclick={() => edits.runUndo(undo)}>
+          <button
+            class="link"
+            disabled={!isServing}
+            onclick={() => edits.runUndo(undo)}
+            data-destructive
+          >
             Undo
           </button>
         {/snippet}

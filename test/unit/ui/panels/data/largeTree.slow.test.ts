@@ -11,7 +11,7 @@ import { previewImport } from '../../../../../src/ui/panels/data/importing/impor
 import { readSubtree } from '../../../../../src/ui/panels/data/subtree/exportSubtree.ts';
 
 test('Export, Import, Delete and Undo handle more than 1,000 znodes and 64 MiB', async () => {
-  const ensemble = new SimEnsemble({ seed: 5, participantCount: 1 });
+  const ensemble = new SimEnsemble({ seed: 5, participantCount: 3 });
   ensemble.startAll();
   await ensemble.untilServing();
   const addresses = [ensemble.clientAddress(1)];
