@@ -12,13 +12,20 @@ const test = base.extend<{ link: string }>({
   },
 });
 
-/** Runs in the page. It keeps writing during the clearing, and resolves with the fate of the first write after it. */
-async function writeWhileClearing(signOutPath: string) {
+/** Runs in the page. A busy client keeps writing during the clearing. Resolves with the fate of the first write after it. */
+async function writeAfterClearing({
+  signOutPath,
+  isBusy,
+}: {
+  signOutPath: string;
+  isBusy: boolean;
+}) {
   const client = globalThis.tabkeeper?.client;
   if (client === undefined) throw new Error('The page has no client.');
   await client.create('/before');
   let isCleared = false;
   const clearing = fetch(signOutPath).then(() => (isCleared = true));
+  if (!isBusy) await clearing;
   for (let count = 0; ; count++) {
     const isLate = isCleared;
     const [{ status }] = await Promise.allSettled([client.create(`/write-${count}`)]);
@@ -27,16 +34,29 @@ async function writeWhileClearing(signOutPath: string) {
   }
 }
 
-test('in Chromium', { tag: '@durability' }, async ({ context, link }) => {
-  const page = await openWithoutViews(context, link);
-  await serving(page);
-  expect(await page.evaluate(writeWhileClearing, SIGN_OUT_PATH)).toBe('refused');
-  await page.waitForFunction(() => globalThis.tabkeeper?.status().stopped !== null);
-});
+for (const isBusy of [false, true]) {
+  const server = isBusy ? 'a busy server' : 'an idle server';
+  const options = { signOutPath: SIGN_OUT_PATH, isBusy };
 
-test('in Firefox', { tag: '@durability' }, async ({ firefox, link }) => {
-  const tab = await firefox.open(link);
-  await tab.until('it serves', () => globalThis.tabkeeper?.status().serving === true, null);
-  expect(await tab.evaluate(writeWhileClearing, SIGN_OUT_PATH)).toBe('refused');
-  await tab.until('it stops', () => globalThis.tabkeeper?.status().stopped !== null, null);
-});
+  test(
+    `${server} in Chromium refuses the next write`,
+    { tag: '@durability' },
+    async ({ context, link }) => {
+      const page = await openWithoutViews(context, link);
+      await serving(page);
+      expect(await page.evaluate(writeAfterClearing, options)).toBe('refused');
+      await page.waitForFunction(() => globalThis.tabkeeper?.status().stopped !== null);
+    },
+  );
+
+  test(
+    `${server} in Firefox refuses the next write`,
+    { tag: '@durability' },
+    async ({ firefox, link }) => {
+      const tab = await firefox.open(link);
+      await tab.until('it serves', () => globalThis.tabkeeper?.status().serving === true, null);
+      expect(await tab.evaluate(writeAfterClearing, options)).toBe('refused');
+      await tab.until('it stops', () => globalThis.tabkeeper?.status().stopped !== null, null);
+    },
+  );
+}
