@@ -29,6 +29,20 @@ test('a read is stale after a write whose reply was lost, and a read of another 
   ]);
 });
 
+test('an expiry is a transaction that a read can lack, even without the events of transactions', async () => {
+  await using ensemble = await Ensemble.start({ servers: 3 });
+  const [leader, [follower = 0]] = [await ensemble.leader(), await ensemble.followers()];
+  const owner = await ensemble.connect({ name: 'owner', server: leader });
+  await owner.create('/owner', '', { mode: CreateMode.EPHEMERAL });
+  const witness = await ensemble.connect({ server: leader });
+  const reader = await ensemble.connect({ name: 'r', server: follower });
+  ensemble.hold(leader, follower, { oneWay: true });
+  await ensemble.expire('owner');
+  await witness.exists('/owner');
+  await reader.exists('/owner');
+  expect(linesOf(ensemble)).toMatch(/deleted \/owner[^]*r exists \/owner: version 0 \(stale/);
+});
+
 test('a read-only server is named, and its refusal is no transaction', async () => {
   const settings = { readOnlyModeEnabled: true, localSessionsEnabled: true };
   await using ensemble = await Ensemble.start({ servers: 3, filmData: true, settings });
