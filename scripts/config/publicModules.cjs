@@ -179,7 +179,7 @@ const PUBLIC_MODULES = {
     'sharingMessages',
     'signalling',
   ],
-  'room/control': ['roomSettings', 'faultText', 'reconfigurer', 'roomControl', 'roomSettings'],
+  'room/control': ['roomSettings', 'faultText', 'reconfigurer', 'roomControl', 'shownReplays'],
   'room/member': ['hostedRun', 'hostedServer', 'joiningMember', 'memberPlatform', 'seatedMember'],
   'room/session': [
     'batchingProbe',

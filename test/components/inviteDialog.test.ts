@@ -135,7 +135,7 @@ describe.each([
 
 test.each([
   ['Watch only', /a copy of all data, and cannot change it/],
-  ['Audience', /no copy of the data\. They cannot change/],
+  ['Audience', /no diagram or copy of the data\. They cannot change/],
 ])('%s says what its guests get', async (name, text) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
   await choose(name);

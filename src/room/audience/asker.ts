@@ -39,6 +39,8 @@ const MAX_LEADER_COUNT = 8;
 export class Asker {
   /** Null until a question is asked. */
   question: PollQuestion | null = null;
+  /** Resolves once the question has been read. */
+  readonly loaded: Promise<void>;
   readonly #zk: ZooKeeper;
   readonly #clock: Clock;
   readonly #random: Random;
@@ -60,8 +62,6 @@ export class Asker {
   #inherited: PollQuestion | null = null;
   /** Of the question's znode, or -1 if it does not exist. */
   #version = -1;
-  /** Resolves once that znode has been read. */
-  readonly #loaded: Promise<void>;
 
   /**
    * `secret` comes from the invite link; audience links do not include it. `changed` is called when the view must
@@ -85,7 +85,7 @@ export class Asker {
       if (state === 'connected') this.#resume();
     });
     let onloaded = (): void => {};
-    this.#loaded = new Promise((resolve) => (onloaded = resolve));
+    this.loaded = new Promise((resolve) => (onloaded = resolve));
     this.#follower = new NodeFollower(zk, clock, QUESTION_PATH, 0, (node) => {
       this.#version = node?.version ?? -1;
       this.#setQuestion(node === null ? null : readQuestion(node.text));
@@ -112,8 +112,8 @@ export class Asker {
 
   /** @throws PollConflictError instead of replacing an open poll, or a question that this page has not seen */
   async ask(draft: QuestionDraft): Promise<void> {
-    // Unlike `#loaded`, this fails if the session ends.
-    await Promise.all([this.#loaded, this.open()]);
+    // Unlike `loaded`, this fails if the session ends.
+    await Promise.all([this.loaded, this.open()]);
     if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
     await this.#publish(this.#createQuestion(draft)).catch((error: unknown) => {
       if (!hasCode(error, ErrorCode.BadVersion) && !hasCode(error, ErrorCode.NodeExists))
@@ -215,7 +215,7 @@ export class Asker {
   /** Asks an inherited question again, unless it was about to end, or about the old room's election. */
   async #replace(inherited: PollQuestion): Promise<void> {
     if (inherited.leaderAfter === null && inherited.closing === null)
-      await this.#publish(this.#createQuestion(inherited));
+      await this.#publish({ ...this.#createQuestion(inherited), isRepeated: true });
     else await this.#zk.setData(QUESTION_PATH, '', this.#version);
   }
 

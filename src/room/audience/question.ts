@@ -5,8 +5,10 @@
 
 import {
   anyText,
+  flag,
   listOf,
   matching,
+  maybe,
   nonNegative,
   nullable,
   readOrNull,
@@ -36,6 +38,8 @@ export interface PollQuestion {
   readonly reader: string;
   /** Set if the question asks which server will lead after `epoch`. `sids` holds the server id for each option. */
   readonly leaderAfter: { readonly epoch: number; readonly sids: readonly number[] } | null;
+  /** It was open in the room that this one was restored from, and is asked again without those answers. */
+  readonly isRepeated?: boolean | undefined;
   /** Set while the answers are counted for the last time. Phones can no longer answer then. */
   readonly closing: Pick<PollOutcome, 'right'> | null;
   /** Null until that count is done. */
@@ -73,6 +77,7 @@ const numbers = listOf(nonNegative, Infinity);
 const questionField = where(
   shape<PollQuestion>({
     id: matching(/^[0-9a-f]{32}$/),
+    isRepeated: maybe(flag),
     text: shortText,
     options: where(listOf(shortText, MAX_OPTION_COUNT), 'an option', ({ length }) => length > 0),
     reader: shortText,

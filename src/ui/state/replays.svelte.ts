@@ -14,12 +14,22 @@ import {
   MIN_EVENT_GAP_MS,
 } from '../../events/model/index.ts';
 import { isSameEvent } from '../../events/recording/index.ts';
-import type { ReplaySubject } from '../../events/narration/index.ts';
+import type { Replay, ReplaySubject } from '../../events/narration/index.ts';
+
+/** Where the host is in the replay that it shows to its guests. */
+export interface HostsStep {
+  readonly replay: Replay;
+  readonly index: number;
+  /** False if this tab lacks the host's step, so that `index` is an earlier one. */
+  readonly isExact: boolean;
+}
 
 export interface ReplayRequest {
   readonly subject: ReplaySubject;
   /** The page opened it, so it takes no focus and closes at its end. */
   readonly isAutomatic: boolean;
+  /** Set if the replay follows the host. Reactive. */
+  readonly readHostsStep?: (() => HostsStep) | undefined;
 }
 
 interface Source {
@@ -116,8 +126,8 @@ export class Replays {
     this.#source = source;
   }
 
-  open(subject: ReplaySubject, isAutomatic = false): void {
-    this.request = { subject, isAutomatic };
+  open(subject: ReplaySubject, isAutomatic = false, readHostsStep?: () => HostsStep): void {
+    this.request = { subject, isAutomatic, readHostsStep };
     if (subject.kind === 'write') return;
     const end = this.#source.explained().find(({ atMs, record: { sid, event } }) => {
       if (atMs < subject.fromMs) return false;

@@ -130,7 +130,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await showViews(page);
   await showViews(other);
   await page.bringToFront();
-  await expect(hint(page)).toContainText('Create a znode');
+  await expect(hint(page)).toContainText('Create a node');
   await expectClearOfServers(page);
   await page.setViewportSize({ width: 390, height: 844 });
   await expectClearOfServers(page);
@@ -158,7 +158,7 @@ test('hints cover no server, can be skipped, hidden in every tab, and shown agai
   await expect(later.getByTestId('tree')).toBeVisible();
   await expect(hint(later)).toHaveCount(0);
   await toggleHints(later);
-  await expect(hint(later)).toContainText('Create a znode');
+  await expect(hint(later)).toContainText('Create a node');
 });
 
 test('an observer gets hints only on request, from the step that an earlier release stored', async ({

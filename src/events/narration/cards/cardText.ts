@@ -30,6 +30,8 @@ export interface CardText {
   readonly label: string;
   readonly isRunning: boolean;
   readonly isFrozen?: boolean;
+  /** It has a role, but is known not to serve clients. */
+  readonly isJoining?: boolean;
   readonly line: string;
   /** Replaces a `line` that is too long for a small card. */
   readonly tileLine?: string;
@@ -102,7 +104,8 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
   if (state !== null && !isFrozen) {
     const texts = roleTexts(server, state, context);
     const member = memberTexts(server, texts.summary, context.picture.membership);
-    const status = { role: state, label: '', isRunning: true, fault, summary: member.summary };
+    const isJoining = scene !== 'logs' && !server.serving && !server.isLastKnown;
+    const status = { role: state, label: '', isRunning: true, isJoining, fault, summary: member.summary };
     return member.line === null || server.isLastKnown
       ? { ...texts, ...status }
       : { ...status, line: member.line, chipLine: member.line };

@@ -114,5 +114,6 @@ function notRecorded(timeline: Timeline, outages: Outages, subject: ReplaySubjec
     voters,
     steps: [step],
     caveats: [],
+    identity: [],
   };
 }

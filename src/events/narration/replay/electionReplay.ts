@@ -140,6 +140,7 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
             )
           : 'A partly recorded election',
     voters: membership.allVoters,
+    identity: [established ?? [], first].flat().map(({ record }) => record),
     steps: [...opening, ...withWaitStep(steps, excerpt, first)],
     caveats: describeMissing(
       isLeaderReported && !(hasGap && fault !== first)

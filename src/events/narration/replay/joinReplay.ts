@@ -69,6 +69,7 @@ export function replayJoin(recording: Recording, sid: number, nearMs: number): R
       ? `Server ${sid} was without a leader for ${durationText(last.atMs - first.atMs)}`
       : `Server ${sid} joined in ${durationText(last.atMs - first.atMs)}`,
     voters: excerpt.membership.allVoters,
+    identity: [last.record],
     steps: withWaitStep(keepSyncedInView(steps), excerpt, first),
     caveats: describeMissing(sync === undefined ? [leader] : []),
   };

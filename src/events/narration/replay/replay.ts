@@ -1,6 +1,6 @@
 /** A narrated replay: a few steps, each with its text and everything that is drawn beside it. Types only. */
 
-import type { VoteView } from '../../../core/ports/probe.ts';
+import type { ProbeRecord, VoteView } from '../../../core/ports/probe.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import type { ServerState } from '../../../core/wire/serverStates.ts';
 import type { OpenConnection } from '../../../core/ports/serverOutline.ts';
@@ -25,6 +25,17 @@ export interface Replay {
   readonly steps: readonly ReplayStep[];
   /** What the recording lacks, and anything else that limits the replay. */
   readonly caveats: readonly string[];
+  /** Events of servers that belong to no other replay of its kind, the most telling first. Empty if it was not recorded. */
+  readonly identity: readonly ProbeRecord[];
+}
+
+/** A step of a replay, named so that another tab can find it among its own events. */
+export interface ReplayReference {
+  readonly kind: ReplaySubject['kind'];
+  /** One of the replay's `identity`, with the time of its own server's clock. */
+  readonly event: { readonly sid: number; readonly sequence: number; readonly timeMs: number };
+  /** The steps up to the one that is meant. Another tab may lack some, or have more. */
+  readonly steps: readonly { readonly kind: string; readonly sids: readonly number[] }[];
 }
 
 export type StepKind =

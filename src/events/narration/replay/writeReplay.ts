@@ -71,6 +71,7 @@ export function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Rep
     title: `The path of “${label === null ? zxidText(zxid) : formatTxnLabel(label)}”`,
     summary: summarizeWrite(write, commit === undefined ? null : commit.atMs - start.atMs),
     voters: excerpt.membership.allVoters,
+    identity: [proposed.record],
     steps: ending === null ? steps : [...steps, ending],
     caveats:
       fate.kind === 'open'

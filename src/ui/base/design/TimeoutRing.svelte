@@ -1,4 +1,4 @@
-<!-- A timeout as a ring that drains, with the seconds that are left. -->
+<!-- A timeout as a ring that drains, with what it leads to and the seconds that are left. -->
 <script lang="ts">
   interface Props {
     endsAtMs: number;
@@ -7,11 +7,15 @@
     now: () => number;
     /** What is timing out, such as "Session timeout". */
     label: string;
+    /** The words before the seconds, such as "expires in". */
+    caption: string;
   }
 
-  const { endsAtMs, timeoutMs, now, label }: Props = $props();
+  const { endsAtMs, timeoutMs, now, label, caption }: Props = $props();
 
   const POLL_MS = 200;
+  /** A healthy cluster also waits, so the ring turns red only for this last part of its time. */
+  const URGENT_SHARE = 1 / 3;
 
   let nowMs = $derived(now());
   const leftMs = $derived(Math.min(timeoutMs, Math.max(0, endsAtMs - nowMs)));
@@ -22,11 +26,12 @@
   });
 </script>
 
-<span role="timer" aria-label={label} title={label} data-testid="timeout">
+<span class={{ error: leftMs < timeoutMs * URGENT_SHARE }} role="timer" aria-label={label} title={label} data-testid="timeout">
   <svg viewBox="0 0 20 20" aria-hidden="true">
     <circle cx="10" cy="10" r="8" opacity="0.2" />
     <circle cx="10" cy="10" r="8" pathLength="1" stroke-dasharray="{leftMs / timeoutMs} 1" />
   </svg>
+  <small>{caption}</small>
   {Math.ceil(leftMs / 1_000)} s
 </span>
 
@@ -36,10 +41,14 @@
     flex: none;
     gap: 0.25em;
     align-items: center;
-    color: var(--danger);
     font-variant-numeric: tabular-nums;
     font-weight: 650;
     white-space: nowrap;
+  }
+
+  small {
+    font-size: inherit;
+    font-weight: 500;
   }
 
   svg {

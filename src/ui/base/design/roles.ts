@@ -2,6 +2,7 @@
 
 import Check from '@lucide/svelte/icons/check';
 import Eye from '@lucide/svelte/icons/eye';
+import Hourglass from '@lucide/svelte/icons/hourglass';
 import Search from '@lucide/svelte/icons/search';
 import Star from '@lucide/svelte/icons/star';
 import type { ServerState } from '../../../core/wire/serverStates.ts';
@@ -21,6 +22,12 @@ export const ROLES: Readonly<Record<ServerState, Role>> = {
   OBSERVING: { label: 'Observer', icon: Eye, color: '--observer' },
   LOOKING: { label: 'Looking', icon: Search, color: '--looking' },
 };
+
+/** A follower's green tick says that all is well, so one that does not serve yet keeps the colour of its election. */
+export const findRole = (state: ServerState, isJoining = false): Role =>
+  state === 'FOLLOWING' && isJoining
+    ? { ...ROLES.FOLLOWING, icon: Hourglass, color: ROLES.LOOKING.color }
+    : ROLES[state];
 
 export const HALT_LABELS: Readonly<Record<Halt, string>> = {
   frozen: 'Frozen',

@@ -122,6 +122,11 @@
   <!-- Also below the form, so that the user sees what the new question would replace. -->
   {#if question !== null}
     <h2>{escapeControls(question.text)}</h2>
+    {#if question.isRepeated === true && outcome === null}
+      <Notice role="note" data-testid="poll-repeated">
+        This poll was open when the data was copied from another room. Only that room can read its answers, so it is being asked again.
+      </Notice>
+    {/if}
     <AnswerBars
       options={question.options.map(escapeControls)}
       counts={speaker.counts}

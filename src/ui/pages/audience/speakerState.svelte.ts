@@ -2,6 +2,7 @@
 
 import type { TabClients } from '../../../platform/browser/tabClients.ts';
 import { ZooKeeper } from '../../../client/zooKeeper.ts';
+import { ErrorCode, hasCode } from '../../../core/wire/errorCodes.ts';
 import { Asker, type QuestionDraft } from '../../../room/audience/asker.ts';
 import type { Leftover } from '../../../room/audience/deletePolls.ts';
 import { NodeFollower } from '../../../room/audience/nodeFollower.ts';
@@ -66,7 +67,7 @@ export class SpeakerState {
 
   /** Creates the znodes that the phones read. */
   open(): Promise<void> {
-    return this.#openAsker().open();
+    return this.#request((asker) => asker.open());
   }
 
   /** Closes the form once the question is committed, unless the user has typed on. */
@@ -74,19 +75,19 @@ export class SpeakerState {
     const { unasked } = this;
     this.isAsking = true;
     try {
-      await this.#openAsker().ask(draft);
+      await this.#request((asker) => asker.ask(draft));
       if (this.unasked === unasked) this.unasked = null;
     } finally {
       this.isAsking = false;
     }
   }
 
-  async settle(right: number | null): Promise<void> {
-    await this.#asker?.settle(right);
+  settle(right: number | null): Promise<void> {
+    return this.#changeQuestion((asker) => asker.settle(right));
   }
 
-  async clear(): Promise<void> {
-    await this.#asker?.clear();
+  clear(): Promise<void> {
+    return this.#changeQuestion((asker) => asker.clear());
   }
 
   /** As with any other znode, deleting needs full control. */
@@ -95,13 +96,41 @@ export class SpeakerState {
   }
 
   remove(): Promise<readonly Leftover[]> {
-    return this.#openAsker().remove();
+    return this.#request((asker) => asker.remove());
   }
 
   close(): void {
     this.#follower?.stop();
     this.#asker?.stop();
     void this.#zk?.close();
+  }
+
+  /** A session can expire unnoticed, as during a long outage. A request that fails for that reason had no effect, so the next session repeats it. */
+  async #request<Result>(send: (asker: Asker) => Promise<Result>): Promise<Result> {
+    const asker = this.#openAsker();
+    try {
+      return await send(asker);
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.SessionExpired)) throw error;
+      return send(this.#replaceAsker(asker));
+    }
+  }
+
+  /** Does nothing if another question has replaced the one that the user saw. */
+  #changeQuestion(change: (asker: Asker) => Promise<void>): Promise<void> {
+    const id = this.question?.id;
+    return this.#request(async (asker) => {
+      await asker.loaded;
+      if (asker.question?.id === id) await change(asker);
+    });
+  }
+
+  #replaceAsker(expired: Asker): Asker {
+    if (this.#asker === expired) {
+      expired.stop();
+      this.#asker = null;
+    }
+    return this.#openAsker();
   }
 
   /** Uses a separate session, so that the page's client does not gain the right to read the answers. */
@@ -117,10 +146,7 @@ export class SpeakerState {
       this.counts = asker.counts;
     });
     zk.on('state', (state) => {
-      if (state !== 'expired') return;
-      asker.stop();
-      this.#asker = null;
-      this.#openAsker();
+      if (state === 'expired') this.#replaceAsker(asker);
     });
     this.#zk = zk;
     this.#asker = asker;

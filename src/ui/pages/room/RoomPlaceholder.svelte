@@ -53,7 +53,7 @@
           data-presence={member?.presence}
         >
           <strong>Server {index + 1}</strong>
-          {#if state !== null}<RoleBadge {state} />{/if}
+          {#if state !== null}<RoleBadge {state} isJoining={member?.serving === false} />{/if}
         </li>
       {/each}
     </ul>

@@ -1,5 +1,6 @@
 <!-- The invite link, and the button that copies it. -->
 <script lang="ts">
+  import Info from '@lucide/svelte/icons/info';
   import { errorMessage } from '../../../core/base/errors.ts';
   import { copyText } from '../../base/util/copyText.ts';
 
@@ -7,9 +8,12 @@
     /** Null while a tunnel is on its way. */
     link: string | null;
     isPrimary: boolean;
+    /** Says who cannot open the link, before the room is shared. */
+    limit: string | null;
   }
 
-  const { link, isPrimary }: Props = $props();
+  const { link, isPrimary, limit }: Props = $props();
+  const limitId = $props.id();
 
   let field: HTMLInputElement;
   let copied = $state.raw({ link: '', result: '' });
@@ -37,7 +41,24 @@
     onclick={() => field.select()}
   />
   <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
-  <button class={{ primary: isPrimary }} disabled={link === null} onclick={() => copy(link ?? '')}>
+  <button class={{ primary: isPrimary }} disabled={link === null} aria-describedby={limitId} onclick={() => copy(link ?? '')}>
     Copy
   </button>
+  <p id={limitId} class="small" data-testid="link-limit">
+    {#if limit !== null}<Info /> {limit}{/if}
+  </p>
 </div>
+
+<style>
+  div {
+    row-gap: var(--space-1);
+  }
+
+  /* It keeps its line, so that no control moves when the room is shared. */
+  p {
+    flex-basis: 100%;
+    min-height: 1lh;
+    font-weight: 600;
+    text-align: end;
+  }
+</style>

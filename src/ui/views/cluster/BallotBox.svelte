@@ -13,7 +13,7 @@
 </script>
 
 <ul
-  class={{ compact: isCompact }}
+  class={{ compact: isCompact, many: voters.length > 3 }}
   aria-label="Ballot box"
   title="Its ballot box: the latest vote that it has from each server"
 >
@@ -27,11 +27,12 @@
         }}
         data-testid="ballot"
       >
-        <small>
-          <span class={{ 'visually-hidden': voters.length > 3 }}>from</span>
-          S{voter}
-        </small>
-        <b>{candidate === undefined ? '–' : `S${candidate}`}</b>
+        <small>S{voter} {#if candidate !== undefined}<span class={{ 'visually-hidden': isCompact || voters.length > 3 }}>votes</span>{/if}</small>
+        {#if candidate === undefined}
+          <small>{voters.length > 3 ? 'none' : 'no vote'}</small>
+        {:else}
+          <span><small>for</small> <b>S{candidate}</b></span>
+        {/if}
       </li>
     {/key}
   {/each}
@@ -52,7 +53,7 @@
     height: 3rem;
     border-radius: 0.375rem;
     background: var(--surface-muted);
-    font-size: 1.0625rem;
+    font-size: 1rem;
     line-height: 1.25;
     text-align: center;
     animation: counted 0.5s;
@@ -78,6 +79,16 @@
     from {
       box-shadow: 0 0 0 0.125rem var(--looking);
     }
+  }
+
+  /* Too narrow for two words on a line. */
+  ul.many li {
+    font-size: var(--text-xs);
+    line-height: 1;
+  }
+
+  .many span > small {
+    display: block;
   }
 
   .compact {

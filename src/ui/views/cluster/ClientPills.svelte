@@ -15,8 +15,6 @@
 
   const { clients, layout, highlighted, now }: Props = $props();
 
-  /** A longer status leaves no room for the ring. */
-  const MAX_STATUS_LENGTH = 7;
 </script>
 
 {#each
@@ -72,7 +70,7 @@
       {#if status}
         <span
           class={
-            shape === 'name' || (timeout && (shape !== 'wide' || status.length > MAX_STATUS_LENGTH))
+            shape === 'name' || timeout
               ? 'visually-hidden'
               : 'status truncate'
           }
@@ -81,7 +79,7 @@
         </span>
       {/if}
       {#if timeout !== undefined}
-        <span class="timeout"><TimeoutRing {...timeout} {now} label="Session timeout" /></span>
+        <span class="timeout"><TimeoutRing {...timeout} {now} label="Session timeout" caption={shape === 'name' ? '' : 'expires in'} /></span>
       {/if}
     </p>
     <span class="visually-hidden">

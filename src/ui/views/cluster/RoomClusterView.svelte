@@ -7,6 +7,7 @@
   import ErrorText from '../../base/design/ErrorText.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import type { InsideReader } from '../inside/insideReader.ts';
+  import { advisesHeal } from '../../snapshot/advisedAction.ts';
   import type { RoomFacts } from '../../snapshot/roomSnapshot.ts';
   import type { ClusterState } from '../../state/clusterState.svelte.ts';
   import type { SessionSource } from '../../state/roomSessions.ts';
@@ -112,7 +113,7 @@
       isPastShown={!isLive}
     >
       {#if controls !== null}
-        <button class="small" onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
+        <button class={['small', { primary: isLive && advisesHeal(room.advice) }]} onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
           Heal
         </button>
       {:else if hasOwnFault}

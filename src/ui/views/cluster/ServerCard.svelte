@@ -4,7 +4,7 @@
   import type { Snippet } from 'svelte';
   import type { ServerView, Timeout } from '../../../events/model/index.ts';
   import RoleBadge from '../../base/design/RoleBadge.svelte';
-  import { ROLES } from '../../base/design/roles.ts';
+  import { findRole } from '../../base/design/roles.ts';
   import TimeoutRing from '../../base/design/TimeoutRing.svelte';
   import Zxid from '../../base/design/Zxid.svelte';
   import BallotBox from './BallotBox.svelte';
@@ -61,7 +61,7 @@
 
   const isCard = $derived(isCardShaped(box));
   const hasIcon = $derived(!isCard && !isSlim(box));
-  const role = $derived(status.role === null ? null : ROLES[status.role]);
+  const role = $derived(status.role === null ? null : findRole(status.role, status.isJoining));
   const label = $derived(role?.label ?? status.label);
   const isActionWide = $derived(
     action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
@@ -106,6 +106,7 @@
       epochText !== '' &&
       (status.fault !== null || !chipLine.includes(epochText)),
   );
+  const ringCaption = $derived(status.role === 'LEADING' ? 'steps down in' : 'drops leader in');
   const description = $derived(
     [label, status.fault, ...(lines.length > 0 ? lines : [status.line])].filter(Boolean).join(', '),
   );
@@ -126,6 +127,7 @@
       {...timeout}
       {now}
       label={status.role === 'LEADING' ? 'Waiting for followers' : 'Waiting for the leader'}
+      caption={isCard ? ringCaption : 'timeout'}
     />
   {/if}
 {/snippet}
@@ -161,15 +163,13 @@
       </span>
     </button>
     {#if hasEpochInTitle}<span class="epoch">{epochText}</span>{/if}
-    <!-- Beside the badge, there is room for either the epoch or the ring. -->
-    {#if isCard && needsEpoch && timeout !== undefined}
-      {@render ring()}
-    {:else if isCard && shownTag !== null}
+    {#if isCard && shownTag !== null}
       {@render owner()}
     {/if}
     {#if box.shape !== 'dot'}<span class="menu">{@render menu()}</span>{/if}
   </div>
   {#if isCard}
+    {#if timeout !== undefined}<span class="ring">{@render ring()}</span>{/if}
     <div class="body">
       {#if action !== null && isActionWide && action.keepsBadge !== true}
         <SeatButton sid={server.sid} {action} class="wide" />
@@ -177,13 +177,14 @@
         <div class="badges">
           <RoleBadge
             state={status.role}
+            isJoining={status.isJoining}
             fallback={status.label}
             isFrozen={status.isFrozen === true}
           />
           {#if action !== null && !isActionBelow}
             <SeatButton sid={server.sid} {action} class="small" />
-          {:else}
-            {#if needsEpoch}<span class="epoch">{epochText}</span>{:else}{@render ring()}{/if}
+          {:else if needsEpoch}
+            <span class="epoch">{epochText}</span>
           {/if}
         </div>
         {#if status.fault !== null}<p class="error" data-testid="disk">{status.fault}</p>{/if}
@@ -216,7 +217,7 @@
         <span class="error" data-testid="disk">{status.fault}</span>
       {:else if hasChipTag && (isTagLong || isSlim(box))}
         {#if role !== null && !isTagLong}<role.icon />{/if}
-      {:else if !isActionWide && !(isSlim(box) && action !== null)}
+      {:else if !isActionWide && (action === null ? timeout === undefined : !isSlim(box))}
         <span class="truncate">{chipLine}</span>
       {/if}
       {#if action !== null}
@@ -377,6 +378,22 @@
   p.vote {
     color: var(--text);
     font-weight: 550;
+  }
+
+  /* On the card's top edge, because no line inside has room for its words. */
+  .ring {
+    position: absolute;
+    z-index: 1;
+    bottom: calc(100% - 0.3125rem);
+    left: 50%;
+    display: flex;
+    padding: 0 0.375rem 0 0.1875rem;
+    border: 1px solid var(--border);
+    border-radius: 1rem;
+    background: var(--surface);
+    font-size: var(--text-xs);
+    line-height: 1.125rem;
+    translate: -50%;
   }
 
   .ballots {

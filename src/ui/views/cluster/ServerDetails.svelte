@@ -84,7 +84,7 @@
   <dl class={{ columns: hasInside }}>
     <dt>State</dt>
     <dd class="row">
-      <RoleBadge state={status.role} fallback={status.label} />
+      <RoleBadge state={status.role} isJoining={status.isJoining} fallback={status.label} />
       {#if status.zxid === undefined}<span class="muted">{status.line}</span>{/if}
       {#if status.fault !== null}<span class="tag danger">{status.fault}</span>{/if}
     </dd>

@@ -1,19 +1,31 @@
 <!-- Marks the cluster view as a replay, and leads out of it. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';
 
   interface Props {
     player: ReplayPlayer;
     label?: string;
+    /** The page's own buttons. */
+    actions?: Snippet<[ReplayPlayer]> | undefined;
   }
 
-  const { player, label = 'Replay' }: Props = $props();
+  const { player, label = 'Replay', actions }: Props = $props();
+
+  const exitLabel = $derived.by(() => {
+    if (player.isFollowing) return 'Stop following';
+    return player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay';
+  });
 </script>
 
 <div class="past-frame" data-testid="replay">
-  <p class="grow"><strong>{label}</strong> {player.replay.summary}</p>
+  <p class={['grow', { following: player.isFollowing }]}>
+    <strong>{player.isFollowing ? 'The host is showing this replay' : label}</strong>
+    <span>{player.replay.summary}</span>
+  </p>
+  {@render actions?.(player)}
   <button title="Escape" onclick={() => player.close()} data-testid="back-to-live">
-    {player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay'}
+    {exitLabel}
   </button>
 </div>
 
@@ -39,6 +51,12 @@
   @container (width < 29rem) {
     div {
       font-size: var(--text-sm);
+    }
+
+    /* The longer label, or a second button, leaves no room for the summary. */
+    .following span,
+    div:has(> :global(button ~ button)) span {
+      display: none;
     }
   }
 </style>

@@ -84,6 +84,7 @@
   {#snippet badge()}
     <RoleBadge
       state={role}
+      isJoining={!server.isServing}
       isFrozen={absence === 'frozen'}
       fallback={absence === null ? 'Running' : ABSENCES[absence].label}
     />

@@ -35,14 +35,24 @@
 
   let playButton: HTMLElement;
 
+  /** Escape belongs to a menu, a dialog or a field, but not to the tabs and lists that use the other keys. */
+  const isEscapeFree = ({ target, defaultPrevented }: KeyboardEvent): boolean =>
+    !defaultPrevented &&
+    target instanceof Element &&
+    target.closest(
+      '[role=menu], [role=dialog], [contenteditable], textarea, input:not([type=range], [type=checkbox], [type=radio])',
+    ) === null;
+
   function onkeydown(event: KeyboardEvent): void {
     const action = KEYS[event.key];
-    if (action === undefined || !isPageKey(event)) return;
+    if (action === undefined || !(event.key === 'Escape' ? isEscapeFree(event) : isPageKey(event)))
+      return;
     event.preventDefault();
     action();
   }
 
   onMount(() => {
+    if (player.isFollowing) return;
     // The button that opened the replay is gone. A replay that opens by itself takes the keys, unless a field has them.
     if (!player.request.isAutomatic || !document.activeElement?.matches('input, textarea'))
       playButton.focus({ preventScroll: true });
@@ -75,7 +85,7 @@
     {#if player.isPlaying}<Pause />Pause{:else}<Play />{player.isAtEnd ? 'Again' : 'Play'}{/if}
   </button>
   <button
-    class="primary"
+    class={{ primary: !player.isFollowing }}
     title="→ or Page Down"
     onclick={() => player.next()}
     data-testid="next-decision"

@@ -15,4 +15,4 @@
     prefersReducedMotion.current ? 0 : ((performance.now() - startMs) / stepMs) * waitMs;
 </script>
 
-<TimeoutRing endsAtMs={waitMs} timeoutMs={waitMs} {now} label="Time until it gives up its role" />
+<TimeoutRing endsAtMs={waitMs} timeoutMs={waitMs} {now} label="Time until it gives up its role" caption="gives up in" />

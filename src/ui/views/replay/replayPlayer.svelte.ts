@@ -67,9 +67,19 @@ export class ReplayPlayer {
     this.#origin = previous
       ? previous.#origin
       : { momentMs: playhead.momentMs, isPlaying: playhead.isPlaying };
-    this.replay = $state.raw(build());
-    this.isPlaying = request.isAutomatic || !prefersReducedMotion.current;
+    const { readHostsStep } = request;
+    const first = readHostsStep?.();
+    this.replay = $state.raw(first?.replay ?? build());
+    this.index = first?.index ?? 0;
+    this.isPlaying = !this.isFollowing && (request.isAutomatic || !prefersReducedMotion.current);
 
+    // A guest may look at other steps until the host moves on.
+    $effect.pre(() => {
+      const hostsStep = readHostsStep?.();
+      if (hostsStep === undefined) return;
+      this.replay = hostsStep.replay;
+      untrack(() => this.show(hostsStep.index));
+    });
     $effect(() => {
       const { title, detail, atMs } = this.step;
       replays.narration = { title: `${title}.`, detail };
@@ -90,10 +100,15 @@ export class ReplayPlayer {
     });
     $effect(() => {
       const timer = setTimeout(() => {
-        if (this.index === 0) this.replay = build();
+        if (this.index === 0 && !this.isFollowing) this.replay = build();
       }, LATE_REPORTS_MS);
       return () => clearTimeout(timer);
     });
+  }
+
+  /** Whether the host chooses the steps. */
+  get isFollowing(): boolean {
+    return this.request.readHostsStep !== undefined;
   }
 
   /** The step's real time since the first one. */
@@ -132,7 +147,7 @@ export class ReplayPlayer {
   #advance(): void {
     this.#advancedMs = performance.now();
     if (!this.isAtEnd) this.index++;
-    else if (this.request.isAutomatic) this.close();
+    else if (this.request.isAutomatic && !this.isFollowing) this.close();
     else this.isPlaying = false;
   }
 

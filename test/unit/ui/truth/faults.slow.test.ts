@@ -2,7 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
+import { advisesHeal, advisesOpening, advisesRestart } from '../../../../src/ui/snapshot/advisedAction.ts';
 import { summarizeFaults } from '../../../../src/ui/views/cluster/faults.ts';
+import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
 import { ScriptedRoom } from './scriptedRoom.ts';
 import { openRoom, recordStory } from './stories.ts';
 
@@ -30,7 +32,7 @@ test('the hint asks for Heal, and not for Start, while the disk is full', async 
   await room.play('heal');
   await room.play('run 1000');
   expect(readHints()).toEqual([
-    'First create a znode that it will miss. Then start it.',
+    'First create a node that it will miss. Then start it.',
     'It is not running. Press Start on its card.',
   ]);
 });
@@ -44,4 +46,15 @@ test('no tab advises Heal while the majority of a partition is slow to elect', a
   expect(room.page(2).read().snapshot.leader).toBeNull();
   await room.room.until(() => room.page(1).tab.isServing, 30_000);
   for (const read of stories) expect(JSON.stringify(read())).not.toContain('Heal');
+});
+
+test('the filled button is the one that the headline advises', async () => {
+  const room = await ScriptedRoom.open();
+  await room.play('crash 2');
+  await room.play('close 3');
+  await room.play('run 15000');
+  const { snapshot } = room.page(1).read();
+  const { advice } = snapshot.room;
+  expect(describeAdvice(snapshot)?.detail).toContain('Bring server 2 back');
+  expect([advisesRestart(advice, 2), advisesOpening(advice, 3), advisesHeal(advice)]).toEqual([true, false, false]);
 });

@@ -1,0 +1,80 @@
+/**
+ * Names a replay and one of its steps for another tab, whose clock and events differ. A reference has no znode's path or
+ * value. Pure.
+ */
+
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import { listElections } from '../../model/elections/elections.ts';
+import type { Entry } from '../../model/timeline/causalOrder.ts';
+import type { Timeline } from '../../model/timeline/timeline.ts';
+import { buildReplay } from './buildReplay.ts';
+import type { Replay, ReplayReference, ReplaySubject } from './replay.ts';
+
+type StepName = ReplayReference['steps'][number];
+
+/** Null if the replay's events were not recorded. */
+export function referToReplay(
+  kind: ReplaySubject['kind'],
+  { identity: [record], steps }: Replay,
+  index: number,
+): ReplayReference | null {
+  if (record === undefined) return null;
+  return {
+    kind,
+    event: { sid: Number(record.sid), sequence: record.sequence, timeMs: record.timeMs },
+    steps: steps.slice(0, index + 1).map((step) => ({ kind: step.kind, sids: step.sids })),
+  };
+}
+
+/** Null if this timeline lacks that election, join or write. Epochs and zxids can be used twice, so only the event counts. */
+export function buildReferencedReplay(
+  timeline: Timeline,
+  { kind, event }: ReplayReference,
+): { readonly subject: ReplaySubject; readonly replay: Replay } | null {
+  // Times are rounded when they are sent.
+  const isReferenced = ({ sid, sequence, timeMs }: ProbeRecord): boolean =>
+    sequence === event.sequence && Number(sid) === event.sid && Math.abs(timeMs - event.timeMs) < 1;
+  const entry = timeline.entries.findLast(({ record }) => isReferenced(record));
+  const subject = entry && findSubject(timeline, kind, entry);
+  if (subject === undefined) return null;
+  const replay = buildReplay(timeline, subject);
+  // A subject stands for the nearest election or join, which may be another one.
+  return replay.identity.some(isReferenced) ? { subject, replay } : null;
+}
+
+function findSubject(
+  timeline: Timeline,
+  kind: ReplaySubject['kind'],
+  { atMs, record: { event } }: Entry,
+): ReplaySubject | undefined {
+  if (kind === 'write')
+    return event.type === 'proposed' ? { kind, zxid: event.zxid, atMs } : undefined;
+  const { elections, joins } = listElections(timeline.explained);
+  if (kind === 'join') {
+    const join = joins.find(({ untilMs }) => untilMs === atMs);
+    return join && { kind, sid: join.sid, fromMs: join.fromMs };
+  }
+  const election = elections.find(({ untilMs }) => atMs <= (untilMs ?? Infinity));
+  return election && { kind, fromMs: election.fromMs };
+}
+
+const isAlike = (one: StepName, other: StepName): boolean =>
+  one.kind === other.kind &&
+  (one.sids.length + other.sids.length === 0 || one.sids.some((sid) => other.sids.includes(sid)));
+
+/** If the replay lacks the referenced step, `index` is that of the last earlier one that it has. */
+export function findReferencedStep(
+  { steps }: Replay,
+  reference: ReplayReference,
+): { readonly index: number; readonly isExact: boolean } {
+  for (const [at, wanted] of [...reference.steps.entries()].reverse()) {
+    const earlierCount = reference.steps
+      .slice(0, at)
+      .filter((step) => isAlike(step, wanted)).length;
+    const index = [...steps.keys()].filter((each) => steps[each] && isAlike(steps[each], wanted))[
+      earlierCount
+    ];
+    if (index !== undefined) return { index, isExact: at === reference.steps.length - 1 };
+  }
+  return { index: 0, isExact: false };
+}

@@ -1,0 +1,148 @@
+/**
+ * **Show to guests**: which replay a tab with full control is showing, and at which step. Only a signed reference is sent,
+ * and each guest builds the replay from its own events. A show ends with its tab, so nothing is stored or forwarded.
+ */
+
+import { tryParseJson } from '../../core/base/json.ts';
+import {
+  listOf,
+  matching,
+  nullable,
+  number,
+  oneOf,
+  readOrNull,
+  shape,
+  whole,
+} from '../../core/wire/fieldCodec.ts';
+import type { ReplayReference } from '../../events/narration/index.ts';
+import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
+import type { RosterEntry } from '../membership/seats/roster.ts';
+import { seatSid, type TabId } from '../membership/signalling/messages.ts';
+import { type ControlMessage, NO_RIGHT } from './controlMessages.ts';
+import type { ControlWorld } from './controlWorld.ts';
+
+/** Both are above anything that a real tab sends. */
+const MAX_STEP_COUNT = 64;
+const MAX_SERVER_COUNT = 255;
+
+interface Version {
+  /** No other tab can repeat it, so an old show cannot be brought back. */
+  readonly tab: TabId;
+  /** Counts that tab's messages. */
+  readonly number: number;
+  /** The number of the message that started this show. */
+  readonly startNumber: number;
+  /** Null once the show has ended. */
+  readonly replay: ReplayReference | null;
+}
+
+const versionField = shape<Version>({
+  tab: matching(/^.{1,64}$/),
+  number: whole,
+  startNumber: whole,
+  replay: nullable(
+    shape<ReplayReference>({
+      kind: oneOf('election', 'join', 'write'),
+      event: shape({ sid: whole, sequence: whole, timeMs: number }),
+      steps: listOf(
+        shape({ kind: matching(/^\w{1,20}$/), sids: listOf(whole, MAX_SERVER_COUNT) }),
+        MAX_STEP_COUNT,
+      ),
+    }),
+  ),
+});
+
+export interface ShownReplay {
+  /** The same from **Show to guests** until its end, whichever replays are opened meanwhile. */
+  readonly id: string;
+  /** The server of the tab that shows it. */
+  readonly sid: number;
+  readonly replay: ReplayReference;
+}
+
+export class ShownReplays {
+  readonly #room: string;
+  readonly #key: ControlKey | null;
+  readonly #world: Pick<ControlWorld, 'tab' | 'roster'>;
+  readonly #listeners = new Set<() => void>();
+  #own: { readonly version: Version; readonly text: string } | null = null;
+  /** The latest of each tab. The show that started last is at the end. */
+  readonly #received = new Map<TabId, Version>();
+  /** The state of each member's connection when it was last sent our show. */
+  readonly #connections = new WeakMap<RosterEntry, string>();
+
+  constructor(room: string, key: ControlKey | null, world: Pick<ControlWorld, 'tab' | 'roster'>) {
+    this.#room = room;
+    this.#key = key;
+    this.#world = world;
+  }
+
+  /** What a tab of another browser is showing. Null while this tab shows a replay itself. */
+  get current(): ShownReplay | null {
+    if ((this.#own?.version.replay ?? null) !== null) return null;
+    for (const { tab, startNumber, replay } of [...this.#received.values()].reverse()) {
+      const member = this.#world.roster.members.get(tab);
+      if (replay === null || member === undefined || member.reach.has('broadcast')) continue;
+      const sid = seatSid(member.state.seat);
+      if (sid !== null) return { id: `${tab} ${startNumber}`, sid, replay };
+    }
+    return null;
+  }
+
+  /** Returns an unsubscribe function. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Null ends the show. @throws Error without the control right */
+  show(replay: ReplayReference | null): void {
+    if (this.#key === null) throw new Error(NO_RIGHT);
+    const last = this.#own?.version;
+    if (JSON.stringify(replay) === JSON.stringify(last?.replay ?? null)) return;
+    const number = (last?.number ?? 0) + 1;
+    const startNumber = last?.replay ? last.startNumber : number;
+    const version: Version = { tab: this.#world.tab, number, startNumber, replay };
+    const signed = this.#key.sign(JSON.stringify(version));
+    this.#own = {
+      version,
+      text: JSON.stringify({ kind: 'show', signed } satisfies ControlMessage),
+    };
+    for (const tab of this.#world.roster.members.keys()) this.sendTo(tab);
+    this.#notify();
+  }
+
+  /** Also repeats the end of a show, which the member may have missed. */
+  sendTo(tab: TabId): void {
+    if (this.#own !== null) this.#world.roster.sendControl(tab, this.#own.text);
+  }
+
+  receive(from: TabId, signed: SignedText): void {
+    const version = readOrNull(versionField, tryParseJson(signed.text));
+    const last = this.#received.get(from);
+    if (version?.tab !== from || version.number <= (last?.number ?? 0)) return;
+    if (!isSignedFor(this.#room, signed)) return;
+    if (version.startNumber !== last?.startNumber) this.#received.delete(from);
+    this.#received.set(from, version);
+    this.#notify();
+  }
+
+  /** Sends our show to each member that is new, or that may have missed a step while it slept or its signalling was down. */
+  membersChanged(): void {
+    const { members } = this.#world.roster;
+    for (const member of this.#own === null ? [] : members.values()) {
+      const { reach, isForeign, silent, helloCount } = member;
+      const connection = [reach.size, isForeign, silent, helloCount].join();
+      if (this.#connections.get(member) === connection) continue;
+      this.#connections.set(member, connection);
+      this.sendTo(member.tab);
+    }
+    if (this.#received.size === 0) return;
+    for (const tab of this.#received.keys()) if (!members.has(tab)) this.#received.delete(tab);
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+}

@@ -1,0 +1,98 @@
+<!-- A guest's side of **Show to guests**. It opens the host's replay, or offers it in a notice. It is mounted for one show. -->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import { buildReferencedReplay, findReferencedStep } from '../../../events/narration/index.ts';
+  import type { ShownReplay } from '../../../room/control/shownReplays.ts';
+  import Notice from '../../base/design/Notice.svelte';
+  import { isUserBusy } from '../../base/util/isUserBusy.ts';
+  import type { ClusterState } from '../../state/clusterState.svelte.ts';
+  import type { HostsStep } from '../../state/replays.svelte.ts';
+
+  interface Props {
+    cluster: ClusterState;
+    reference: ShownReplay['replay'];
+  }
+
+  const { cluster, reference }: Props = $props();
+
+  const NOUNS = { election: 'an election', join: 'a catch-up', write: 'a write' } as const;
+
+  // The page's cluster never changes.
+  // svelte-ignore state_referenced_locally
+  const { replays, playhead } = cluster;
+
+  /** Null while this tab lacks the events. */
+  let built: ReturnType<typeof buildReferencedReplay> = $state.raw(null);
+  let builtKey = '';
+  /** Becomes false when the guest leaves, or is busy when the replay would open. */
+  let wantsToFollow = true;
+  let step: HostsStep | null = $state.raw(null);
+
+  const subjectKey = $derived(JSON.stringify([reference.kind, reference.event]));
+  const isFollowing = $derived(replays.request?.readHostsStep !== undefined);
+  const isLoading = $derived(cluster.loadingUntilMs !== null);
+
+  /** An empty field counts too, because the replay may cover it. */
+  const isBusy = (): boolean =>
+    isUserBusy() ||
+    document.activeElement?.matches(
+      'textarea, input:is([type=text], [type=search], :not([type]))',
+    ) === true;
+
+  function follow(): void {
+    const first = step;
+    if (built === null || first === null) return;
+    wantsToFollow = true;
+    replays.open(built.subject, true, () => step ?? first);
+  }
+
+  function leave(): void {
+    if (replays.request?.readHostsStep === undefined) return;
+    replays.request = null;
+    playhead.live();
+  }
+
+  function update(): void {
+    const isNew = builtKey !== subjectKey;
+    const wasFollowing = isFollowing;
+    // A replay that was open and is now closed has been left by the guest.
+    if (step !== null && !wasFollowing) wantsToFollow = false;
+    // Built for each step, because more of its events may have arrived. Without the past, it would have gaps.
+    const latest = isLoading ? null : buildReferencedReplay(cluster.timeline, reference);
+    built = latest ?? (isNew ? null : built);
+    builtKey = subjectKey;
+    if (built === null) {
+      step = null;
+      return leave();
+    }
+    step = { replay: built.replay, ...findReferencedStep(built.replay, reference) };
+    if (wasFollowing ? isNew : wantsToFollow && !isBusy()) follow();
+  }
+
+  $effect(() => {
+    void [reference, isLoading];
+    // The events may be on their way.
+    if (built === null) void cluster.version;
+    untrack(update);
+  });
+  onDestroy(leave);
+</script>
+
+{#if built === null}
+  <Notice data-testid="host-shows">
+    {#if isLoading}
+      The host is showing {NOUNS[reference.kind]}. This tab is still loading the room’s past.
+    {:else}
+      The host is showing {NOUNS[reference.kind]} that this tab has no record of.
+    {/if}
+  </Notice>
+{:else if !isFollowing}
+  <Notice data-testid="host-shows">
+    The host is showing {NOUNS[reference.kind]}.
+    {#snippet actions()}
+      <button class="small" onclick={follow} data-testid="follow-host">Follow the host</button>
+    {/snippet}
+  </Notice>
+{:else if step?.isExact === false}
+  <Notice data-testid="host-shows">This tab has no record of the host’s current step.</Notice>
+{/if}

@@ -1,0 +1,61 @@
+<!-- The host's button in a replay. The show lasts while this is mounted, so it ends with the return to live. -->
+<script lang="ts">
+  import Presentation from '@lucide/svelte/icons/presentation';
+  import { onDestroy } from 'svelte';
+  import { referToReplay } from '../../../events/narration/index.ts';
+  import { releaseFocusAfterClick } from '../../base/util/releaseFocus.ts';
+  import type { ReplayPlayer } from '../../views/replay/replayPlayer.svelte.ts';
+  import type { RoomState } from './roomState.svelte.ts';
+
+  interface Props {
+    room: RoomState;
+    player: ReplayPlayer;
+  }
+
+  const { room, player }: Props = $props();
+
+  // The page's room never changes.
+  // svelte-ignore state_referenced_locally
+  const { shownReplays } = room.server.roomControl;
+
+  let isShowing = $state(false);
+
+  const reference = $derived(
+    referToReplay(player.request.subject.kind, player.replay, player.index),
+  );
+  /** An audience's phones have no seat, and a Node process has no page. */
+  const hasFollowers = $derived(
+    room.snapshot.room.seats.some(
+      ({ owner, isAbsent, device }) => owner === 'guest' && !isAbsent && device !== 'Node',
+    ),
+  );
+
+  $effect(() => shownReplays.show(isShowing ? reference : null));
+  onDestroy(() => shownReplays.show(null));
+</script>
+
+{#if isShowing || (hasFollowers && reference !== null)}
+  <button
+    class={{ isShowing }}
+    title="The guests’ pages open this replay, and move with your steps."
+    onclick={() => (isShowing = !isShowing)}
+    onclickcapture={releaseFocusAfterClick}
+    data-testid="show-to-guests"
+  >
+    <Presentation />{isShowing ? 'Stop showing' : 'Show to guests'}
+  </button>
+{/if}
+
+<style>
+  .isShowing {
+    border-color: var(--accent);
+    background: var(--accent-soft);
+    color: var(--accent);
+  }
+
+  @container (width < 29rem) {
+    button :global(svg) {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,35 @@
+/** Which button the headline's advice means. Only that one is filled. Pure. */
+
+import type { QuorumRemedy } from './quorumRemedy.ts';
+import type { RoomHealth } from './roomHealth.ts';
+
+/** A server that has stopped, or has not noticed yet, also advises on the quorum. */
+const findProblem = (advice: RoomHealth | null): RoomHealth | null =>
+  advice?.kind === 'stopped' || advice?.kind === 'serving' ? (advice.quorum ?? null) : advice;
+
+function findRemedy(advice: RoomHealth | null): QuorumRemedy | null {
+  const problem = findProblem(advice);
+  return problem?.kind === 'lostQuorum' ? problem.remedy : null;
+}
+
+/** **Start** or **Resume**, on the card of this server. */
+export function advisesRestart(advice: RoomHealth | null, sid: number): boolean {
+  const remedy = findRemedy(advice);
+  return (
+    (remedy?.kind === 'endHalt' || remedy?.kind === 'resume') &&
+    remedy.sids.some((each) => Number(each) === sid)
+  );
+}
+
+/** The button that opens this free seat. */
+export function advisesOpening(advice: RoomHealth | null, sid: number): boolean {
+  const remedy = findRemedy(advice);
+  if (remedy?.kind === 'resume') return remedy.tabCount !== undefined;
+  return remedy?.kind === 'openTab' && (remedy.sids?.some((each) => Number(each) === sid) ?? true);
+}
+
+export function advisesHeal(advice: RoomHealth | null): boolean {
+  const problem = findProblem(advice);
+  if (problem?.kind === 'electing') return problem.isSplit === true || problem.isObstructed === true;
+  return findRemedy(advice)?.kind === 'heal';
+}
