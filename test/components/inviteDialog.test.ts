@@ -65,6 +65,13 @@ test('the complete text of the dialog, for an audience', async () => {
   expect(textOf(page.getByRole('dialog').element())).toMatchSnapshot();
 });
 
+test('a link to this computer says so beside Copy', async () => {
+  invite(`http://127.0.0.1:2180/${ROOM}&control=${SECRET}`);
+  await expect
+    .element(page.getByRole('button', { name: 'Copy' }))
+    .toHaveAccessibleDescription('This link works only on this computer.');
+});
+
 test('the QR code is an image, which forced colours and extensions do not repaint', async () => {
   invite(`${LAN}/${ROOM}&observer`);
   await expect.element(code).toBeVisible();

@@ -11,7 +11,10 @@ const DRAFT = { text: 'Tea?', options: ['Yes', 'No'], leaderAfter: null };
 
 test('a question is asked and ended although the session expires before each request', async () => {
   const clients = { clientWorld: worldOf(await liveServer()) } as TabClients;
-  const speaker = new SpeakerState(clients, 1, 'room', { right: 'control', seed: new Uint8Array(16) });
+  const speaker = new SpeakerState(clients, 1, 'room', {
+    right: 'control',
+    seed: new Uint8Array(16),
+  });
   onTestFinished(() => speaker.close());
   await speaker.open();
   const expired = new KeeperError(ErrorCode.SessionExpired);

@@ -7,10 +7,17 @@ import TimeoutRing from '../../src/ui/base/design/TimeoutRing.svelte';
 import { show } from './harness/shown.svelte.ts';
 
 test('a ring turns red only in the last third of its time', async () => {
-  const props = { endsAtMs: 18_000, timeoutMs: 20_000, now: () => 0, label: 'Waiting', caption: 'steps down in' };
+  const props = {
+    endsAtMs: 18_000,
+    timeoutMs: 20_000,
+    now: () => 0,
+    label: 'Waiting',
+    caption: 'steps down in',
+  };
   const { host, change } = show(TimeoutRing, props);
   const ring = page.getByRole('timer');
-  const hasPlainColour = (): boolean => getComputedStyle(ring.element()).color === getComputedStyle(host).color;
+  const hasPlainColour = (): boolean =>
+    getComputedStyle(ring.element()).color === getComputedStyle(host).color;
   await expect.element(ring).toMatchTextContent('steps down in 18 s');
   expect(hasPlainColour()).toBe(true);
   change({ endsAtMs: 6_000 });

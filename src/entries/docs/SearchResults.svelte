@@ -9,6 +9,7 @@
 
 <script lang="ts">
   import Lazy from '../../ui/base/design/Lazy.svelte';
+  import { listKeys } from '../../ui/base/util/listKeys.ts';
 
   interface Props {
     query: string;
@@ -19,8 +20,15 @@
 
   let list = $state<HTMLElement>();
 
+  const links = (): HTMLElement[] => [...(list?.querySelectorAll('a') ?? [])];
+  const onkeydown = listKeys({
+    at: () => links().findIndex((link) => link === document.activeElement),
+    count: () => links().length,
+    go: (index) => links()[index]?.focus(),
+  });
+
   export function focusFirst(): void {
-    list?.querySelector('a')?.focus();
+    links()[0]?.focus();
   }
 </script>
 
@@ -38,7 +46,7 @@
       <ol bind:this={list}>
         {#each hits as { href, pageTitle, heading, excerpt } (href)}
           <li>
-            <a {href} onclick={({ currentTarget }) => onchoose(currentTarget.href)}>
+            <a {href} {onkeydown} onclick={({ currentTarget }) => onchoose(currentTarget.href)}>
               {heading === '' ? pageTitle : `${pageTitle} › ${heading}`}
             </a>
             <p>{excerpt.before} <strong>{excerpt.match}</strong> {excerpt.after}</p>

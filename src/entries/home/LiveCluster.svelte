@@ -90,6 +90,7 @@
         disabled={leader === undefined}
         onclick={() => leader !== undefined && executeAndReplay(`crash ${leader.sid}`)}
         data-testid="crash-leader"
+        data-destructive
       >
         <Zap />Crash the leader
       </button>

@@ -60,6 +60,7 @@
           class="ghost small"
           aria-label="Delete room {name}…"
           onclick={() => openDialog(entry.room)}
+          data-destructive
         >
           Delete…
         </button>

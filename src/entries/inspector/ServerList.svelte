@@ -14,10 +14,6 @@
     value={directory.serverIndex}
     onchange={({ currentTarget }) => void directory.selectServer(currentTarget.selectedIndex)}
     data-testid="inspect-server"
-    {@attach (select) => {
-      // Switching replaces the whole view, and with it the list that had the focus.
-      if (directory.hasSwitched && document.activeElement === document.body) select.focus();
-    }}
   >
     {#each servers as { name, hasData }, index (name)}
       <option value={index} disabled={!hasData}>{name}</option>

@@ -30,6 +30,7 @@ export function advisesOpening(advice: RoomHealth | null, sid: number): boolean 
 
 export function advisesHeal(advice: RoomHealth | null): boolean {
   const problem = findProblem(advice);
-  if (problem?.kind === 'electing') return problem.isSplit === true || problem.isObstructed === true;
+  if (problem?.kind === 'electing')
+    return problem.isSplit === true || problem.isObstructed === true;
   return findRemedy(advice)?.kind === 'heal';
 }

@@ -3,6 +3,10 @@
 import { type Component, flushSync, mount, unmount } from 'svelte';
 import { onTestFinished } from 'vitest';
 import '../../../src/ui/app.css';
+import { keepFocus } from '../../../src/ui/base/util/keepFocus.ts';
+
+// As on every page.
+keepFocus();
 
 /** `change` updates the component's props. */
 export function show<Props extends Record<string, unknown>>(

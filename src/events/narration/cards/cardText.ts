@@ -105,7 +105,14 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
     const texts = roleTexts(server, state, context);
     const member = memberTexts(server, texts.summary, context.picture.membership);
     const isJoining = scene !== 'logs' && !server.serving && !server.isLastKnown;
-    const status = { role: state, label: '', isRunning: true, isJoining, fault, summary: member.summary };
+    const status = {
+      role: state,
+      label: '',
+      isRunning: true,
+      isJoining,
+      fault,
+      summary: member.summary,
+    };
     return member.line === null || server.isLastKnown
       ? { ...texts, ...status }
       : { ...status, line: member.line, chipLine: member.line };

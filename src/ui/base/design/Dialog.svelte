@@ -3,6 +3,7 @@
   import X from '@lucide/svelte/icons/x';
   import { Dialog } from 'bits-ui';
   import type { Snippet } from 'svelte';
+  import { findFirstTabStop, isDestructive } from '../util/focusSuccessor.ts';
   import IconButton from './IconButton.svelte';
 
   interface Props {
@@ -14,8 +15,6 @@
     isWide?: boolean;
     /** Keeps its top in place when its height changes, so that no control moves under the pointer. */
     growsDown?: boolean;
-    /** Called when it closes. Unless this returns an element, the focus goes back to where it was. */
-    findNextFocus?: () => HTMLElement | null;
     testid?: string;
     children: Snippet;
     /** Buttons, which stay in view while the content scrolls. */
@@ -28,17 +27,19 @@
     isSticky = false,
     isWide = false,
     growsDown = false,
-    findNextFocus,
     testid,
     children,
     footer,
   }: Props = $props();
 
-  function onCloseAutoFocus(event: Event): void {
-    const next = findNextFocus?.() ?? null;
-    if (next === null) return;
+  let content: HTMLElement | null = $state(null);
+
+  /** Otherwise a second Enter, meant for the button that opened the dialog, would delete something or inject a fault. */
+  function onOpenAutoFocus(event: Event): void {
+    const first = content === null ? undefined : findFirstTabStop(content);
+    if (first === undefined || !isDestructive(first)) return;
     event.preventDefault();
-    next.focus({ preventScroll: true });
+    content?.focus();
   }
 </script>
 
@@ -48,7 +49,7 @@
     <Dialog.Overlay onclick={isSticky ? undefined : onclose}>
       {#snippet child({ props })}<div {...props} class="overlay"></div>{/snippet}
     </Dialog.Overlay>
-    <Dialog.Content interactOutsideBehavior="ignore" {onCloseAutoFocus}>
+    <Dialog.Content interactOutsideBehavior="ignore" bind:ref={content} {onOpenAutoFocus}>
       {#snippet child({ props })}
         <div {...props} class={['dialog', { isWide, growsDown }]} data-testid={testid}>
           <Dialog.Title level={2} class="title">{title}</Dialog.Title>

@@ -16,7 +16,7 @@
     {:else if host.state !== null}
       <!-- Some browsers remember a failed import until the page is reloaded. -->
       If it does not appear in a few seconds, reload the page.
-      <button class="small" onclick={() => location.reload()}>Reload</button>
+      <button class="small" onclick={() => location.reload()} data-destructive>Reload</button>
     {/if}
   </ErrorText>
 </div>

@@ -26,7 +26,13 @@
   });
 </script>
 
-<span class={{ error: leftMs < timeoutMs * URGENT_SHARE }} role="timer" aria-label={label} title={label} data-testid="timeout">
+<span
+  class={{ error: leftMs < timeoutMs * URGENT_SHARE }}
+  role="timer"
+  aria-label={label}
+  title={label}
+  data-testid="timeout"
+>
   <svg viewBox="0 0 20 20" aria-hidden="true">
     <circle cx="10" cy="10" r="8" opacity="0.2" />
     <circle cx="10" cy="10" r="8" pathLength="1" stroke-dasharray="{leftMs / timeoutMs} 1" />

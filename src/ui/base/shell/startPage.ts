@@ -2,6 +2,7 @@
 
 import { ignoreComposingKeys } from '../util/composing.ts';
 import { ignoreStrayDoubleClicks } from '../util/doubleClicks.ts';
+import { keepFocus } from '../util/keepFocus.ts';
 import { DownloadError, loadPart } from '../util/loadPart.ts';
 import { checkForNewVersion } from './newVersion.ts';
 import { applyStoredTheme } from './theme.ts';
@@ -54,6 +55,7 @@ export function startPage(show: (target: Element) => Promise<void>): void {
   if (target.hasAttribute('data-too-old')) return;
   ignoreComposingKeys();
   ignoreStrayDoubleClicks();
+  keepFocus();
   applyStoredTheme();
   globalThis.tabkeeperWatchdog?.entry.end();
   // Vite dispatches this for every `import()` that fails.

@@ -124,7 +124,8 @@
     <h2>{escapeControls(question.text)}</h2>
     {#if question.isRepeated === true && outcome === null}
       <Notice role="note" data-testid="poll-repeated">
-        This poll was open when the data was copied from another room. Only that room can read its answers, so it is being asked again.
+        This poll was open when the data was copied from another room. Only that room can read its
+        answers, so it is being asked again.
       </Notice>
     {/if}
     <AnswerBars
@@ -150,10 +151,14 @@
     </p>
     <div class="row">
       {#if outcome === null}
-        <button onclick={() => report(speaker.settle(null))}>End without an answer</button>
+        <button onclick={() => report(speaker.settle(null))} data-destructive>
+          End without an answer
+        </button>
       {:else if unasked === null}
         {@render askButtons()}
-        <button class="ghost" onclick={() => report(speaker.clear())}>Clear</button>
+        <button class="ghost" onclick={() => report(speaker.clear())} data-destructive>
+          Clear
+        </button>
       {/if}
     </div>
     {#if outcome !== null && unasked === null && candidates.problem !== null}
@@ -162,7 +167,7 @@
   {/if}
   {#if speaker.isOpen && speaker.mayRemove && question?.outcome !== null && unasked === null}
     <p class="muted small">
-      <button class="link" disabled={!isServing} onclick={() => report(remove())}>
+      <button class="link" disabled={!isServing} onclick={() => report(remove())} data-destructive>
         Remove polls
       </button>
       deletes their znodes and the counter, also from the phones.

@@ -37,7 +37,12 @@
         ZooKeeper clients on <span translate="no">{bridge.host}</span> can use this room through a
         bridge.
         {#if server.right === 'control'}
-          <button class="link" onclick={() => disconnect(bridge)} data-testid="disconnect-bridge">
+          <button
+            class="link"
+            onclick={() => disconnect(bridge)}
+            data-destructive
+            data-testid="disconnect-bridge"
+          >
             Disconnect
           </button>
         {/if}

@@ -34,7 +34,7 @@
   {#snippet actions()}
     <DownloadCopy {server} onerror={(message) => (error = message)} />
     {#if isConfirming}
-      <button class="small primary" onclick={wipe}>Wipe it and rejoin</button>
+      <button class="small primary" onclick={wipe} data-destructive>Wipe it and rejoin</button>
     {:else if isDownloaded}
       <button class="small" onclick={() => server.start()}>Start it again</button>
     {/if}

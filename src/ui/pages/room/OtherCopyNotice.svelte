@@ -44,7 +44,7 @@
     <DownloadCopy {server} onerror={(message) => (error = message)} />
     {#if canJoin}
       {#if isConfirming}
-        <button class="small primary" onclick={join} data-testid="join-other-copy">
+        <button class="small primary" onclick={join} data-destructive data-testid="join-other-copy">
           Discard it and join
         </button>
       {/if}

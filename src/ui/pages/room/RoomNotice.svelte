@@ -85,13 +85,13 @@
     {#if wipeError !== null}<strong>{wipeError}</strong>{/if}
     {#snippet actions()}
       {#if trouble.action === 'wipe'}
-        <button class="small" onclick={wipe}>Wipe it and rejoin</button>
+        <button class="small" onclick={wipe} data-destructive>Wipe it and rejoin</button>
       {:else if trouble.action === 'start' || trouble.action === 'startOrReload'}
         <button class="small" onclick={() => room.server.start()}>Start it again</button>
         {#if
           trouble.action === 'startOrReload' && host.state !== null && host.state !== 'unreachable'
         }
-          <button class="small" onclick={() => location.reload()}>Reload</button>
+          <button class="small" onclick={() => location.reload()} data-destructive>Reload</button>
         {/if}
       {:else}
         <a class="button small" href={FRONT_URL + NEW_ROOM_HASH}>Open a new room</a>

@@ -17,12 +17,10 @@
     command: MembershipCommand;
     /** The user has chosen the change that the advice offers. */
     onswitch: (command: MembershipCommand) => void;
-    /** Gets the focus after a change that may take away the control that opened this dialog. */
-    focusFallback: HTMLElement | null;
     onclose: () => void;
   }
 
-  const { room, command, onswitch, focusFallback, onclose }: Props = $props();
+  const { room, command, onswitch, onclose }: Props = $props();
 
   /** What the user confirmed. It stays in view while the room changes. */
   let confirmed: {
@@ -31,7 +29,6 @@
   } | null = $state.raw(null);
   let refusal: string | null = $state(null);
   let isClosed = false;
-  let isRemovalUnderWay = false;
 
   const { title, effect } = $derived(describeCommand(command, room.snapshot.room.seats));
   /** Null if the command no longer applies, because somebody else has changed the voters. */
@@ -54,33 +51,22 @@
       ? preview && adviseVoterChange(preview, room.snapshot.room.seats)
       : confirmed.advice,
   );
-  let confirmButton: HTMLElement | undefined = $state();
-
-  function switchTo(alternative: MembershipCommand): void {
-    // The pressed button is about to disappear.
-    confirmButton?.focus();
-    onswitch(alternative);
-  }
 
   async function confirm(): Promise<void> {
     confirmed = { preview, advice };
     refusal = null;
-    isRemovalUnderWay = command.verb === 'remove' || command.verb === 'replace';
     room.voterChangeProblem = null;
     const result = await room.server.roomControl.fault(formatMembershipCommand(command));
     // `onclose` would close whichever change the user has opened since.
     if (isClosed) room.voterChangeProblem ??= result;
     else if (result === null) onclose();
-    else [refusal, confirmed, isRemovalUnderWay] = [result, null, false];
+    else [refusal, confirmed] = [result, null];
   }
-
-  /** The voter's card or its button disappears, either just before this dialog closes or just after. */
-  const findNextFocus = (): HTMLElement | null => (isRemovalUnderWay ? focusFallback : null);
 
   onDestroy(() => (isClosed = true));
 </script>
 
-<Dialog {title} {onclose} {findNextFocus} isSticky={confirmed !== null} testid="voter-change">
+<Dialog {title} {onclose} isSticky={confirmed !== null} testid="voter-change">
   <p>{effect}</p>
   {#if preview !== null}
     {const outlooks = $derived([preview.before, preview.after])}
@@ -128,7 +114,7 @@
           <button
             class="small primary"
             disabled={confirmed !== null}
-            onclick={() => switchTo(alternative.command)}
+            onclick={() => onswitch(alternative.command)}
             data-testid="voter-change-alternative"
           >
             {alternative.label}
@@ -144,7 +130,7 @@
         : 'The change continues if you close this.'}
     </span>
     <button
-      bind:this={confirmButton}
+      data-destructive
       class={{ primary: advice?.alternative === undefined }}
       disabled={obstacle !== null || confirmed !== null}
       onclick={confirm}

@@ -41,7 +41,12 @@
     onclick={() => field.select()}
   />
   <strong class="small" role="status">{copied.link === link ? copied.result : ''}</strong>
-  <button class={{ primary: isPrimary }} disabled={link === null} aria-describedby={limitId} onclick={() => copy(link ?? '')}>
+  <button
+    class={{ primary: isPrimary }}
+    disabled={link === null}
+    aria-describedby={limitId}
+    onclick={() => copy(link ?? '')}
+  >
     Copy
   </button>
   <p id={limitId} class="small" data-testid="link-limit">

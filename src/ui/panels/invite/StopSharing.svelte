@@ -78,13 +78,15 @@
       >
         Keep sharing
       </button>
-      <button class="small" onclick={stop}>Stop anyway</button>
+      <button class="small" onclick={stop} data-destructive>Stop anyway</button>
     {/snippet}
   </Notice>
 {/if}
 <div class="line">
   {@render children()}
-  {#if isShared}<button class="ghost" onclick={askToStop}>Stop sharing</button>{/if}
+  {#if isShared}
+    <button class="ghost" onclick={askToStop} data-destructive>Stop sharing</button>
+  {/if}
 </div>
 
 <style>

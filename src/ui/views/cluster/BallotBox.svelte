@@ -27,7 +27,12 @@
         }}
         data-testid="ballot"
       >
-        <small>S{voter} {#if candidate !== undefined}<span class={{ 'visually-hidden': isCompact || voters.length > 3 }}>votes</span>{/if}</small>
+        <small>
+          S{voter}
+          {#if candidate !== undefined}
+            <span class={{ 'visually-hidden': isCompact || voters.length > 3 }}>votes</span>
+          {/if}
+        </small>
         {#if candidate === undefined}
           <small>{voters.length > 3 ? 'none' : 'no vote'}</small>
         {:else}

@@ -14,7 +14,6 @@
   }
 
   const { clients, layout, highlighted, now }: Props = $props();
-
 </script>
 
 {#each
@@ -68,18 +67,19 @@
         <span class="lock" role="img" aria-label="holds the lock"><Lock /></span>
       {/if}
       {#if status}
-        <span
-          class={
-            shape === 'name' || timeout
-              ? 'visually-hidden'
-              : 'status truncate'
-          }
-        >
+        <span class={shape === 'name' || timeout ? 'visually-hidden' : 'status truncate'}>
           {status}
         </span>
       {/if}
       {#if timeout !== undefined}
-        <span class="timeout"><TimeoutRing {...timeout} {now} label="Session timeout" caption={shape === 'name' ? '' : 'expires in'} /></span>
+        <span class="timeout">
+          <TimeoutRing
+            {...timeout}
+            {now}
+            label="Session timeout"
+            caption={shape === 'name' ? '' : 'expires in'}
+          />
+        </span>
       {/if}
     </p>
     <span class="visually-hidden">

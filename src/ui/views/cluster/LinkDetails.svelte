@@ -56,6 +56,7 @@
           <button
             class={{ primary: fault.verb === 'release' }}
             title={description}
+            data-destructive={fault.verb === 'release' ? undefined : ''}
             onclick={() => {
               controls.inject(fault);
               onclose();

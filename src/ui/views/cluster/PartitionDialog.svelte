@@ -45,7 +45,13 @@
   </p>
   {#snippet footer()}
     <span class="grow muted small">You can also drag a line between the servers.</span>
-    <button class="primary" disabled={!isValid} onclick={confirm} data-testid="partition-confirm">
+    <button
+      class="primary"
+      disabled={!isValid}
+      onclick={confirm}
+      data-destructive
+      data-testid="partition-confirm"
+    >
       Partition
     </button>
   {/snippet}

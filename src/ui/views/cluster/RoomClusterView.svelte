@@ -113,7 +113,11 @@
       isPastShown={!isLive}
     >
       {#if controls !== null}
-        <button class={['small', { primary: isLive && advisesHeal(room.advice) }]} onclick={() => controls.inject({ verb: 'heal' })} data-testid="heal">
+        <button
+          class={['small', { primary: isLive && advisesHeal(room.advice) }]}
+          onclick={() => controls.inject({ verb: 'heal' })}
+          data-testid="heal"
+        >
           Heal
         </button>
       {:else if hasOwnFault}

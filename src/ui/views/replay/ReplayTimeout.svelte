@@ -15,4 +15,10 @@
     prefersReducedMotion.current ? 0 : ((performance.now() - startMs) / stepMs) * waitMs;
 </script>
 
-<TimeoutRing endsAtMs={waitMs} timeoutMs={waitMs} {now} label="Time until it gives up its role" caption="gives up in" />
+<TimeoutRing
+  endsAtMs={waitMs}
+  timeoutMs={waitMs}
+  {now}
+  label="Time until it gives up its role"
+  caption="gives up in"
+/>

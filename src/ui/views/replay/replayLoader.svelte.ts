@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type * as Views from './replayViews.ts';
-import { rememberFocus } from './returnFocus.ts';
+import { rememberFocus } from '../../base/util/keepFocus.ts';
 import { LazyPart } from '../../base/util/lazyPart.svelte.ts';
 
 export class ReplayLoader {
@@ -16,13 +16,7 @@ export class ReplayLoader {
   constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
     const cluster = $derived(clusterOf());
     const isRequested = $derived(cluster.replays.request !== null);
-    $effect.pre(() => {
-      if (!isRequested) return;
-      const returnFocus = rememberFocus(
-        untrack(() => cluster.replays.request?.isAutomatic === true),
-      );
-      return () => void returnFocus();
-    });
+    $effect.pre(() => (isRequested ? rememberFocus() : undefined));
     $effect(() => {
       const { replays } = cluster;
       const [request, views, hasFailed] = [replays.request, this.#views.value, this.hasFailed];

@@ -74,12 +74,20 @@ it('a replay that lacks a step stays at the one before, and says so', () => {
 it('a reference to a write finds that write, and has neither its path nor its value', () => {
   const lines = ['@400 client Alice 1', '@450 create Alice /a secret', '@600 create Alice /b 1'];
   const [own, guests] = [playRun(lines), playRun(lines)];
-  const proposed = select(own.entries, 'proposed').find(({ record }) => record.event.paths?.[0] === '/a');
+  const proposed = select(own.entries, 'proposed').find(
+    ({ record }) => record.event.paths?.[0] === '/a',
+  );
   if (proposed === undefined) throw new Error('The run lacks the write.');
-  const replay = buildReplay(own, { kind: 'write', zxid: proposed.record.event.zxid, atMs: proposed.atMs });
+  const replay = buildReplay(own, {
+    kind: 'write',
+    zxid: proposed.record.event.zxid,
+    atMs: proposed.atMs,
+  });
   const reference = referToReplay('write', replay, Infinity);
   expect(JSON.stringify(reference)).not.toMatch(/\/a|secret/);
-  expect(reference && buildReferencedReplay(guests, reference)?.replay.title).toContain('create /a');
+  expect(reference && buildReferencedReplay(guests, reference)?.replay.title).toContain(
+    'create /a',
+  );
   // Another run uses the same zxid for another write.
   expect(reference && buildReferencedReplay(playRun(lines, { seed: 8 }), reference)).toBeNull();
 });

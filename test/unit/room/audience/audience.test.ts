@@ -430,7 +430,7 @@ describe('in a restored room', () => {
     const { hall, speaker: old, one, two } = await answered();
     const [speaker, zk] = await restore(hall, old, one, two);
     expect(await answerIn(hall, speaker)).toEqual([1, 0]);
-    expect(speaker.question?.text).toBe(COLOURS.text);
+    expect(speaker.question).toMatchObject({ text: COLOURS.text, isRepeated: true });
     const { children } = await hall.settle(zk.getChildren('/tabkeeper-polls'));
     expect(children.toSorted()).toEqual(['counter', 'question']);
   });

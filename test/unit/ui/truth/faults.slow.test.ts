@@ -2,7 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
-import { advisesHeal, advisesOpening, advisesRestart } from '../../../../src/ui/snapshot/advisedAction.ts';
+import {
+  advisesHeal,
+  advisesOpening,
+  advisesRestart,
+} from '../../../../src/ui/snapshot/advisedAction.ts';
 import { summarizeFaults } from '../../../../src/ui/views/cluster/faults.ts';
 import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
 import { ScriptedRoom } from './scriptedRoom.ts';
@@ -56,5 +60,9 @@ test('the filled button is the one that the headline advises', async () => {
   const { snapshot } = room.page(1).read();
   const { advice } = snapshot.room;
   expect(describeAdvice(snapshot)?.detail).toContain('Bring server 2 back');
-  expect([advisesRestart(advice, 2), advisesOpening(advice, 3), advisesHeal(advice)]).toEqual([true, false, false]);
+  expect([advisesRestart(advice, 2), advisesOpening(advice, 3), advisesHeal(advice)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

@@ -89,6 +89,7 @@
     class={{ small }}
     disabled={leader === undefined}
     onclick={() => leader && inject({ verb: 'crash', servers: [leader.sid] })}
+    data-destructive
     data-single-click
     data-testid={leader === undefined ? null : 'crash-leader'}
   >

@@ -107,12 +107,13 @@
   {:else if undoable !== null}
     <p class="chip small" role="status">
       Your run was replaced.
-      <button class="link" onclick={() => session.restore(undoable)}>Undo</button>
+      <button class="link" onclick={() => session.restore(undoable)} data-destructive>Undo</button>
       <IconButton
         class="ghost small"
         icon={X}
         label="Dismiss"
         onclick={() => session.dismissUndo()}
+        data-destructive
       />
     </p>
   {/if}

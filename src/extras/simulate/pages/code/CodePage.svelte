@@ -122,7 +122,12 @@
             <Notice data-testid="shared-code">
               This code is from a link. It runs only when you start it.
               {#snippet actions()}
-                <button class="small" onclick={() => adopt(current)} data-testid="adopt-code">
+                <button
+                  class="small"
+                  onclick={() => adopt(current)}
+                  data-testid="adopt-code"
+                  data-destructive
+                >
                   {hasDraft ? 'Replace my draft' : 'Save as my draft'}
                 </button>
                 {#if hasDraft}

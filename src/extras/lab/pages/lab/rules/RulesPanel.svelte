@@ -23,12 +23,10 @@
     return longer.map(({ id, text }, at) => ({ id, text, cells: columns.map((each) => each[at]) }));
   });
 
-  /** The clicked button disappears, so the focus moves to the new content. */
   async function choose(next: Rule | null): Promise<void> {
     experiment.choose(next);
     await tick();
     panel.scrollTop = 0;
-    panel.querySelector('button')?.focus({ preventScroll: true });
   }
 </script>
 

@@ -130,7 +130,7 @@
   <div class="clients"><ClientsPanel {lab} /></div>
 
   {#snippet footer()}
-    <button class="ghost" onclick={onrestart} data-testid="restart-challenge">
+    <button class="ghost" onclick={onrestart} data-destructive data-testid="restart-challenge">
       <RotateCcw /> Start again
     </button>
     <a

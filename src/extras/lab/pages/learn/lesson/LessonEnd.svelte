@@ -45,7 +45,13 @@
       </ul>
     {/if}
     <p>
-      <button class="small" onclick={onagain} data-testid="quiz-again">
+      <button
+        class="small"
+        onclick={onagain}
+        data-destructive
+        data-next-focus="h1"
+        data-testid="quiz-again"
+      >
         Clear my answers and start again
       </button>
     </p>

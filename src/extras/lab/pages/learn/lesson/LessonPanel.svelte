@@ -66,12 +66,11 @@
     { label: 'Copy embed code', icon: CodeXml, onselect: () => (copied = 'embed') },
   ];
 
-  /** The pressed button may now be disabled or gone, and the new text starts at the top. */
+  /** The new text starts at the top. */
   export async function move(direction: 'next' | 'back' | 'startAgain'): Promise<void> {
     reader[direction]();
     await tick();
     heading.parentElement?.scrollTo(0, 0);
-    if (!document.activeElement?.matches('button:enabled')) heading.focus();
   }
 </script>
 
@@ -138,6 +137,7 @@
       disabled={stepIndex === 0}
       onclick={() => void move('back')}
       data-single-click
+      data-next-focus="h1"
       data-testid="lesson-back"
     >
       <ChevronLeft /> Back
@@ -159,6 +159,7 @@
         href={next?.href ?? '#learn'}
         target={isEmbedded ? '_blank' : undefined}
         title={next?.title}
+        data-next-focus="h1"
         data-testid="next-lesson"
       >
         {next === null ? 'Course overview' : 'Next lesson'}
@@ -170,6 +171,7 @@
         disabled={reader.needsAnswer || reader.isCorrecting}
         onclick={() => void move('next')}
         data-single-click
+        data-next-focus="h1"
         data-testid="lesson-next"
       >
         <span class="truncate">{nextLabel}</span>

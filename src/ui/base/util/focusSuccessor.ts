@@ -1,0 +1,121 @@
+/** Finds the control that should get the focus of one that has disappeared or been disabled. See `keepFocus.ts`. */
+
+const CONTROLS = 'a[href], button, input, select, textarea, summary, [tabindex], [contenteditable]';
+/** The next key press may have been meant for the control that is gone. */
+const DESTRUCTIVE = '.danger, [data-destructive]';
+const LAYERS = '[role="dialog"], [role="menu"]';
+
+/** A control and its surroundings, noted while it had the focus. */
+export interface Place {
+  readonly control: HTMLElement;
+  /** The dialog or menu that it is in, or else the body. */
+  readonly layer: Element;
+  /** From its parent up to the layer. */
+  readonly ancestors: readonly Element[];
+  /** All controls of the layer, in document order. */
+  readonly controls: readonly Element[];
+  readonly identity: string;
+}
+
+export interface Successor {
+  readonly element: HTMLElement;
+  /** False for a mere neighbour, which gives way if the control or its replacement appears. */
+  readonly isReplacement: boolean;
+}
+
+const identify = (control: HTMLElement): string =>
+  [
+    control.dataset['testid'] ?? control.getAttribute('aria-label') ?? control.textContent,
+    control.dataset['zxid'],
+    control.closest<HTMLElement>('[data-sid]')?.dataset['sid'],
+  ].join();
+
+export function describePlace(control: HTMLElement): Place {
+  const layer = control.closest(LAYERS) ?? document.body;
+  const ancestors: Element[] = [];
+  for (let at = control.parentElement; at !== null && layer.contains(at); at = at.parentElement)
+    ancestors.push(at);
+  const controls = listControls(layer);
+  return { control, layer, ancestors, controls, identity: identify(control) };
+}
+
+/** The content of a closed `details` has boxes, but cannot have the focus. */
+export const isUsable = (element: Element): boolean =>
+  !element.matches(
+    ':disabled, [inert] *, details:not([open]) > :not(summary), details:not([open]) > :not(summary) *',
+  ) &&
+  element.getClientRects().length > 0 &&
+  getComputedStyle(element).visibility === 'visible';
+
+export const isDestructive = (element: Element): boolean => element.matches(DESTRUCTIVE);
+
+const listControls = (scope: Element): HTMLElement[] => [
+  ...scope.querySelectorAll<HTMLElement>(CONTROLS),
+];
+
+const isTabStop = (control: HTMLElement): boolean => control.tabIndex >= 0 && isUsable(control);
+
+export const findFirstTabStop = (scope: Element): HTMLElement | undefined =>
+  listControls(scope).find(isTabStop);
+
+/** Skip links are visible only while they have the focus. */
+const isCandidate = (control: HTMLElement): boolean =>
+  !isDestructive(control) && !control.matches('.visually-hidden') && isTabStop(control);
+
+function findReplacement({
+  control,
+  layer,
+  ancestors,
+  controls,
+  identity,
+}: Place): HTMLElement | undefined {
+  if (isUsable(control)) return control;
+  const known = new Set(controls);
+  const added = listControls(layer).filter((each) => !known.has(each) && isCandidate(each));
+  const beside = added.filter((each) => each.parentElement === ancestors[0]);
+  const { nextFocus } = control.dataset;
+  const named = nextFocus === undefined ? null : layer.querySelector<HTMLElement>(nextFocus);
+  return (
+    preferPrimary(beside) ??
+    (named !== null && isUsable(named) ? named : undefined) ??
+    added.find((each) => identify(each) === identity)
+  );
+}
+
+const preferPrimary = (controls: readonly HTMLElement[]): HTMLElement | undefined =>
+  controls.find((each) => each.matches('.primary')) ?? controls[0];
+
+/** In the smallest part of the page that has any control left: a new one, or else the nearest. */
+function findNeighbour({ control, ancestors, controls }: Place): HTMLElement | undefined {
+  const indexes = new Map(controls.map((each, index) => [each, index]));
+  // Of two that are equally near, the later one wins.
+  const from = (indexes.get(control) ?? 0) + 0.25;
+  const distanceTo = (other: Element): number => Math.abs((indexes.get(other) ?? from) - from);
+  for (const ancestor of ancestors) {
+    const candidates = ancestor.isConnected ? listControls(ancestor).filter(isCandidate) : [];
+    if (candidates.length === 0) continue;
+    return (
+      preferPrimary(candidates.filter((each) => !indexes.has(each))) ??
+      candidates.reduce((best, each) => (distanceTo(each) < distanceTo(best) ? each : best))
+    );
+  }
+  return undefined;
+}
+
+/** The panel or dialog around the place. */
+const findRegion = ({ ancestors }: Place): HTMLElement | undefined =>
+  ancestors.find((each): each is HTMLElement => each.matches('[tabindex="-1"]') && isUsable(each));
+
+/**
+ * After a click, the focus goes to no other control. A presenter's next Space is meant to pause, and a field would open
+ * a phone's keyboard.
+ */
+export function findSuccessor(place: Place, isByPointer: boolean): Successor | null {
+  const replacement = findReplacement(place);
+  const isSame = replacement !== undefined && identify(replacement) === place.identity;
+  const wantsControl = !isByPointer || place.layer !== document.body;
+  if (replacement !== undefined && (wantsControl || isSame || replacement.tabIndex < 0))
+    return { element: replacement, isReplacement: true };
+  const element = (wantsControl ? findNeighbour(place) : undefined) ?? findRegion(place);
+  return element === undefined ? null : { element, isReplacement: false };
+}

@@ -1,0 +1,125 @@
+/**
+ * Keeps the keyboard focus when its control disappears or is disabled. A browser would drop it to the body, where a
+ * screen reader loses its place and Space pauses the view. `focusSuccessor.ts` chooses where it goes.
+ */
+
+import { describePlace, findSuccessor, isUsable, type Place } from './focusSuccessor.ts';
+
+/** A replacement can appear late, as when the next lesson has to load. Later than this, it would startle the user. */
+const REPLACEMENT_WAIT_MS = 3_000;
+const WATCHED_CHANGES = {
+  childList: true,
+  attributeFilter: ['disabled', 'hidden', 'inert', 'open', 'class'],
+};
+
+/** The last focused control of the page, and then of each open dialog or menu. */
+let places: Place[] = [];
+/** Takes the place of the next control that is lost. */
+let returnPlace: Place | null = null;
+/** A lost control whose replacement may still appear. */
+let awaited: { readonly place: Place; readonly untilMs: number } | null = null;
+let isByPointer = false;
+/** The focus has moved by itself since the last key went down. */
+let hasMoved = false;
+
+const hasNoFocus = (): boolean =>
+  document.activeElement === null ||
+  document.activeElement === document.body ||
+  !isUsable(document.activeElement);
+
+/**
+ * For a view that opens in place of others, such as a replay. Call it before the view is drawn, and its result just before
+ * the view closes. If that loses the focus, it returns to where it was.
+ */
+export function rememberFocus(): () => void {
+  const place = places.find(({ layer }) => layer === document.body) ?? null;
+  return () => {
+    returnPlace = place;
+    requestAnimationFrame(() => (returnPlace = null));
+  };
+}
+
+/** Call it once, when the page starts. */
+export function keepFocus(): void {
+  // Only the focused control's ancestors are observed, so that a busy room costs nothing.
+  const ancestorChanges = new MutationObserver((records) => {
+    const { control } = places.at(-1) ?? {};
+    if (control === undefined) return;
+    // A list that is reordered takes its item out for a moment, and it is usable again by now.
+    const wasRemoved = records.some(({ removedNodes }) =>
+      [...removedNodes].some((node) => node.contains(control)),
+    );
+    // Measuring forces a layout, so children that come and go beside it are ignored.
+    const isLost =
+      wasRemoved || (records.some(({ type }) => type === 'attributes') && !isUsable(control));
+    if (isLost && hasNoFocus()) recover();
+  });
+  const pageChanges = new MutationObserver(() => {
+    if (awaited === null || performance.now() > awaited.untilMs) return stopWaiting();
+    const successor = findSuccessor(awaited.place, isByPointer);
+    if (successor !== null && (successor.isReplacement || hasNoFocus())) recover(awaited.place);
+  });
+
+  function stopWaiting(): void {
+    awaited = null;
+    pageChanges.disconnect();
+  }
+
+  function recover(lost = returnPlace ?? places.findLast(({ layer }) => layer.isConnected)): void {
+    if (lost === undefined) return;
+    const untilMs = awaited?.untilMs ?? performance.now() + REPLACEMENT_WAIT_MS;
+    // A stand-in that is lost in turn does not end the wait for the first control.
+    const place = awaited?.place.layer.isConnected === true ? awaited.place : lost;
+    const successor = findSuccessor(place, isByPointer);
+    successor?.element.focus({ preventScroll: true });
+    hasMoved = true;
+    if (successor?.isReplacement === true) return stopWaiting();
+    awaited = { place, untilMs };
+    pageChanges.observe(document.body, { ...WATCHED_CHANGES, subtree: true });
+  }
+
+  function notePlace(): void {
+    const control = document.activeElement;
+    if (!(control instanceof HTMLElement) || control === document.body) return;
+    stopWaiting();
+    const place = describePlace(control);
+    const at = places.findIndex(({ layer }) => layer === place.layer);
+    const below = at < 0 ? places : places.slice(0, at);
+    places = [...below.filter(({ layer }) => layer.isConnected), place];
+    ancestorChanges.disconnect();
+    for (let each: Element | null = control; each !== null; each = each.parentElement)
+      ancestorChanges.observe(each, WATCHED_CHANGES);
+  }
+
+  /** A style can hide the control too. If it is still usable, the user or the page has let go of the focus on purpose. */
+  function checkBlur(): void {
+    requestAnimationFrame(() => {
+      const { control } = places.at(-1) ?? {};
+      if (control === undefined || awaited !== null || !hasNoFocus()) return;
+      if (!isUsable(control)) return recover();
+      places = [];
+      ancestorChanges.disconnect();
+    });
+  }
+
+  function onkeydown(event: KeyboardEvent): void {
+    isByPointer = false;
+    if (!event.repeat) hasMoved = false;
+    // A held Enter would press one control after the other.
+    else if (hasMoved && event.key === 'Enter') return event.preventDefault();
+    // The surroundings may have changed since the control got the focus.
+    if (event.key === 'Enter' || event.key === ' ') notePlace();
+    stopWaiting();
+  }
+
+  function onpointerdown(): void {
+    isByPointer = true;
+    stopWaiting();
+  }
+
+  const options = { capture: true };
+  addEventListener('focusin', notePlace, options);
+  addEventListener('focusout', checkBlur, options);
+  addEventListener('keydown', onkeydown, options);
+  addEventListener('pointerdown', onpointerdown, options);
+}
