@@ -25,7 +25,10 @@ test('a ring turns red only in the last third of its time', async () => {
 });
 
 test('a follower gets its tick only once it serves', () => {
-  const { host, change } = show(RoleBadge, { state: 'FOLLOWING', isJoining: true as boolean });
+  const { host, change } = show(RoleBadge, {
+    state: 'FOLLOWING' as const,
+    isJoining: true as boolean,
+  });
   expect(host.querySelector('.lucide-check')).toBeNull();
   change({ isJoining: false });
   expect(host.querySelector('.lucide-check')).not.toBeNull();

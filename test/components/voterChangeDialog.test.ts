@@ -23,7 +23,6 @@ async function startChange() {
       room: room as never,
       command: { verb: 'promote', members: [4] },
       onswitch: () => {},
-      focusFallback: null,
       onclose,
     },
   });

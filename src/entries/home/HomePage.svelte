@@ -8,6 +8,7 @@
   import Lazy from '../../ui/base/design/Lazy.svelte';
   import AppShell from '../../ui/base/shell/AppShell.svelte';
   import { IS_ONE_FILE, pageUrl } from '../../ui/base/util/pageUrl.ts';
+  import { pageSize } from '../../ui/base/util/pageSize.svelte.ts';
   import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
   import StillCluster from './StillCluster.svelte';
@@ -55,6 +56,9 @@
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
     return import('./LiveCluster.svelte');
   }
+
+  /** Below the introduction, a returning user would have to scroll to them. Read once, since moving the list would close its dialog. */
+  const areRoomsFirst = pageSize.isTight || pageSize.isShort;
 </script>
 
 {#snippet pending()}<StillCluster />{/snippet}
@@ -66,6 +70,7 @@
         {problems.map(({ message, remedy }) => `${message} ${remedy}`).join(' ')}
       </ErrorText>
     {/if}
+    {#if !IS_ONE_FILE && areRoomsFirst}<RecentRooms shortCount={1} />{/if}
     <div class="hero">
       <div class="pitch">
         <h1>A ZooKeeper cluster, running in your browser tabs</h1>
@@ -85,7 +90,7 @@
       </section>
     </div>
 
-    {#if !IS_ONE_FILE}<RecentRooms />{/if}
+    {#if !IS_ONE_FILE && !areRoomsFirst}<RecentRooms shortCount={8} />{/if}
 
     <div class="cards">
       {#each CARDS as { title, text, action, href } (title)}
@@ -199,6 +204,26 @@
 
     .cards {
       grid-template-columns: repeat(2, minmax(0, 1fr));
+    }
+  }
+
+  /* The buttons come before the introduction, which would push them off a small phone's screen. */
+  @media (height < 37rem) and (width < 56rem) {
+    .home {
+      padding-top: var(--space-3);
+    }
+
+    .pitch {
+      gap: var(--space-3);
+    }
+
+    h1 {
+      max-width: none;
+      font-size: 1.625rem;
+    }
+
+    .lead {
+      order: 1;
     }
   }
 

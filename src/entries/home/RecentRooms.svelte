@@ -5,8 +5,14 @@
   import { type ListedRoom, loadRoomList } from '../../ui/base/rooms/linkCopies.ts';
   import { formatRoomName, listRecentRooms } from '../../ui/base/rooms/recentRooms.ts';
 
+  interface Props {
+    /** How many are listed until the user asks for all. */
+    shortCount: number;
+  }
+
+  const { shortCount }: Props = $props();
+
   const VISIT_TIME = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'short' });
-  const SHORT_COUNT = 8;
 
   const loadDialog = () => import('./DeleteRoomDialog.svelte');
 
@@ -40,7 +46,7 @@
 {#if rooms.length > 0}
   <section class="row" aria-labelledby="recent-rooms" data-testid="recent-rooms">
     <h2 id="recent-rooms">Recent rooms</h2>
-    {#each showsAll ? rooms : rooms.slice(0, SHORT_COUNT) as entry (entry.room)}
+    {#each showsAll ? rooms : rooms.slice(0, shortCount) as entry (entry.room)}
       {const name = $derived(formatRoomName(entry.room))}
       <div class="room">
         <svelte:element
@@ -66,7 +72,7 @@
         </button>
       </div>
     {/each}
-    {#if rooms.length > SHORT_COUNT}
+    {#if rooms.length > shortCount}
       <button class="link" onclick={() => (showsAll = !showsAll)}>
         {showsAll ? 'Show fewer' : `Show all ${rooms.length}`}
       </button>

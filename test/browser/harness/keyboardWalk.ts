@@ -5,10 +5,10 @@ import { expect, type Page } from '@playwright/test';
 const SEED = Number(process.env['TEST_SEED'] ?? 1);
 const FOCUS_MS = 5_000;
 /** Bounds a walk on a page that keeps making new controls. */
-const MAX_PRESS_COUNT = 400;
+const MAX_PRESS_COUNT = 800;
 /** They would end the page, or open the room server to other computers. */
 const SKIPPED =
-  /^(Reload|Try again|Share |Use this address|Open as a new room|Continue in a new room)/;
+  /^(Reload|Try again|Share |Use this address|Open as a new room|Continue in a new room|Open in (the )?[lL]ab|Open a room|Room$)/;
 /** Judged by the label, so that a button that lacks `data-destructive` is noticed. */
 const DESTRUCTIVE =
   /^(Delete|Crash|Cut|Break|Wipe|Remove|Discard|Undo|Stop sharing|Start again|Clear my|Partition$)/;
@@ -22,7 +22,8 @@ interface Control {
 }
 
 interface Layer {
-  readonly isOverlay: boolean;
+  /** The id of the menu or dialog. Null for the page. */
+  readonly layer: string | null;
   readonly controls: readonly Control[];
 }
 
@@ -53,12 +54,14 @@ function listControls(): Layer {
   const controls = walkedControls.map((each, index): Control => {
     const label = each.closest('label') ?? each;
     const name = (each.ariaLabel ?? label.textContent).replaceAll(/\s+/g, ' ').trim();
-    // A list of links or entries is one kind of control.
-    const list = each.matches('li a, .pick, [data-zxid]') ? each.tagName + each.classList[0] : null;
+    // The links of one part of the page, or the entries of a list, are one kind of control.
+    const list = each.matches('a:not([data-testid]), .pick, [data-zxid]')
+      ? `${each.tagName} in ${each.closest('nav, article, section, [role]:not(a)')?.tagName}`
+      : null;
     const kind = (list ?? each.dataset['testid'] ?? name).replaceAll(/\d+/g, '#');
     return { index, name, kind, key: each instanceof HTMLInputElement ? 'Space' : 'Enter' };
   });
-  return { isOverlay: overlay !== undefined, controls };
+  return { layer: overlay?.id ?? null, controls };
 }
 
 /** Runs in the page. Null while the focus is on the body, or on something that the user cannot use. */
@@ -91,53 +94,70 @@ export async function expectFocusKept(page: Page, after: string): Promise<void> 
     soft(focus.name, `the focus after ${after}`).not.toMatch(DESTRUCTIVE);
 }
 
-/** Resolves with the names of the controls that it has pressed. `leaves` matches more names that would end the page. */
-export async function walkByKeyboard(page: Page, leaves = SKIPPED): Promise<string[]> {
+interface WalkOptions {
+  /** Matches more names of controls that would end the page. */
+  readonly leaves?: RegExp;
+  /** Opens the page afresh. Without it, the walk misses the controls that an earlier press has taken away. */
+  readonly open?: () => Promise<void>;
+}
+
+/** Resolves with the names of the controls that it has pressed. */
+export async function walkByKeyboard(
+  page: Page,
+  { leaves = SKIPPED, open }: WalkOptions = {},
+): Promise<string[]> {
   // With a listener, Playwright keeps the file picker from opening.
   page.on('filechooser', () => {});
   const done = new Set<string>();
   const pressed: string[] = [];
-  /** The kinds of the controls that opened the menus and dialogs that are open. */
-  let openers: string[] = [];
+  /** The controls that have opened the menus and dialogs that are open now. */
+  let openers: { readonly id: string; readonly layer: string | null }[] = [];
+  let openedCount = 0;
   let state = SEED;
+  await open?.();
   while (pressed.length < MAX_PRESS_COUNT) {
-    const { isOverlay, controls } = await page.evaluate(listControls);
-    if (!isOverlay) openers = [];
-    const idOf = ({ kind }: Control): string => `${openers[0] ?? ''}>${kind}`;
+    const { layer, controls } = await page.evaluate(listControls);
+    const depth = openers.findIndex((opener) => opener.layer === layer);
+    if (depth >= 0) openers = openers.slice(0, depth);
+    const idOf = ({ kind }: Control): string =>
+      `${layer === null ? '' : openers.at(-1)?.id}>${kind}`;
     const left = controls.filter(
       (each) => !done.has(idOf(each)) && !SKIPPED.test(each.name) && !leaves.test(each.name),
     );
     state = (state * 48_271) % 2_147_483_647;
     const next = left[state % left.length];
-    if (next === undefined && !isOverlay) break;
-    if (next === undefined) {
+    if (next === undefined && layer !== null) {
       await page.keyboard.press('Escape');
+      await expectFocusKept(page, `Escape, after “${pressed.at(-1)}”`);
       pressed.push('Escape');
-      await expectFocusKept(page, `Escape, after ${pressed.at(-2)}`);
-      continue;
+    } else if (next === undefined) {
+      if (open === undefined || openedCount === pressed.length) break;
+      openedCount = pressed.length;
+      await open();
+    } else {
+      const id = idOf(next);
+      done.add(id);
+      // An entry closes its menu, which is opened again for the others.
+      if (left.length > 1) for (const opener of openers) done.delete(opener.id);
+      if (!(await page.evaluate(focusControl, next.index))) continue;
+      openers.push({ id, layer });
+      const after = `“${next.name}” (${id}, seed ${SEED})`;
+      await page.keyboard.press(next.key);
+      await expectFocusKept(page, after).catch((cause: unknown) => {
+        throw new Error(`${after} has ended the page.`, { cause });
+      });
+      pressed.push(next.name);
+      if (process.env['DBG']) console.log(pressed.length, Math.round(performance.now() / 100), id);
     }
-    done.add(idOf(next));
-    // An entry closes its menu, which is opened again for the others.
-    if (left.length > 1) for (const opener of openers) done.delete(opener);
-    const hasFocus = await page.evaluate((index) => {
-      const control = walkedControls[index];
-      control?.setAttribute('data-walked', '');
-      control?.focus();
-      return document.activeElement === control;
-    }, next.index);
-    if (!hasFocus) continue;
-    openers.push(idOf(next));
-    await page.keyboard.press(next.key);
-    pressed.push(next.name);
-    await expectFocusKept(page, `“${next.name}” (${next.kind}, seed ${SEED})`);
-    const layer = await page.evaluate(listControls);
-    // It has opened nothing further.
-    if (
-      isOverlay &&
-      layer.controls.some(({ kind }) => kind === next.kind && layer.isOverlay) &&
-      layer.controls.length === controls.length
-    )
-      openers.pop();
   }
+  expect(pressed.length, 'the walk has reached every control').toBeLessThan(MAX_PRESS_COUNT);
   return pressed;
+}
+
+/** Runs in the page. False if the control has gone since it was listed. */
+function focusControl(index: number): boolean {
+  const control = walkedControls[index];
+  control?.setAttribute('data-walked', '');
+  control?.focus();
+  return document.activeElement === control;
 }

@@ -23,9 +23,14 @@ const PAGES = [
 
 for (const [path, testid, name] of PAGES) {
   test(`a walk through ${path} keeps the focus`, async ({ page, appUrl }) => {
-    await page.goto(appUrl + path);
-    await page.getByTestId(testid).first().waitFor();
-    expect(await walkByKeyboard(page)).toContain(name);
+    test.slow();
+    async function open(): Promise<void> {
+      // Otherwise only the fragment would change.
+      await page.goto('about:blank');
+      await page.goto(appUrl + path);
+      await page.getByTestId(testid).first().waitFor();
+    }
+    expect(await walkByKeyboard(page, { open })).toContain(name);
   });
 }
 
@@ -35,7 +40,7 @@ for (const sample of ['incident', 'directory']) {
     await page.getByTestId(`sample-${sample}`).press('Enter');
     await page.getByTestId('close-files').waitFor();
     await expectFocusKept(page, 'opening the sample');
-    expect(await walkByKeyboard(page, /^Close/)).toContain('Settings');
+    expect(await walkByKeyboard(page, { leaves: /^Close/ })).toContain('Settings');
   });
 }
 
@@ -55,9 +60,7 @@ test('a walk through an audience’s page and the front page keeps the focus', a
   const front = await context.newPage();
   await front.goto(appUrl);
   await expect(front.getByTestId('crash-leader')).toBeEnabled();
-  expect(await walkByKeyboard(front, /^Open a room|servers?\b.*mode|^\d servers?/)).toContain(
-    'Crash the leader',
-  );
+  expect(await walkByKeyboard(front, { leaves: /^\d servers?/ })).toContain('Crash the leader');
 });
 
 test('a walk through a room keeps the focus', async ({ context, appUrl }) => {

@@ -191,7 +191,7 @@
   .fillsWindow {
     height: 100dvh;
     /* A smaller window scrolls, which is better than squeezing every panel. */
-    min-height: 22rem;
+    min-height: 18rem;
   }
 
   main {

@@ -16,10 +16,12 @@
     history: Remote<TreeHistory>;
     report: HistoryReport;
     serverName?: ((sid: number) => string) | undefined;
+    /** The user has asked for one znode's history, so a phone shows its changes before the tree. */
+    isAboutZnode?: boolean;
     onzxid: (zxid: string) => void;
   }
 
-  const { tree, history, report, serverName, onzxid }: Props = $props();
+  const { tree, history, report, serverName, isAboutZnode = false, onzxid }: Props = $props();
 
   const page = $derived(tree.page);
 </script>
@@ -57,7 +59,7 @@
   </div>
 {/snippet}
 
-<div class="layout">
+<div class={['layout', { isAboutZnode }]}>
   <SplitView
     first={rows}
     second={selected}
@@ -129,6 +131,20 @@
       order: 1;
       border-top: 1px solid var(--border);
       border-left: 0;
+    }
+
+    .isAboutZnode {
+      grid-template-rows: auto auto 13rem;
+    }
+
+    .isAboutZnode .history {
+      order: -2;
+      border-top: 0;
+    }
+
+    .isAboutZnode .znode {
+      order: -1;
+      border-bottom: 1px solid var(--border);
     }
   }
 </style>

@@ -97,4 +97,16 @@
   div > :global(button) {
     flex: none;
   }
+
+  /* Beside other buttons, a phone has room only for the first few words. */
+  @container (width < 29rem) {
+    div {
+      flex-basis: 100%;
+      max-width: none;
+    }
+
+    div:has(li:only-child) :global(.truncate) {
+      white-space: normal;
+    }
+  }
 </style>

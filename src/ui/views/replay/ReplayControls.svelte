@@ -104,8 +104,14 @@
 </div>
 
 <style>
+  /* In a low window, the picture scrolls and the buttons stay. */
   div {
+    position: sticky;
+    z-index: 2;
+    bottom: 0;
     flex: none;
+    flex-wrap: nowrap;
+    background: var(--surface);
     padding: 0.375rem var(--space-4);
     border-top: 1px solid var(--border);
   }
@@ -116,6 +122,21 @@
 
   .end {
     margin-left: auto;
+  }
+
+  @container (width < 24rem) {
+    div {
+      gap: var(--space-1);
+      padding-inline: var(--space-2);
+    }
+
+    button :global(svg) {
+      display: none;
+    }
+
+    .play {
+      min-width: 4.25rem;
+    }
   }
 
   .caveat {

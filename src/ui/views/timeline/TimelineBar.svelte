@@ -280,26 +280,25 @@
     content: '';
   }
 
-  @container (width < 40rem) {
-    .bar {
-      padding-inline: var(--space-3);
+  @container (width < 35rem) {
+    .bar,
+    .back {
+      padding-inline: var(--space-2);
     }
 
-    .live .buttons :global(.ghost) {
-      display: none;
+    /* Away from live, the track gets a row of its own. It is the upper one, so that the buttons keep their place. */
+    .bar:not(.live):has(.buttons) {
+      display: grid;
+      grid-template-columns: auto minmax(0, 1fr);
     }
 
-    /* Away from live, the track gets a row of its own. */
-    .bar:not(.live) {
-      flex-wrap: wrap;
-      justify-content: space-between;
-      padding-block: var(--space-1);
-    }
-
-    .bar:not(.live) > :global(.track) {
-      order: -1;
-      flex-basis: 100%;
+    .bar:not(.live):has(.buttons) > :global(.track) {
+      grid-area: 1 / 1 / 2 / -1;
       margin-inline: var(--space-2);
+    }
+
+    select {
+      flex: 0 1 auto;
     }
 
     .buttons {
@@ -308,6 +307,12 @@
 
     .status:has(.back) .time {
       display: none;
+    }
+  }
+
+  @container (width < 22rem) {
+    .bar {
+      padding-inline: var(--space-1);
     }
   }
 </style>

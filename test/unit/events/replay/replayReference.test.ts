@@ -89,5 +89,7 @@ it('a reference to a write finds that write, and has neither its path nor its va
     'create /a',
   );
   // Another run uses the same zxid for another write.
-  expect(reference && buildReferencedReplay(playRun(lines, { seed: 8 }), reference)).toBeNull();
+  expect(
+    reference && buildReferencedReplay(playRun(lines.with(1, '@500 create Alice /c 1')), reference),
+  ).toBeNull();
 });

@@ -20,11 +20,22 @@
     hasMenu: boolean;
     /** On the right of the header. */
     tools?: Snippet;
+    /** A line that stays in view above the footer. */
+    pinned?: string | null;
     footer: Snippet;
     children: Snippet;
   }
 
-  const { chapterTitle, position, hasMenu, tools, footer, children, ...rest }: Props = $props();
+  const {
+    chapterTitle,
+    position,
+    hasMenu,
+    tools,
+    pinned = null,
+    footer,
+    children,
+    ...rest
+  }: Props = $props();
 
   const items: readonly MenuItem[] = $derived([
     { label: 'Course overview', icon: LayoutList, href: '#learn' },
@@ -58,6 +69,9 @@
     {@render tools?.()}
   </header>
   <div class="scroll prose">{@render children()}</div>
+  {#if pinned !== null}
+    <p class="pinned" aria-hidden="true" data-testid="pinned-question">{pinned}</p>
+  {/if}
   <footer>{@render footer()}</footer>
 </section>
 
@@ -82,6 +96,14 @@
     min-height: 2.5625rem;
     padding: 0 var(--space-2);
     border-bottom: 1px solid var(--border);
+  }
+
+  .pinned {
+    flex: none;
+    padding: var(--space-1) var(--space-4) 0;
+    border-top: 1px solid var(--border);
+    font-weight: 650;
+    line-height: 1.25;
   }
 
   .indented {
@@ -131,6 +153,20 @@
 
     footer {
       padding: var(--space-2) var(--space-3);
+    }
+  }
+
+  @container (max-height: 18rem) {
+    header {
+      min-height: 2.125rem;
+    }
+
+    .prose {
+      padding-top: var(--space-1);
+    }
+
+    footer {
+      padding-block: var(--space-1);
     }
   }
 </style>

@@ -142,9 +142,9 @@
     />
     {#if !pageSize.isNarrow}<div class="result">{@render resultPanel()}</div>{/if}
   {/snippet}
+  <!-- On a phone, the code and the result are tabs, and the task must be visible with both. -->
+  {#snippet task()}<ExerciseTask task={session.exercise.task} />{/snippet}
   {#snippet headline()}
-    <!-- On a phone, the code and the result are tabs, and the task must be visible with both. -->
-    {#if pageSize.isNarrow}<ExerciseTask task={session.exercise.task} />{/if}
     {#key cluster}<Headline {cluster} {message} isCompact />{/key}
   {/snippet}
   {#snippet diagram()}

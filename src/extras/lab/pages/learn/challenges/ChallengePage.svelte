@@ -22,6 +22,8 @@
   import { startLab } from '../startLab.ts';
   import { clearAttempt, loadAttempt, saveAttempt } from './attempts.ts';
   import { loadBestRun } from './bestRuns.ts';
+  import { pageSize } from '../../../../../ui/base/util/pageSize.svelte.ts';
+  import ChallengeBrief from './ChallengeBrief.svelte';
   import ChallengePanel from './ChallengePanel.svelte';
 
   interface Props {
@@ -98,6 +100,15 @@
     { id: 'messages', label: 'Messages', content: messages },
     { id: 'script', label: 'Script', content: script },
   ];
+
+  let workspace: { showSidePanel(): void } | undefined = $state();
+  let activeTab: string | undefined = $state();
+  let standing = $state.raw({ text: '', isSolved: false });
+
+  function showTask(): void {
+    activeTab = 'task';
+    workspace?.showSidePanel();
+  }
 </script>
 
 <svelte:window onpagehide={keepAttempt} />
@@ -116,7 +127,7 @@
 
 <AppShell page="learn" fillsWindow {isEmbedded}>
   {#snippet actions()}<OpenInLab {lab} isDisabled={isOpening} />{/snippet}
-  <Workspace {cluster} tabs={TABS}>
+  <Workspace bind:this={workspace} bind:activeTab {cluster} tabs={TABS}>
     {#snippet aside()}
       <ChallengePanel
         {challenge}
@@ -126,10 +137,18 @@
         {isOwnRun}
         hasMenu={!isEmbedded}
         onrestart={() => void restart()}
+        onstanding={(latest) => (standing = latest)}
       />
     {/snippet}
     {#snippet headline()}
-      <Headline {cluster} message={isOpening ? { title: 'Opening the answer…' } : null} />
+      {#if pageSize.isNarrow && !pageSize.isSideways && cluster.replays.request === null}
+        <ChallengeBrief task={challenge.task} {...standing} onmore={showTask} />
+      {/if}
+      <Headline
+        {cluster}
+        isBrief={pageSize.isNarrow && !pageSize.isTall}
+        message={isOpening ? { title: 'Opening the answer…' } : null}
+      />
     {/snippet}
     {#snippet diagram()}<LabCluster {lab} />{/snippet}
     {#snippet timeline()}<TimelineBar {cluster} time={lab} />{/snippet}

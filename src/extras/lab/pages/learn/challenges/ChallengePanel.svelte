@@ -30,9 +30,12 @@
     isOwnRun: boolean;
     hasMenu: boolean;
     onrestart: () => void;
+    /** Its status in words, for a page that also shows it elsewhere. */
+    onstanding: (standing: { readonly text: string; readonly isSolved: boolean }) => void;
   }
 
-  const { challenge, chapter, lab, linkError, isOwnRun, hasMenu, onrestart }: Props = $props();
+  const { challenge, chapter, lab, linkError, isOwnRun, hasMenu, onrestart, onstanding }: Props =
+    $props();
 
   const checker = new ChallengeChecker();
   onDestroy(() => checker.close());
@@ -69,6 +72,13 @@
       view,
       savedAtMs: Date.now(),
     });
+  });
+
+  $effect(() => {
+    const text = isSolved
+      ? `Solved with ${formatFaults(faultCount)}.`
+      : (status?.text ?? 'Checking…');
+    onstanding({ text, isSolved });
   });
 
   async function copyAnswer(): Promise<void> {

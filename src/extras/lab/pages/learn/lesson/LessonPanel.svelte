@@ -1,5 +1,6 @@
 <!-- The text of a lesson's current step, its question, and the buttons that lead on. -->
 <script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronLeft from '@lucide/svelte/icons/chevron-left';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import CodeXml from '@lucide/svelte/icons/code-xml';
@@ -15,6 +16,7 @@
   import { findNext, type LessonInChapter } from '../course.ts';
   import CoursePanel from '../CoursePanel.svelte';
   import { lessonFragment } from '../../../../../ui/base/util/learnLinks.ts';
+  import { pageSize } from '../../../../../ui/base/util/pageSize.svelte.ts';
   import LessonEnd from './LessonEnd.svelte';
   import type { LessonState } from './lessonState.svelte.ts';
   import LessonText from './LessonText.svelte';
@@ -33,6 +35,8 @@
   const { lesson, entry, reader, stepFragment, isEmbedded, children }: Props = $props();
 
   let heading: HTMLElement;
+  let question: Question | undefined = $state();
+  let isQuestionBelow = $state(false);
   let copied: 'link' | 'embed' | null = $state(null);
 
   const { step, stepIndex } = $derived(reader);
@@ -53,6 +57,11 @@
     if (prompt !== null) return prompt.label;
     return isPrediction && !reader.isShowingAnswer ? 'Run it and see' : 'Next';
   });
+
+  /** A small screen cannot show both the text and its question, and a disabled button would not say what to do. */
+  const leadsToQuestion = $derived(
+    isQuestionBelow && reader.needsAnswer && (pageSize.isNarrow || pageSize.isLow),
+  );
 
   const link = $derived(new URL(stepFragment, location.href).href);
   const embedCode = $derived.by(() => {
@@ -78,6 +87,7 @@
   chapterTitle={entry?.chapter.title ?? 'Custom lesson'}
   {position}
   hasMenu={!isEmbedded}
+  pinned={leadsToQuestion ? (step?.question?.text.replaceAll('`', '') ?? null) : null}
   aria-label="Lesson"
   data-testid="lesson"
   data-is-moving={reader.isMoving || reader.isCorrecting}
@@ -115,6 +125,8 @@
     {/if}
     {#if step.question !== null}
       <Question
+        bind:this={question}
+        onbelow={(isBelow) => (isQuestionBelow = isBelow)}
         question={step.question}
         chosen={reader.answer}
         onchoose={(answer) => reader.choose(answer)}
@@ -165,6 +177,10 @@
         {next === null ? 'Course overview' : 'Next lesson'}
         <ChevronRight />
       </a>
+    {:else if leadsToQuestion}
+      <button class="primary" onclick={() => question?.show()} data-testid="show-answers">
+        Show the answers<ChevronDown />
+      </button>
     {:else}
       <button
         class="primary"

@@ -10,23 +10,46 @@
     question: LessonQuestion;
     chosen: LessonAnswer | null;
     onchoose: (answer: LessonAnswer) => void;
+    /** Reports whether the question and its first answer are still below the visible text. */
+    onbelow: (isBelow: boolean) => void;
   }
 
-  const { question, chosen, onchoose }: Props = $props();
+  const { question, chosen, onchoose, onbelow }: Props = $props();
   const id = $props.id();
 
   const reveal = (element: Element): void => element.scrollIntoView({ block: 'nearest' });
+
+  let group: HTMLElement;
+
+  /** Not `scrollIntoView`, which would also scroll a page that embeds the lesson. */
+  export function show(): void {
+    group.focus({ preventScroll: true });
+    group.offsetParent?.scrollTo({ top: group.offsetTop });
+  }
+
+  function watchPosition(answer: HTMLElement): () => void {
+    const observer = new IntersectionObserver(
+      (entries) => {
+        const last = entries.at(-1);
+        if (last?.rootBounds) onbelow(last.boundingClientRect.bottom > last.rootBounds.bottom + 1);
+      },
+      { root: answer.offsetParent, threshold: [0, 0.95, 1] },
+    );
+    observer.observe(answer);
+    return () => observer.disconnect();
+  }
 </script>
 
-<div class="question" role="group" aria-labelledby={id}>
+<div bind:this={group} class="question" tabindex="-1" role="group" aria-labelledby={id}>
   <h2 {id}>{question.text.replaceAll('`', '')}</h2>
-  {#each question.answers as answer (answer)}
+  {#each question.answers as answer, index (answer)}
     {const isRevealed = $derived(chosen !== null && answer.isRight)}
     <button
       class={{ right: isRevealed }}
       aria-pressed={answer === chosen}
       onclick={() => onchoose(answer)}
       data-testid="lesson-answer"
+      {@attach index === 0 && watchPosition}
     >
       <span class="grow">{answer.text.replaceAll('`', '')}</span>
       {#if isRevealed}
@@ -53,6 +76,7 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 0.5em;
+    outline: none;
   }
 
   h2 {
