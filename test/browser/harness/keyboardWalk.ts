@@ -147,7 +147,6 @@ export async function walkByKeyboard(
         throw new Error(`${after} has ended the page.`, { cause });
       });
       pressed.push(next.name);
-      if (process.env['DBG']) console.log(pressed.length, Math.round(performance.now() / 100), id);
     }
   }
   expect(pressed.length, 'the walk has reached every control').toBeLessThan(MAX_PRESS_COUNT);

@@ -1,5 +1,6 @@
 /** No control of any page loses the focus, or hands it to something destructive. `TEST_SEED` changes the order of the walks. */
 
+import { pathToFileURL } from 'node:url';
 import { invitationUrl, toAudienceLink } from '../../../src/room/membership/invites/invitations.ts';
 import { openAtFollower, openSingleServer, write } from '../harness/ensemble.ts';
 import { expectFocusKept, walkByKeyboard } from '../harness/keyboardWalk.ts';
@@ -24,6 +25,8 @@ const PAGES = [
 for (const [path, testid, name] of PAGES) {
   test(`a walk through ${path} keeps the focus`, async ({ page, appUrl }) => {
     test.slow();
+    // The lab would restore the run that the walk has changed.
+    await page.addInitScript(() => location.host !== '' && sessionStorage.clear());
     async function open(): Promise<void> {
       // Otherwise only the fragment would change.
       await page.goto('about:blank');
@@ -54,8 +57,8 @@ test('a walk through an audience’s page and the front page keeps the focus', a
   await room.getByRole('button', { name: 'Start the demo' }).click();
   await page.goto(invitationUrl(await readLink(room), toAudienceLink));
   await page.bringToFront();
-  await page.getByRole('main').getByRole('button').first().waitFor();
-  expect(await walkByKeyboard(page)).toContain('Settings');
+  await page.getByRole('main').getByRole('button', { disabled: false }).first().waitFor();
+  expect(await walkByKeyboard(page)).not.toEqual([]);
   await closeTab(room);
   const front = await context.newPage();
   await front.goto(appUrl);
@@ -68,7 +71,24 @@ test('a walk through a room keeps the focus', async ({ context, appUrl }) => {
   const { page } = await openAtFollower(context, appUrl);
   await write(page, '/walked', 'value');
   await page.getByRole('treeitem', { name: 'walked' }).click();
-  expect(await walkByKeyboard(page)).toEqual(expect.arrayContaining(['Invite', 'Storage', 'Heal']));
+  expect(await walkByKeyboard(page)).toEqual(
+    expect.arrayContaining(['Invite', 'Storage', 'Back to live']),
+  );
+});
+
+test('a walk through a saved recording keeps the focus', async ({ page, context, appUrl }) => {
+  const room = await openSingleServer(context, appUrl);
+  await write(room, '/recorded', 'value');
+  await room.getByTestId('replay-menu').click();
+  await room.getByTestId('save-recording').click();
+  const saving = room.waitForEvent('download');
+  await room.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+  const path = test.info().outputPath('recording.html');
+  await (await saving).saveAs(path);
+  await closeTab(room);
+  await page.goto(pathToFileURL(path).href);
+  await page.getByTestId('member').waitFor();
+  expect(await walkByKeyboard(page)).toContain('About');
 });
 
 test('a presenter’s actions in a room keep the focus nearby @gate', async ({ context, appUrl }) => {

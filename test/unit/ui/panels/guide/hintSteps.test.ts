@@ -129,7 +129,7 @@ describe('the hint to close the leader', () => {
 
 it('the hint to bring a server back asks for a write that it will miss', () => {
   const { text } = stepText('return', view(room(follower, leader, closed)));
-  expect(text).toMatch(/create a znode.*Then reopen/);
+  expect(text).toMatch(/create a node.*Then reopen/);
 });
 
 it('does not ask to start a server that is already looking for its leader', () => {
