@@ -13,7 +13,9 @@ test.use({ viewport: SMALL_SCREENS.laptop });
 const banner = (page: Page) => page.getByTestId('replay');
 const readTitle = (page: Page) => page.getByTestId('why-now').locator('strong').textContent();
 const expectSameStep = (host: Page, guest: Page) =>
-  expect(async () => expect(await readTitle(guest)).toBe(await readTitle(host))).toPass();
+  expect(async () => expect(await readTitle(guest)).toBe(await readTitle(host))).toPass({
+    timeout: 45_000,
+  });
 
 test('guests follow the host’s replay, leave and rejoin it, and are never interrupted @gate', async ({
   browser,

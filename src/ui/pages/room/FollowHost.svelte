@@ -30,6 +30,7 @@
 
   const subjectKey = $derived(JSON.stringify([reference.kind, reference.event]));
   const isFollowing = $derived(replays.request?.readHostsStep !== undefined);
+  const lacksEvents = $derived(built === null);
   const isLoading = $derived(cluster.loadingUntilMs !== null);
 
   /** An empty field counts too, because the replay may cover it. */
@@ -72,7 +73,7 @@
   $effect(() => {
     void [reference, isLoading];
     // The events may be on their way.
-    if (built === null) void cluster.version;
+    if (lacksEvents) void cluster.version;
     untrack(update);
   });
   onDestroy(leave);
