@@ -3,15 +3,14 @@
   import { onMount } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
   import { watchWebRtcRefusal } from '../../../platform/browser/net/webRtcRefusal.ts';
+  import Lazy from '../../base/design/Lazy.svelte';
   import Notice from '../../base/design/Notice.svelte';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
   import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
   import { lacksLeaderWithoutFault, watchLateTimers } from './lateTimers.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
-  import NewerDataNotice from './NewerDataNotice.svelte';
   import { describeObserver } from './observerText.ts';
   import OneWebSocketNotice from './OneWebSocketNotice.svelte';
-  import OtherCopyNotice from './OtherCopyNotice.svelte';
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { storageDamage } from './storageDamage.svelte.ts';
@@ -58,18 +57,23 @@
 </script>
 
 {#if room.newerData !== null && room.status.stopped !== null}
-  <NewerDataNotice
-    server={room.server}
-    text={room.status.stopped}
-    isDownloaded={room.newerData === 'downloaded'}
-  />
+  {const text = $derived(room.status.stopped)}
+  <Lazy name="a notice" load={() => import('./NewerDataNotice.svelte')}>
+    {#snippet children({ default: NewerDataNotice })}
+      <NewerDataNotice server={room.server} {text} isDownloaded={room.newerData === 'downloaded'} />
+    {/snippet}
+  </Lazy>
 {:else if room.isShared === false && room.server.right === 'watch' && !room.status.serving}
   <Notice data-testid="shut-out">
     <strong>The host has stopped sharing this room.</strong> If they share it again, you may need a
     new link.
   </Notice>
 {:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
-  <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
+  <Lazy name="a notice" load={() => import('./OtherCopyNotice.svelte')}>
+    {#snippet children({ default: OtherCopyNotice })}
+      <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
+    {/snippet}
+  </Lazy>
 {:else if storageDamage.found !== null}
   <StorageDamageNotice damage={storageDamage.found} ondismiss={() => storageDamage.dismiss()} />
 {:else if areTimersLate && room.health.kind !== 'stopped' && lacksLeaderWithoutFault(room.snapshot)}
