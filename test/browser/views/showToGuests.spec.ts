@@ -11,9 +11,15 @@ import { SMALL_SCREENS } from '../harness/smallScreens.ts';
 test.use({ viewport: SMALL_SCREENS.laptop });
 
 const banner = (page: Page) => page.getByTestId('replay');
-const readTitle = (page: Page) => page.getByTestId('why-now').locator('strong').textContent();
+/** The headline, the list of steps and the diagram, which must all show the same step. */
+const readStep = (page: Page) =>
+  page.evaluate(() => [
+    document.querySelector('[data-testid=why-now] strong')?.textContent,
+    document.querySelector('[aria-current=step] .title')?.textContent,
+    document.querySelectorAll('[data-testid=ballot]').length,
+  ]);
 const expectSameStep = (host: Page, guest: Page) =>
-  expect(async () => expect(await readTitle(guest)).toBe(await readTitle(host))).toPass({
+  expect(async () => expect(await readStep(guest)).toEqual(await readStep(host))).toPass({
     timeout: 45_000,
   });
 
@@ -52,10 +58,9 @@ test('guests follow the host’s replay, leave and rejoin it, and are never inte
   await saveScreenshot(guest, 'show-guest');
 
   await using phones = await browser.newContext({ viewport: SMALL_SCREENS.phone });
+  // It must wait for the room's past, without which it would have no ballots of the host's server.
   const late = await openTab(phones, url);
   await expectSameStep(host, late);
-  // It has waited for the room's past, without which it would know nothing of the host's server.
-  await expect(late.getByTestId('ballot')).toHaveCount(await host.getByTestId('ballot').count());
   await saveScreenshot(late, 'show-phone');
 
   await late.getByRole('button', { name: 'Stop following' }).click();

@@ -74,7 +74,7 @@ export class ReplayPlayer {
     this.isPlaying = !this.isFollowing && (request.isAutomatic || !prefersReducedMotion.current);
 
     // A guest may look at other steps until the host moves on.
-    $effect.pre(() => {
+    $effect(() => {
       const hostsStep = readHostsStep?.();
       if (hostsStep === undefined) return;
       this.replay = hostsStep.replay;
