@@ -14,7 +14,7 @@ export interface Helpers {
   readonly random: (low?: number, high?: number) => number;
   /** Adds a line to the output. Only the output of the reported run is kept. */
   readonly log: (...values: readonly unknown[]) => void;
-  /** Fails the run if `condition` is falsy, even if the program catches the error. */
+  /** Fails the run if `condition` is falsy or a promise, even if the program catches the error. */
   readonly assert: (condition: unknown, message?: string) => void;
   /**
    * Treats an object as a service outside ZooKeeper, such as a database. Its methods become asynchronous, and a client

@@ -93,6 +93,12 @@ function createHelpers(run: Run, actor: Actor): Helpers {
         values.map((value) => (typeof value === 'string' ? value : formatValue(value))).join(' '),
       ),
     assert: (condition, message) => {
+      if (condition instanceof Promise) {
+        // Like a failed assertion, this must fail the run even if the program catches the error.
+        const problem = 'assert() was given a promise, which always counts as true. Add await.';
+        if (run.owner?.isKilled !== true) run.fail('error', problem, captureSite());
+        throw new TypeError(problem);
+      }
       if (condition) return;
       const text = message === undefined ? 'Assertion failed' : `Assertion failed: ${message}`;
       if (run.owner?.isKilled !== true) run.fail('assertion', text, captureSite());

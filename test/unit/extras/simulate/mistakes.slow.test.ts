@@ -43,6 +43,16 @@ test.each<[string, string, (context: ClientContext) => unknown]>([
     },
   ],
   ['error', 'the argument of sleep() must be a number', ({ sleep }) => sleep(Number.NaN)],
+  [
+    'error',
+    'assert() was given a promise',
+    ({ zk, assert }) => assert(zk.exists('/nothing'), 'missing'),
+  ],
+  [
+    'error',
+    'assert() was given a promise',
+    ({ assert }) => Promise.allSettled([(async () => assert(Promise.resolve(true)))()]),
+  ],
   ['assertion', 'Assertion failed: expected 1 to be 2', () => expect(1).toBe(2)],
   [
     'assertion',
