@@ -118,6 +118,15 @@ export function* playTo(playback: Playback, position: RunPosition): Generator<nu
   while (!playback.playTo(position, SLICE_COUNT)) yield null;
 }
 
+/** Whether the write at index `at` is gone once the run's last command has had its effect. */
+export function* isLostInRun(run: Run, at: number): Generator<null, boolean> {
+  const write = new WriteTracker(run, at);
+  const playback = new Playback(run, write);
+  const endMs = (run.commands.at(-1)?.timeMs ?? 0) + CONTINUATION_DURATION_MS[run.setup.pace];
+  while (!playback.playUntil(endMs, SLICE_COUNT)) yield null;
+  return survives(write, playback.world, saltOf(0)) === false;
+}
+
 /** An ensemble without a leader is unavailable, which loses nothing. It is judged by what it recovers from its disks. */
 function survives(
   write: WriteTracker | null,

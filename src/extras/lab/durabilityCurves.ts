@@ -23,6 +23,8 @@ export interface DurabilityCurves {
   readonly earlyReplyCount: number;
   /** The leader refuses the write in some continuations, and accepts it in none. */
   readonly isRefused: boolean;
+  /** A later fault of the run loses the write, after it has reached enough disks. */
+  readonly isLostLater: boolean;
 }
 
 export function computeDurabilityCurves(timings: readonly WriteTiming[]): DurabilityCurves {
@@ -32,6 +34,7 @@ export function computeDurabilityCurves(timings: readonly WriteTiming[]): Durabi
   return {
     continuationCount: timings.length,
     isRefused: safe.length === 0 && timings.some(({ isRefused }) => isRefused),
+    isLostLater: timings.some(({ isLostLater }) => isLostLater),
     points: times.map((afterMs) => ({
       afterMs,
       safeCount: countUntil(safe, afterMs),

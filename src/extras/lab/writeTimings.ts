@@ -6,7 +6,7 @@
 import { countLeading } from '../../core/base/binarySearch.ts';
 import type { Sid } from '../../core/wire/ids.ts';
 import { WriteTracker, hasWrite, type WriteId } from './writeTracker.ts';
-import { playTo } from './continuations.ts';
+import { isLostInRun, playTo } from './continuations.ts';
 import type { LabWorld } from './labWorld.ts';
 import type { Disks, Pace, Run } from '../../inspect/runs/run.ts';
 import { Playback } from './playback.ts';
@@ -31,6 +31,8 @@ export interface WriteTiming {
   readonly safeAfterMs: number | null;
   readonly answeredAfterMs: number | null;
   readonly isRefused?: true;
+  /** It would have survived a power cut, but a later fault of the run, such as a wiped disk, loses it. */
+  readonly isLostLater?: true;
 }
 
 /** Yields one result for each combination of seed and surviving majority, and null between slices of work. */
@@ -40,6 +42,8 @@ export function* measureWriteTimings({
   count,
 }: WriteTimingQuery): Generator<WriteTiming | null, void> {
   if (run.commands[at] === undefined) throw new RangeError(`the run has no command ${at}`);
+  // A trace ends soon after the reply, and so misses later faults.
+  const isLost = at < run.commands.length - 1 && (yield* isLostInRun(run, at));
   let trace = yield* traceWrite(run, at, FIRST_SALT);
   const groups = listSurvivorGroups(trace.world);
   const groupCount = Math.min(groups.length, GROUPS_PER_SEED_COUNT);
@@ -48,8 +52,10 @@ export function* measureWriteTimings({
       trace = yield* traceWrite(run, at, `seed${Math.floor(index / groupCount)}`);
     }
     const survivors = groups[index % groups.length] ?? [];
+    const afterMs = safeAfterMs(trace, survivors);
     yield {
-      safeAfterMs: safeAfterMs(trace, survivors),
+      safeAfterMs: isLost ? null : afterMs,
+      ...(isLost && afterMs !== null && { isLostLater: true }),
       answeredAfterMs: trace.answeredAfterMs,
       ...(trace.isRefused && { isRefused: true }),
     };

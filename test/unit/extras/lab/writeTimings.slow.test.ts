@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { computeDurabilityCurves } from '../../../../src/extras/lab/durabilityCurves.ts';
 import { WriteTracker, hasWrite } from '../../../../src/extras/lab/writeTracker.ts';
 import { type WriteTiming, measureWriteTimings } from '../../../../src/extras/lab/writeTimings.ts';
+import { describeCurves } from '../../../../src/extras/lab/pages/lab/whatif/whatIfText.ts';
 import { Playback } from '../../../../src/extras/lab/playback.ts';
 import { listMinimalMajorities } from '../../../../src/extras/lab/powerCut.ts';
 import type { Run } from '../../../../src/inspect/runs/run.ts';
@@ -84,6 +85,24 @@ describe('The point of no return', () => {
     }
     const kept = writing(50, 'crash 3').run;
     expect(computeDurabilityCurves(timings(kept, WRITE, 6)).durableAfterMs).toBeLessThan(3);
+  });
+
+  it('never comes for a write that the run loses to a wiped disk, long after its reply', () => {
+    const curvesWith = (...commands: readonly string[]) => {
+      const playback = writing(0);
+      for (const command of commands) {
+        playback.playUntil(playback.position.timeMs + 2_000);
+        playback.do(command);
+      }
+      return computeDurabilityCurves(timings(playback.run, WRITE, 6));
+    };
+    const lost = curvesWith('crash 1 2 3', 'wipe 1 2', 'start 1 2', 'start 3');
+    expect(lost.durableAfterMs).toBeNull();
+    expect(describeCurves(lost)).toBe(
+      'A later fault of this run loses the write, so it is never safe.',
+    );
+    expect(curvesWith('crash 1', 'wipe 1', 'start 1').durableAfterMs).toBeLessThan(3);
+    expect(curvesWith('crash 1 2 3').durableAfterMs).toBeLessThan(3);
   });
 
   it('is separate for each write, even if a client sends two at once', () => {

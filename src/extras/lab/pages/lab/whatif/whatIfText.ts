@@ -139,6 +139,7 @@ export function describeWrite(line: string): string {
 export function describeCurves(curves: DurabilityCurves): string {
   const { continuationCount, durableAfterMs, earlyReplyCount } = curves;
   if (curves.isRefused) return 'The leader refuses this write, so there is nothing to lose.';
+  if (curves.isLostLater) return 'A later fault of this run loses the write, so it is never safe.';
   const durability =
     durableAfterMs === null
       ? `In some of ${continuationCount} runs, the write never becomes safe from a power failure.`
