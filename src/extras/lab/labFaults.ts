@@ -16,6 +16,7 @@ import {
 import { presenceEvent } from '../../faults/presence.ts';
 import type { Fault, ProcessVerb } from '../../core/ports/command.ts';
 import type { RoomEvent } from '../../core/ports/probe.ts';
+import { DiskHistory } from '../../platform/sim/diskHistory.ts';
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import type { LinkFault } from '../../platform/sim/simNetwork.ts';
 import { type SessionId, sid as sidOf } from '../../core/wire/ids.ts';
@@ -103,8 +104,7 @@ export class LabFaults {
         ensemble.invariants.diskWiped(machine.sid);
         return machine.disk.wipe();
       case 'crash':
-        ensemble.crash(server, 'reset', 'kept');
-        break;
+        return this.#crash(server);
       case 'powerOff':
         ensemble.crash(server, 'silent', 'lost');
         break;
@@ -114,6 +114,20 @@ export class LabFaults {
         break;
     }
     this.#host.emit(presenceEvent(server, verb));
+  }
+
+  /** A killed process has handed its appends to the operating system, so the disk can have more than its events showed. */
+  #crash(server: number): void {
+    const ensemble = this.#ensemble;
+    const db = ensemble.loadedPeer(server)?.db;
+    const flushedZxid =
+      db !== undefined && db.lastAppendedZxid > db.lastDurableZxid ? db.lastDurableZxid : null;
+    ensemble.crash(server, 'reset', 'kept');
+    const event = presenceEvent(server, 'crash');
+    if (flushedZxid === null) return this.#host.emit(event);
+    const disk = new DiskHistory(ensemble.machine(server).disk);
+    disk.update({ kind: 'crashed' });
+    this.#host.emit(disk.lastZxid > flushedZxid ? { ...event, loggedZxid: disk.lastZxid } : event);
   }
 
   /**

@@ -471,12 +471,16 @@ export abstract class Learner implements Role, QuorumStreamOwner {
     this.peer.setZabState('BROADCAST');
     const { probe } = this.peer.world;
     if (probe.watches('zab')) {
+      const { lastAppendedZxid, lastDurableZxid } = this.peer.db;
+      const isFlushing =
+        lastAppendedZxid > lastDurableZxid && lastAppendedZxid <= this.zk.lastProcessedZxid;
       probe.emit({
         topic: 'zab',
         type: 'upToDate',
         leader: this.#vote.id,
         epoch: newEpoch,
         zxid: this.zk.lastProcessedZxid,
+        ...(isFlushing && { loggedZxid: lastDurableZxid }),
         ...(this.peer.db.tree.hasDiverged && { hasDiverged: true }),
         timeoutMs: this.peer.config.syncLimit * this.peer.config.tickTimeMs,
       });

@@ -155,7 +155,7 @@ export class TxnLogs {
         this.#rememberHistory(event.epoch, log, timeMs);
         return set(serve(log, lastZxid(log.runs)));
       case 'upToDate':
-        return set(serve(this.#extend(log, event.zxid, timeMs), event.zxid));
+        return set(serve(this.#extend(log, event.loggedZxid ?? event.zxid, timeMs), event.zxid));
       case 'serving':
         this.#withEvents.add(server);
         if (!event.serving) this.#stoppedMs.set(server, timeMs);
@@ -164,8 +164,13 @@ export class TxnLogs {
         return log.isServing ? undefined : set(serve(log, lastZxid(log.runs)));
       case 'stopped':
         return this.#update(server, stop);
-      case 'presence':
-        return readDeparture(event) ? this.#update(Number(event.peer), stop) : undefined;
+      case 'presence': {
+        if (!readDeparture(event)) return;
+        const { peer, loggedZxid } = event;
+        return this.#update(Number(peer), (old) =>
+          stop(loggedZxid === undefined ? old : this.#extend(old, loggedZxid, timeMs)),
+        );
+      }
       case 'deed':
         if (event.parsed?.verb !== 'wipe') return;
         for (const wiped of event.parsed.servers) {

@@ -78,7 +78,9 @@ export function clientMarks(
   timeoutOf: (id: SessionId) => Timeout | undefined = () => undefined,
 ): readonly ClientMark[] {
   return clients.flatMap((client) => {
-    const { name, home, server, sessionId } = client;
+    const { name, server, sessionId } = client;
+    // A client that no server has accepted yet is drawn at the one that it was sent to.
+    const home = client.home ?? findChosenServer(name, commands);
     if (home === null) return [];
     const own = messages.filter((message) => message.client === name && message.server === home);
     const isSilent = server === null || isFrozen(name, commands);
@@ -92,6 +94,13 @@ export function clientMarks(
       messages: messageMarks(own, nowMs),
     };
   });
+}
+
+function findChosenServer(name: string, commands: readonly ParsedCommand[]): number | null {
+  const chosen = commands.flatMap(({ command }) =>
+    command.verb === 'client' && command.client === name ? command.server : [],
+  );
+  return chosen.at(-1) ?? null;
 }
 
 const lastVerb = (

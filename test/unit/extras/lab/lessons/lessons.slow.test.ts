@@ -1,12 +1,19 @@
 /** Everything that a lesson claims is true in its run: with the seed on the page, and with other seeds where it says "always". */
 
 import { describe, expect, it } from 'vitest';
+import { sid as toSid } from '../../../../../src/core/wire/ids.ts';
+import type { LabClientRecord } from '../../../../../src/extras/lab/labMessages.ts';
 import type { LessonStep } from '../../../../../src/extras/lab/lessons/lesson.ts';
 import {
   buildStepScenes,
   listScripts,
 } from '../../../../../src/extras/lab/lessons/lessonScripts.ts';
 import { findMentions, resolveHighlight } from '../../../../../src/extras/lab/lessons/mentions.ts';
+import { clientsAfter } from '../../../../../src/extras/lab/pages/lab/clients/clientViews.ts';
+import {
+  clientMarks,
+  parseCommands,
+} from '../../../../../src/extras/lab/pages/lab/labClusterModel.ts';
 import { Playback } from '../../../../../src/extras/lab/playback.ts';
 import {
   type PlayedScript,
@@ -107,6 +114,37 @@ describe.each(LESSONS)('$id', ({ lesson }) => {
         }
       }
     }
+  });
+
+  it('draws each client that a step names, and none as connected to a server that has closed its port', () => {
+    const untruths = stepScenes.flatMap(({ script, sceneIndex }, index) => {
+      const { run, scenes } = play(script);
+      const { end, snapshots } = scenes[sceneIndex] ?? expect.unreachable();
+      const records: LabClientRecord[] = [];
+      const playback: Playback = new Playback(run, {
+        record: () => {},
+        client: (name, event) => void records.push({ ...playback.position, name, event }),
+      });
+      playback.playTo(end);
+      const commands = parseCommands(playback.run.commands);
+      const marks = clientMarks(clientsAfter(records), commands, [], end.timeMs);
+      const names = snapshots.at(-1)?.clients.map(({ name }) => name) ?? [];
+      const { clients } = findMentions(lesson.steps[index]?.text.join(' ') ?? '', names);
+      // A client cannot notice a loss of power at once.
+      const hasClosedPort = (sid: number): boolean =>
+        playback.world.ensemble.status(toSid(sid)) === null &&
+        commands.findLast(({ command }) => 'servers' in command && command.servers.includes(sid))
+          ?.command.verb !== 'powerOff';
+      return [
+        ...clients
+          .filter((name) => !marks.some(({ id }) => id === name))
+          .map((name) => `${name} is missing`),
+        ...marks
+          .filter(({ isConnected, server }) => isConnected && hasClosedPort(server))
+          .map(({ id }) => `${id} is connected`),
+      ].map((untruth) => `step ${index + 1}: ${untruth}`);
+    });
+    expect(untruths).toEqual([]);
   });
 
   it.each(SEED_OFFSETS)('keeps its "always" assertions with seed offset %i', (seedOffset) => {
