@@ -224,8 +224,8 @@ export interface JoinSpan {
   readonly isReturn: boolean;
 }
 
-/** A server that took part in an election and catches up within this time of its end belongs to that election. */
-export const lateLearnerMs = (wasSlowed: boolean): number =>
+/** A server that was looking during an election, but learned only its result, belongs to it if it catches up within this time. */
+const lateLearnerMs = (wasSlowed: boolean): number =>
   1_000 + (wasSlowed ? SLOW_VOTE_MS + 6 * SLOW_MESSAGE_MS : 0);
 
 /** The same for an observer that had lost the old leader. It is often a guest's, on a slower link. */
@@ -302,12 +302,14 @@ function findJoinSpans(
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
       // A server that starts can also decide by votes that are left over from an election long ago.
       const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
+      const hasVoted = results.get(event.epoch)?.voters.includes(Number(sid)) === true;
       const isJoin =
         electedMs === undefined
           ? !isElector || search.votedEpoch === event.epoch || (lost === null && hadServed)
           : followsFailover
             ? atMs > electedMs + LATE_OBSERVER_MS
-            : fromMs > electedMs || atMs > electedMs + lateLearnerMs(isSlowed(event));
+            : fromMs > electedMs ||
+              (!hasVoted && atMs > electedMs + lateLearnerMs(isSlowed(event)));
       if (isJoin || wasCutOff || hasMissedVote)
         spans.push({ sid: Number(sid), fromMs, untilMs: atMs, isReturn: isReturn === true });
     }

@@ -2,8 +2,7 @@
 
 import type { VoteView } from '../../../core/ports/probe.ts';
 import type { Entry } from '../../model/timeline/causalOrder.ts';
-import { lateLearnerMs, listElections, startsLooking } from '../../model/elections/elections.ts';
-import { isSlowed } from '../../recording/slowMotion.ts';
+import { listElections, startsLooking } from '../../model/elections/elections.ts';
 import { findCause, MIN_WAIT_MS } from '../../model/elections/causes.ts';
 import { findMissedWrite } from '../../model/elections/missedWrite.ts';
 import { mergeEarlyOutages, missedWriteKey } from './openingSteps.ts';
@@ -38,12 +37,8 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
   const during = between(entries, fromMs, endMs);
   const decision = leader === null ? undefined : select(during, 'state', leader).at(-1);
   const decidedMs = decision?.record.event.state === 'LEADING' ? decision.atMs : endMs;
-  // The followers finish just after the leader, unless the next fault comes first.
-  const after = between(
-    entries,
-    endMs,
-    endMs + lateLearnerMs(during.some(({ record }) => isSlowed(record.event))),
-  );
+  // Its followers finish after the leader, unless the next fault comes first.
+  const after = between(entries, endMs, span.synced.at(-1)?.atMs ?? endMs);
   const nextFault = after.findIndex((entry) => outages.has(entry));
   const established = select(during, 'established').find(({ atMs }) => atMs === endMs);
   const finished = select(nextFault < 0 ? after : after.slice(0, nextFault), 'upToDate').filter(

@@ -1,6 +1,8 @@
 /** The catch-ups of the replay menu, as the pages of a simulated room tell them. */
 
 import { describe, expect, test } from 'vitest';
+import { listElections } from '../../../../src/events/model/elections/elections.ts';
+import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { chooseLearner, METHODS } from '../../../../src/ui/panels/staging/stagingPlan.ts';
 import type { SyncMethod } from '../../../../src/events/model/servers/serverFacts.ts';
@@ -8,7 +10,7 @@ import { TxnLabels } from '../../../../src/events/model/writes/txnLabels.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { sampleSize } from '../../seed.ts';
 import { openRoom, recordStory, untruthsOf } from './stories.ts';
-import type { WatchedRoom } from './watchedRoom.ts';
+import { WatchedRoom } from './watchedRoom.ts';
 import { Writes } from '../../../../src/events/model/writes/writes.ts';
 
 const start = (room: WatchedRoom, viewer: number, method: SyncMethod) =>
@@ -233,4 +235,26 @@ test('the writer’s own headline says "rolled back" like the others, if a serve
   expect(page.read().caption.title).toBe(
     `Your write to ${droppedPath} was never committed, and was rolled back.`,
   );
+});
+
+test('a server whose vote elected the leader belongs to that election, however late it synchronizes', async () => {
+  const room = new WatchedRoom(1, 5);
+  for (const sid of [1, 2, 3, 4, 5]) await room.open(sid);
+  await room.settle();
+  const former = room.leader?.sid ?? 0;
+  const [slow = 0, viewer = 0] = [1, 2, 3, 4, 5].filter((sid) => sid !== former);
+  room.close(former);
+  await room.room.run(100);
+  // Its tab gets busy after it has voted.
+  await room.stall(slow, 1_500);
+  expect([room.leader?.isServing, room.page(slow).tab.isServing]).toEqual([true, false]);
+  await room.room.run(2_000);
+
+  const { timeline } = room.page(viewer);
+  const { elections, joins } = listElections(timeline.explained);
+  const { fromMs, result } = elections.at(-1) ?? expect.unreachable();
+  expect(result?.voters).toContain(slow);
+  expect(joins.filter(({ untilMs }) => untilMs > fromMs)).toEqual([]);
+  const { steps } = buildReplay(timeline, { kind: 'election', fromMs });
+  expect(steps.at(-1)?.servers.find(({ sid }) => sid === slow)).toMatchObject({ isServing: true });
 });
