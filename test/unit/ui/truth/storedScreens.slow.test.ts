@@ -405,3 +405,22 @@ test('a frozen tab trusts an observer’s events of a new epoch, although its re
       ['check'],
     ],
   ));
+
+test('a tab that was briefly offline still announces the new leader', () =>
+  replay(
+    {
+      seed: 435876891,
+      voterCount: 3,
+      tabCount: 4,
+      guests: [2, 4],
+      linkDelayMs: 0,
+      skewMs: -3600000,
+      isSlow: false,
+    },
+    [
+      ['stall', 4, { afterMs: 105, durationMs: 6000 }],
+      ['check'],
+      ['dropGuests', 4000],
+      ['write', 2, 'w0'],
+    ],
+  ));
