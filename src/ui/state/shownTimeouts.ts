@@ -10,7 +10,7 @@ export function getLeaderTimeout(cluster: ClusterState, server: ServerView): Tim
   const stalled = cluster.snapshot.stalledLeader;
   if (stalled?.sid === server.sid) return stalled;
   const timeout = findLeaderTimeout(server, cluster.servers, cluster.picture, cluster.timeline);
-  return timeout === null ? undefined : cluster.timeline.localize(timeout);
+  return cluster.timeline.localizeWait(timeout) ?? undefined;
 }
 
 /** When the session expires if its client stays away. No session expires without a leader, and a new one restarts all timeouts once it serves. */

@@ -151,7 +151,7 @@ export class EnsemblePicture {
     this.news = newsAfter(this, record, this.#witness);
     this.members.read(record);
     if (why !== null && !this.#isWatchersTrouble(record)) this.facts.read(why, this.membership);
-    this.timeouts.read(record);
+    this.timeouts.read(record, (from, to) => this.links.cable(from, to) === 'open');
     switch (event.topic) {
       case 'peer':
         if (event.type !== 'stopped') return readPeer(this.#server(sid), event, record.timeMs);

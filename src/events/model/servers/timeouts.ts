@@ -2,6 +2,7 @@
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
+import { originOf } from '../../recording/past/witness.ts';
 import { isRare } from '../../recording/thinning.ts';
 
 export interface Timeout {
@@ -21,12 +22,16 @@ interface Learner {
   readonly timeoutMs: number | null;
   /** Null unless its packets are recorded. */
   readonly heard: ProbeRecord | null;
+  /** The master's ping rounds since `heard` that nothing held back. */
+  readonly missedCount: number;
   /** In a room, the peer link to a silent tab breaks before `syncLimit` is over. */
   readonly link: ReportedTimeout | null;
 }
 
 /** The leader reports only the sessions that expire first, and no view shows more. */
 const MAX_SESSION_COUNT = 32;
+/** One round's ping may still be on its way. After more, pings arrive but are not recorded. */
+const MAX_MISSED_COUNT = 1;
 
 export class Timeouts {
   readonly #hasEveryPacket: boolean;
@@ -57,9 +62,11 @@ export class Timeouts {
 
   /** When the learner will give up, unless it hears from its master. `isTabSilent`: keep-alives have stopped too. */
   ofLearner(sid: number, isTabSilent: boolean): ReportedTimeout | null {
-    const { timeoutMs = null, heard = null, link = null } = this.#learners.get(sid) ?? {};
+    const learner = this.#learners.get(sid);
+    if (learner === undefined) return null;
+    const { timeoutMs, heard, link, missedCount } = learner;
     const own =
-      timeoutMs === null || heard === null
+      timeoutMs === null || heard === null || missedCount > MAX_MISSED_COUNT
         ? null
         : { record: heard, timeoutMs, endsAtMs: heard.timeMs + timeoutMs };
     if (!isTabSilent) return own;
@@ -79,10 +86,18 @@ export class Timeouts {
     return this.#sessions.get(id) ?? null;
   }
 
-  read(record: ProbeRecord): void {
+  /** `isOpen` says whether messages pass from one server to another without a fault. */
+  read(record: ProbeRecord, isOpen: (from: number, to: number) => boolean): void {
+    if (record.event.type === 'pingCheck') this.#countMissed(Number(record.sid), isOpen);
     this.#readLearner(record);
     this.#readLeader(record);
     this.#readSessions(record);
+  }
+
+  #countMissed(master: number, isOpen: (from: number, to: number) => boolean): void {
+    for (const [sid, learner] of this.#learners)
+      if (learner.master === master && isOpen(master, sid))
+        this.#learners.set(sid, { ...learner, missedCount: learner.missedCount + 1 });
   }
 
   #readLeader(record: ProbeRecord): void {
@@ -105,6 +120,7 @@ export class Timeouts {
         master: Number(event.leader),
         timeoutMs: null,
         heard: null,
+        missedCount: 0,
         link: null,
       });
     }
@@ -114,7 +130,9 @@ export class Timeouts {
       this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
     if (!('peer' in event) || Number(event.peer) !== learner.master) return;
     if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
-      this.#learners.set(id, { ...learner, heard: record });
+      // An inherited past has only the packets of writes, so a later ping is likely.
+      const heard = originOf(record) === undefined ? record : null;
+      this.#learners.set(id, { ...learner, heard, missedCount: 0 });
     } else if (
       event.type === 'link' &&
       event.state !== 'down' &&

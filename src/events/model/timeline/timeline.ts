@@ -215,6 +215,15 @@ export class Timeline {
     return { endsAtMs: endsAtMs + this.#messages.clocks.offsetMsOf(record), timeoutMs };
   }
 
+  /** Like {@link localize}, for a learner's wait. Null if it counts from a packet after which pings have been evicted. */
+  localizeWait(wait: ReportedTimeout | null): Timeout | null {
+    const local = wait && this.localize(wait);
+    const { pingsFromMs, thinnedUntilMs } = this.#tracks;
+    return local && local.endsAtMs - local.timeoutMs >= Math.max(pingsFromMs, thinnedUntilMs)
+      ? local
+      : null;
+  }
+
   /** The event's time of day by the viewer's clock. The times that servers record would be out of order if their clocks differ. */
   wallTimeOf(record: ProbeRecord): number {
     const lagMs = this.self === 0 ? null : this.#messages.clocks.ownLagMsAt(record);

@@ -61,6 +61,8 @@ export class TimelineTracks {
   readonly logs = new Checkpoints(new TxnLogs(this.epochStarts));
   forgottenCount = 0;
   thinnedUntilMs = -Infinity;
+  /** Earlier pings have been evicted. */
+  pingsFromMs = -Infinity;
   readonly #capacityCount: number;
   readonly #owner: TracksOwner;
 
@@ -150,6 +152,7 @@ export class TimelineTracks {
       this.rows.at(-recentCount)?.atMs ?? -Infinity,
       this.entries.at(-EVENTS_PER_ROW_COUNT * recentCount)?.atMs ?? -Infinity,
     );
+    this.pingsFromMs = fromMs;
     const lasting = selectLasting(this.entries, fromMs);
     // The event after a gap is its only record.
     const isIdle = (entry: Entry): boolean =>

@@ -1,7 +1,8 @@
 /** The events of each write, and whether this tab saw it happen or only learned of it in a catch-up. Pure. */
 
 import type { TxnEvent } from '../../../core/ports/probe.ts';
-import type { Sid } from '../../../core/wire/ids.ts';
+import { epochOf, type Sid } from '../../../core/wire/ids.ts';
+import type { Entry } from '../timeline/causalOrder.ts';
 import type { Commit } from '../timeline/timelineTracks.ts';
 import { findIndexAtTime } from '../timeline/rows.ts';
 import type { Timeline } from '../timeline/timeline.ts';
@@ -12,6 +13,9 @@ interface Service {
   readonly atMs: number;
   readonly zxid: bigint | null;
 }
+
+/** How far after a proposal to look for its other events. */
+export const EVENTS_PER_WRITE_COUNT = 200;
 
 export class WriteEvents {
   /** By zxid and use. */
@@ -42,6 +46,22 @@ export class WriteEvents {
   /** Its leader's `committed` event. */
   findCommit(commit: Commit): Explained | undefined {
     return this.#commits.get(this.keyOf(commit));
+  }
+
+  /** When it was committed, or else first reached a disk, or else was proposed. */
+  findOutcomeMs(commit: Commit): number {
+    return this.findCommit(commit)?.atMs ?? this.#findFlush(commit)?.atMs ?? commit.atMs;
+  }
+
+  #findFlush({ atMs, zxid }: Commit): Entry | undefined {
+    const { entries } = this.#timeline;
+    const from = this.#timeline.countAt(atMs);
+    return entries
+      .slice(from, from + EVENTS_PER_WRITE_COUNT)
+      .find(
+        ({ record: { event } }) =>
+          event.type === 'flushed' && event.zxid >= zxid && epochOf(event.zxid) === epochOf(zxid),
+      );
   }
 
   /** The server that was loading or catching up when the write first appeared in the events. Null if the write happened then. */

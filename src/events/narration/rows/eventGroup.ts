@@ -64,6 +64,8 @@ export interface EventGroup extends EventLine {
   readonly id: string;
   readonly kind: 'election' | 'recovery' | 'fault' | 'write' | 'guests' | 'other';
   readonly atMs: number;
+  /** The moment that shows it, if that is not `atMs`: a write is in no log yet when it is proposed. */
+  readonly momentMs?: number;
   /** The event that gives the time of day. It is an earlier one if the group's own have been evicted. */
   readonly record: ProbeRecord;
   readonly sinceRecordMs?: number;

@@ -10,7 +10,7 @@ import { isPageRefusal } from '../../model/writes/pageWrites.ts';
 import type { Timeline } from '../../model/timeline/timeline.ts';
 import type { TxnLabel } from '../../model/writes/txnLabels.ts';
 import type { Write, Writes } from '../../model/writes/writes.ts';
-import { WriteEvents } from '../../model/writes/writeEvents.ts';
+import { EVENTS_PER_WRITE_COUNT, WriteEvents } from '../../model/writes/writeEvents.ts';
 import { CAUSE_SENTENCES, formatFate, formatTxnLabel } from '../words/writeText.ts';
 import { counted, serverList } from '../words/sentence.ts';
 import { pathText } from '../words/pathText.ts';
@@ -41,8 +41,6 @@ interface Run {
 /** A row lists this many of its newest writes. */
 const LISTED_WRITE_COUNT = 6;
 const LISTED_NAME_COUNT = 3;
-/** How far after a proposal to look for the servers that took part. */
-const EVENTS_PER_WRITE_COUNT = 200;
 
 export class WriteGroups {
   readonly #timeline: Timeline;
@@ -196,6 +194,7 @@ export class WriteGroups {
         ),
       },
       atMs: first.atMs,
+      momentMs: this.#events.findOutcomeMs(first),
       record: nearest.record,
       sinceRecordMs: first.atMs - nearest.atMs,
       deciding: committed?.why ?? null,

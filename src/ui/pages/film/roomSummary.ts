@@ -3,6 +3,11 @@
 import { counted, type EventGroup, type HeadlineMessage } from '../../../events/narration/index.ts';
 import { roughDurationText } from '../../base/util/timeText.ts';
 
+/** What somebody did to the room. The rows of its effects, such as an expiry, have the same kind. */
+const isFault = ({ kind, subject }: EventGroup): boolean =>
+  kind === 'fault' &&
+  (subject.kind === 'departure' || (subject.kind === 'command' && subject.command !== null));
+
 /** `groups` are the rows of Events. */
 export function summarizeRoom(groups: readonly EventGroup[], durationMs: number): HeadlineMessage {
   const lost = groups.flatMap(({ subject }) =>
@@ -10,7 +15,7 @@ export function summarizeRoom(groups: readonly EventGroup[], durationMs: number)
   );
   const counts = [
     [groups.filter(({ subject }) => subject.kind === 'election').length, 'election'],
-    [groups.filter(({ kind }) => kind === 'fault').length, 'fault'],
+    [groups.filter(isFault).length, 'fault'],
     [lost.length, 'lost write'],
   ] as const;
   const found = counts.flatMap(([count, noun]) => (count === 0 ? [] : counted(count, noun)));

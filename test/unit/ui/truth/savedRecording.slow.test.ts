@@ -1,6 +1,6 @@
 /** A saved recording of a simulated room tells what the room's own page told. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { MAX_EVENT_COUNT } from '../../../../src/events/recording/past/past.ts';
 import { openSavedPast, writeSavedPast } from '../../../../src/events/model/timeline/savedPast.ts';
@@ -12,6 +12,9 @@ import { buildSnapshot } from '../../../../src/events/model/snapshot/clusterSnap
 import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
 import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
+import { findLeaderTimeout } from '../../../../src/events/model/servers/serverViews.ts';
+import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
+import { summarizeRoom } from '../../../../src/ui/pages/film/roomSummary.ts';
 import type { SimPage } from './simPage.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -104,6 +107,84 @@ test('no row, headline, card or replay speaks to somebody who was there', () => 
     for (const { title, detail } of buildReplay(timeline, subject).steps)
       texts.add(`${title} ${detail}`);
   expect([...texts].filter((text) => /\b(you|your|this (tab|browser))\b/i.test(text))).toEqual([]);
+});
+
+/** The leader's tab closes and reopens. After a quiet while, the next leader is cut off with a write in its log. */
+async function loseWrite() {
+  const { room } = await openRoom();
+  room.close(2);
+  await room.settle();
+  await room.open(2);
+  await room.settle();
+  const leader = room.leader?.sid ?? 0;
+  const client = new ZooKeeper(room.page(leader).tab.seated.clientWorld, {
+    addresses: [`tab-${leader}`],
+  });
+  void client.create('/kept');
+  await room.room.run(12_000);
+  const others = [1, 2, 3].filter((sid) => sid !== leader);
+  await room.fault(1, `partition ${leader} | ${others.join(' ')}`);
+  const lost = expect(client.create('/lost')).rejects.toThrow();
+  await room.room.run(1_000);
+  const silence = {
+    atMs: room.page(1).tab.seated.parts.events.nowMs,
+    rings: readRings(room.page(1).timeline, Infinity),
+  };
+  await room.settle();
+  await room.fault(1, 'heal');
+  await room.settle();
+  await lost;
+  return { room, silence };
+}
+
+/** When each follower gives up on its leader. */
+function readRings(timeline: Timeline, atMs: number): number[] {
+  const { servers, picture } = buildSnapshot(timeline, { scene: 'room', atMs, self: 0 });
+  return servers.flatMap(
+    (server) =>
+      timeline.localizeWait(findLeaderTimeout(server, servers, picture, timeline))?.endsAtMs ?? [],
+  );
+}
+
+describe('after a closed tab and a partition', async () => {
+  const { room, silence } = await loseWrite();
+  const saved = saveAndOpen(room.page(1));
+  const heir = (await room.open(4)).timeline;
+  await room.settle();
+  const pasts = Object.entries({ 'a recording': saved, 'an inherited past': heir });
+
+  test.each(pasts)('%s counts down as the live page did, or not at all', (_, timeline) => {
+    expect(silence.rings.map((endsAtMs) => endsAtMs - silence.atMs > 5_000)).toEqual([true, true]);
+    const isAsLive = (endsAtMs: number) =>
+      silence.rings.some((live) => Math.abs(live - endsAtMs) < 200);
+    expect(readRings(timeline, silence.atMs).filter((endsAtMs) => !isAsLive(endsAtMs))).toEqual([]);
+  });
+
+  test.each(pasts)('in %s, the row of a lost write leads to a log that has it', (_, timeline) => {
+    const row = readRows(timeline).find(({ text }) => text.includes('/lost'));
+    if (row?.subject.kind !== 'writes') expect.fail('there is no such row');
+    const zxid = row.subject.first;
+    const logs = [...timeline.logsAt(row.momentMs ?? row.atMs).logs.values()];
+    expect(
+      logs.flatMap((log) => findCell(log, { kind: 'txn', zxid }, logs)?.state ?? []),
+    ).toContain('logged');
+  });
+
+  test('a recording counts the two faults, and not their effects', () => {
+    expect(summarizeRoom(readRows(saved), 60_000).title).toMatch(
+      /: 3 elections, 2 faults, 1 lost write\.$/,
+    );
+  });
+});
+
+test('a page that has stopped asking for pings shows no countdown from the last one', async () => {
+  const { room } = await openRoom();
+  await room.room.run(3_000);
+  room.page(1).tab.seated.eventSharing.watch(['txn'], 200);
+  await room.room.run(12_000);
+  await room.fault(1, 'partition 2 | 1 3');
+  await room.room.run(1_000);
+  expect(readRings(room.page(1).timeline, Infinity)).toEqual([]);
 });
 
 test('it has a znode’s value only if the user asks', async () => {
