@@ -231,6 +231,6 @@ it('never asks to close a tab that also runs the other servers', () => {
 it.each(['company', 'return', 'heal'] as const)(
   'the step %s does not wait for the quorum that it brings about',
   (step) => {
-    expect(previewStep(step).text).not.toContain('needs a quorum');
+    expect(previewStep(step, null, false).text).not.toContain('needs a quorum');
   },
 );
