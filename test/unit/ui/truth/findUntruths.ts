@@ -5,6 +5,7 @@ import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import { isRoomFault } from '../../../../src/events/recording/recordedFaults.ts';
 import { witnessOf } from '../../../../src/events/recording/past/witness.ts';
 import { findRowCell } from '../../../../src/ui/views/logs/logRows.ts';
+import { checkHint } from './hintClaims.ts';
 import { checkLogClaims } from './logClaims.ts';
 import { checkRowClaims } from './rowClaims.ts';
 import type { Screen } from './simPage.ts';
@@ -22,6 +23,7 @@ export function findUntruths(room: WatchedRoom, viewer: number): string[] {
   const screen = room.page(viewer).read();
   return [
     checkHeadline,
+    checkHint,
     checkCards,
     checkLogs,
     () => checkLogClaims(screen, room),

@@ -1,6 +1,7 @@
 /** Checks every screen of every tab, also while the room changes: against itself, and against what the servers have just done. */
 
 import type { QuorumPeer } from '../../../../src/core/quorum/quorumPeer.ts';
+import { findHintContradictions } from './hintClaims.ts';
 import { watchPastClaims } from './pastClaims.ts';
 import type { Screen, SimPage } from './simPage.ts';
 import type { WatchedRoom } from './watchedRoom.ts';
@@ -205,7 +206,7 @@ export class FrameChecker {
 
   constructor(room: WatchedRoom) {
     this.#room = room;
-    room.room.onStatus = () => this.#sample();
+    room.room.onStatus = () => this.sample();
   }
 
   watch(page: SimPage): void {
@@ -225,8 +226,9 @@ export class FrameChecker {
         if (!this.untruths.has(key)) this.untruths.set(key, `${key} (${context})`);
       };
       this.frameCount++;
-      this.#sample();
+      this.sample();
       for (const untruth of findContradictions(screen)) report(untruth);
+      for (const untruth of findHintContradictions(screen)) report(untruth);
       // A screen that is polled is older than the timeline.
       if (screen !== checked) for (const untruth of checkPastClaims(screen)) report(untruth);
       checked = screen;
@@ -240,7 +242,7 @@ export class FrameChecker {
       page.tab.clock.after(MAX_LEAD_MS, () => {
         // A page that has stalled works through what has arrived meanwhile, before it draws again.
         if (atMs <= (this.#room.stalls.get(page.tab.seated.sid)?.untilMs ?? -Infinity) + 1) return;
-        for (const untruth of findStaleFacts(screen, this.#sample())) report(untruth);
+        for (const untruth of findStaleFacts(screen, this.sample())) report(untruth);
       });
     };
     page.listeners.add(check);
@@ -259,7 +261,7 @@ export class FrameChecker {
   }
 
   /** Returns what has been true at any time around the screen that is checked now. */
-  #sample(): readonly Truth[] {
+  sample(): readonly Truth[] {
     const { known, inForce } = readHolds(this.#room);
     const now = readTruth(this.#room, inForce);
     // After a longer stall, a tab may count as present or as lost, until its links are back.

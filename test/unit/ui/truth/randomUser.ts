@@ -7,6 +7,7 @@ import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { teachClass } from './classWithGuests.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkRowClaims, readRowTexts } from './rowClaims.ts';
+import { StatePage } from './statePage.ts';
 import { checkScreens, UserRun } from './userRun.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -125,12 +126,18 @@ export async function checkRandomUser(seed: number): Promise<void> {
     linkDelayMs,
     skewMs: pickGuestSkew(seed),
     isSlow: seed % 4 === 2,
+    Page: StatePage,
   });
+  // The guide's progress is stored there.
+  localStorage.clear();
   try {
     await run.start();
     await drawSteps(run, random, new SimRandom(seed, 'presenter'));
   } catch (cause) {
-    throw new Error(`${String(cause)}\n\nAs a stored case:\n\n${run.formatCase()}\n`, { cause });
+    throw new Error(
+      `${String(cause)}\n\nTo replay it: TEST_SEED=${seed}\n\nAs a stored case:\n\n${run.formatCase()}\n`,
+      { cause },
+    );
   }
   expect(run.room.frames.frameCount).toBeGreaterThan(1_000);
 }

@@ -22,6 +22,8 @@ interface SetUp {
   linkDelayMs: number;
   skewMs: number;
   isSlow: boolean;
+  /** The default is `SimPage`. */
+  Page?: WatchedRoom['Page'];
 }
 
 export type Step =
@@ -41,7 +43,8 @@ export type Step =
   /** A step that the room refuses or does not offer. Trying it still takes time and sends messages. */
   | ['unavailable', Step];
 
-const format = (value: SetUp | Step) => inspect(value, { breakLength: Infinity, compact: true });
+const format = (value: SetUp | Step) =>
+  inspect(value, { breakLength: Infinity, compact: true }).replace(/\[class (\w+)\]/, '$1');
 
 export class UserRun {
   readonly room: WatchedRoom;
@@ -53,6 +56,7 @@ export class UserRun {
   constructor(setUp: SetUp) {
     this.#setUp = setUp;
     this.room = new WatchedRoom(setUp.seed, setUp.voterCount);
+    if (setUp.Page !== undefined) this.room.Page = setUp.Page;
   }
 
   /** Opens the tabs, and commits `/first`. */

@@ -37,7 +37,7 @@ export class IncidentReplay extends RecordingControls {
         : new Membership(members.voters, members);
     // The timeline gives each event its own time, so those of the last millisecond come a little after it.
     const endMs = (): number => Math.max(lastLineMs, cluster.timeline.span?.toMs ?? 0);
-    const cluster: ClusterState = new ClusterState(0, membership, endMs, endMs, false);
+    const cluster: ClusterState = new ClusterState(0, membership, endMs, endMs, { isLab: false });
     for (const batch of film) cluster.addEvents(batch);
     for (const cause of causes) if (cause.kind === 'pause') markPaused(cluster, cause);
     for (const cause of causes) if (cause.isSilent) markSilent(cluster, cause);
