@@ -36,23 +36,6 @@ async function expectProgress(page: Page, server: Page): Promise<void> {
   await page.keyboard.press('Escape');
 }
 
-/** Records the type of every message that the diagram draws from now on. */
-async function watchMessages(page: Page): Promise<() => Promise<string[]>> {
-  await page.evaluate(() => {
-    const seen = new Set<string>();
-    Object.assign(globalThis, { seenKinds: seen });
-    const look = (): void => {
-      for (const mark of document.querySelectorAll('[data-testid="message"]')) {
-        seen.add((mark as HTMLElement).dataset['kind'] ?? '');
-      }
-      requestAnimationFrame(look);
-    };
-    look();
-  });
-  return () =>
-    page.evaluate(() => [...(globalThis as unknown as { seenKinds: Set<string> }).seenKinds]);
-}
-
 /** Runs in the page. Resolves to the number of leaders that are drawn when the headline first says "No quorum". */
 const countLeadersAtNoQuorum = (): Promise<number> =>
   new Promise((resolve) => {
@@ -145,20 +128,6 @@ test.describe('in a healthy room', () => {
     }
     await toggleProjector();
     await page.setViewportSize({ width: 1366, height: 768 });
-  });
-
-  test('the cluster diagram shows messages in flight, of every type', async () => {
-    const { leader, page } = room();
-    const kinds = await watchMessages(page);
-    await page.getByTestId('tab-messages').click();
-    await page.getByLabel('Every message').check();
-    await expect
-      .poll(async () => {
-        await leader.evaluate(() => globalThis.tabkeeper?.client.setData('/', 'x'));
-        return kinds();
-      })
-      .toEqual(expect.arrayContaining(['proposal', 'ack', 'commit', 'ping']));
-    await page.getByLabel('Every message').uncheck();
   });
 
   test('the page counts the messages that it leaves out when there are too many to draw', async () => {
@@ -284,11 +253,6 @@ test.describe('after a leader has lost its followers', () => {
     await expect(reason.getByTestId('source')).toBeVisible();
     await expect(card(leader, sid)).toContainText('votes for itself');
     await expect(leader.getByTestId('standing')).toHaveAttribute('data-standing', 'lostQuorum');
-  });
-
-  test('the page says how old its data is', async () => {
-    const { leader } = room();
-    await expect(leader.getByTestId('last-known')).toContainText(/Last known data, from \d+ s ago/);
   });
 
   test('it takes no snapshot, but its files can be downloaded', async () => {

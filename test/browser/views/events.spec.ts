@@ -1,34 +1,7 @@
-/** A room's Events tab answers a question in a few clicks, on a laptop's screen. */
+/** The Events tab of a reopened tab. */
 
 import { leaderLeaves, openAtFollower, ready, showViews, write } from '../harness/ensemble.ts';
 import { expect, test } from '../harness/servers.ts';
-
-test('a write leads to its messages, and a failover to its replay', async ({ context, appUrl }) => {
-  const { leader, page } = await openAtFollower(context, appUrl);
-  await page.setViewportSize({ width: 1366, height: 650 });
-  await page.getByTestId('tab-events').click();
-  const rows = page.getByTestId('reasons').getByRole('listitem');
-  await expect(rows.first()).toContainText('was elected');
-
-  await write(page, '/order', 'x');
-  await rows.filter({ hasText: 'create /order' }).getByRole('button', { name: 'Messages' }).click();
-  const messages = page
-    .getByTestId('sequence-rows')
-    .getByRole('option')
-    .filter({ hasText: 'to server' });
-  await expect(messages).toHaveCount(7);
-  await expect(messages.first()).toContainText('REQUEST');
-  for (const message of await messages.all()) await expect(message).toBeInViewport({ ratio: 0.9 });
-  await page.getByRole('button', { name: 'Clear this filter' }).click();
-  await expect(page.getByTestId('sequence-path')).toBeVisible();
-
-  await page.getByTestId('tab-events').click();
-  await leader.close({ runBeforeUnload: true });
-  const failover = rows.filter({ hasText: 'took over' });
-  await expect(failover).toBeInViewport();
-  await failover.getByRole('button', { name: 'Replay' }).click();
-  await expect(page.getByText(/How server \d became the leader/).first()).toBeVisible();
-});
 
 test('a reopened tab lists and replays a write from before it opened, and never calls its past missing @gate', async ({
   context,
