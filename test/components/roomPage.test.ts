@@ -36,7 +36,8 @@ test('a write leads to its messages, and a failover to its replay', async () => 
   const messages = byId('sequence-rows').getByRole('option').filter({ hasText: 'to server' });
   await sim.until(() => expect(messages.elements()).toHaveLength(7));
   expect(textOf(messages.first())).toContain('REQUEST');
-  for (const message of messages.elements()) await expect(message).toBeInViewport({ ratio: 0.9 });
+  for (const message of messages.elements())
+    await expect.element(message).toBeInViewport({ ratio: 0.9 });
   await sim.click(page.getByRole('button', { name: 'Clear this filter' }));
   await sim.until(() => expect(byId('sequence-path').element()).toBeVisible());
 
@@ -44,7 +45,7 @@ test('a write leads to its messages, and a failover to its replay', async () => 
   sim.leader.close();
   const failover = rows.filter({ hasText: 'took over' });
   await sim.until(() => failover.element());
-  await expect(failover.element()).toBeInViewport();
+  await expect.element(failover).toBeInViewport();
   await sim.click(failover.getByRole('button', { name: 'Replay' }));
   const title = page.getByText(/How server \d became the leader/).first();
   await sim.until(() => expect(title.element()).toBeVisible());

@@ -8,7 +8,7 @@ beforeEach(() => localStorage.clear());
 
 const THREE_TABS = {
   seed: 1,
-  voterCount: 3,
+  voterCount: 3 as const,
   tabCount: 3,
   guests: [],
   linkDelayMs: 0,
