@@ -55,13 +55,13 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'a reconnecting client misses a data change',
     file: 'core/tree/treeWatches.ts',
-    from: 'else if (node.mzxid > watches.relativeZxid) tell(EventType.NodeDataChanged, path);',
+    from: 'else if (node.mzxid > watches.relativeZxid) notify(EventType.NodeDataChanged, path, node);',
     to: '',
   },
   {
     name: 'a reconnecting client misses the creation of a watched znode',
     file: 'core/tree/treeWatches.ts',
-    from: 'if (nodeAt(path) !== null) tell(EventType.NodeCreated, path);\n      else this.addDataWatch(path, watcher);',
+    from: 'if (node !== null) notify(EventType.NodeCreated, path, node);\n      else this.addDataWatch(path, watcher);',
     to: 'this.addDataWatch(path, watcher);',
   },
   {
