@@ -14,7 +14,6 @@
   import RoomServerNotice from './RoomServerNotice.svelte';
   import type { RoomState } from './roomState.svelte.ts';
   import { storageDamage } from './storageDamage.svelte.ts';
-  import StorageDamageNotice from './StorageDamageNotice.svelte';
 
   interface Props {
     room: RoomState;
@@ -75,7 +74,12 @@
     {/snippet}
   </Lazy>
 {:else if storageDamage.found !== null}
-  <StorageDamageNotice damage={storageDamage.found} ondismiss={() => storageDamage.dismiss()} />
+  {const damage = $derived(storageDamage.found)}
+  <Lazy name="a notice" load={() => import('./StorageDamageNotice.svelte')}>
+    {#snippet children({ default: StorageDamageNotice })}
+      <StorageDamageNotice {damage} ondismiss={() => storageDamage.dismiss()} />
+    {/snippet}
+  </Lazy>
 {:else if areTimersLate && room.health.kind !== 'stopped' && lacksLeaderWithoutFault(room.snapshot)}
   <Notice tone="danger" data-testid="too-busy">
     <strong>This computer is too busy.</strong> Close other programs or tabs, so that the servers
