@@ -1,6 +1,8 @@
 /** People open a shared link at different times and in different browsers. The room keeps its data. */
 
 import type { Page } from '@playwright/test';
+import { unzipSync } from 'fflate';
+import { readFileSync } from 'node:fs';
 import { damageLog } from '../harness/damageLog.ts';
 import { read, write } from '../harness/ensemble.ts';
 import { startRestartableServer } from '../harness/restartableServer.ts';
@@ -71,9 +73,12 @@ test(
     await expect(guest.getByTestId('other-copy')).not.toContainText('Restore will refuse');
     await write(guest, '/later', 'x');
     await damageLog(guest, '/who');
+    // A serving server saves a new snapshot in place of its damaged log.
+    const repaired = guest.waitForEvent('download');
     await guest.getByRole('button', { name: 'Download this copy' }).click();
-    await expect(guest.getByTestId('other-copy')).toContainText('because it is damaged');
-    await picture(guest, 'damaged-copy');
+    const names = Object.keys(unzipSync(readFileSync(await (await repaired).path())));
+    expect(names.join().match(/\b(log|snapshot)(?=\.)/g)).toEqual(['snapshot']);
+    await expect(guest.getByTestId('other-copy')).not.toContainText('Restore will refuse');
     await guest.getByRole('button', { name: 'Join the other copy' }).click();
     await guest.getByTestId('join-other-copy').click();
     await expect(guest.getByTestId('my-sid')).toHaveText('Server 2');
