@@ -42,7 +42,9 @@ describe('the built app', () => {
   }, 240_000);
 
   function worker(name: string): string {
-    const [file, ...others] = readdirSync(assets).filter((each) => each.startsWith(`${name}-`));
+    const [file, ...others] = readdirSync(assets).filter(
+      (each) => each.startsWith(`${name}-`) && each.endsWith('.js'),
+    );
     assert(file !== undefined && others.length === 0, `there is exactly one ${name} script`);
     return join(assets, file);
   }
