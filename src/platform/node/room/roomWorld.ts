@@ -29,9 +29,8 @@ const NO_DISKS: SeatDisks = {
   create: () => Promise.reject(new Error('A member without a server has no disks.')),
 };
 
-const SKIPS_TLS_CHECK = process.env['NODE_TLS_REJECT_UNAUTHORIZED'] === '0';
 const CERTIFICATE_HINT =
-  ' If its certificate is from tabkeeper --https, set NODE_TLS_REJECT_UNAUTHORIZED=0 first.';
+  ' If its certificate is from tabkeeper --https, save it in a file, and name that in NODE_EXTRA_CA_CERTS.';
 
 /** Creates the environment for a room member. One without a server has no `disks`. */
 export const createMemberWorld = (
@@ -107,7 +106,7 @@ export function formatSignallingLog(
   if (server === 'connected') return ['INFO', 'Connected to the room server.'];
   const address = roomServer.replace(/^ws/, 'http');
   // The event does not carry the cause, and Node does not trust the certificate of `--https`.
-  const hint = address.startsWith('https:') && !SKIPS_TLS_CHECK ? CERTIFICATE_HINT : '';
+  const hint = address.startsWith('https:') ? CERTIFICATE_HINT : '';
   return ['WARN', `No connection to the room server at ${address} (${reason}); retrying.${hint}`];
 }
 

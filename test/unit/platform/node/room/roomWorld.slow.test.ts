@@ -16,5 +16,5 @@ it('the log names an unreachable room server, with a hint about its certificate 
   expect(textFor('http://a.example/')).toBe(
     'No connection to the room server at http://a.example/ (it cannot be reached); retrying.',
   );
-  expect(textFor('https://a.example/')).toContain('set NODE_TLS_REJECT_UNAUTHORIZED=0');
+  expect(textFor('https://a.example/')).toContain('NODE_EXTRA_CA_CERTS');
 });
