@@ -65,7 +65,10 @@ export function keepFocus(): void {
     pageChanges.disconnect();
   }
 
-  function recover(lost = returnPlace ?? places.findLast(({ layer }) => layer.isConnected)): void {
+  // The oldest phones of an audience have no `findLast`.
+  function recover(
+    lost = returnPlace ?? places.filter(({ layer }) => layer.isConnected).at(-1),
+  ): void {
     if (lost === undefined) return;
     const untilMs = awaited?.untilMs ?? performance.now() + REPLACEMENT_WAIT_MS;
     // A stand-in that is lost in turn does not end the wait for the first control.
