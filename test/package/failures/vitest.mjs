@@ -5,12 +5,14 @@ import { createIn, listTests } from '../failures/cases.mjs';
 
 const { beforeEach, describe, expect, test: base } = globalThis;
 
+// Not in `task.meta`, which Vitest sends to its reporter: with a function in it, the results of earlier tests get lost.
+const earlyChecks = [];
+
 const test = base.extend({
   early: [
-    async ({ task }, use) => {
-      task.meta.checks = [];
+    async ({ task: _task }, use) => {
       await use();
-      for (const check of task.meta.checks.splice(0)) check();
+      for (const check of earlyChecks.splice(0)) check();
     },
     { auto: true },
   ],
@@ -30,9 +32,9 @@ for (const each of listTests('vitest', import.meta.url)) {
       prepared = await before?.({ open: opener(task.context) });
     });
     test(title, { retry: retries, timeout: timeoutMs?.vitest ?? 60_000 }, async ({ task }) => {
-      const { context, meta, result } = task;
+      const { context, result } = task;
       const atTeardown = {
-        early: (check) => meta.checks.push(check),
+        early: (check) => earlyChecks.push(check),
         late: context.onTestFinished,
       };
       const attempt = result.retryCount;
