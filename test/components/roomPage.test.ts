@@ -52,14 +52,17 @@ test('a write leads to its messages, and a failover to its replay', async () => 
   await page.viewport(1280, 900);
 });
 
-test('a frozen leader and a partition show as the cause, live and in the replay', async () => {
+/** A follower's countdown starts from its last ping, so the room first runs for a few ticks. */
+async function openLeadersMenu() {
   const sim = await SimulatedPage.openAtFollower();
-  const openMenu = async () => {
-    await sim.until(() => sim.card(sim.leader.sid).element().dataset['state'] === 'LEADING');
-    await sim.click(sim.card(sim.leader.sid).getByTestId('server-menu'));
-  };
+  await sim.run(4_000);
+  await sim.click(sim.card(sim.leader.sid).getByTestId('server-menu'));
+  return sim;
+}
+
+test('a frozen leader shows as the cause, live and in the replay', async () => {
+  const sim = await openLeadersMenu();
   const { sid } = sim.leader;
-  await openMenu();
   await sim.click(byId('fault-freeze'));
   await sim.until(() => expect(byId('timeout').first().element()).toBeVisible());
   // The first election has not been watched, but the next is counting down.
@@ -72,8 +75,10 @@ test('a frozen leader and a partition show as the cause, live and in the replay'
   await sim.click(byId('heal'));
   await sim.until(() => byId('member').filter({ hasText: 'in sync' }).elements().length === 2);
   await sim.until(() => byId('faults').query() === null);
+});
 
-  await openMenu();
+test('a partition shows as the cause, live and in the replay', async () => {
+  const sim = await openLeadersMenu();
   await sim.click(page.getByRole('menuitem', { name: 'Partition…' }));
   await sim.click(byId('partition-confirm'));
   await sim.until(() => expect(byId('timeout').elements()).toHaveLength(2));
