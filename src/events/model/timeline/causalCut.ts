@@ -1,6 +1,10 @@
 /**
- * A consistent cut through recorded events: with each event it contains the earlier ones of the same server, and with
- * each receipt the sending, and with each accepted election connection its opening. A replay grows it step by step, so no step can show an effect without its cause. Pure.
+ * A consistent cut through recorded events. A replay grows the cut step by step, so no step can show an effect without
+ * its cause. Pure.
+ *
+ * Invariant: with each event, the cut contains the earlier events of the same server. With a receive event it contains
+ * the send event, and with an accepted election connection the event that dialled it. For example, adding server 2's
+ * receipt of a PROPOSAL also adds the leader's send event and everything that the leader did before sending.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -12,7 +16,10 @@ export class CausalCut {
   readonly #outside = new Map<ProbeRecord, Entry>();
   readonly #previous = new Map<Entry, Entry>();
   readonly #next = new Map<Entry, Entry>();
-  /** The opening of each accepted election connection. A vote is queued, and so counts as sent, before that. */
+  /**
+   * Maps each accepted election connection to the event that dialled it. A vote counts as sent when it is queued, which
+   * can be before its connection is dialled.
+   */
   readonly #dials = new Map<Entry, Entry>();
 
   /** Starts just before `entries`, which are in causal order. */
@@ -47,7 +54,10 @@ export class CausalCut {
     return this.#next.get(entry);
   }
 
-  /** Adds the event and its causes, and returns those that are new in order. Adds nothing if a cause `mustWait`. */
+  /**
+   * Adds the event and its causes, and returns the newly added entries in order of time. If `mustWait` is true for any
+   * cause that is not in the cut yet, adds nothing and returns null.
+   */
   add(entry: Entry, mustWait: (cause: Entry) => boolean): readonly Entry[] | null {
     const added = new Set(this.has(entry.record) ? [] : [entry]);
     for (const each of added) {

@@ -1,7 +1,14 @@
 /**
- * Merges the events of several servers into one order in which every cause comes before its effect. Each server's own
- * events keep their order, and a message is received after it was sent. Clock times that contradict this are corrected.
- * Pure.
+ * Merges the events of several servers into one order in which every cause comes before its effect. Clock times that
+ * contradict this order are corrected. Pure.
+ *
+ * Invariants:
+ * - Entries of one source keep their order. If a server logs a proposal and then acknowledges it, the ACK comes second
+ *   whatever the two timestamps say.
+ * - A message is received after it was sent. If the clocks say that a vote was sent at 100 ms and received at 98 ms,
+ *   the receive event moves to just after 100 ms.
+ * - `atMs` is strictly increasing, and `atMs >= clockMs`. Two events at 100 ms get 100 and 100.001, so a time
+ *   identifies at most one entry.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -78,7 +85,8 @@ function next(queues: readonly Queue[]): Queue {
     best = queue;
     bestMs = entry.clockMs;
   }
-  // If other queues went on first, the deadlocked events would all be moved behind theirs.
+  // Break a deadlock as soon as its events are the earliest. If the other queues advanced first, the deadlocked events
+  // would all be placed after the events of those queues.
   const isOverdue = (queue: Queue): boolean =>
     headMs(queue) < bestMs && waitsForItself(queue, queues);
   if (queues.some(isOverdue)) return breakDeadlock(queues.filter(isOverdue));

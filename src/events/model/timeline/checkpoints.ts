@@ -1,4 +1,15 @@
-/** Periodic snapshots of a state that is computed from events, so that a lookup replays only the events since the nearest one. Pure. */
+/**
+ * Periodic snapshots of a state that is computed from events, so that a lookup replays only the events since the
+ * nearest one. Pure.
+ *
+ * Invariants:
+ * - The first checkpoint is at count 0, so every lookup has a starting point. When the oldest 300 events are dropped,
+ *   the state after them becomes the checkpoint at 0.
+ * - A stored state is never modified. A lookup at count 300 copies the checkpoint at 256, and applies 44 events to the
+ *   copy.
+ * - A checkpoint keeps the effects of evicted events. If a write's events are evicted, later checkpoints still include
+ *   that write.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Explanation } from './explainer.ts';

@@ -1,6 +1,6 @@
 /**
- * Moves the news that a server has left in front of its effects. A server cannot report its own end, and a page often
- * hears of it only after the other servers have lost their connections and started to vote. Pure.
+ * Moves the report that a server has left to just before its effects. A server cannot report its own exit, and a page
+ * often learns of the exit only after the other servers have lost their connections and started to vote. Pure.
  */
 
 import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
@@ -9,15 +9,19 @@ import { isRoomFault, readProcessCommand } from '../../recording/recordedFaults.
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 
-/** A connection that broke longer than this before the news had another cause. */
+/** If a connection broke more than this long before a departure was reported, the departure did not cause the break. */
 export const MAX_NEWS_DELAY_MS = 3_000;
 /**
- * The limit if only a connection broke, and no events of the server show that it was silent afterwards. A leader also
- * closes connections when it drops a follower or steps down.
+ * Replaces `MAX_NEWS_DELAY_MS` when the only evidence is a broken connection, and no events of the server show that it
+ * was silent afterwards. The limit is shorter because a running leader also closes connections, when it drops a
+ * follower or steps down.
  */
 const MAX_UNCONFIRMED_DELAY_MS = 1_000;
 
-/** How its tab or process ended. Null if the event says nothing of that, or only that the server is silent. */
+/**
+ * Returns how a server's tab or process ended. Returns null for any other event, including a report that the server is
+ * silent.
+ */
 export const readDeparture = (event: ProbeEvent): 'closed' | 'crashed' | null =>
   event.type === 'presence' && (event.state === 'closed' || event.state === 'crashed')
     ? event.state
@@ -45,11 +49,17 @@ const findExpiredSession = (event: ProbeEvent): SessionId | null =>
     ? tryParseSessionId(event.parsed.client)
     : null;
 
-/** Whether a tab can hear of it after its effects. A room's fault of a process or session is reported by its server, once it is done. */
+/**
+ * Whether a tab can receive this event after the event's effects. That applies to departures, and to a room's faults
+ * that end a process or a session, because the affected server reports such a fault only after applying it.
+ */
 export const mayBeLate = (event: ProbeEvent): boolean =>
   isDeparture(event) || listEndedServers(event).length > 0 || findExpiredSession(event) !== null;
 
-/** The `down` events of peer links that were only connecting. No link broke then, so they date no departure. */
+/**
+ * Collects the `down` events of peer links that were still connecting. No working link broke in that case, so these
+ * events must not be used to date a departure.
+ */
 export class FailedAttempts {
   readonly records = new WeakSet<ProbeRecord>();
   readonly #connecting = new Set<string>();
@@ -63,7 +73,10 @@ export class FailedAttempts {
   }
 }
 
-/** A browser's clock is coarse, so a break and its news can have the same time. The break then counts as first. */
+/**
+ * Orders entries by clock time. A browser's clock is coarse, so a broken connection and the report of the departure can
+ * have the same time. The broken connection then comes first.
+ */
 const byTime = (one: Entry, other: Entry): number =>
   one.clockMs - other.clockMs || Number(isReport(one)) - Number(isReport(other));
 
@@ -76,7 +89,10 @@ const hasLeft = (reports: readonly Entry[] = []): boolean =>
 const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
   event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
 
-/** Moves the last of `faults` in front of a break. Each lists all active faults, so those before it must stay before it. */
+/**
+ * Moves the last of `faults` to just before `breakMs`. Each fault event lists all active faults, so their order must
+ * not change: earlier faults at or after `breakMs` move too.
+ */
 function backdateFaults(faults: readonly Entry[], breakMs: number): void {
   const late = faults.filter(({ clockMs }) => clockMs >= breakMs);
   if ((late.at(-1)?.clockMs ?? breakMs) - breakMs > MAX_NEWS_DELAY_MS) return;
@@ -93,9 +109,15 @@ export function backdateDepartures(
   for (const entry of entries) entry.clockMs = clockMsOf(entry.record);
   const breaks = new Map<Sid, { readonly atMs: number; readonly reports: Entry[] }>();
   const confirmed = new Set<Sid>();
-  /** A fault or their own failure has broken these servers' connections, so the later closing of their tabs has not. */
+  /**
+   * Servers whose connections were already closed by a fault or by their own failure. If such a server's tab closes
+   * later, that departure did not cause the breaks.
+   */
   const ended = new Set<number>();
-  /** A fault of a process leaves the tab's peer links up, so it has not caused the breaks of these servers. */
+  /**
+   * Servers whose peer link went down. A process fault leaves the tab's peer links up, so such a fault did not cause
+   * the breaks of these servers.
+   */
   const unlinked = new Set<Sid>();
   const faults: Entry[] = [];
   const sessionEndsMs = new Map<SessionId | null, number>();
@@ -138,7 +160,8 @@ export function backdateDepartures(
     const first = breaks.get(event.peer);
     if (first === undefined || entry.clockMs - first.atMs > MAX_NEWS_DELAY_MS) continue;
     const { atMs, reports } = first;
-    // The seat's next tab has arrived, so its own departure needs a new break.
+    // A new tab has taken the seat. The recorded break belongs to the previous tab, so it must not date the new tab's
+    // departure.
     if (
       event.type === 'presence' &&
       reports.some((each) => isOtherTabsDeparture(each, event.tab))
@@ -146,9 +169,10 @@ export function backdateDepartures(
       breaks.delete(event.peer);
       continue;
     }
-    // A seat without a state may also be the server's next tab.
+    // The departure is already reported. A later seat without a state may describe the server's next tab, so do not
+    // move it.
     if (event.type === 'seat' && hasLeft(reports)) continue;
-    // Outdated reports move too, or they would bring the server back.
+    // Move the outdated reports too. If they stayed after the departure, they would show the server as present again.
     reports.push(entry);
     if (!isDeparture(event)) continue;
     for (const [index, report] of reports.entries()) {

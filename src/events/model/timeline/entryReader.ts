@@ -14,7 +14,7 @@ import type { TimelineMessages } from './timelineMessages.ts';
 import { TxnLabels } from '../writes/txnLabels.ts';
 import { UndoLog } from './undoLog.ts';
 
-/** Number of entries between two saved contexts, and so the most that `rewindTo` reads again. */
+/** Number of entries between two saved contexts. `rewindTo` rereads at most this many entries. */
 const CONTEXT_INTERVAL_COUNT = 256;
 
 export class EntryReader {
@@ -34,7 +34,10 @@ export class EntryReader {
   readonly #initialContext: EventContext;
   #context: EventContext;
   #arrivalCount = 0;
-  /** Only a simulation is ever truncated, so only it fills these two. The context is the one after its entry. */
+  /**
+   * Saved contexts and the undo log are filled only for a simulation, because no other timeline is ever truncated. Each
+   * saved context is the state after the entry that is its key.
+   */
   readonly #savedContexts = new WeakMap<Entry, EventContext>();
   readonly #undoLog: UndoLog | null;
 
@@ -66,7 +69,7 @@ export class EntryReader {
     for (const [id, { atMs }] of this.#expiries) if (atMs < fromMs) this.#expiries.delete(id);
   }
 
-  /** Returns null if no view needs the event. `count` is the number of entries before it. */
+  /** Returns the event's entry, or null if no view needs the event. `count` is the number of earlier entries. */
   read(record: ProbeRecord, count: number): Entry | null {
     this.#messages.readClock(record);
     this.failedAttempts.read(record);
@@ -93,7 +96,7 @@ export class EntryReader {
     return entry;
   }
 
-  /** Continues after the last of these entries, from the newest saved context. */
+  /** Restores the context to its state after the last of `entries`, by rereading them from the newest saved context. */
   rewindTo(entries: readonly Entry[]): void {
     const at = entries.findLastIndex((entry) => this.#savedContexts.has(entry));
     const entry = entries[at];
@@ -104,11 +107,12 @@ export class EntryReader {
   }
 
   /**
-   * Events from one source arrive in order. Seats are a separate source, because a view reports the current seats
-   * before it receives past events. So is a tab's news of each other tab, which `backdateDepartures` may move.
+   * Returns the event's source. Events from one source arrive in order. Seats are a separate source, because a view
+   * reports the current seats before it receives past events. A tab's presence reports about each other tab are also a
+   * separate source, because `backdateDepartures` may move them.
    */
   #sourceOf({ sid, event, timeMs }: ProbeRecord): string {
-    // A room's faults are ordered by time alone, because a tab learns of earlier ones after it has joined.
+    // A room's faults are ordered by time alone, because a tab learns of earlier faults only after it has joined.
     if (isRoomFault(event)) return `fault ${timeMs}`;
     const isNews = event.type === 'presence' && event.byHand === undefined && sid !== 0n;
     if (isNews || event.type === 'seat') return `${sid} ${event.type} ${event.peer}`;

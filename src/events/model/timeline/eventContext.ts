@@ -1,4 +1,6 @@
-/** What earlier events contribute to the meaning of the next one: the membership, the leaders and recent messages. Pure. */
+/**
+ * Tracks the state that is needed to interpret the next event: the membership, the leaders and recent messages. Pure.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';

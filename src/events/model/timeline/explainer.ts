@@ -8,10 +8,10 @@ import { classifyMessageEvent } from './messages.ts';
 import type { NamedRecord } from '../../recording/film/clientNames.ts';
 import { weigh, type Weight } from './weights.ts';
 
-/** More than the past that one tab passes to another has of one server. */
+/** Presence reports to remember per server. This is more than an inherited past contains for one server. */
 const MAX_PRESENCE_COUNT = 100;
 
-/** `wordExplanation` in the narration has the words for it. */
+/** The evidence for an event. `wordExplanation` in the narration turns it into text. */
 export interface Explanation {
   readonly id: number;
   /** The server that reported the event. */
@@ -33,7 +33,10 @@ type Presence = Extract<RoomEvent, { type: 'presence' }>;
 export class Explainer {
   /** The last vote and the last packet that each server received from each other one. */
   #lastReceived = new Map<string, ProbeRecord>();
-  /** Each server's latest arrivals and departures. All tabs see the same, so only the first report gets a sentence. */
+  /**
+   * Each server's latest arrivals and departures. Every tab reports the same changes, so only the first report is
+   * explained.
+   */
   #presence = new Map<Sid, readonly Presence[]>();
   /** The `viewer peer` pairs that have lost contact. Both the loss and the recovery get a sentence. */
   #lostPeers = new Set<string>();
@@ -97,7 +100,8 @@ export class Explainer {
     const wasLost = this.#lostPeers.delete(pair);
     const known = this.#presence.get(peer) ?? [];
     const last = known.at(-1);
-    // A reopened tab reads one tab's whole past after another's, so the last report is not enough. Older films name no tab.
+    // A reopened tab reads the whole history of one tab and then of the next, so a duplicate can match any known
+    // report, not only the last. Older films have no tab ids, so for them only the last state is compared.
     const isKnown =
       tab === undefined || last?.tab === undefined
         ? last?.state === state

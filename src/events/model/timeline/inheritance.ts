@@ -1,4 +1,13 @@
-/** What a timeline with another tab's past must remember: its extent, and the ids that the page has shown already. Pure. */
+/**
+ * State for a timeline that has inherited another tab's past: where that past ends, and which explanation ids the page
+ * has already shown. Pure.
+ *
+ * Invariants:
+ * - An event that the past covers is not added again. If the past has server 2's events up to sequence 40, and server 2
+ *   later sends 35 to 45, only 41 to 45 are admitted.
+ * - An explanation keeps its id when the timeline is rebuilt. If the user has expanded the row with id 7, the same
+ *   event has id 7 afterwards. New ids start at `FIRST_INHERITED_ID`, so they cannot collide with it.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Sid } from '../../../core/wire/ids.ts';
@@ -7,19 +16,22 @@ import type { Entry } from './causalOrder.ts';
 import { isDeparture } from './departures.ts';
 import { originOf, witnessOf } from '../../recording/past/witness.ts';
 
-/** New rows and explanations count from here, so that they take no id of the timeline that is replaced. */
+/** The first id for new rows and explanations. It is high enough not to collide with ids of the replaced timeline. */
 export const FIRST_INHERITED_ID = 2 ** 28;
-/** Two tabs record the same fault within this time. */
+/** Two tabs' records of the same command count as one fault if they are less than this far apart. */
 const SAME_FAULT_MS = 2_000;
 
-/** A seat's latest tab, and where the past ends in the events of its page and of its server, which arrive interleaved. */
+/**
+ * Where the inherited past ends for one seat. `tab` is the seat's latest tab. `room` is the last inherited event of its
+ * page, and `server` the last of its server. Both are needed because the two streams arrive interleaved.
+ */
 interface SeatEnd {
   readonly tab?: string;
   readonly room?: ProbeRecord;
   readonly server?: ProbeRecord;
 }
 
-/** Equal for two copies of an event, and for two tabs' reports of the same fault or departure. */
+/** Returns a key that is equal for two copies of an event, and for two tabs' reports of the same fault or departure. */
 function keyOf({ sid, sequence, timeMs, event }: ProbeRecord): string {
   if (event.type === 'deed') return `fault ${event.command}`;
   if (event.type === 'presence' && event.tab !== undefined && isDeparture(event))
@@ -49,8 +61,9 @@ export class Inheritance {
   }
 
   /**
-   * False for an event that the past covers. A server whose link comes up late still sends its earlier events and faults.
-   * The past covers nothing of a seat's next tab, which counts from 1 again and may have another machine's clock.
+   * Returns false for an event that the inherited past already covers. Such duplicates occur because a server whose
+   * link comes up late still sends its earlier events and faults. Events of a seat's next tab are never duplicates:
+   * that tab numbers its events from 1 again, and may use another machine's clock.
    */
   admit(record: ProbeRecord, self: number): boolean {
     const { sid, sequence, timeMs, event } = record;
@@ -65,7 +78,8 @@ export class Inheritance {
     }
     if (sequence === 0) return !isRoomFault(event) || timeMs >= this.#handoverMs;
     const last = isOfWitness ? undefined : this.#ends.get(sid)?.[stream];
-    // The time tells the two tabs apart if the past does not name the earlier one.
+    // If the past has no id for the seat's earlier tab, only the time shows that a low sequence number belongs to a new
+    // tab.
     return last === undefined || sequence > last.sequence || timeMs > last.timeMs;
   }
 
@@ -74,7 +88,10 @@ export class Inheritance {
     this.#ends.set(sid, (end?.tab ?? tab) === tab ? { ...end, tab } : { tab });
   }
 
-  /** A row of Events stays open only while its explanation keeps its id. */
+  /**
+   * Remembers the explanation ids of `entries`, because a row in the Events panel stays expanded only while its id is
+   * unchanged.
+   */
   keepIdsOf(entries: readonly Entry[]): void {
     for (const { record, why, atMs } of entries) {
       if (why === null) continue;
@@ -83,7 +100,9 @@ export class Inheritance {
     }
   }
 
-  /** Returns each id only once. */
+  /**
+   * Returns the id that the event's explanation had in the replaced timeline, if any. Each id is returned only once.
+   */
   takeFormerId(record: ProbeRecord): number | undefined {
     const candidates = this.#formerIds.get(keyOf(record)) ?? [];
     const timeMs = record.timeMs + (originOf(record)?.offsetMs ?? 0);

@@ -7,14 +7,14 @@ import type { Timeline } from './timeline.ts';
 const MIN_HISTORY_MS = 1_000;
 
 /**
- * When this tab's server started, if the room is older than that. Null otherwise. Of the time before, the tab has only
- * what the servers that are still running remember: no single writes, and nothing from tabs that have closed. A tab that
- * has inherited the room's past knows as much as if it had joined where that past starts.
+ * Returns when this tab's server started, or null if the room is no older than that server. For earlier times, the tab
+ * knows only what the running servers remember: no individual writes, and nothing from tabs that have closed. A tab
+ * that has inherited the room's past counts as having joined where that past starts.
  */
 export function findJoinMs({ explained, self, isLab, inheritance }: Timeline): number | null {
   if (inheritance !== null) return inheritance.joinMs === -Infinity ? null : inheritance.joinMs;
   if (isLab || self === 0) return null;
-  // Earlier faults are recorded under this tab's id too.
+  // Skip faults, because faults from before the tab joined are also recorded under this tab's id.
   const own = explained.find(
     ({ record }) => Number(record.sid) === self && !isRoomFault(record.event),
   );

@@ -1,11 +1,14 @@
-/** Tells a busy tab from a lost one. A second without a keep-alive is reported as silence, but proves nothing. Pure. */
+/**
+ * Distinguishes a busy tab from a lost tab. A tab is reported as silent after one second without a keep-alive, but the
+ * keep-alive may only be late. Pure.
+ */
 
 import type { Entry } from './causalOrder.ts';
 
-/** The reports of a silent tab after which its peer link was not given up, or not yet. */
+/** Returns the `silent` reports that were not followed by the peer link going down, at least so far. */
 export function findLateKeepAlives(entries: readonly Entry[]): ReadonlySet<Entry> {
   const late = new Set<Entry>();
-  /** The open report of each `viewer peer` pair. */
+  /** The latest unresolved `silent` report of each `viewer peer` pair. */
   const reports = new Map<string, Entry>();
   for (const entry of entries) {
     const { sid, event } = entry.record;

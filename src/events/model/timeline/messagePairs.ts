@@ -1,4 +1,12 @@
-/** Pairs the send and receive events of each message. They come from two servers, in any order. Pure. */
+/**
+ * Pairs the send and receive events of each message. The two events come from different servers, in any order. Pure.
+ *
+ * Invariants:
+ * - A row has at most one send event and one receive event, and both have the same key. If a server sends the same vote
+ *   twice and only one copy arrives, there are two rows, and one of them has no receive event.
+ * - Only a row with exactly one known end waits for a partner. If a receive event is read first, its row waits until
+ *   the send event fills it, and no later event can join that row.
+ */
 
 import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
 import { SUSPECT_ZXID } from '../../../core/wire/ids.ts';
@@ -13,19 +21,20 @@ import { SLOW_VOTE_MS } from '../../recording/slowMotion.ts';
 const MAX_VOTE_FLIGHT_MS = 4_000;
 
 /**
- * Votes are repeated, and a packet without a zxid, such as UPTODATE, can have the same key on a later connection. If such a
- * message seems to have arrived this long before it was sent, those are two messages.
- * Clocks that differ by more are corrected from the other packets.
+ * How long a message that can recur may appear to arrive before it was sent. Votes are repeated, and a packet without a
+ * zxid, such as UPTODATE, can have the same key on a later connection. If the receive event is earlier than this
+ * allows, the two events belong to different messages. Larger clock differences are corrected using the other packets.
  */
 const MAX_EARLY_MS = 1_000;
 
 /**
- * A vote that seems to have arrived before it was sent is this much less likely than one that took as long. In slow motion,
- * the next copy of a vote can be sent sooner after an arrival than the real one was before it.
+ * The penalty for pairing a vote so that it appears to arrive before it was sent. Pairing normally picks the nearest
+ * event in time, but in slow motion the nearest send event can be the vote's next copy. Suppose a vote is sent at 0 ms,
+ * arrives at 1,750 ms and is resent at 1,850 ms. The resend counts as 100 * 50 = 5,000 ms away, so the first copy wins.
  */
 const EARLY_VOTE_WEIGHT = 50;
 
-/** Only the disconnects around a tab's reopening matter. */
+/** Number of recent disconnects to remember. Pairing needs only those around the time when a tab is reopened. */
 const MAX_DROP_COUNT = 64;
 const MAX_START_COUNT = 32;
 
@@ -42,11 +51,14 @@ export class MessagePairs {
   readonly #unpaired = new Map<string, MessageRow[]>();
   /** The latest starts of each server, oldest first. */
   readonly #starts = new Map<bigint, readonly ProbeRecord[]>();
-  /** The first known event of each server. What it sent before that is unknown. */
+  /** The first known event of each server. Messages that the server sent before that event were not recorded. */
   readonly #firsts = new Map<bigint, ProbeRecord>();
   /** The latest events in which a leader has dropped a learner, or a learner has lost its leader. */
   #drops: readonly { readonly record: ProbeRecord; readonly peer: bigint }[] = [];
-  /** `<receiver> <sender>` of packets that seem to have arrived before their sender started. A later drop can disprove such a pair. */
+  /**
+   * The `<receiver> <sender>` pairs with a packet that appears to have arrived before its sender started. If the
+   * receiver later reports that it lost the sender, the pairing may be wrong and must be redone.
+   */
   readonly #earlyPairs = new Set<string>();
 
   #hasBeenSlowed = false;
@@ -77,13 +89,14 @@ export class MessagePairs {
     timeOf: (record: ProbeRecord) => number,
   ): PairingResult {
     const unpaired = this.#unpaired.get(key);
-    // A reopened tab repeats the first messages of its predecessor, whose own events are gone. Pairing such a message
-    // with the old receipt would move all that the receiver did since then to after the reopening.
+    // A reopened tab sends the same first messages as the seat's previous tab, whose send events are gone. Pairing a
+    // new send event with the old receive event would move everything that the receiver did since then to after the
+    // reopening.
     const isOfPredecessor = (sent: ProbeRecord, received: ProbeRecord): boolean => {
       const start = this.#starts.get(sent.sid)?.findLast(({ timeMs }) => timeMs <= sent.timeMs);
       if (start?.event.type !== 'loaded') return false;
       const hasRunBefore = start.event.snapshot !== null;
-      // A wiped server has no snapshot either, but does not trust its empty disk.
+      // A start without a snapshot is a first run, unless the server was wiped. A wiped server reports `SUSPECT_ZXID`.
       if (!hasRunBefore && start.event.zxid !== SUSPECT_ZXID) return false;
       if (hasRunBefore && timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
       // After a quick reload or a wipe, the gap could be clock skew. But a packet cannot arrive on a connection that
@@ -99,7 +112,8 @@ export class MessagePairs {
         )
       );
     };
-    // In slow motion, a vote can be in flight when this page's record of its sender begins.
+    // In slow motion, a vote can already be in flight when this page starts to record the sender's events. The vote's
+    // send event is then missing, and its receive event must not be paired with a later copy.
     const mayPrecedeRecord = (sent: ProbeRecord, received: ProbeRecord): boolean =>
       kind === 'vote' &&
       this.#hasBeenSlowed &&
@@ -157,7 +171,7 @@ export class MessagePairs {
   }
 }
 
-/** The other end of the quorum connection that ends with this event. */
+/** Returns the peer whose quorum connection ends with this event, or null if the event ends no such connection. */
 function findDroppedPeer(event: ProbeEvent): bigint | null {
   if (event.type === 'learnerDropped') return event.learner;
   return event.type === 'state' && event.cause.kind === 'leaderLost' ? event.cause.leader : null;
@@ -187,7 +201,8 @@ function closest(
     if (kind === 'vote' && flightMs >= MAX_VOTE_FLIGHT_MS) continue;
     const distanceMs =
       Math.abs(flightMs) * (kind === 'vote' && flightMs < 0 ? EARLY_VOTE_WEIGHT : 1);
-    // A partition can hold a copy for any time. That explains the arrival better than a clock that is so far off.
+    // A partition can delay a vote for any length of time. If an earlier copy is still unpaired, that copy explains the
+    // arrival better than a clock error of this size.
     const isUnlikely = kind === 'vote' && distanceMs >= MAX_VOTE_FLIGHT_MS;
     if (isUnlikely && hasCopyBefore(row.received ?? record)) continue;
     if (distanceMs >= bestMs) continue;

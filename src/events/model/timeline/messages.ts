@@ -80,7 +80,10 @@ export function classifyMessageEvent(record: ProbeRecord): MessageEnd | null {
   return { kind, from, to, end, key };
 }
 
-/** Returns the other server's sid. Older films leave it out of a learner's first packet, which names it. */
+/**
+ * Returns the other server's sid. Older films omit the sid from the event of a learner's first packet, so it is read
+ * from the payload.
+ */
 function peerOf(event: MessageEvent): number {
   if (event.peer >= 0n || event.topic !== 'packet') return Number(event.peer);
   return Number(findIntroducedSid(event.packetType, event.data) ?? event.peer);

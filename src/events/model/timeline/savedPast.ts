@@ -1,4 +1,7 @@
-/** A room's past for a file: what a new tab inherits, without the limits on its size, and for a reader who has no tab. Pure. */
+/**
+ * Saves a room's past for a file, and opens it again. The content is what a new tab would inherit, but it has no size
+ * limits and its reader has no tab in the room. Pure.
+ */
 
 import { sid } from '../../../core/wire/ids.ts';
 import { Inheritance } from './inheritance.ts';
@@ -16,7 +19,7 @@ export const writeSavedPast = (
   hasValues: boolean,
 ): Sliced<readonly Uint8Array[]> => writeTimeline(timeline, hasValues, () => true);
 
-/** Null if any part is invalid. */
+/** Builds a timeline from a saved past. Returns null if any part is invalid. */
 export function openSavedPast(parts: readonly Uint8Array[], saver: Saver): Timeline | null {
   const past = finish(readPast(parts, Infinity));
   if (past === null) return null;
@@ -33,7 +36,8 @@ export function openSavedPast(parts: readonly Uint8Array[], saver: Saver): Timel
   const add = (record: MaybeInherited, missedCount: number): void =>
     timeline.add({ sid: record.sid, records: [record], missedCount });
   for (const { record, witness, offsetMs, sleptMs, missedCount } of past.events) {
-    // A fault's sentence says "You" if the record is of the server whose user caused it.
+    // The narration says "You" for a fault recorded under the id of the server whose user caused it. The reader of a
+    // file caused no fault, so record faults under id 0.
     const reporter = isRoomFault(record.event) ? sid(0) : record.sid;
     add({ ...record, sid: reporter, origin: { witness, offsetMs, sleptMs } }, missedCount);
   }

@@ -1,6 +1,7 @@
 /**
- * What a room's `seat` events say about every moment: who only watched, and whether slow motion was in effect. It is kept
- * apart from the entries, because old `seat` events are evicted long before the elections that they describe. Pure.
+ * Tracks, for every moment, which seats were watch-only guests and whether slow motion was on. This history is stored
+ * separately from the entries, because old `seat` events are evicted long before the elections that they describe.
+ * Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -24,7 +25,10 @@ const findChange = (changes: readonly Change[], atMs: number): Change | undefine
 export class SeatHistory {
   hasHadWatchers = false;
   readonly #self: number;
-  /** By seat. A seat that a watcher has left can go to another kind of observer. */
+  /**
+   * When each seat was held by a watcher. This can change, because another kind of observer can take the seat after a
+   * watcher leaves.
+   */
   readonly #watching = new Map<number, readonly Change[]>();
   #slowMotion: readonly Change[] = [];
 
@@ -48,13 +52,19 @@ export class SeatHistory {
     return findChange(this.#slowMotion, atMs)?.isOn ?? false;
   }
 
-  /** A tab gets events from before it has met their server, so a seat's first record also holds for earlier times. */
+  /**
+   * Whether the seat was held by a watcher at `atMs`. A tab also receives events from before it first saw their server,
+   * so a seat's first record applies to earlier times too.
+   */
   isWatcher(sid: number, atMs: number): boolean {
     const changes = this.#watching.get(sid) ?? [];
     return (findChange(changes, atMs) ?? changes[0])?.isOn ?? false;
   }
 
-  /** Whether the event comes from or is about a watcher other than `except`. A fault never counts, whoever it is for. */
+  /**
+   * Whether the event comes from or is about a watcher other than `except`. Always false for a fault, whichever server
+   * it targets.
+   */
   concernsWatcher(
     { record, atMs }: Pick<Entry, 'record' | 'atMs'>,
     except = witnessOf(record, this.#self),
@@ -63,7 +73,8 @@ export class SeatHistory {
     if (!this.hasHadWatchers || event.type === 'deed') return false;
     const isOther = (id: bigint | undefined): boolean =>
       Number(id) !== except && this.isWatcher(Number(id), atMs);
-    // This page's view of the room holds even if it only watches, and a watcher can be the first to see a voter leave.
+    // Keep a room event that a watcher merely reports. This page's view of the room is valid even if the page only
+    // watches, and a watcher can be the first to see a voter leave.
     const isOnlyWitness =
       event.topic === 'room' &&
       (Number(sid) === witnessOf(record, this.#self) || isDeparture(event));

@@ -9,11 +9,17 @@ import { findIndexAtTime } from './rows.ts';
 import type { Timeline } from './timeline.ts';
 import { LISTED_TXN_COUNT, REPLAYABLE_TXN_COUNT, type Sliced } from '../../recording/past/past.ts';
 
-/** Enough for all replayable transactions of seven voters. */
+/** Maximum number of write events to keep for replays. This covers all replayable transactions with seven voters. */
 const MAX_REPLAY_EVENT_COUNT = 3_000;
-/** A replay finds the cause of a change of role in the leader's quorum checks before it. */
+/**
+ * Quorum checks are kept for this long before a role change, because a replay uses them to find the cause of the
+ * change.
+ */
 const CHECKS_MS = 30_000;
-/** Before the replayable transactions, the logs advance in steps of this many. */
+/**
+ * For writes too old to replay, only one `flushed` and one `applied` event per server is kept for each this many
+ * transactions.
+ */
 const LOG_STEP_TXN_COUNT = 10;
 const SLICE_ENTRY_COUNT = 2_000;
 
@@ -32,7 +38,7 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
     const { event } = entry.record;
     if (event.type === 'seat') return isNewRole(event.peer, event.seat);
     if (event.topic === 'packet' && isHeartbeat(event)) return false;
-    // An audience's events would crowd out the room's.
+    // Leave out most events of watch-only guests. A large audience would otherwise use up the size limit.
     return isOfVisit(entry) || !seats.concernsWatcher(entry);
   });
   const ofWrites = yield* filterInSlices(entries, isOfWrite);
@@ -66,7 +72,10 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
   return { entries: selected, thinnedUntilMs };
 }
 
-/** The last seats and faults among the dropped entries, which still hold where the past starts. */
+/**
+ * Returns the last event of each seat and the last fault event among `dropped`. They describe the state at the start of
+ * the past.
+ */
 export function selectOpening(dropped: readonly Entry[]): readonly Entry[] {
   const opening = new Map<bigint | 'faults', Entry>();
   for (const entry of dropped) {
@@ -80,13 +89,19 @@ export function selectOpening(dropped: readonly Entry[]): readonly Entry[] {
 const isOfWrite = ({ record: { event } }: Entry): boolean =>
   !isRare(event) && event.type !== 'seat';
 
-/** What Events and replays show of a watch-only guest: that it came or left, and the writes that it forwarded. */
+/**
+ * Whether the Events panel or a replay needs this event of a watch-only guest: its arrival, its departure or a write
+ * that it forwarded.
+ */
 const isOfVisit = ({ record: { event }, why }: Entry): boolean =>
   (event.type === 'presence' && why !== null) ||
   event.type === 'learnerRegistered' ||
   (event.topic === 'packet' && event.packetType === PacketType.REQUEST);
 
-/** Most `seat` events differ from the previous one only in their zxids. */
+/**
+ * Returns a filter that accepts a `seat` event only if the seat's role or status changed. Most `seat` events change
+ * only zxids.
+ */
 function trackRoles(): (peer: bigint, seat: SeatView | null) => boolean {
   const roles = new Map<bigint, string>();
   return (peer, seat) => {
@@ -100,7 +115,10 @@ function trackRoles(): (peer: bigint, seat: SeatView | null) => boolean {
   };
 }
 
-/** A write's row needs its proposal, its commit, one `applied`, and both ends of one PROPOSAL for the label. */
+/**
+ * Returns a filter for the events that a write's row needs: its proposal, its commit, one `applied` event, and both
+ * ends of one PROPOSAL message for the label.
+ */
 function trackListedEvents(): (entry: Entry) => boolean {
   const firsts = new Map<string, object>();
   return ({ row, record: { event } }) => {

@@ -1,6 +1,13 @@
 /**
  * Merges the events of several servers into one chronological order and computes the state at any moment. The events
  * can come from a live room, a simulation or a recording. Pure.
+ *
+ * Invariants:
+ * - Pending events are ordered before any entry or row is read. If a late batch has an event at 90 ms and the stored
+ *   entries reach 100 ms, the next read removes the entries from 90 ms on and orders them again with the new event. An
+ *   entry's `atMs` can therefore change.
+ * - `version` increases with every `add`, `truncate` and `replaceWith`. For example, `notable` is cached for one
+ *   version, and is computed again after the next batch.
  */
 
 import { countLeading } from '../../../core/base/binarySearch.ts';
@@ -39,7 +46,7 @@ export interface Batch {
 export interface TimelineOptions {
   /** The id of the viewing page's own server. Its clock is the reference for all times. */
   readonly self: number;
-  /** The membership to assume until a server reports one. Older films and text logs never do. */
+  /** The membership to assume until a server reports one. Older films and text logs contain no such report. */
   readonly membership: Membership;
   readonly capacityCount?: number;
   /** A simulation has a single clock, and its events arrive in the order in which they happened. */
@@ -98,14 +105,15 @@ export class Timeline {
     this.#reader = new EntryReader(context, messages, isLab);
     this.labels = this.#reader.labels;
     this.#tracks = new TimelineTracks(new EnsemblePicture(self, isLab, membership), capacityCount, {
-      // The lab must know which events it can still undo, and only `thinnedUntilMs` says that.
+      // The lab must know which events it can still undo. Only `thinnedUntilMs` records that, and evicting pings alone
+      // does not advance it.
       evictsPingsFirst: !isLab,
       clockMs: messages.clockMs,
       isReused: (zxid, timeMs) => this.labels.countEarlierUses(zxid, timeMs) > 0,
       messageEvicted: (row) => messages.forget(row),
       thinnedUntil: (fromMs) => {
         messages.dropFreshUntil(fromMs);
-        // The lab can be rewound, and its runs are bounded.
+        // The lab keeps all labels, because it can be rewound. Its runs are bounded, so the labels cannot grow forever.
         const oldest = isLab ? undefined : this.#tracks.commits.find(({ atMs }) => atMs >= fromMs);
         if (oldest !== undefined) this.labels.forgetBefore(oldest.zxid);
       },
@@ -191,7 +199,7 @@ export class Timeline {
     return this.#tracks.explained;
   }
 
-  /** The explained entries that can be the room's news: all but those that concern the watchers of other tabs. */
+  /** The explained entries that matter to the whole room. Entries about watchers in other tabs are left out. */
   get notable(): readonly Entry[] {
     if (!this.seats.hasHadWatchers) return this.explained;
     if (this.#notable?.version !== this.#version) {
@@ -215,7 +223,10 @@ export class Timeline {
     return { endsAtMs: endsAtMs + this.#messages.clocks.offsetMsOf(record), timeoutMs };
   }
 
-  /** Like {@link localize}, for a learner's wait. Null if it counts from a packet after which pings have been evicted. */
+  /**
+   * Like {@link localize}, for a learner's wait for its leader. Returns null if pings have been evicted since the
+   * packet that started the wait, because an evicted ping may have restarted the timeout.
+   */
   localizeWait(wait: ReportedTimeout | null): Timeout | null {
     const local = wait && this.localize(wait);
     const { pingsFromMs, thinnedUntilMs } = this.#tracks;
@@ -224,7 +235,10 @@ export class Timeline {
       : null;
   }
 
-  /** The event's time of day by the viewer's clock. The times that servers record would be out of order if their clocks differ. */
+  /**
+   * Returns the event's time of day by the viewer's clock. The servers' own wall times would be out of order if their
+   * clocks differ.
+   */
   wallTimeOf(record: ProbeRecord): number {
     const lagMs = this.self === 0 ? null : this.#messages.clocks.ownLagMsAt(record);
     if (lagMs === null) return record.wallTimeMs;
@@ -296,7 +310,7 @@ export class Timeline {
       this.#reader.undo(record);
       if (row?.type !== 'message') continue;
       if (row.atMs < fromMs && end === 'received') {
-        // It gets a new row, so that the views draw it again.
+        // The message's arrival was undone. Give the message a new row, so that the views draw it again.
         const inFlight = { ...row, received: null };
         if (this.#tracks.replaceMessage(row, inFlight))
           this.#messages.putBackInFlight(row, inFlight);
@@ -369,7 +383,7 @@ export class Timeline {
     return reasons.reverse();
   }
 
-  /** The time of the next event or decision in that direction; null if there is none. */
+  /** Returns the time of the nearest entry of kind `by` in the direction `way`, or null if there is none. */
   step(atMs: number, way: 'next' | 'back', by: keyof typeof STEP_STOPS): number | null {
     this.#orderPending();
     const shows = (entry: Entry): boolean =>
@@ -382,7 +396,10 @@ export class Timeline {
     return found?.atMs ?? null;
   }
 
-  /** Orders the pending events. They arrive slightly late, so stored events from the same period are reordered too. */
+  /**
+   * Orders the pending events. Events arrive slightly late, so stored events from the same period are reordered with
+   * them.
+   */
   #orderPending(): void {
     if (this.#pending.length === 0) return;
     const { failedAttempts } = this.#reader;

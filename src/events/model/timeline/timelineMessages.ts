@@ -1,4 +1,10 @@
-/** Makes a timeline's message rows from the events at both ends, and estimates the servers' clocks from them. Pure. */
+/**
+ * Builds a timeline's message rows from send and receive events, and uses those events to estimate the servers' clock
+ * offsets. Pure.
+ *
+ * Invariant: no two rows share an id, even after messages are paired again. If new clock offsets split a message into
+ * two rows, the first keeps the id and the second gets a new id.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Entry } from './causalOrder.ts';
@@ -93,7 +99,10 @@ export class TimelineMessages {
     return fresh;
   }
 
-  /** A hidden page never calls `takeFresh`. */
+  /**
+   * Forgets the fresh messages before `fromMs`. A hidden page never calls `takeFresh`, so they would otherwise
+   * accumulate.
+   */
   dropFreshUntil(fromMs: number): void {
     for (const row of this.#fresh) if (row.atMs < fromMs) this.#fresh.delete(row);
   }

@@ -1,4 +1,9 @@
-/** A page's timeline, as the source and the destination of a room's past. Pure. */
+/**
+ * Exports a page's timeline as a past for a new tab, and imports another tab's past into the timeline. Pure.
+ *
+ * Invariant: the views never see a partly imported past. The import builds a second timeline and swaps it in as its
+ * last step. For example, a view that is drawn between two slices still shows only this tab's own events.
+ */
 
 import { Membership } from '../../recording/membership.ts';
 import type { Entry } from './causalOrder.ts';
@@ -30,7 +35,9 @@ export class TimelinePast {
     this.#inherited = inherited;
   }
 
-  /** The number of commits that it can pass on. It is lower in a tab that was frozen or offline. */
+  /**
+   * Counts the commits that this tab can pass on, up to `LISTED_TXN_COUNT`. A tab that was frozen or offline has fewer.
+   */
   countCommits(): number {
     let count = 0;
     for (const { record } of this.#timeline.explained)
@@ -42,14 +49,19 @@ export class TimelinePast {
     return writeTimeline(this.#timeline, hasValues);
   }
 
-  /** Returns false if the parts are invalid. The timeline stays as it is until the last slice. */
+  /**
+   * Imports another tab's past. Returns false if the parts are invalid. The timeline is unchanged until the last slice.
+   */
   *take(parts: readonly Uint8Array[], handover: Handover): Sliced<boolean> {
     const past = yield* readPast(parts);
     if (past !== null) yield* this.#inherit(past, handover);
     return past !== null;
   }
 
-  /** An event's meaning depends on the earlier ones, so all are read again, into a second timeline. */
+  /**
+   * Reads the inherited events and this tab's own into a second timeline, because an event's meaning depends on earlier
+   * events.
+   */
   *#inherit(past: Past, handover: Handover): Sliced<void> {
     const own = this.#timeline;
     const toOwnClock = (timeMs: number | null): number => (timeMs ?? -Infinity) + handover.shiftMs;
@@ -78,7 +90,8 @@ export class TimelinePast {
     let events: readonly MergedEvent[] = [];
     do {
       yield* addInSlices(rebuilt, events);
-      // A full timeline has no room for the past, and only its checkpoints know what the evicted events did.
+      // Give up if this tab's timeline has already been thinned. It has no room for the past, and the effects of its
+      // evicted events exist only in its checkpoints, which the rebuilt timeline lacks.
       if (own.thinnedUntilMs > -Infinity) return;
       events = takeArrived();
     } while (events.length > SLICE_EVENT_COUNT);
@@ -107,7 +120,7 @@ function buildHeader(
   };
 }
 
-/** `fits` replaces the limits of what one tab sends to another. */
+/** Encodes the timeline's past as parts. Pass `fits` to override the size limits that apply between tabs. */
 export function* writeTimeline(
   timeline: Timeline,
   hasValues: boolean,
@@ -138,7 +151,7 @@ const byArrival = (one: Entry, other: Entry): number => one.arrival - other.arri
 function addAll(timeline: Timeline, events: readonly MergedEvent[]): void {
   for (const { record, missedCount, wallOffset } of events)
     timeline.add({ sid: record.sid, records: [record], missedCount, wallOffset });
-  // This also orders them. Old messages must not be animated.
+  // Discard the fresh messages, because old messages must not be animated. The call also orders the added events.
   timeline.takeFresh();
 }
 
@@ -149,7 +162,7 @@ function* addInSlices(timeline: Timeline, events: readonly MergedEvent[]): Slice
   }
 }
 
-/** Otherwise the first drawing would read all events at once. */
+/** Computes the checkpoints in slices. Otherwise the first render would have to read all events at once. */
 function* computeCheckpoints(timeline: Timeline): Sliced<void> {
   for (const { atMs } of timeline.entries.filter((_, at) => at % (4 * SLICE_EVENT_COUNT) === 0)) {
     timeline.pictureAt(atMs);

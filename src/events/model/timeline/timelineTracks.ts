@@ -1,4 +1,15 @@
-/** Stores a timeline's entries in order of time, with the lists and checkpoints derived from them, up to a capacity. Pure. */
+/**
+ * Stores a timeline's entries in order of time, with the lists and checkpoints derived from them, up to a capacity.
+ * Pure.
+ *
+ * Invariants:
+ * - `entries`, `rows`, `explained`, `commits` and `gaps` are sorted by `atMs`, so they can be binary searched. To
+ *   insert an event at 90 ms, the caller first removes everything from 90 ms on, and then appends it all again.
+ * - A message has one row, at the time of its send event if that is known. A PROPOSAL sent at 10 ms and received at 12
+ *   ms has two entries, and one row at 10 ms.
+ * - Checkpoint counts are positions in `entries`, so every removal also updates the checkpoints. If 100 of the first
+ *   256 entries are evicted, the checkpoint at 256 moves to 156.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
@@ -42,11 +53,13 @@ interface TracksOwner {
 const SLACK_FRACTION = 1 / 2;
 /** Extra capacity for old rows of rare events, as a fraction of the total capacity. */
 const RARE_FRACTION = 1 / 4;
-/** When old pings are evicted, those among this many of the newest rows stay, as a fraction of the capacity. */
+/** The number of newest rows whose pings are not evicted, as a fraction of the capacity. */
 const PING_FRACTION = 1 / 4;
 /** Number of events to store per row. A message has two events, and some events have no row. */
 const EVENTS_PER_ROW_COUNT = 3;
-/** The interval at which old quorum checks are kept. Each holds on to a checkpoint of the whole state. */
+/**
+ * The interval at which old quorum checks are kept. Each kept check can keep a checkpoint of the whole state in memory.
+ */
 const OLD_CHECK_INTERVAL_MS = 60_000;
 
 export class TimelineTracks {
@@ -61,7 +74,7 @@ export class TimelineTracks {
   readonly logs = new Checkpoints(new TxnLogs(this.epochStarts));
   forgottenCount = 0;
   thinnedUntilMs = -Infinity;
-  /** Earlier pings have been evicted. */
+  /** Pings before this time have been evicted. */
   pingsFromMs = -Infinity;
   readonly #capacityCount: number;
   readonly #owner: TracksOwner;
@@ -133,7 +146,10 @@ export class TimelineTracks {
     }
   }
 
-  /** Enforces the capacity. Evicts pings and then per-write events, so that an idle room keeps its writes, and a busy one its elections. */
+  /**
+   * Enforces the capacity. Evicts pings first, so that an idle room keeps its writes. Then evicts per-write events, so
+   * that a busy room keeps its elections.
+   */
   #evictOldEvents(): void {
     const rowCount = this.rows.length;
     const capacity = this.#capacityCount;
@@ -154,7 +170,7 @@ export class TimelineTracks {
     );
     this.pingsFromMs = fromMs;
     const lasting = selectLasting(this.entries, fromMs);
-    // The event after a gap is its only record.
+    // Keep a ping that follows missing events, because its entry is the only record of that gap.
     const isIdle = (entry: Entry): boolean =>
       entry.atMs < fromMs &&
       entry.missed === null &&
@@ -168,7 +184,10 @@ export class TimelineTracks {
     );
   }
 
-  /** Evicts what does not stay. The checkpoints keep the effects of the events before `fromMs`. */
+  /**
+   * Evicts the rows and entries that `rowStays` and `stays` reject. The checkpoints keep the effects of the events
+   * before `fromMs`.
+   */
   #evict(
     fromMs: number,
     rowStays: (row: TimelineRow) => boolean,
@@ -178,7 +197,7 @@ export class TimelineTracks {
       if (row.type === 'message' && !rowStays(row)) this.#owner.messageEvicted(row);
     this.rows = this.rows.filter(rowStays);
     for (const checkpoints of [this.pictures, this.logs]) {
-      // Replays the events that are about to go, in case no view has asked for them.
+      // Compute checkpoints over the events before they are evicted, in case no view has caused that yet.
       checkpoints.stateAfter(this.entries, findIndexAtTime(this.entries, fromMs));
       checkpoints.thin(this.entries, stays);
     }
@@ -229,7 +248,10 @@ export class TimelineTracks {
   }
 }
 
-/** The rare events, with only a few of the leader's periodic quorum checks: the first after any other event, and one a minute. */
+/**
+ * Returns the entries before `beforeMs` that survive thinning, which are the rare events. Of the leader's periodic
+ * quorum checks, only the first after any other rare event and one per minute survive.
+ */
 function selectLasting(entries: readonly Entry[], beforeMs: number): ReadonlySet<Entry> {
   let checkedAtMs = -Infinity;
   const lasting = entries

@@ -1,4 +1,10 @@
-/** Remembers how to revert what reading an event changed, for as long as the event is kept. Pure. */
+/**
+ * Records how to revert the changes made while reading an event. The undo steps are kept for as long as the event is.
+ * Pure.
+ *
+ * Invariant: an event's steps run in reverse order. If an event changes a value from 1 to 2 and then to 3, undoing the
+ * event restores 2 and then 1.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 
