@@ -24,7 +24,7 @@ const toSortedIds = (sids: Sids): readonly number[] =>
 export class Membership {
   /** The active voters' ids in ascending order. They need not be consecutive. */
   readonly voters: readonly number[];
-  /** Null if no server has reported them, as before the first reconfiguration. */
+  /** The observers' ids. Null if no server has reported them, as before the first reconfiguration. */
   readonly observers: readonly number[] | null;
   /** The configuration's version, or 0 if no server has reported it. */
   readonly version: Zxid;
@@ -47,7 +47,8 @@ export class Membership {
   static reportedIn(event: ProbeEvent): Membership | null {
     if (event.type === 'membership') {
       const of = (config: ConfigView): Membership => new Membership(config.voters, config);
-      // A version with counter 0 is the initial configuration, which the first leader only numbers.
+      // A version with counter 0 is not a reconfiguration: the first leader is only assigning a version to the initial
+      // configuration.
       const isChange = event.next !== null && counterOf(event.next.version) !== 0n;
       return of(event.active).withNext(isChange ? of(event.next) : null);
     }
@@ -83,7 +84,7 @@ export class Membership {
     return this.voters.join() === other.voters.join();
   }
 
-  /** Whether it is one of the active voters. */
+  /** Whether `sid` is one of the active voters. */
   isVoter(sid: number | Sid): boolean {
     return this.voters.includes(Number(sid));
   }

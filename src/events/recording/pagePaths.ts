@@ -5,7 +5,7 @@ export const DEMO_PATH = '/demo';
 // These are below `DEMO_PATH`.
 /** The workers' lock. */
 export const LOCK = '/lock';
-/** The phones' lock. A demo that version 1.1.0 started lacks it until a page adds it. */
+/** The phones' lock. In a demo started by version 1.1.0, this znode is missing until a page creates it. */
 export const MICROPHONE = '/microphone';
 export const WORKERS = '/workers';
 /** The demo runs while this exists. */

@@ -11,14 +11,20 @@ export type Halt = Exclude<ProcessState, 'running'>;
 export const isRoomFault = (event: ProbeEvent): boolean =>
   event.type === 'deed' && event.faults !== undefined;
 
-/** A room records such a command as a `deed`. The lab and Node record a change of presence, except for a wipe. */
+/**
+ * Returns the process command that the event records, such as a crash, or null. A room records the command as a `deed`
+ * event. The lab and Node record a `presence` event instead, except for a wipe.
+ */
 export function readProcessCommand(event: ProbeEvent): Extract<Fault, { servers: unknown }> | null {
   if (event.type === 'presence' && event.byHand)
     return { verb: event.byHand, servers: [Number(event.peer)] };
   return event.type === 'deed' && event.parsed && 'servers' in event.parsed ? event.parsed : null;
 }
 
-/** Outside a room, faults of processes are left out: `presence` events report them. */
+/**
+ * Returns the faults that are active after a command. Outside a room, process faults are left out, because `presence`
+ * events report them.
+ */
 export function faultsAfter(
   active: readonly ActiveFault[],
   { faults, parsed }: Extract<RoomEvent, { type: 'deed' }>,
@@ -35,7 +41,9 @@ export function findHalt(active: readonly ActiveFault[], server: number): Halt |
   return state === 'running' ? null : state;
 }
 
-/** Whether a room's command resets or heals the link to a server that has crashed, which only completes that crash. */
+/**
+ * Whether a room's command resets or heals the link to a crashed server. Such a command is only a part of the crash.
+ */
 export function isOnDeadLink(event: ProbeEvent): boolean {
   if (event.type !== 'deed') return false;
   const { parsed, faults = [] } = event;
@@ -54,7 +62,7 @@ export type Cut = Extract<ActiveFault, { readonly from: number }>;
 export const cutsLink = (fault: ActiveFault): fault is Cut =>
   fault.kind === 'partition' || (fault.kind === 'delay' && fault.delayMs === Infinity);
 
-/** Whether it is a room's fault that cuts a link or halts a server. */
+/** Whether the event is a room's fault that cuts a link or halts a server. */
 export function startsSeparation(event: ProbeEvent): boolean {
   if (event.type !== 'deed' || event.by === undefined || event.parsed === undefined) return false;
   const { verb } = event.parsed;

@@ -1,10 +1,10 @@
-/** What slow motion means, for the servers that apply it and the pages that show it. Pure. */
+/** The delays of slow motion, shared by the servers that apply them and the pages that show them. Pure. */
 
 import type { ProbeEvent } from '../../core/ports/probe.ts';
 
 /**
- * How long a vote takes. A failover has two votes and six other messages in a row. It must end within 10 s, when
- * sessions and waiting writes time out, also if the election has a finalize wait.
+ * How long a vote takes in slow motion. A failover needs two votes and six other messages in a row. Even with a
+ * finalize wait, the failover must end within 10 s, because sessions and waiting writes time out after that.
  */
 export const SLOW_VOTE_MS = 1_750;
 /** How long each other message takes, until the learner is up to date. */

@@ -39,7 +39,7 @@ export function isRare(event: ProbeEvent): boolean {
   }
 }
 
-/** The only events of an idle ensemble. */
+/** Whether the event is a ping or a routine quorum check. An idle ensemble produces no other events. */
 export const isHeartbeat = (event: ProbeEvent): boolean =>
   event.topic === 'packet'
     ? event.packetType === PacketType.PING
@@ -62,8 +62,9 @@ const WINDOW_MS = 250;
 /** Maximum sampling step: at least one in this many transactions is sent. */
 const MAX_STEP = 4096n;
 /**
- * This many transactions are sent whatever their rate, once in each period without sampling. One click can cause
- * dozens, as when the demo's clients connect.
+ * The number of transactions that are sent regardless of their rate. The allowance is renewed once per
+ * `BURST_PERIOD_MS`, while no sampling is in effect. It exists because one click can cause dozens of transactions, as
+ * when the demo's clients connect.
  */
 const BURST_TXN_COUNT = 100;
 const BURST_PERIOD_MS = 10_000;
@@ -118,7 +119,8 @@ export class EventSampler {
 
   #newWindow(nowMs: number): void {
     const isQuiet = this.#count < this.#windowCount / 4;
-    // The load is over. Halving the step would lose the next dozen single writes.
+    // A whole window passed without events, so stop sampling at once. Only halving the step would drop the next dozen
+    // individual writes.
     if (nowMs > this.#windowEndMs + WINDOW_MS) this.#step = 1n;
     if (isQuiet && this.#step > 1n) this.#step /= 2n;
     if (this.#step === 1n && nowMs >= this.#burstEndMs) {

@@ -1,18 +1,27 @@
 /**
- * Converts each server's times to those of the viewer's server. A tab's clock starts at the wall clock's time, and is paused
- * while its machine sleeps. So a reopened tab has another clock than its predecessor, and an offset holds only for one run of a
- * tab, between two sleeps of its machine or the viewer's. The wall clocks give the first estimate, and messages correct it.
- * Two tabs compare their wall clocks when they link, because a stopped server sends no messages.
- * A wall clock that is set back says nothing about the tab's clock, so that step is taken out first. Pure.
+ * Converts each server's times to the clock of the viewer's server. Pure.
+ *
+ * A tab's clock starts at the wall clock's time, and pauses while its machine sleeps. A reopened tab therefore has a
+ * different clock from the tab before it, and an offset is valid only for one run of a tab, between two sleeps of its
+ * machine or the viewer's.
+ *
+ * The wall clocks give the first estimate of an offset, and messages correct that estimate. Two tabs also compare their
+ * wall clocks when they connect, because a stopped server sends no messages. Setting a wall clock back does not affect
+ * the tab's clock, so such a step is removed from the wall times first.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import { between, ClockOffsets } from './clockOffsets.ts';
 import { originOf } from '../past/witness.ts';
 
-/** A busy machine can stall between reading its two clocks. Smaller differences are left to the messages. */
+/**
+ * The smallest change in a tab's lag that counts as a sleep. A busy machine can stall between reading its two clocks,
+ * so smaller changes are corrected from messages instead.
+ */
 const MIN_SLEEP_MS = 2_000;
-/** Wall times are rounded, and read a moment after the tab's clock. */
+/**
+ * Smaller inherited offsets are ignored, because wall times are rounded and are read a moment after the tab's clock.
+ */
 const MIN_WALL_OFFSET_MS = 50;
 /** The id of the viewer's clock in `ClockOffsets`. */
 const REFERENCE = 0;
@@ -25,14 +34,17 @@ export interface WallOffset {
 
 /** A run of a tab between two sleeps of its machine. */
 interface Period {
-  /** With its wall time corrected by `wall`. */
+  /** The period's first event, with its wall time corrected by `wall`. */
   readonly first: ProbeRecord;
   readonly wall: SteadyWallClock;
-  /** Only for the first period of a tab. The later ones start from its estimate. */
+  /**
+   * The measured wall clock offset. Set only for a tab's first period; later periods start from the previous period's
+   * estimate.
+   */
   readonly wallOffset: WallOffset | undefined;
   /** The last `sequence` of the page's events and of the server's, which arrive interleaved. */
   readonly sequences: { room: number; server: number };
-  /** Its ids in `ClockOffsets`, one for each of the viewer's periods that it overlaps. */
+  /** The period's clock ids in `ClockOffsets`, one for each of the viewer's periods that it overlaps. */
   readonly clocks: Map<number, number>;
 }
 
@@ -53,11 +65,17 @@ const lagsAlike = (one: ProbeRecord, other: ProbeRecord): boolean =>
 const hasLagChanged = (before: ProbeRecord, now: ProbeRecord): boolean =>
   now.timeMs >= before.timeMs && !lagsAlike(before, now);
 
-/** A test's film numbers the events of writes apart from the others. */
+/**
+ * Returns the stream that numbers the event. Returns null for transaction events, which a test's film numbers
+ * separately.
+ */
 const streamOf = ({ event: { topic } }: ProbeRecord): keyof Period['sequences'] | null =>
   topic === 'txn' ? null : topic === 'room' ? 'room' : 'server';
 
-/** One tab's wall clock, as if it had never been set back. A sleep only adds to the lag, so a smaller lag shows such a step. */
+/**
+ * One tab's wall clock, as if it had never been set back. A sleep only increases the lag, so a decrease means that the
+ * wall clock was set back.
+ */
 class SteadyWallClock {
   setBackMs: number;
   #latest: ProbeRecord | null = null;
@@ -70,7 +88,7 @@ class SteadyWallClock {
     return (this.#latest?.wallTimeMs ?? 0) + this.setBackMs;
   }
 
-  /** How much less this event lags than the latest one; 0 if not noticeably. */
+  /** Returns how much smaller this event's lag is than the latest event's, or 0 if the difference is insignificant. */
   dropMsAt(record: ProbeRecord): number {
     const latest = this.#latest ?? record;
     return hasLagChanged(latest, record) ? Math.max(0, lagMsOf(latest) - lagMsOf(record)) : 0;
@@ -80,7 +98,7 @@ class SteadyWallClock {
     this.setBackMs += this.dropMsAt(record);
     if (this.#latest === null || record.timeMs >= this.#latest.timeMs) this.#latest = record;
     if (this.setBackMs === 0) return record;
-    // An event from before the step can arrive after it.
+    // An event recorded before the clock was set back can arrive afterwards, and must not be corrected twice.
     const lagMs = Math.min(lagMsOf(record), lagMsOf(this.#latest));
     return { ...record, wallTimeMs: record.timeMs + lagMs + this.setBackMs };
   }
@@ -89,7 +107,7 @@ class SteadyWallClock {
 function isReopened({ sequences, wall }: Period, record: ProbeRecord): boolean {
   const stream = streamOf(record);
   if (stream !== null && record.sequence < sequences[stream]) return true;
-  // A new tab starts without a lag.
+  // The lag dropped to about zero, which indicates a new tab: a tab's clock starts at the wall clock's time.
   return wall.dropMsAt(record) > 0 && Math.abs(lagMsOf(record)) <= MIN_SLEEP_MS;
 }
 
@@ -105,7 +123,10 @@ export class ServerClocks {
   readonly #periods = new WeakMap<ProbeRecord, Period>();
   /** Each other server's latest clock, and the one before, whose messages may still arrive. */
   readonly #recentClocks = new Map<number, readonly (number | undefined)[]>();
-  /** How wrong each server's wall clock was at the end of an inherited past. It is the first guess for its next events. */
+  /**
+   * The error of each server's wall clock at the end of an inherited past. It is the first estimate for that server's
+   * next events.
+   */
   readonly #wallOffsets = new Map<number, number>();
   readonly #measuredOffsets = new Map<number, WallOffset | undefined>();
   #nextClock = REFERENCE + 1;
@@ -114,7 +135,10 @@ export class ServerClocks {
     this.#self = self;
   }
 
-  /** The milliseconds to add to a time that this event's server has read at that event. */
+  /**
+   * Returns the milliseconds to add to a time that the server read from its clock at this event, to get the viewer's
+   * time.
+   */
   offsetMsOf(record: ProbeRecord): number {
     const { clock, estimateMs } = this.#conversionOf(record);
     return originOf(record)?.offsetMs ?? estimateMs + this.#offsets.of(clock);
@@ -145,7 +169,9 @@ export class ServerClocks {
     this.#measuredOffsets.set(sid, wallOffset);
   }
 
-  /** What {@link noteWallOffset} was given for this event, if that still matters. */
+  /**
+   * Returns the offset passed to {@link noteWallOffset} for this event's tab. Undefined after the tab's first period.
+   */
   wallOffsetOf(record: ProbeRecord): WallOffset | undefined {
     return this.#periods.get(record)?.wallOffset;
   }
@@ -158,7 +184,8 @@ export class ServerClocks {
         this.#wallOffsets.set(sid, origin.offsetMs - origin.sleptMs - lagMsOf(record));
       return 0;
     }
-    // An event without a number was not recorded at the moment that it describes.
+    // An event with sequence 0 was not recorded at the moment that it describes, so its times say nothing about the
+    // clock.
     const isMeasured = record.sequence > 0;
     if (sid === this.#self) return isMeasured ? this.#readOwn(this.#ownWall.correct(record)) : 0;
     const latest = this.#latestPeriods.get(sid);
@@ -191,11 +218,13 @@ export class ServerClocks {
     const isAnyApart = [...this.#latestPeriods.values()].some(
       (each) => !lagsAlike(each.first, record),
     );
-    // Until now there were no estimates, so the offsets include what those will add.
+    // Before the viewer's first event there were no wall clock estimates, so the offsets learned from messages already
+    // include those differences. Reset the offsets, or the differences would count twice.
     if (first === undefined && isAnyApart) this.#offsets = new ClockOffsets(REFERENCE);
     this.#ownFirsts.push(record);
     this.#ownLastsMs.push(record.timeMs);
-    // Other servers' events may have arrived before this first sign of the viewer's waking.
+    // Other servers' events may have arrived before this first event after the viewer's sleep, so their offsets may all
+    // have changed.
     return this.#latestPeriods.size === 0 ? 0 : Infinity;
   }
 
@@ -210,7 +239,10 @@ export class ServerClocks {
     return { first, wall, wallOffset, sequences, clocks: new Map() };
   }
 
-  /** A new tab has the viewer's wall clock or its predecessor's: whichever puts its first event nearer to the present. */
+  /**
+   * Guesses whether a new tab shares the viewer's wall clock or that of the seat's previous tab. Picks the clock that
+   * puts the new tab's first event nearer to the present.
+   */
   #guessWallClock(predecessor: Period | undefined, { wallTimeMs }: ProbeRecord): SteadyWallClock {
     const [ownMs, otherMs] = [this.#ownWall.setBackMs, predecessor?.wall.setBackMs ?? 0];
     const behindMs = this.#ownWall.latestWallTimeMs - wallTimeMs;
@@ -230,7 +262,10 @@ export class ServerClocks {
     return { clock, estimateMs: lagsAlike(first, own) ? 0 : lagMsOf(first) - lagMsOf(own) };
   }
 
-  /** What happened while the viewer slept counts as after its sleep, and so comes before its next events. */
+  /**
+   * Returns the index of the viewer's period that contains `wallTimeMs`. An event that happened while the viewer slept
+   * belongs to the period after the sleep, and so comes before the viewer's next events.
+   */
   #ownPeriodAt(wallTimeMs: number, first: ProbeRecord): number {
     const firsts = this.#ownFirsts;
     if (firsts.length <= 1) return 0;
@@ -238,8 +273,8 @@ export class ServerClocks {
       const endMs = firsts[index + 1]?.timeMs ?? Infinity;
       return wallTimeMs - lagMsOf(own) < endMs + MIN_SLEEP_MS / 2;
     });
-    // A tab of the same machine has slept as long as the viewer. One that had that lag before the viewer's sleep is
-    // on another machine, which once slept for about as long.
+    // A tab on the viewer's machine has slept as long as the viewer, so the two have the same lag. But a tab that
+    // already had that lag before the viewer's sleep is on another machine, which once slept for about as long.
     const byLag = firsts.findLastIndex((own, index) => {
       const lastAwakeMs = this.#ownLastsMs[index - 1] ?? -Infinity;
       return lagsAlike(own, first) && first.timeMs >= lastAwakeMs - MIN_SLEEP_MS;
@@ -252,7 +287,7 @@ export class ServerClocks {
     const clock = this.#nextClock++;
     const [own, wallMs] = [this.#ownFirsts[0], this.#wallOffsets.get(sid)];
     const inheritedMs = own && wallMs !== undefined ? wallMs + lagMsOf(own) : 0;
-    // It is probably on the same machine, whose wall clock is as wrong as before.
+    // The server is probably still on the same machine, so assume that its wall clock has the same error as before.
     if (previous !== undefined) this.#offsets.assume(clock, this.#offsets.of(previous));
     else if (Math.abs(inheritedMs) > MIN_WALL_OFFSET_MS) this.#offsets.assume(clock, inheritedMs);
     if (wallOffset !== undefined && clocks.size === 0) {

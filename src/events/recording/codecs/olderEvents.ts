@@ -1,6 +1,7 @@
 /**
- * Completes the events of stored films. Those of 1.0.0 and earlier give some causes only in words, and those up to 1.11.0
- * a placeholder for a file. The texts here are theirs, and never change. Pure.
+ * Upgrades the events of older stored films. Films of 1.0.0 and earlier give some causes only as text, and films up to
+ * 1.11.0 use a placeholder for a file name. The strings here match what those versions wrote, so they must never
+ * change. Pure.
  */
 
 import type { ProbeEvent } from '../../../core/ports/probe.ts';

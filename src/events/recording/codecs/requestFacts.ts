@@ -33,10 +33,13 @@ export const ABOUT_ONE_PATH: ReadonlySet<number> = new Set<number>([
 /** A REQUEST and its PROPOSAL both start with the session's id and the client's number for the request. */
 const REQUEST_ID_BYTES = 12;
 
-/** The id, followed by the type. */
+/** The size of a REQUEST's header: the request id, followed by the operation type. */
 export const REQUEST_HEADER_BYTES = REQUEST_ID_BYTES + 4;
 
-/** The leader expires a session with number 0, which the request that opened the session had too. So the type counts as well. */
+/**
+ * Returns a key that matches a REQUEST with its PROPOSAL. The leader expires a session with request number 0, which the
+ * request that opened the session also had. So the key also says whether the operation closes the session.
+ */
 export function readRequestId({ data, packetType }: PacketEvent): string | undefined {
   if (data === null) return undefined;
   const type = packetType === PacketType.REQUEST ? peekRequest(data)?.type : peekTxnType(data);
@@ -58,7 +61,7 @@ export const requestFacts = (data: Uint8Array): TxnFacts | null =>
 export const peekRequest = (data: Uint8Array): ForwardedRequest | null =>
   unlessTruncated(() => decodeForwardedRequest(data));
 
-/** `create /color`, or only the known part of that. */
+/** Describes a request, such as `create /color`. Leaves out any part that truncated data does not contain. */
 export function requestText(data: Uint8Array): string {
   const request = peekRequest(data);
   if (request === null) return '';

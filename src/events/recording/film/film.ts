@@ -12,7 +12,10 @@ import { type SessionId, sessionIdToString, type Sid, sid } from '../../../core/
 import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 import { type ClientNames, type NamedRecord, nameRecord } from './clientNames.ts';
 
-/** A film without named clients keeps this format, so that older versions play it. */
+/**
+ * The format of a film without named clients. Such films are still written in this format, so that older versions can
+ * play them.
+ */
 const FIRST_FORMAT = 1;
 /** Adds `clients` to the header: the name of each named session, by its id in hex. */
 const NAMED_FORMAT = 2;
@@ -20,7 +23,7 @@ const NAMED_FORMAT = 2;
 export interface FilmHeader {
   /** A title for display, such as the name of the test. */
   readonly title: string;
-  /** Used if no event reports the membership. */
+  /** The number of voters to assume if no event reports the membership. */
   readonly voterCount: number;
   /** The server whose tab recorded the film and observed the others leaving; 0 if it was recorded from outside. */
   readonly self: number;
@@ -131,7 +134,10 @@ function shiftToZero(records: readonly NamedRecord[]): readonly NamedRecord[] {
   return sorted.map((record) => ({ ...record, timeMs: record.timeMs - firstMs }));
 }
 
-/** Prefers a server that has found its ensemble, because a joiner starts with a list of its own. */
+/**
+ * Returns the first membership that a server reports. Prefers a server that has found its ensemble, because a joining
+ * server starts with a server list of its own.
+ */
 function firstReportedMembership(records: readonly ProbeRecord[]): Membership | null {
   let guess: Membership | null = null;
   for (const { event } of records) {

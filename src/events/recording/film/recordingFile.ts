@@ -14,31 +14,34 @@ import {
 } from '../../../core/wire/fieldCodec.ts';
 import { tryParseJson } from '../../../core/base/json.ts';
 
-/** Beside the app's pages. */
+/** The player's file name. The file is in the same folder as the app's pages. */
 export const PLAYER_FILE = 'recording-player.html';
 
 const FORMAT = 1;
-/** The start of the player's element for the data, which is empty. */
+/** Matches the opening tag of the player's empty data element. */
 const DATA_ELEMENT = /<script id="recording" type="application\/json">(?=<\/script>)/;
 
 /** The tab that saved a past, and when it did. */
 export interface Saver {
   readonly self: number;
-  /** By the events' clock. */
+  /** When the past was saved, on the same clock as the events. */
   readonly timeMs: number;
   readonly wallTimeMs: number;
 }
 
-/** A headline of a staged scene. No event reveals it, so only the tab that staged the scene can save it. */
+/**
+ * A headline of a staged scene. It cannot be derived from the events, so only the tab that staged the scene can save
+ * it.
+ */
 export interface SceneCaption {
-  /** By the events' clock. */
+  /** When the caption starts, on the same clock as the events. */
   readonly fromMs: number;
   readonly untilMs: number;
   readonly title: string;
   readonly detail?: string;
 }
 
-/** Bytes are in unpadded base64url. */
+/** The data of a recording. Binary data is encoded as unpadded base64url. */
 export type Recording =
   /** `past`: the parts from `writeSavedPast`. */
   | {
@@ -77,14 +80,18 @@ const recordingField = variants<'kind', Recording>('kind', {
 /** @throws Error if `player` is another page, such as a network's sign-in page */
 export function writeRecordingFile(player: string, recording: Recording): string {
   if (!DATA_ELEMENT.test(player)) throw new Error(`${PLAYER_FILE} is not Tabkeeper’s player.`);
-  // Without a `<`, no text of a user can end the element.
+  // Escape every `<`, so that user text such as `</script>` cannot close the element.
   const json = JSON.stringify({ recording: FORMAT, ...recording }).replaceAll('<', '\\u003c');
   return player.replace(DATA_ELEMENT, (start) => start + json);
 }
 
 export const DAMAGED = 'This recording is damaged or incomplete.';
 
-/** Reads the text of the data's element. @throws Error with a message for the reader */
+/**
+ * Parses the text of the data element.
+ *
+ * @throws Error with a message for the user if the text is empty or damaged
+ */
 export function readRecording(text: string): Recording {
   if (text === '') throw new Error('This is only the player. Choose Save a recording… in a room.');
   const json = tryParseJson(text);

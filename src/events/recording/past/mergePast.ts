@@ -17,7 +17,7 @@ export interface MergedEvent {
 }
 
 export interface Handover {
-  /** Converts the donor's clock to this tab's. */
+  /** The milliseconds to add to a time on the donor's clock to get this tab's time. */
   readonly shiftMs: number;
   /** When this tab joined the room. */
   readonly atMs: number;
@@ -26,7 +26,10 @@ export interface Handover {
 /** The numbered events of one tab. A reopened tab counts from 1 again. */
 type Stream = MergedEvent[];
 
-/** Both lists must be in their order of arrival. That is kept: the donor's before the handover, and this tab's after it. */
+/**
+ * Merges the inherited events with this tab's own. Both lists must be in order of arrival. The result keeps the donor's
+ * order before the handover, and this tab's order after the handover.
+ */
 export function* mergePast(
   inherited: readonly PastEvent[],
   own: readonly MergedEvent[],
@@ -37,7 +40,7 @@ export function* mergePast(
   const ownQueues = new Set(
     own.flatMap((event) => (Number(event.record.sid) === self ? [queues.get(event)] : [])),
   );
-  /** The events of its stream up to this one, unless they have been taken already. */
+  /** Removes and returns the events of `event`'s stream up to and including `event`, except those already taken. */
   function takeUpTo(event: MergedEvent): readonly MergedEvent[] {
     const queue = queues.get(event);
     if (queue === undefined) return [event];
@@ -45,7 +48,8 @@ export function* mergePast(
     return queue.splice(laterAt + 1).reverse();
   }
 
-  // A page records seats only once its views have loaded.
+  // A page records seats only once its views have loaded, so the donor's seat events are used until this tab's first
+  // one.
   const firstSeat = own.find(({ record }) => record.event.type === 'seat');
   const merged: MergedEvent[] = [];
   for (const event of inherited) {
@@ -54,7 +58,8 @@ export function* mergePast(
     const untilMs = (record.event.type === 'seat' && firstSeat?.record.timeMs) || handover.atMs;
     const isOwn = queues.has(event) && ownQueues.has(queues.get(event));
     if (isOwn || record.timeMs + origin.offsetMs >= untilMs) continue;
-    // A fault's sentence says "You" if the record is of the server whose user caused it.
+    // The narration says "You" for a fault recorded under the id of the server whose user caused it. Record inherited
+    // faults under this tab's id, so that the donor's faults are not shown as this user's.
     const sid = isRoomFault(record.event) ? sidOf(self) : record.sid;
     for (const each of takeUpTo(event))
       merged.push({ record: { ...each.record, sid, origin }, missedCount: each.missedCount });
@@ -69,7 +74,10 @@ export function* mergePast(
   return merged;
 }
 
-/** Maps each numbered event to all known events of its tab, newest first. Of two copies, this tab's counts, since it has its values. */
+/**
+ * Maps each numbered event to all known events of its tab, newest first. If both tabs have an event, this tab's copy is
+ * used, because the donor's copy may lack the znode values.
+ */
 function* uniteStreams(
   inherited: readonly MergedEvent[],
   own: readonly MergedEvent[],
@@ -112,7 +120,10 @@ function splitIntoStreams(events: readonly MergedEvent[]): Stream[] {
   return streams;
 }
 
-/** A tab records only the end of seats that it knows, so those that only the donor has seen would stay for ever. */
+/**
+ * Returns events that vacate the seats that only the donor has seen. A tab records a seat's removal only if it knew the
+ * seat, so those seats would otherwise stay forever.
+ */
 function vacateSeats(
   inherited: readonly MergedEvent[],
   own: readonly MergedEvent[],

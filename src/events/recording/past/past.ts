@@ -6,25 +6,25 @@ import type { Origin } from './witness.ts';
 export const REPLAYABLE_TXN_COUNT = 50;
 export const LISTED_TXN_COUNT = 500;
 export const MAX_EVENT_COUNT = 6_000;
-/** Compressed. In Base64 and with the messages around it, this stays below 320 kB. */
+/** Maximum compressed size of a past. With Base64 encoding and message overhead, the total stays below 320 kB. */
 export const MAX_PAST_BYTES = 228_000;
 export const MAX_PART_COUNT = 100;
 
 export interface PastEvent extends Origin {
   readonly record: ProbeRecord;
-  /** See `Entry.arrival`. Read in the same order, the events give the same rows as in the donor. */
+  /** See `Entry.arrival`. Reading the events in this order produces the same rows as in the donor. */
   readonly arrival: number;
-  /** The number of its server's events that are missing before it. */
+  /** The number of events from the same server that are missing just before this event. */
   readonly missedCount: number;
 }
 
-/** Times are by the donor's clock. */
+/** Describes how complete a past is. All times are on the donor's clock. */
 export interface PastHeader {
   /** The voters at the first event. */
   readonly voters: readonly number[];
-  /** Earlier writes have no replay. Null if all have one. */
+  /** Writes before this time cannot be replayed. Null if every write can be. */
   readonly thinnedUntilMs: number | null;
-  /** Only a part of the earlier events is known. Null if the past reaches back to the room's start. */
+  /** Events before this time are only partly known. Null if the past reaches back to the room's start. */
   readonly joinMs: number | null;
   /** Older transactions were left out to keep within the limits. */
   readonly lacksOlderTxns: boolean;
@@ -34,5 +34,8 @@ export interface Past extends PastHeader {
   readonly events: readonly PastEvent[];
 }
 
-/** Long work that yields after each slice, because the page's thread also carries the peer links. */
+/**
+ * A long computation that yields after each slice, so that it does not block the peer links, which share the page's
+ * thread.
+ */
 export type Sliced<Result> = Generator<void, Result, void>;

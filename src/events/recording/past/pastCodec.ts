@@ -1,6 +1,7 @@
 /**
- * Writes a timeline's past as parts that each fit into one message, and reads them back. A part is deflated JSON: first
- * the header, and then lists of events. Each is one slice of work, and can be dropped without affecting the others. Pure.
+ * Writes a timeline's past as parts that each fit into one message, and reads them back. Each part is deflated JSON.
+ * The first part is the header, and the others are lists of events. A part takes one slice of work, and a list of
+ * events can be dropped without affecting the other parts. Pure.
  */
 
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate';
@@ -28,7 +29,7 @@ import {
   type Sliced,
 } from './past.ts';
 
-/** Before compression. Even a part that does not compress then fits into a message of 64 KiB as Base64. */
+/** Maximum size of a part before compression. Even an incompressible part then fits into a 64 KiB message as Base64. */
 const MAX_PART_BYTES = 45_000;
 
 const headerField = shape<PastHeader>({
@@ -60,7 +61,10 @@ const fitsMessages = (parts: readonly Part[]): boolean =>
   countEntries(parts) <= MAX_EVENT_COUNT &&
   parts.reduce((sum, { bytes }) => sum + bytes.length, 0) <= MAX_PAST_BYTES;
 
-/** What a past says about its start, once the oldest `droppedCount` items have been left out. */
+/**
+ * Returns the header and the items that describe a past's initial state, given that the oldest `droppedCount` items are
+ * left out.
+ */
 export type Opening<Item> = (droppedCount: number) => {
   readonly header: PastHeader;
   readonly items: readonly Item[];
@@ -112,7 +116,7 @@ function* writeParts<Item>(
   return parts;
 }
 
-/** Null for an event that is too large to send, which the other tabs did not get live either. */
+/** Returns null for an event that is too large to send. The other tabs did not receive such an event live either. */
 function encodeEvent(event: PastEvent): string | null {
   try {
     return JSON.stringify(eventField.write(event));
@@ -122,7 +126,7 @@ function encodeEvent(event: PastEvent): string | null {
   }
 }
 
-/** Null if any part is invalid. */
+/** Decodes a past. Returns null if any part is invalid, or if there are more than `maxCount` events. */
 export function* readPast(
   [first, ...others]: readonly Uint8Array[],
   maxCount = MAX_EVENT_COUNT,
@@ -140,7 +144,10 @@ export function* readPast(
 
 const compress = (json: string): Uint8Array => deflateSync(strToU8(json), { level: 3 });
 
-/** Undefined for invalid data. A part above the limit is truncated, and is then not JSON. */
+/**
+ * Returns undefined for invalid data. A part larger than `MAX_PART_BYTES` is truncated, and then fails to parse as
+ * JSON.
+ */
 function decompress(part: Uint8Array): unknown {
   try {
     return tryParseJson(strFromU8(inflateSync(part, { out: new Uint8Array(MAX_PART_BYTES) })));

@@ -1,6 +1,6 @@
 /**
- * Removes znodes' values and ACLs from an event, for a tab of another browser. A value may have been deleted before its
- * user was invited. Only packets contain any. Pure.
+ * Removes znode values and ACLs from an event before it is sent to a tab in another browser. That tab's user must not
+ * see a value that was deleted before they were invited. Only packet events contain values or ACLs. Pure.
  */
 
 import type { PacketEvent, ProbeRecord } from '../../../core/ports/probe.ts';

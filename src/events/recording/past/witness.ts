@@ -3,11 +3,17 @@
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 
 export interface Origin {
-  /** The server whose tab recorded that period. Its view of who was present counts there. */
+  /**
+   * The server whose tab recorded this period of the past. For that period, its reports decide which servers were
+   * present.
+   */
   readonly witness: number;
-  /** Converts the event's time to the viewer's clock. It is never estimated again. */
+  /**
+   * The milliseconds to add to the event's time to get the viewer's time. This offset is final, and is never estimated
+   * again.
+   */
   readonly offsetMs: number;
-  /** How long the witnesses' machines have slept since. */
+  /** How long the witnesses' machines have slept since the event. */
   readonly sleptMs: number;
 }
 
