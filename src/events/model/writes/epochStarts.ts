@@ -1,6 +1,7 @@
 /**
- * The transaction after which each epoch started, from the servers' reports. That is the same in every log and at every
- * moment, so one report also completes the other servers' logs, and those of the past. Pure.
+ * Records the last transaction before each epoch, from the servers' reports. That transaction is the same in every log
+ * and at every moment, so one server's report also fills in the other servers' logs, and the logs at earlier times.
+ * Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -9,7 +10,7 @@ import { isTxnZxid } from './logRuns.ts';
 
 const MAX_EPOCH_COUNT = 256;
 
-/** No transaction of an earlier epoch than `epoch` survives if it is later than `after`. */
+/** `epoch` started after the transaction `after`. Any later transaction of an earlier epoch is lost. */
 export interface EpochStart {
   readonly epoch: Epoch;
   readonly after: Zxid;
@@ -18,7 +19,7 @@ export interface EpochStart {
 export class EpochStarts {
   readonly #lastBefore = new Map<Epoch, Zxid>();
 
-  /** False outside a room, and in a room's film. */
+  /** Whether any server has reported the outline of its log. False outside a room, and in a room's film. */
   hasReports = false;
 
   get all(): readonly EpochStart[] {

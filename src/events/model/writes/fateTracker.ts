@@ -32,22 +32,28 @@ function withEntry<Key, Value>(
 
 /** What a server's events have shown since it last began to look for a leader. */
 interface Attempt {
-  /** The epoch that a quorum has accepted from it. */
+  /** The epoch that this server proposed as leader, once a quorum has accepted it. */
   readonly epoch?: Epoch;
-  /** The end of its log before it synchronized, unless it is known to have kept that log. */
+  /** The end of the server's log before it synchronized. Undefined if the server is known to have kept that log. */
   readonly logEnd?: Zxid | undefined;
   readonly truncatedTo?: Zxid;
-  /** The epoch in which it has caught up. */
+  /** The epoch in which the server caught up with its leader. */
   readonly syncedEpoch?: Epoch;
 }
 
 export class FateTracker {
-  /** Changes with every write. The other values are replaced when they change, so that copies can share them. */
+  /**
+   * The last committed zxid of each epoch. This map is modified in place, because it changes with every write. The
+   * other maps are replaced when they change, so that copies of the tracker can share them.
+   */
   #commitEnds = new Map<Epoch, Zxid>();
   #attempts: ReadonlyMap<Sid, Attempt> = new Map();
-  /** The end of the log with which a leader offered each epoch. It may have failed before a quorum had that log. */
+  /**
+   * For each epoch, the end of its leader's log when the leader proposed the epoch. The leader may have failed before a
+   * quorum had that log.
+   */
   #offers: ReadonlyMap<Epoch, Zxid> = new Map();
-  /** The epochs known to be established. True if the leader's own event has said so. */
+  /** The epochs known to be established. The value is true if the leader's own `established` event was seen. */
   #established: ReadonlyMap<Epoch, boolean> = new Map();
   /** Where an epoch ended, according to a learner's TRUNC. */
   #truncations: ReadonlyMap<Epoch, Zxid> = new Map();
@@ -69,7 +75,7 @@ export class FateTracker {
   toEvidence(logs: readonly ServerLog[], reported: EpochStarts): FateEvidence {
     const known = [...this.#established.keys(), ...logs.map(({ runs }) => epochOf(lastZxid(runs)))];
     const starts: readonly EpochStart[] = [
-      // Reports apply to every moment, so those of later epochs must wait.
+      // The reports are shared by all moments, so ignore those of epochs that had not started at this moment.
       ...reported.all.filter(({ epoch }) => known.some((each) => each >= epoch)),
       ...[...this.#offers].flatMap(([epoch, after]) =>
         this.#established.has(epoch) ? { epoch, after } : [],
@@ -86,7 +92,9 @@ export class FateTracker {
         return this.#readCommit(event.zxid);
       case 'received':
         if (event.topic !== 'packet') return;
-        // The leader's tab may have closed before it sent its own event. A DIFF also has COMMITs, but of an unproven history.
+        // A received COMMIT is evidence too, because the leader's tab may have closed before it sent its `committed`
+        // event. Only count it once the learner is in sync: a DIFF also contains COMMITs, for a history that a quorum
+        // may not have accepted yet.
         if (
           COMMITS.has(event.packetType) &&
           this.#attempts.get(sid)?.syncedEpoch === epochOf(event.zxid)
@@ -103,11 +111,12 @@ export class FateTracker {
         return this.#setAttempt(sid, { epoch: event.epoch });
       case 'syncChosen': {
         const { epoch } = this.#attempts.get(sid) ?? {};
-        // Once it serves, a leader names a zxid of its own epoch.
+        // Once a leader serves, `leaderZxid` is in its own epoch, and no longer shows where that epoch started.
         if (epoch !== undefined && epochOf(event.leaderZxid) < epoch)
           this.#offers = withEntry(this.#offers, epoch, event.leaderZxid);
         const attempt = this.#attempts.get(event.learner);
-        // A DIFF drops nothing, not even a lost write in a run with a rule switched off.
+        // A DIFF removes nothing from the learner's log. Even a lost write stays, which can happen in a run with a rule
+        // switched off.
         const logEnd = event.sync === 'DIFF' ? undefined : event.learnerZxid;
         return this.#setAttempt(event.learner, { ...attempt, logEnd });
       }
@@ -153,7 +162,11 @@ export class FateTracker {
       this.#established = withEntry(this.#established, epoch, false);
   }
 
-  /** What is known of this epoch and later ones is about other transactions than those that will now get their zxids. */
+  /**
+   * Handles an epoch that is established a second time, as after the loss of a majority's disks. New transactions will
+   * reuse the zxids of this epoch and later ones, so the evidence about the old transactions must not apply to them.
+   * For example, the commit of the first 0x100000005 does not prove that the second is committed.
+   */
   #reuse(epoch: Epoch, timeMs: number): void {
     const before = <Value>(map: ReadonlyMap<Epoch, Value>): Map<Epoch, Value> =>
       new Map([...map].filter(([each]) => each < epoch));

@@ -23,24 +23,32 @@ export interface ColumnOptions {
   /** Transactions to show even if they are old or hidden. */
   readonly pinned?: readonly Zxid[];
   readonly kindOf?: (zxid: Zxid) => TxnKind;
-  /** The end of a session can be a write, but it must not crowd out those of clients. */
+  /**
+   * Whether the transaction opens or closes a session. Closing one can count as a write, but must not displace clients'
+   * writes.
+   */
   readonly isSession?: (zxid: Zxid) => boolean;
-  /** Gives each hidden transaction a column of its own. The last writes still come first. */
+  /** Gives each hidden transaction a column of its own. The latest writes still have priority. */
   readonly showsHidden?: boolean;
 }
 
-/** Any number of transactions fit into one column, so the width alone does not limit the work. */
+/**
+ * Maximum number of transactions to show. One column can hold any number of them, so the width alone does not limit the
+ * work.
+ */
 const MAX_SHOWN_COUNT = 40;
-/** This many of the newest writes come before other transactions, if they are among the last `MAX_SEARCH_COUNT`. */
+/**
+ * This many of the newest writes have priority over other transactions, if they are among the last `MAX_SEARCH_COUNT`.
+ */
 const PREFERRED_WRITE_COUNT = 3;
 const MAX_SEARCH_COUNT = 300;
 
 type TxnTest = (zxid: Zxid) => boolean;
 
 /**
- * Returns the columns, oldest first. They go to the pinned transactions, the latest write, the last write of each way in
- * which the logs differ, and then to the newest. The first of these is shown even if it does not fit. The writes between
- * them are collapsed.
+ * Returns the columns, oldest first. Space goes, in order of priority, to the pinned transactions, the latest write,
+ * the last write of each difference between the logs, and then the newest transactions. The first choice is shown even
+ * if it does not fit. Writes between the chosen columns are collapsed.
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
@@ -59,7 +67,8 @@ export function chooseColumns(
 
   const isWrite: TxnTest = (zxid) => txns.kindOf(zxid) === 'write';
   const isClientWrite: TxnTest = (zxid) => isWrite(zxid) && !isSession(zxid);
-  // A cut-off leader also logs the expiry of its sessions, after the user's write.
+  // A cut-off leader logs the expiry of its sessions after the user's write. Such an uncommitted expiry must not count
+  // as the latest write.
   const isNews: TxnTest = (zxid) =>
     isWrite(zxid) && (!isSession(zxid) || logs.some((log) => showsCommit(log, zxid)));
   const newest = [...findLast(txns.all, isNews, 1), ...findLast(txns.all, isClientWrite)];
@@ -99,7 +108,7 @@ const findEnd = (runs: Runs): Zxid =>
 
 const descending = (one: Zxid, other: Zxid): number => Number(other - one);
 
-/** Merges the rolled-back writes into the newest `writes`. Their age counts from their rollback. */
+/** Merges the rolled-back writes into the newest `writes`. A rolled-back write is ranked by when it was rolled back. */
 function withRollbacks(
   writes: readonly Zxid[],
   logs: readonly ServerLog[],
@@ -119,7 +128,10 @@ function withRollbacks(
     .map(({ zxid }) => zxid);
 }
 
-/** For each set of logs that alone have some transactions, the last of those that passes the earliest possible test. */
+/**
+ * Returns one transaction for each set of logs that has transactions which the other logs lack. Picks the last such
+ * transaction that passes the first of `tests`, or else the next test, and so on.
+ */
 function findDifferences(logs: readonly ServerLog[], tests: readonly TxnTest[]): readonly Zxid[] {
   const all = logs.flatMap(({ runs }) => runs);
   const listHolders = (zxid: Zxid): string => logs.map((log) => hasTxn(log, zxid)).join();
@@ -146,7 +158,7 @@ class VisibleTxns {
   readonly end: Zxid;
   readonly #logs: readonly ServerLog[];
   readonly #options: ColumnOptions;
-  // One drawing tries dozens of layouts.
+  // These results are cached, because one render tries dozens of layouts.
   readonly #kinds = new Map<Zxid, TxnKind>();
   readonly #previous = new Map<Zxid, Zxid | null>();
   readonly #states = new Map<Zxid, string>();
@@ -169,7 +181,10 @@ class VisibleTxns {
     return showsHidden || this.kindOf(zxid) !== 'hidden' || pinned.includes(zxid);
   }
 
-  /** The previous visible transaction. After very many hidden ones, the one at which the search gave up. */
+  /**
+   * Returns the previous visible transaction. After `MAX_SEARCH_COUNT` hidden transactions, gives up and returns the
+   * one it reached.
+   */
   findBefore(before: Zxid): Zxid | null {
     const known = this.#previous.get(before);
     if (known !== undefined) return known;
@@ -194,7 +209,8 @@ class VisibleTxns {
       this.#logs.some(({ isComplete, runs }) => isComplete && runs.length > 0) ||
       this.#logs.every(({ isComplete }) => isComplete);
     if (hasStart || first === undefined || first.kind === 'collapsed') return columns;
-    // Without this column, the logs would seem to start where this page's knowledge does.
+    // Add a collapsed column for the unknown start. Otherwise the logs would seem to start at the first transaction
+    // that this page knows.
     const before =
       this.all
         .map((run) => run.first)
@@ -203,11 +219,14 @@ class VisibleTxns {
     return [{ kind: 'collapsed', after: NO_ZXID, before }, ...columns];
   }
 
-  /** The column for what lies between two others. An ellipsis promises writes, so hidden transactions alone get none. */
+  /**
+   * Returns the column for the transactions between two shown columns. Returns none if they are all hidden, because an
+   * ellipsis implies that there are writes.
+   */
   #collapse(after: Zxid, before: Zxid): readonly LogColumn[] {
     const last = this.findBefore(before) ?? NO_ZXID;
     if (last <= after) return [];
-    // If all its writes are of one epoch, it belongs under that epoch's bracket.
+    // If all the collapsed writes are in one epoch, the column belongs under that epoch's bracket.
     const epochStart = toZxid(firstOfEpoch(last) - 1n);
     const isOfOneEpoch = after !== NO_ZXID && (this.findBefore(epochStart) ?? NO_ZXID) <= after;
     const from = isOfOneEpoch ? maxZxid(after, epochStart) : after;
@@ -219,7 +238,10 @@ class VisibleTxns {
     return [2 * widthOf(collapsed) < widthOf(single) ? collapsed : single];
   }
 
-  /** Merges consecutive zxids of the same group. Unlabelled ones merge across epochs, which have nothing else to show. */
+  /**
+   * Merges consecutive zxids of the same group. Unlabelled transactions also merge across epochs, since such epochs
+   * have nothing else to show.
+   */
   #mergeGroups(columns: readonly LogColumn[]): readonly LogColumn[] {
     const merged: LogColumn[] = [];
     for (const column of columns) {

@@ -4,19 +4,24 @@ import { type Zxid, zxid as toZxid } from '../../../core/wire/ids.ts';
 import { countTxns, findRun, sliceRuns } from './logRuns.ts';
 import { type ServerLog, showsCommit } from './txnLogs.ts';
 
-/** `extraSessions`: session transactions by which alone some logs differ. `unlabelled`: old ones whose content is not known. */
+/**
+ * `extraSessions`: session transactions that are the only difference between some logs. `unlabelled`: old transactions
+ * whose content is unknown.
+ */
 export type GroupKind = 'extraSessions' | 'unlabelled';
 
-/** One transaction, several of little interest, or a collapsed stretch of those between two shown columns. */
+/** A column shows one transaction, a group of minor transactions, or a collapsed range between two shown columns. */
 export type LogColumn =
   | { readonly kind: 'txn'; readonly zxid: Zxid }
   | { readonly kind: GroupKind; readonly first: Zxid; readonly last: Zxid }
   | { readonly kind: 'collapsed'; readonly after: Zxid; readonly before: Zxid };
 
 /**
- * This is not the write's fate, which `findFate` has.
- * `logged`: on disk, and this server knows of no commit. `earlier`: on disk, and this page cannot tell whether it was committed.
- * `unknown`: outside of what is known about this server's log.
+ * The state of a transaction on one server's disk. For the outcome of the write as a whole, see `findFate`.
+ *
+ * - `logged`: on disk, and this server knows of no commit.
+ * - `earlier`: on disk, and this page cannot tell whether it was committed.
+ * - `unknown`: outside the known part of this server's log.
  */
 export type CellState = 'committed' | 'logged' | 'earlier' | 'snapshot' | 'removed' | 'unknown';
 
@@ -35,7 +40,10 @@ export function rangeOf(column: LogColumn): readonly [Zxid, Zxid] {
   return [toZxid(column.after + 1n), toZxid(column.before - 1n)];
 }
 
-/** The unknown start of a log counts as present, since it is not known to differ. */
+/**
+ * Whether the log has the transaction. A zxid in the unknown start of a log counts as present, since no difference is
+ * known.
+ */
 export const hasTxn = ({ runs, isComplete, hasUpTo }: ServerLog, zxid: Zxid): boolean =>
   findRun(runs, zxid) !== undefined || (!isComplete && zxid < (runs[0]?.first ?? hasUpTo));
 
@@ -48,7 +56,8 @@ export function findCell(
   const [from, to] = rangeOf(column);
   const present = sliceRuns(log.runs, from, to);
   if (present.length === 0 && !log.isComplete && to < (log.runs[0]?.first ?? log.hasUpTo)) {
-    // A log of a later epoch has everything that was committed before.
+    // The zxid is in the unknown start of this log. A log that reaches a later epoch contains everything committed
+    // before that epoch, so use another server's log as evidence.
     const witness = logs.find(
       ({ runs, committed }) => to <= committed && findRun(runs, to) !== undefined,
     );
@@ -77,8 +86,9 @@ const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[
   );
 
 /**
- * A serving server learns of a commit by a message, so its cell fills only then. A server that is down or electing
- * does not keep track, so what the other servers know counts.
+ * Whether to show the transaction as committed in `log`. A serving server learns of a commit from a message, so only
+ * its own knowledge counts. A server that is down or electing does not track commits, so the other servers' knowledge
+ * counts too.
  */
 function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
   return (log.isServing ? [log] : logs).some((each) => showsCommit(each, zxid));

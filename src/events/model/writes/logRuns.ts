@@ -9,7 +9,7 @@ import { counterOf, epochOf, makeZxid, type Zxid, zxid } from '../../../core/wir
 export interface Run {
   readonly first: Zxid;
   readonly last: Zxid;
-  /** When the run last grew. It tells transactions apart if a faulty ensemble has used a zxid twice. */
+  /** When the run last grew. This time distinguishes two transactions if a faulty ensemble has used a zxid twice. */
   readonly writtenMs: number;
 }
 

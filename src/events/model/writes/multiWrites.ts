@@ -11,7 +11,7 @@ export interface FirstWrite {
   /** The start of the data of a `setData`. */
   readonly data: Uint8Array | null;
   readonly isDataComplete: boolean;
-  /** The number of operations after it. */
+  /** The number of operations in the multi after this write. */
   readonly laterCount: number;
 }
 
@@ -23,7 +23,10 @@ const FAILED: FirstWrite = {
   laterCount: 0,
 };
 
-/** Null if the multi only checks, or the payload ends before its last operation, which tells whether it failed. */
+/**
+ * Returns the multi's first write. Returns null if the multi has only checks, or if the payload ends before the last
+ * operation, which is needed to tell whether the multi failed.
+ */
 export function peekFirstWrite(payload: Uint8Array): FirstWrite | null {
   try {
     const reader = new JuteReader(payload, TXN_HEADER_BYTES);
@@ -46,7 +49,9 @@ export function peekFirstWrite(payload: Uint8Array): FirstWrite | null {
 }
 
 export interface Deletion {
-  /** The deleted znode that all the others are below. Null if there is none, or the payload is incomplete. */
+  /**
+   * The root of the deleted subtree. Null if the deleted znodes are not one subtree, or if the payload is incomplete.
+   */
   readonly top: string | null;
 }
 

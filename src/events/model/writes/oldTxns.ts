@@ -4,7 +4,10 @@ import type { Zxid } from '../../../core/wire/ids.ts';
 
 const KEPT_OLD_COUNT = 1_000;
 
-/** Drops what is known of transactions whose events are gone. The latest of them stay, since the log view may show them. */
+/**
+ * Forgets the transactions before `oldest`, whose events are gone. Keeps the newest `KEPT_OLD_COUNT` of them for the
+ * log view.
+ */
 export function forgetOldTxns(known: Map<Zxid, unknown>, oldest: Zxid): void {
   const old = [...known.keys()].filter((zxid) => zxid < oldest);
   for (const zxid of old.slice(0, -KEPT_OLD_COUNT)) known.delete(zxid);

@@ -1,4 +1,4 @@
-/** Recognizes the writes that a room's page makes by itself, which are not news. Pure. */
+/** Recognizes the writes that a room's page makes automatically, which the narration should not report. Pure. */
 
 import type { TxnEvent } from '../../../core/ports/probe.ts';
 import { errorName } from '../../../core/wire/errorCodes.ts';
@@ -21,9 +21,9 @@ import {
 
 const POLL_ERRORS: readonly string[] = ['NodeExists', 'BadVersion', 'NoNode'];
 const DEMO_CHILDREN = [LOCK, MICROPHONE, WORKERS, COLOUR, JOBS, PROBLEM, STEP].join('|');
-/** The demo starts, does its jobs and ends with multis on these. */
+/** The znodes that the demo writes with multis when it starts, runs its jobs and stops. */
 const DEMO_ZNODE = new RegExp(`^${DEMO_PATH}($|(${DEMO_CHILDREN})($|/))`);
-/** The znodes of its workers and phones, such as `/demo/workers/Otter-2`. */
+/** The znodes of the demo's workers and phones, such as `/demo/workers/Otter-2`. */
 const DEMO_ENTRY = new RegExp(
   `^${DEMO_PATH}((${LOCK}|${MICROPHONE})/_c_|${WORKERS}/[A-Z][a-z]+(-\\d+)?$)`,
 );
@@ -31,7 +31,10 @@ const DEMO_ENTRY = new RegExp(
 export const isPollPath = (path: string): boolean =>
   [AUDIENCE_PATH, QUESTION_PATH, COUNTER_PATH].includes(path) || path.startsWith(ANSWERS_PREFIX);
 
-/** A folder's name is not enough, because a user may also try `create /demo/lock/x`, or to overwrite a poll. */
+/**
+ * Whether the demo or a poll expects this refusal. The parent path alone does not decide that, because a user may also
+ * try `create /demo/lock/x`, or try to overwrite a poll.
+ */
 function isExpected(path: string | null, error: string | undefined, isInMulti: boolean): boolean {
   if (path === null) return false;
   if (isPollPath(path)) return POLL_ERRORS.includes(error ?? '');
@@ -39,11 +42,17 @@ function isExpected(path: string | null, error: string | undefined, isInMulti: b
   return DEMO_ENTRY.test(path) || (path === DEMO_PATH + STEP && error === 'BadVersion');
 }
 
-/** The demo and the polls retry writes that may have succeeded, and expect the error. */
+/**
+ * Whether the page itself caused this refusal. The demo and the polls retry writes that may have succeeded, and expect
+ * the error.
+ */
 export const isPageRefusal = (label: TxnLabel | null): boolean =>
   label?.isFailed === true && isExpected(label.path, label.error, label.isInMulti === true);
 
-/** Whether the headline may report this proposal. A poll settles itself after an election, which must stay the news. */
+/**
+ * Whether the headline may report this proposal. A poll writes automatically after an election, and that write must not
+ * replace the election in the headline.
+ */
 export function isNewsworthy({
   txnType,
   paths,

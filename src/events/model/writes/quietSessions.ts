@@ -1,4 +1,4 @@
-/** Tells the session transactions that mattered from those that views hide until they are asked for. Pure. */
+/** Distinguishes session transactions that had a visible effect from those that views hide by default. Pure. */
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import type { EnsembleFacts } from '../servers/ensembleFacts.ts';
@@ -15,7 +15,10 @@ export class QuietSessions {
     this.#decisive = new Set([...facts.winningZxids, ...findSnapCauses(facts, logs)]);
   }
 
-  /** Whether its latest use opens or closes a session, and did not delete ephemeral znodes, decide an election, force a SNAP or get rolled back. */
+  /**
+   * Whether the latest transaction with this zxid is a quiet session transaction. That means that it opens or closes a
+   * session, and did not delete ephemeral znodes, decide an election, force a SNAP or get rolled back.
+   */
   has(zxid: Zxid): boolean {
     if (!this.#writes.labels.isSession(zxid) || this.#decisive.has(zxid)) return false;
     const { label, fate } = this.#writes.writeAt(zxid, Infinity);

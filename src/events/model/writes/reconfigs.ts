@@ -9,27 +9,28 @@ import { forgetOldTxns } from './oldTxns.ts';
 
 /** The servers whose place in the membership a reconfiguration changes. */
 export interface MemberChange {
-  /** They get a vote. */
+  /** The servers that become voters. */
   readonly promoted: readonly number[];
-  /** They lose their vote, whether or not they stay as observers. */
+  /** The servers that stop being voters, whether or not they stay as observers. */
   readonly demoted: readonly number[];
-  /** They were not members before. */
+  /** The observers that were not members before. */
   readonly newObservers: readonly number[];
-  /** They are no longer members. */
+  /** The servers that are no longer members. */
   readonly removed: readonly number[];
   /** All voters afterwards. */
   readonly voters: readonly number[];
 }
 
 /**
- * An observer acknowledges nothing, so the leader refuses its promotion if the new quorum needs it. A room then removes
- * the observer, which goes on to follow without a vote, and tries again (`src/room/control/reconfigurer.ts`).
+ * A promotion in several steps. An observer acknowledges nothing, so the leader refuses to promote it if the new quorum
+ * would need its ACK. A room then removes the observer, which reconnects as a follower without a vote, and retries the
+ * promotion (`src/room/control/reconfigurer.ts`).
  */
 export interface Detour {
   readonly refused: readonly Zxid[];
   readonly removal: Zxid;
   readonly removed: readonly number[];
-  /** Null until it has been proposed. */
+  /** The zxid of the promotion, or null until it has been proposed. */
   readonly promotion: Zxid | null;
 }
 
@@ -38,7 +39,10 @@ interface Request {
   readonly isRefused: boolean;
 }
 
-/** Any client can cause errors, so only this many are kept that no reconfiguration has followed yet. */
+/**
+ * Maximum number of errors kept for sessions that have not reconfigured yet. A limit is needed because any client can
+ * cause errors.
+ */
 const MAX_REQUEST_COUNT = 256;
 
 export class Reconfigs {
@@ -47,19 +51,22 @@ export class Reconfigs {
   readonly #sessions = new Map<SessionId, Map<Zxid, Request>>();
   readonly #recent = new Map<Zxid, Request>();
   readonly #undoLog: UndoLog | null;
-  /** Elsewhere, such steps are a user's own requests. */
+  /** Detours are tracked only in a room. Elsewhere, the same steps are separate requests by a user. */
   #isRoom = false;
 
   constructor(undoLog: UndoLog | null) {
     this.#undoLog = undoLog;
   }
 
-  /** Null if no server's report of that proposal is known. */
+  /** Returns what the reconfiguration changed, or null if no server's report of its proposal is known. */
   findChange(zxid: Zxid): MemberChange | null {
     return this.#changes.get(zxid) ?? null;
   }
 
-  /** The detour that this transaction is a step of. Null also if the room gave up, and restored the observer. */
+  /**
+   * Returns the detour that includes this transaction. Returns null if there is none, or if the room gave up and
+   * restored the observer.
+   */
   findDetour(zxid: Zxid): Detour | null {
     const requests = [...this.#sessions.values()].find((each) => each.has(zxid)) ?? [];
     const steps = [...requests].sort(([one], [other]) => Number(one - other));

@@ -22,7 +22,7 @@ import { MAX_PATHS_COUNT } from '../../recording/codecs/eventCodec.ts';
 /** `cleanup`: the leader has found an empty container or an expired TTL znode. The transaction does not say which. */
 export type DeletionCause = 'sessionEnd' | 'cleanup';
 
-/** Names a write by what was asked. A `multi` has the label of its first write, or of the operation that failed. */
+/** Describes a write by its request. A `multi` has the label of its first write, or of the operation that failed. */
 export interface TxnLabel {
   /** An `OpCode`. Every kind of creation is `create`, and every deletion `delete`. */
   readonly op: number;
@@ -33,15 +33,15 @@ export interface TxnLabel {
   readonly excerpt?: string;
   /** The number of a multi's operations after its first write, or of a session's further ephemeral znodes. */
   readonly laterCount?: number;
-  /** The end of a session may delete more znodes than these, since this page lacks its full list. */
+  /** Set if closing the session may delete more znodes than the label counts, because this page lacks the full list. */
   readonly mayHaveMore?: true;
   /** The leader refused the write. It is logged and committed like any other, but changes nothing. */
   readonly isFailed?: true;
-  /** The name of its error, such as `NoNode`. Only the leader's event says which operation and path were refused. */
+  /** The name of the error, such as `NoNode`. Only the leader's event says which operation and path were refused. */
   readonly error?: string;
-  /** The operation is one of a multi that was refused, or whose payload is missing. */
+  /** Set if the operation is part of a multi that was refused, or of a multi whose payload is missing. */
   readonly isInMulti?: true;
-  /** Set if it deletes a znode that no client asked to delete. */
+  /** Set if the transaction deletes a znode that no client asked to delete. */
   readonly cause?: DeletionCause;
   /** Set for a `reconfig`. Null if what it changes is not known. */
   readonly change?: MemberChange | null;
@@ -53,9 +53,9 @@ export interface TxnLabel {
 
 /** What a whole transaction does to the tree. */
 export interface TxnEffect {
-  /** The type of its operations, or `OpCode.multi` if they may differ. */
+  /** The type of the transaction's operations, or `OpCode.multi` if they may differ. */
   readonly txnType: number;
-  /** Its znode, or the top of the subtree that it deletes. Null for several znodes. */
+  /** The znode written, or the root of the deleted subtree. Null if the transaction writes several other znodes. */
   readonly path: string | null;
 }
 
@@ -90,7 +90,7 @@ const CAUSES: ReadonlyMap<number, DeletionCause> = new Map([
   [OpCode.closeSession, 'sessionEnd'],
   [OpCode.deleteContainer, 'cleanup'],
 ]);
-/** Its path is always `/zookeeper/config`, which says nothing. */
+/** The label of a reconfiguration. It omits the path, which is always `/zookeeper/config`. */
 const RECONFIG: TxnLabel = { op: OpCode.reconfig, path: null, value: null, session: null };
 const SESSION_TYPES: ReadonlyMap<number, TxnLabel['session']> = new Map([
   [OpCode.createSession, 'open'],
@@ -101,11 +101,14 @@ export class TxnLabels {
   readonly reconfigs: Reconfigs;
   /** A zxid has several versions only if the ensemble has reused an epoch, for example after losing its disks. */
   readonly #versions = new Map<Zxid, readonly Version[]>();
-  /** Views ask for the same labels in every drawing, and decoding a truncated payload throws, which is slow. */
+  /**
+   * Caches the labels. Views ask for the same labels in every render, and decoding a truncated payload throws, which is
+   * slow.
+   */
   readonly #labels = new WeakMap<Version, TxnLabel>();
   readonly #facts = new WeakMap<Version, TxnFacts | null>();
   readonly #undoLog: UndoLog | null;
-  /** The newest transaction in a server's report. An older one without a label will not get one. */
+  /** The newest transaction in any server's report. An older transaction that has no label yet will never get one. */
   reportedZxid = 0n;
 
   constructor(undoLog: UndoLog | null = null) {
@@ -121,7 +124,7 @@ export class TxnLabels {
   find(zxid: Zxid, atMs: number): TxnLabel | null {
     const version = this.#findVersion(zxid, atMs);
     if (version === undefined) return null;
-    // What a reconfiguration changes, and whether it was an attempt, can become known later, so neither is kept.
+    // Do not cache what a reconfiguration changes, or whether it was an attempt, because both can become known later.
     if (version.txnType === OpCode.reconfig)
       return { ...RECONFIG, change: this.reconfigs.findChange(zxid) };
     const label = this.#labels.get(version) ?? labelVersion(version);
@@ -131,7 +134,10 @@ export class TxnLabels {
       : label;
   }
 
-  /** Null if it writes no znode, or no event has revealed one. */
+  /**
+   * Returns the transaction's effect on the tree. Returns null if it writes no znode, or if no event has revealed
+   * which.
+   */
   findEffect(zxid: Zxid, atMs: number): TxnEffect | null {
     const version = this.#findVersion(zxid, atMs);
     const { path = null, laterCount, isFailed, cause } = this.find(zxid, atMs) ?? {};
@@ -157,7 +163,7 @@ export class TxnLabels {
     return this.#facts.get(version) ?? null;
   }
 
-  /** Whether the page has its leader's own event of the proposal. */
+  /** Whether this page has received the leader's own `proposed` event for the transaction. */
   hasProposal(zxid: Zxid, atMs: number): boolean {
     return this.#findVersion(zxid, atMs)?.proposedPaths !== undefined;
   }
@@ -170,7 +176,7 @@ export class TxnLabels {
     );
   }
 
-  /** Whether it is known to open or close a session. Cheaper than `find`. */
+  /** Whether the transaction is known to open or close a session. Cheaper than `find`. */
   isSession(zxid: Zxid): boolean {
     return SESSION_TYPES.has(this.#versions.get(zxid)?.at(-1)?.txnType ?? OpCode.error);
   }
@@ -332,7 +338,8 @@ function labelVersion(version: Version): TxnLabel {
   }
   const txn = decodePayload(payload);
   const decoded = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
-  // A guest inherits the end of a session without its paths, and that still decodes.
+  // A guest inherits a `closeSession` payload with its paths removed. That payload still decodes, so fall back to the
+  // paths of the `proposed` event.
   const listed = txnType === OpCode.closeSession ? (version.proposedPaths ?? []) : [];
   const deleted = decoded.length > 0 ? decoded : listed;
   const isWhole = decoded.length > 0 || (listed.length > 0 && listed.length !== MAX_PATHS_COUNT);
@@ -385,7 +392,9 @@ function findExcerpt(data: Uint8Array | null): string | null {
 const decodePayload = (payload: Uint8Array | null): Txn | null =>
   payload && unlessTruncated(() => decodeTxn(payload).txn);
 
-/** Only printable ASCII, since the data may be binary. */
+/**
+ * Returns the data as text if it is short and printable ASCII. Otherwise returns null, since the data may be binary.
+ */
 function decodeShortText(data: Uint8Array | null): string | null {
   if (data === null || data.length === 0 || data.length > MAX_VALUE_BYTES) return null;
   const text = String.fromCharCode(...data);

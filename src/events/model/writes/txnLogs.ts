@@ -40,15 +40,18 @@ interface History {
 }
 
 export interface ServerLog extends History, LogEnd {
-  /** Everything up to here was on its disk before this page knew of it, and may have been committed unseen. */
+  /**
+   * Transactions up to this zxid were on the server's disk before this page knew of them, so the page may have missed
+   * their commits.
+   */
   readonly earlier: Zxid;
   /** The server knows that everything up to here is committed. */
   readonly committed: Zxid;
   /** Everything up to here arrived in a snapshot (SNAP) and is in no log file. */
   readonly snapshot: Zxid;
-  /** The transactions that it lost most recently, by TRUNC, SNAP or a disk failure. */
+  /** The transactions that the server lost most recently, by TRUNC, SNAP or a disk failure. */
   readonly removed: Runs;
-  /** The newest transaction in any log when it lost those. */
+  /** The newest transaction in any log at the time when the server lost `removed`. */
   readonly removedAfter?: Zxid | undefined;
   readonly isServing: boolean;
 }
@@ -72,13 +75,16 @@ export class TxnLogs {
 
   readonly #starts: EpochStarts;
   #fates = new FateTracker();
-  /** Of the time before a page joined its room, it gets the elections but not the writes. */
+  /**
+   * Whether the page has joined its room. For the time before joining, a page receives the elections but not the
+   * writes.
+   */
   #hasJoined = false;
   /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
   #withEvents = new Set<number>();
   /** When each server's own event last said that it had stopped serving, by its clock. */
   #stoppedMs = new Map<number, number>();
-  /** Whose view the last seat was. See `Origin`. */
+  /** The witness of the last `seat` event. See `Origin`. */
   #witness: number | undefined;
 
   constructor(starts = new EpochStarts()) {
@@ -87,7 +93,7 @@ export class TxnLogs {
 
   /** By server id. Servers of which nothing is known are missing. */
   get logs(): ReadonlyMap<number, ServerLog> {
-    // Outside a room, the events are all that there is.
+    // Outside a room there are no reports, so each log ends where its events end.
     return new Map(
       [...this.#logs].map(([server, log]) => [
         server,
@@ -96,7 +102,7 @@ export class TxnLogs {
     );
   }
 
-  /** For `findFate`. */
+  /** The evidence that `findFate` needs. */
   get evidence(): FateEvidence {
     return this.#fates.toEvidence([...this.logs.values()], this.#starts);
   }
@@ -178,7 +184,8 @@ export class TxnLogs {
         }
         return;
       case 'seat':
-        // The next witness may not get the events that its donor got.
+        // Inherited events came from another tab. The next witness may not hear the same servers, so forget which ones
+        // send events.
         if (originOf(record)?.witness !== this.#witness) this.#withEvents.clear();
         this.#witness = originOf(record)?.witness;
         return this.#readSeat(Number(event.peer), event.seat, timeMs);
@@ -211,7 +218,10 @@ export class TxnLogs {
     }
   }
 
-  /** For a server that this page does not hear. Its last report or event does not show where its log ends now. */
+  /**
+   * Updates the log of a server that this page does not hear. That server's last report or event may not show where its
+   * log currently ends.
+   */
   #readLogEnd(server: number, { logEnd = UNKNOWN_LOG, disk }: SeatView, timeMs: number): void {
     const { hasUpTo, lacksAfter } = logEnd;
     const known = this.#logs.get(server);
@@ -225,7 +235,10 @@ export class TxnLogs {
     this.#logs.set(server, grewUnseen ? { ...next, earlier: next.hasUpTo } : next);
   }
 
-  /** `isWitnessed`: this page would know if the log's last transactions had been committed. */
+  /**
+   * Stores a server's log. `isWitnessed` is true if this page would have seen the commits of the log's last
+   * transactions.
+   */
   #set(server: number, log: ServerLog, isWitnessed: boolean): void {
     const known = this.#logs.get(server) ?? UNKNOWN_LOG;
     const isFirstSight = known.hasUpTo === NO_ZXID && !known.isComplete && !isWitnessed;
@@ -242,13 +255,17 @@ export class TxnLogs {
     this.#set(server, next, committed !== null);
   }
 
-  /** Follows the reported starts of epochs back from the log's end. Where they stop, what the events showed remains. */
+  /**
+   * Fills in a log's earlier epochs by following the reported epoch starts back from its end. Where no start was
+   * reported, keeps the runs known from events.
+   */
   #complete(log: ServerLog): ServerLog {
     let epoch = epochOf(log.hasUpTo);
     const runsOf = (): Runs => log.runs.filter(({ first }) => epochOf(first) === epoch);
     let last = this.#starts.lastBefore(epoch);
     let runs = runsOf();
-    // A snapshot from the start of an epoch leaves no run in it, and may have added much to the known ones.
+    // A snapshot taken at the start of an epoch leaves no run in that epoch. It may also have added many transactions
+    // to the known runs, so those runs cannot be assumed to lead up to it.
     let isConnected = runs.length > 0 || epoch <= 1n || this.#histories.has(epoch);
     for (;;) {
       last ??= isConnected
@@ -277,7 +294,10 @@ export class TxnLogs {
     else if (seat.isLoading !== true) this.#update(server, endHere);
   }
 
-  /** A seat can lag behind its server's own events, so it must not bring back what the server has just removed. */
+  /**
+   * Applies a seat's report. A report can lag behind the server's own events, so it must not restore transactions that
+   * the server has just removed.
+   */
   #readReport(server: number, seat: SeatView, timeMs: number): void {
     if (!seat.serving && !this.#withEvents.has(server)) this.#update(server, stop);
     const known = this.#logs.get(server);
@@ -285,7 +305,8 @@ export class TxnLogs {
     // A server reports zxid 0 while it loads its disk.
     if (loggedZxid === null || (seat.isLoading === true && loggedZxid === NO_ZXID)) return;
     if (known !== undefined && !serving && presence === 'here') return;
-    // Nor may it restore a role that has ended, since what a serving server applies counts as committed.
+    // A late report must not restore a role that has ended either, because whatever a serving server applies counts as
+    // committed.
     const stoppedMs = this.#stoppedMs.get(server) ?? -Infinity;
     if (serving && (seat.roleChangedMs ?? Infinity) < stoppedMs) return;
     if (known !== undefined && findRun(known.removed, loggedZxid) !== undefined) return;
@@ -365,7 +386,8 @@ export class TxnLogs {
 
   #rememberHistory(epoch: Epoch, { runs, isComplete }: History, sinceMs: number): void {
     this.#histories.delete(epoch);
-    // A report can be ordered before older events, while its server's clock is unknown.
+    // While a server's clock offset is unknown, its report can be ordered before older events. The log may then already
+    // contain transactions of this epoch, so leave those out.
     const before = this.#starts.hasReports
       ? runs.filter(({ first }) => epochOf(first) < epoch)
       : runs;
@@ -385,7 +407,7 @@ export const lacksTxn = ({ lacksAfter }: LogEnd, txn: bigint): boolean =>
 export const showsCommit = ({ runs, committed }: ServerLog, txn: Zxid): boolean =>
   (txn <= committed || epochOf(txn) < epochOf(lastZxid(runs))) && findRun(runs, txn) !== undefined;
 
-/** The server itself has just shown where its log ends. */
+/** Marks the log as ending at `hasUpTo`. Use it when the server itself has just shown where its log ends. */
 const endHere = (log: ServerLog): ServerLog => ({ ...log, lacksAfter: log.hasUpTo });
 
 const commit = (log: ServerLog, to: Zxid): ServerLog =>

@@ -18,7 +18,7 @@ interface Service {
 export const EVENTS_PER_WRITE_COUNT = 200;
 
 export class WriteEvents {
-  /** By zxid and use. */
+  /** The `committed` events, keyed by {@link keyOf}. */
   readonly #commits = new Map<string, Explained>();
   readonly #timeline: Timeline;
   readonly #services = new Map<Sid, Service[]>();
@@ -38,17 +38,19 @@ export class WriteEvents {
     }
   }
 
-  /** Differs between two writes with the same zxid. */
+  /** Returns a key for the write. Two writes that had the same zxid get different keys. */
   keyOf({ zxid, atMs }: Commit): string {
     return `${zxid} ${this.#timeline.labels.countEarlierUses(zxid, atMs)}`;
   }
 
-  /** Its leader's `committed` event. */
+  /** Returns the leader's `committed` event for the write. */
   findCommit(commit: Commit): Explained | undefined {
     return this.#commits.get(this.keyOf(commit));
   }
 
-  /** When it was committed, or else first reached a disk, or else was proposed. */
+  /**
+   * Returns when the write was committed. Falls back to when it first reached a disk, and then to when it was proposed.
+   */
   findOutcomeMs(commit: Commit): number {
     return this.findCommit(commit)?.atMs ?? this.#findFlush(commit)?.atMs ?? commit.atMs;
   }
@@ -64,18 +66,21 @@ export class WriteEvents {
       );
   }
 
-  /** The server that was loading or catching up when the write first appeared in the events. Null if the write happened then. */
+  /**
+   * Returns the server that first revealed the write while loading or catching up. Returns null if the write was seen
+   * as it happened.
+   */
   findLateReporter({ atMs, zxid }: Commit): number | null {
     const record = this.#timeline.around(atMs).last;
     if (record?.event.type !== 'applied' || record.event.zxid !== zxid) return null;
     const services = this.#services.get(record.sid) ?? [];
     const service = services[findIndexAtTime(services, atMs) - 1];
-    // Without one, it has served since before its first known event.
+    // A server with no recorded change of service has been serving since before its first known event.
     const isLive = service === undefined || (service.zxid !== null && zxid > service.zxid);
     return isLive ? null : Number(record.sid);
   }
 
-  /** Null if it has been evicted. */
+  /** Returns the write's first event, or null if that event has been evicted. */
   firstEventOf({ atMs, zxid }: Commit): TxnEvent | null {
     const event = this.#timeline.around(atMs).last?.event;
     return event?.topic === 'txn' && event.zxid === zxid ? event : null;

@@ -1,4 +1,4 @@
-/** What became of a write. That never follows from the state of one disk. Pure. */
+/** Determines the outcome of a write. The state of a single disk is never enough to decide the outcome. Pure. */
 
 import { type Epoch, epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import type { EpochStart } from './epochStarts.ts';
@@ -9,9 +9,14 @@ import { type ServerLog, showsCommit } from './txnLogs.ts';
 export type WriteFate =
   /** This page has no evidence for any other fate. */
   | { readonly kind: 'open' }
-  /** `isInherited`: a later leader took over with it, and no commit by its own leader is known. */
+  /**
+   * `isInherited`: a later leader took over with the write in its log, and no commit by the original leader is known.
+   */
   | { readonly kind: 'committed' | 'refused'; readonly isInherited: boolean }
-  /** A later epoch was established without it. It can still be on a disk, until that server rolls it back. */
+  /**
+   * A later epoch was established without the write. The write can remain on a server's disk until that server rolls it
+   * back.
+   */
   | { readonly kind: 'lost'; readonly isRolledBack: boolean };
 
 export interface EpochReuse {
@@ -25,7 +30,7 @@ export interface FateEvidence {
   readonly logs: readonly ServerLog[];
   /** The last transaction that each epoch's leader has reported as committed. */
   readonly commitEnds: ReadonlyMap<Epoch, Zxid>;
-  /** Only of epochs that have been established. */
+  /** Where each established epoch started. Epochs that were only proposed are left out. */
   readonly starts: readonly EpochStart[];
   /** For each epoch, its last transaction on a server that has since synchronized with a later leader. */
   readonly syncedEnds: ReadonlyMap<Epoch, Zxid>;
@@ -55,7 +60,8 @@ export function findFate(
     if (zxid <= (commitEnds.get(epoch) ?? NO_ZXID)) return fateOfCommit(label);
     if (starts.some(({ after }) => epochOf(after) === epoch && zxid <= after))
       return fateOfCommit(label, true);
-    // This outranks the logs, since a page that has missed a rollback still has the write in its copy of that log.
+    // Check the epoch starts before the logs, because a page that missed a rollback still has the write in its copy of
+    // that log.
     if (starts.some((start) => epoch < start.epoch && zxid > start.after)) {
       const isRemoved = logs.some(({ removed }) => findRun(removed, zxid) !== undefined);
       return {

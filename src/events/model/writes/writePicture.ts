@@ -4,12 +4,12 @@ import type { PacketEvent, TxnEvent } from '../../../core/ports/probe.ts';
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { PacketType } from '../../../core/wire/quorumPackets.ts';
 
-/** The newest proposed transaction, and the servers that have saved it. A quorum of them commits it. */
+/** The newest proposed transaction, and the servers that have saved it. It is committed once a quorum has saved it. */
 export interface WritePicture {
   readonly zxid: Zxid;
   readonly leader: number;
   readonly savedBy: readonly number[];
-  /** The servers whose ACK the leader has received. Its own flush counts as one. */
+  /** The servers whose ACK the leader has received. The leader's own flush counts as an ACK. */
   readonly ackedBy: readonly number[];
   readonly isCommitted: boolean;
 }
@@ -37,7 +37,7 @@ export function writeAfterPacket(
   { type, packetType, zxid, peer }: PacketEvent,
 ): WritePicture | null {
   if (type !== 'received' || zxid !== write?.zxid) return write;
-  // The leader's own event may never arrive, because its tab can close first.
+  // A received COMMIT is enough. The leader's `committed` event may never arrive, because its tab can close first.
   if (packetType === PacketType.COMMIT && Number(peer) === write.leader)
     return { ...write, isCommitted: true };
   if (packetType !== PacketType.ACK || sid !== write.leader) return write;

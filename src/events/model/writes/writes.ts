@@ -1,4 +1,4 @@
-/** The one source of what a write did and what became of it, by the evidence up to one moment. Pure. */
+/** The single source for what a write did and what its outcome was, based on the evidence up to one moment. Pure. */
 
 import { type SessionId, type Zxid, zxid as toZxid } from '../../../core/wire/ids.ts';
 import { findRun, isTxnZxid, type Runs } from './logRuns.ts';
@@ -9,24 +9,30 @@ import { type FateEvidence, findFate, type WriteFate } from './writeFate.ts';
 
 export interface Write {
   readonly zxid: Zxid;
-  /** Null if no event has revealed it. */
+  /** Null if no event has revealed what the write does. */
   readonly label: TxnLabel | null;
-  /** Null if it writes no znode, or no event has revealed one. */
+  /** Null if the transaction writes no znode, or if no event has revealed which. */
   readonly effect: TxnEffect | null;
   readonly sessionId: SessionId | null;
   readonly fate: WriteFate;
-  /** It is lost, and this page heard its leader then. Without that, it may have been committed and then lost with the disks. */
+  /**
+   * True if the write is lost and this page was receiving its leader's events at the time. Without those events, a lost
+   * write may have been committed and then lost with the disks.
+   */
   readonly wasNeverCommitted: boolean;
 }
 
 export interface DroppedWrites {
-  /** Newest first, without sessions and the page's own refusals. One without a label may be any of these. */
+  /**
+   * Newest first, excluding session transactions and the page's own refusals. A write without a label may still be
+   * either of those.
+   */
   readonly writes: readonly Write[];
-  /** False if there may be more, or some have no label. */
+  /** False if there may be more writes, or if some have no label. */
   readonly isCounted: boolean;
 }
 
-/** A leader that is cut off under load can lose thousands of writes. */
+/** Maximum number of lost writes to list. A leader that is cut off under load can lose thousands. */
 const MAX_SEARCH_COUNT = 1_000;
 
 export class Writes {
@@ -64,14 +70,17 @@ export class Writes {
       sessionId: labels.findSession(zxid, atMs),
       fate,
       wasNeverCommitted: fate.kind === 'lost' && labels.hasProposal(zxid, atMs),
-      // Few views need it, and a multi must be decoded for it.
+      // Computed on demand, because few views need the effect and it requires decoding a multi.
       get effect() {
         return labels.findEffect(zxid, atMs);
       },
     };
   }
 
-  /** The lost writes at the end of a log that ended with `last` at `atMs`. Those in `removed` count whatever their fate. */
+  /**
+   * Lists the lost writes at the end of a log whose last zxid was `last` at `atMs`. Writes in `removed` are listed
+   * whatever their fate.
+   */
   listDropped(last: Zxid, atMs: number, removed: Runs = []): DroppedWrites {
     const writes: Write[] = [];
     for (let zxid = last; isTxnZxid(zxid); zxid = toZxid(zxid - 1n)) {
