@@ -27,7 +27,7 @@ import { classify, findUnreachedLeader, type Situation } from './situation.ts';
 
 type LeaderWait = Timeout & { readonly sid: number };
 
-/** What the narration reads of a live room. A room's page knows more. */
+/** The part of a live room's state that the narration reads. A room's page extends it with more fields. */
 interface LiveRoom {
   readonly members: readonly {
     readonly sid: Sid;
@@ -45,14 +45,14 @@ export interface ClusterSnapshot<Room extends LiveRoom = LiveRoom> {
   readonly disabledRule: RuleId | null;
   /** Each active or proposed voter, present or not, and every other known server, in order of id. */
   readonly servers: readonly SnapshotServer[];
-  /** Says what a quorum is: during a change of voters, a majority of both sets. */
+  /** Defines the quorum. During a change of voters, a quorum is a majority of both the old and the new set. */
   readonly membership: Membership;
   readonly reaches: Reaches;
-  /** The leader that can commit writes. One that is cut off does not count, even before it has noticed. */
+  /** The leader that can commit writes. A leader that is cut off does not count, even before it has noticed. */
   readonly leader: SnapshotServer | null;
-  /** A leader that this tab does not hear, although it can commit for all that this tab knows. */
+  /** A leader that this tab does not hear, but that can still commit as far as this tab knows. */
   readonly unreachedLeader: SnapshotServer | null;
-  /** There is a leader of either kind, or the running voters can elect one. */
+  /** True if `leader` or `unreachedLeader` is set, or if the running voters can elect a leader. */
   readonly hasQuorum: boolean;
   readonly situation: Situation;
   readonly phase: Phase;
@@ -86,11 +86,14 @@ interface Live {
   readonly nowMs: number;
 }
 
-/** Each step of starting an epoch takes one round trip. */
+/**
+ * How long a new leader waits before it counts as stalled. Each step of starting an epoch normally takes one round
+ * trip.
+ */
 const STALL_MS = 2_500;
 export const SLOW_MOTION_FACTOR = 2;
 
-/** Without one of these, fewer than a majority of the voters can elect a leader or commit a write. */
+/** If one of these rules is switched off, fewer than a majority of the voters can elect a leader or commit a write. */
 const MAJORITY_RULES: readonly RuleId[] = [
   'quorum',
   'majority',
@@ -102,7 +105,10 @@ const MAJORITY_RULES: readonly RuleId[] = [
 export const ignoresMajority = ({ disabledRule }: Pick<ClusterSnapshot, 'disabledRule'>): boolean =>
   MAJORITY_RULES.some((rule) => rule === disabledRule);
 
-/** `reports` are those of a live room. The lab, lessons, films, logs and a room's past have only events. */
+/**
+ * Builds the snapshot. `live` is set only for a live room. The lab, lessons, films, logs and a room's past have only
+ * events.
+ */
 export function buildSnapshot(
   timeline: Timeline,
   { scene, atMs, self, isBeforeJoining = false }: Moment,
@@ -118,7 +124,7 @@ export function buildSnapshot(
   const reaches: Reaches = (one, other) =>
     picture.links.cable(one, other) !== 'held' && picture.links.cable(other, one) !== 'held';
   const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
-  // A watcher without a seat has left, or this tab has not met it yet.
+  // Leave out watchers without a seat. Such a watcher has left, or this tab has not seen it yet.
   const views = serverViews(picture, { self }).filter(
     ({ sid }) =>
       picture.seats.has(sid) ||
@@ -168,7 +174,10 @@ export function findLeaderWait(
   return timeout && { sid, ...timeline.localize(timeout) };
 }
 
-/** Whether it gets every committed write. A server that is cut off from the leader does not, even before it has noticed. */
+/**
+ * Whether the server receives every committed write. False once it is cut off from the leader, even before it has
+ * noticed.
+ */
 export const isInSync = (
   { sid, serving, epoch }: SnapshotServer,
   { leader, reaches }: Pick<ClusterSnapshot, 'leader' | 'reaches'>,

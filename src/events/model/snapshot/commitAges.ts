@@ -12,7 +12,7 @@ const REPORT_DELAY_MS = 2_000;
 export interface CommitAges {
   /** The newest commit that every serving server should have reported by now. */
   readonly due: Zxid;
-  /** The later ones, oldest first. */
+  /** The commits after `due`, oldest first. */
   readonly recent: readonly { readonly zxid: Zxid; readonly dueMs: number }[];
 }
 
@@ -27,7 +27,7 @@ export function trackCommits(
   return trackAges(zxid, nowMs, previous);
 }
 
-/** `zxid` is the newest one at `nowMs`. */
+/** Updates the ages of the commits. `zxid` is the newest commit at `nowMs`. */
 export function trackAges(
   zxid: Zxid,
   nowMs: number,

@@ -4,11 +4,17 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { isMute } from './liveReports.ts';
 import { isUp, type SnapshotServer } from './servers.ts';
 
-/** A tab that is frozen or has no power has no links. Signalling brings it the seats, but not the events or the voters. */
+/**
+ * Whether this tab is missing events. A frozen or powered-off tab has no peer links. It still gets the seats through
+ * signalling, but not the events or the voters.
+ */
 const missesEvents = ({ servers }: ClusterSnapshot): boolean =>
   servers.some(({ isSelf, halt }) => isSelf && isMute(halt));
 
-/** A leader can no longer commit once its followers have lost it, which may be recorded before its departure. */
+/**
+ * Whether the server was the leader when it left. `before.leader` alone is not enough: the followers' loss of their
+ * leader may be recorded before its departure, and the snapshot then has no leader that can commit.
+ */
 export function wasLeader(sid: number, before: ClusterSnapshot): boolean {
   const { leader, servers, picture } = before;
   const seat = picture.seats.get(sid);
@@ -30,11 +36,14 @@ export function wasLeader(sid: number, before: ClusterSnapshot): boolean {
   );
 }
 
-/** Another tab can report a departure before this one does. */
+/** Whether the server's departure is already known. Another tab can report a departure before this tab does. */
 const hasLeft = ({ facts }: SnapshotServer): boolean =>
   facts.departure !== null && !facts.hasReturned;
 
-/** Null if the server had no vote, or this tab does not know about all voters. */
+/**
+ * Returns the voters still running after `departed` left. Returns null if it was not a voter, or if this tab does not
+ * know about all voters.
+ */
 export function listRemaining(
   departed: number,
   before: ClusterSnapshot,

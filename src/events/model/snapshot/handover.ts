@@ -3,14 +3,17 @@
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidsOf, type SnapshotServer } from './servers.ts';
 
-/** Its own events show that it looks for a leader, or has decided on one and is not in sync yet. */
+/**
+ * Whether the server's own events show that it is looking for a leader, or has chosen a leader and is not in sync yet.
+ */
 const isInElection = ({ facts: { state, cause, isSynced } }: SnapshotServer): boolean =>
   state === 'LOOKING' || (cause !== null && 'vote' in cause && !isSynced);
 
 /**
- * The leader that hands over, or null if there is none. Reports cannot tell: they say LOOKING between any two roles, and
- * can overtake the events. So it is a hand-over until the voters' own events show an election. A voter that is cut off looks
- * for a leader too, which is no election while a quorum of the others does not.
+ * Returns the leader that is handing over, or null if there is none. Reports cannot distinguish a handover from an
+ * election: they say LOOKING between any two roles, and can arrive before the events. So a handover is assumed until
+ * the voters' own events show an election. A cut-off voter also looks for a leader, but that does not count as an
+ * election while a quorum of the other voters is not looking.
  */
 export function findFormerLeader({ servers, membership, picture }: ClusterSnapshot): number | null {
   const { lastLeader } = picture.facts;

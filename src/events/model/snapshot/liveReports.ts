@@ -1,13 +1,19 @@
-/** What a live room's reports say beyond the events: who is on the way back, and whom this tab does not hear. */
+/**
+ * What a live room's reports add to the events: which servers are about to rejoin, and which this tab does not hear.
+ */
 
 import type { Halt } from '../../recording/recordedFaults.ts';
 import type { RoomReports } from '../servers/ensemblePicture.ts';
 
-/** A server that is expected to join. Until `untilMs`, it is no sign of trouble that it has no role or no peer link. */
+/** A server that is expected to join. Until `untilMs`, it is normal for the server to have no role or no peer link. */
 export interface Arrival {
   /**
-   * `start`: its tab has opened or its fault has ended, and it has not reported since. `link`: it is awake again, or with
-   * `ownLink` this tab is, and their peer link is not up yet. `join`: it only has to find the leader.
+   * What the server is waiting for.
+   *
+   * - `start`: its tab has opened or its fault has ended, and it has not reported since.
+   * - `link`: the server is awake again, and its peer link to this tab is not up yet.
+   * - `ownLink`: this tab is awake again, and the peer link is not up yet.
+   * - `join`: the server only has to find the leader.
    */
   readonly awaits: 'start' | 'link' | 'ownLink' | 'join';
   readonly untilMs: number;
@@ -24,5 +30,8 @@ export interface LiveReports extends RoomReports {
   readonly outdated: ReadonlySet<number>;
 }
 
-/** The tab of such a server sends no keep-alives, so the others close their links to it. */
+/**
+ * Whether the halt also stops the server's tab from sending keep-alives. The other tabs then close their links to that
+ * tab.
+ */
 export const isMute = (halt: Halt | null): boolean => halt === 'frozen' || halt === 'poweredOff';

@@ -8,10 +8,13 @@ import { witnessOf } from '../../recording/past/witness.ts';
 import { buildSnapshot, type ClusterSnapshot } from './clusterSnapshot.ts';
 import { sceneOf } from './servers.ts';
 
-/** A departure also empties its seat and ends its server's fault. A tab may record those this much earlier. */
+/**
+ * A departure also empties the server's seat and ends its fault. A tab may record those side effects this long before
+ * the departure.
+ */
 const SIDE_EFFECTS_MS = 50;
 
-/** The rows are grouped again for each new event, and a snapshot reads hundreds of events. */
+/** Caches the snapshots, because the rows are regrouped for each new event and a snapshot reads hundreds of events. */
 const snapshots = new WeakMap<Entry, { eventCount: number; snapshot: ClusterSnapshot }>();
 
 export function snapshotBefore(timeline: Timeline, entry: Entry): ClusterSnapshot {

@@ -1,4 +1,6 @@
-/** What this tab's user has done that no event reveals, and whether the room has moved past it. Pure. */
+/**
+ * Tracks an action of this tab's user that no event reveals, and whether newer activity has replaced its result. Pure.
+ */
 
 import type { SyncMethod } from '../servers/serverFacts.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
@@ -32,9 +34,15 @@ export type OwnAction =
 
 export interface ActionProgress {
   readonly action: OwnAction;
-  /** It only moves forwards. A catch-up's learner is first `up` and then `down`, an election stays `up`, and other actions are a `result` at once. */
+  /**
+   * The action's step, which never goes backwards. A catch-up goes from `up` to `down` when its learner stops, and then
+   * to `result`. An election stays at `up`. Other actions start at `result`.
+   */
   readonly step: 'up' | 'down' | 'result' | 'past';
-  /** Identifies the news when the room had settled with the result. */
+  /**
+   * Identifies the latest news at the time when the room settled with the result. When the news changes, the step
+   * becomes `past`.
+   */
   readonly news: string | null;
 }
 

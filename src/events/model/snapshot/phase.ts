@@ -19,7 +19,10 @@ type Cluster = Pick<
   'servers' | 'membership' | 'situation' | 'hasQuorum' | 'reaches' | 'picture'
 >;
 
-/** A server that gets a new role or leader from a reconfiguration reconnects, although it had not lost contact. */
+/**
+ * Whether a reconfiguration has given the server a new role or leader. Such a server reconnects, although it never lost
+ * contact.
+ */
 export const isChangingRole = ({ state, kind, facts }: SnapshotServer): boolean =>
   (state === 'OBSERVING' && kind === 'participant') ||
   (state === 'FOLLOWING' && facts.cause?.kind === 'reconfigured');
@@ -34,12 +37,12 @@ export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase 
   const [starting, reconnecting] = [inCondition('starting'), inCondition('reconnecting')];
 
   if (reports?.isOffline === true) return { kind: 'offline' };
-  // What this server's disk holds decides the advice.
+  // Wait for this tab's server to load, because the advice depends on what its disk holds.
   if (self?.condition === 'starting') return { kind: 'starting', sids: [self.sid] };
   if (self && relevant.some(({ sid }) => reports?.arrivals.get(sid)?.awaits === 'ownLink'))
     return { kind: 'reconnecting', sids: [self.sid] };
   if (!hasQuorum) {
-    // While this server serves, a silent one may only be slow.
+    // While this tab's server is serving, a silent server may only be slow.
     const possible = relevant.filter((one) => isUp(one) || one.condition === 'unreachable');
     return { kind: self?.serving === true && canElect(possible, cluster) ? 'electing' : 'settled' };
   }
@@ -52,11 +55,12 @@ export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase 
   }
   if (starting.length > 0) return { kind: 'starting', sids: starting };
   const { leader, followers, missing } = situation;
-  // A server that looks for the leader believes only a majority of the voters, and its own vote is not for that leader.
+  // A LOOKING server joins a leader only when a majority of the voters confirm that leader. The server's own vote does
+  // not count towards that majority, because it is for another candidate.
   const canFindLeader = (one: SnapshotServer): boolean =>
     one.state !== 'LOOKING' ||
     membership.isQuorum(sidsOf([leader, ...followers]).filter((sid) => reaches(sid, one.sid)));
-  // A new leader's report can overtake its events, and the news that its first followers serve.
+  // A new leader's report can arrive before its events, and before its first followers report that they serve.
   const synced = sidsOf([leader, ...followers].filter(({ isSynced }) => isSynced));
   const isNewLeader =
     picture.news?.kind === 'election' || (!leader.facts.isSynced && !membership.isQuorum(synced));
@@ -69,7 +73,8 @@ export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase 
       (one === self || !missing.includes(one)) &&
       (!one.isSynced || situation.joining.includes(one)) &&
       !isChangingRole(one) &&
-      // A quorum is enough for the leader to serve, and the last steps of the others are a part of that election.
+      // The leader serves once a quorum is in sync. The remaining followers are finishing the same election, not
+      // joining.
       !(isNewLeader && followers.includes(one)),
   );
   return joining.length > 0 ? { kind: 'joining', sids: sidsOf(joining) } : { kind: 'settled' };

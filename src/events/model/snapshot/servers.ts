@@ -22,15 +22,18 @@ export function sceneOf({
 
 export type Condition =
   | 'running'
-  /** It has not read its disk yet. */
+  /** The server has not read its disk yet. */
   | 'starting'
-  /** It is awake again, or this tab is, and their peer link is coming back. */
+  /** The server or this tab is awake again, and the peer link between them is being restored. */
   | 'reconnecting'
   | 'frozen'
   | 'down'
-  /** This page has lost contact with it. */
+  /** This page has lost contact with the server. */
   | 'unreachable'
-  /** Nothing says what it does: its log is missing, its last report is outdated, or this tab is offline or had not joined yet. */
+  /**
+   * The server's state is unknown: its log is missing, its last report is outdated, or this tab is offline or had not
+   * joined yet.
+   */
   | 'unknown';
 
 export type End = 'poweredOff' | 'crashed' | 'closed' | 'stopped';
@@ -65,14 +68,18 @@ export function describeServers(
       ...(hasOutdatedRole && { state: null, lastState: view.state, picture: null }),
       condition,
       serving,
-      // A live room's leaders always serve, and its events may be older than its reports.
+      // In a live room, only `serving` counts: a synced leader always serves, and the room's events may be older than
+      // its reports.
       isSynced: serving || (isHeard && sources.reports === null && facts.isSynced),
       facts,
     };
   });
 }
 
-/** Leaves out what the server's report has overtaken, because its latest events are late or lost. */
+/**
+ * Returns the server's facts without those that its report has superseded. The facts come from events, which can be
+ * late or lost.
+ */
 function confirmFacts(server: ServerView, { picture }: Sources): ServerFacts {
   const facts = picture.facts.of(server.sid);
   const reported =
@@ -97,7 +104,7 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   if (halt !== null) return halt === 'frozen' ? 'frozen' : 'down';
   const awaits = reports?.arrivals.get(sid)?.awaits;
   if (awaits === 'link' || (awaits === 'ownLink' && presence !== 'here')) return 'reconnecting';
-  // Its events of a new epoch can arrive before its report does.
+  // The server's events of a new epoch can arrive before its report does.
   const hasNewerEvents = (server.epoch ?? 0n) > (picture.seats.get(sid)?.epoch ?? Infinity);
   if (presence === 'here' && reports?.outdated.has(sid) === true && !hasNewerEvents)
     return 'unknown';
@@ -123,18 +130,18 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   }
 }
 
-/** Whether it runs, so that it can take part in an election now or in a moment. */
+/** Whether the server is running or about to run, so that it can take part in an election. */
 export const isUp = ({ condition }: SnapshotServer): boolean =>
   condition === 'running' || condition === 'starting' || condition === 'reconnecting';
 
 export const sidsOf = (servers: readonly { readonly sid: number }[]): readonly number[] =>
   servers.map(({ sid }) => sid);
 
-/** How a server that is down came to an end. */
+/** Returns how a server that is down was stopped. */
 export function endOf({ halt, presence, disk, facts }: SnapshotServer): End {
   if (halt === 'poweredOff' || facts.command === 'powerOff') return 'poweredOff';
   if (halt === 'crashed') return halt;
   if (presence === 'closed' || presence === 'crashed') return presence;
-  // A tab that opened later has not seen it leave.
+  // A tab that opened later did not see the server leave, so an absent server that had a disk counts as closed.
   return facts.departure ?? (presence === 'absent' && disk !== 'none' ? 'closed' : 'stopped');
 }

@@ -39,7 +39,10 @@ interface Cluster {
   readonly reports: LiveReports | null;
 }
 
-/** The quorum that these servers need. A change in flight binds only the servers that have heard of it. */
+/**
+ * Returns the membership that defines a quorum for `group`. A reconfiguration in flight applies only if a server in the
+ * group knows of it.
+ */
 export const membershipOf = (
   group: readonly Voter[],
   { membership }: Pick<Cluster, 'membership'>,
@@ -57,7 +60,7 @@ function mayReach(server: Voter, other: Voter, cluster: Cluster): boolean {
   if (other === server || (scene === 'logs' && other.condition === 'unknown')) return true;
   if (!reaches(server.sid, other.sid)) return false;
   const link = picture.links.between(server.sid, other.sid)?.state;
-  // A server that this page has lost may still have a link to another one.
+  // A server that this page cannot reach may still have a link to another server.
   if (other.condition === 'unreachable')
     return !server.isSelf && (link === 'up' || link === 'silent');
   // Reports of links lag behind those of roles, so a server that follows or is arriving needs none.
@@ -116,8 +119,9 @@ export function classify(voters: readonly Voter[], cluster: Cluster): Situation 
 }
 
 /**
- * The leader that only this tab may have lost: a follower that this tab hears still serves and has its link, and no known
- * fault or departure rules out a quorum. `serving` alone would not do, since a partitioned voter reports it until a timeout.
+ * Returns a leader that may be unreachable only from this tab. That requires a follower that this tab hears, that still
+ * serves and that has its link to the leader, and no known fault or departure that rules out a quorum. `serving` alone
+ * is not enough, because a partitioned voter keeps reporting it until a timeout.
  */
 export function findUnreachedLeader(
   situation: Situation,
@@ -138,8 +142,9 @@ export function findUnreachedLeader(
 }
 
 /**
- * A muted tab has only signalling, so it also loses a voter whose peer links still work. While another server serves, such
- * voters may complete the quorum. If they are really gone, that server soon stops serving.
+ * Returns the unreachable voters that may still complete the quorum. A muted tab has only signalling, so it can lose
+ * contact with a voter whose peer links still work. Such voters count while some server is serving. If they are really
+ * gone, that server soon stops serving.
  */
 export function listUnheardVoters(
   situation: Situation,
@@ -158,10 +163,12 @@ export function listUnheardVoters(
   return canElect([...servers.filter(isUp), ...unheard], cluster) ? sidsOf(unheard) : [];
 }
 
-/** Nothing is known about a server that this page does not hear. */
+/**
+ * Converts a voter for `canCommit`. A server that this page does not hear gets only its id, since its state is unknown.
+ */
 function toRunning(voter: Voter): RunningServer {
   const { sid, state, isSynced, epoch, facts } = voter;
-  // Observers have no link to each other, so one that has just been promoted is not heard until it has one.
+  // Observers have no links to each other, so a newly promoted observer is not heard until it has a link to this tab.
   if (!isUp(voter) || (voter.isLastKnown && state === 'OBSERVING')) return { sid };
   return {
     sid,
@@ -196,7 +203,7 @@ function classifyLeader(
     canCommit(toRunning(leader), reach.map(toRunning), { reaches: () => true, isQuorum: hasQuorum })
   )
     return { kind: 'leading', leader, followers, joining, missing };
-  // A new leader's report arrives before its own events, and those before the events of the servers that joined it.
+  // A new leader's report arrives before its own events, which arrive before the events of the servers that joined it.
   const late = joining.filter(
     ({ epoch, facts }) =>
       (epoch ?? 0n) < (leader.epoch ?? 0n) &&

@@ -28,14 +28,15 @@ export type Step = {
 export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
   const { isSlowed, stalledLeader, phase, situation, servers } = snapshot;
   if (!isSlowed || stalledLeader !== null || phase.kind === 'offline') return null;
-  // Beside an old leader's card, a step would look like a contradiction.
+  // Show no step while an old leader still leads. The step would seem to contradict that leader's card.
   if (servers.filter(({ state }) => state === 'LEADING').length > 1) return null;
   if (situation.kind === 'leading') return findLearnerStep(situation.leader, snapshot);
   if (phase.kind !== 'electing' || findFormerLeader(snapshot) !== null) return null;
   if (situation.kind === 'electing') return findVoteStep(situation.voting);
   if (situation.kind === 'elected') return findLeaderStep(situation.leader);
   if (situation.kind !== 'leaderAway') return null;
-  // Its connections have closed, so its followers vote already, and the news of that is on its way.
+  // If the leader's connections have closed, its followers are already voting, although their events have not arrived
+  // yet.
   const { leader, followers } = situation;
   const hasClosed = leader.condition === 'down' && endOf(leader) !== 'poweredOff';
   return hasClosed && followers.every(({ serving, facts }) => serving || facts.isSynced)
@@ -45,9 +46,11 @@ export function findSlowMotionStep(snapshot: ClusterSnapshot): Step | null {
 
 function findVoteStep(voters: readonly SnapshotServer[]): Step | null {
   if (voters.every(({ facts }) => facts.cause?.kind === 'reconfigured')) return null;
-  // This tab gets no events of such a server, and so none of its votes.
+  // This tab gets no events from a server of which it has only the last known state, so it cannot show that server's
+  // votes.
   if (voters.some(({ isLastKnown }) => isLastKnown)) return null;
-  // The vote of a server that has joined a leader or is in sync, or from before its current epoch, is of an earlier election.
+  // Ignore votes from an earlier election: those of a server that has joined a leader or is in sync, and those from
+  // before the server's current epoch.
   const casts = voters.flatMap(({ sid, epoch, facts: { vote, isSynced, cause } }) =>
     vote !== null &&
     isCounted(vote) &&
@@ -71,7 +74,10 @@ function findLeaderStep(leader: SnapshotServer): Step | null {
     : { kind: 'won', stage: 'epoch', focus: leader.sid, leader };
 }
 
-/** The leader serves, but a learner does not until UPTODATE has arrived. */
+/**
+ * Returns the step of a learner that is not serving yet. The leader already serves, but a learner must wait for
+ * UPTODATE.
+ */
 function findLearnerStep(leader: SnapshotServer, snapshot: ClusterSnapshot): Step | null {
   const { phase, servers, reaches } = snapshot;
   const follows = ({ state, facts }: SnapshotServer): boolean =>
