@@ -7,7 +7,10 @@ export interface BallotBox {
   readonly round: bigint | null;
   /** The server's candidates in this election, ending with the current one. */
   readonly votes: readonly number[];
-  /** The candidate by voter. For a server that has joined an existing leader, the reports that convinced it. */
+  /**
+   * Each voter's candidate. If the server joined an existing leader, these are the notifications that confirmed that
+   * leader.
+   */
   readonly ballots: ReadonlyMap<number, number>;
 }
 
@@ -54,7 +57,7 @@ export function ballotBoxAfter(box: BallotBox, { sid, event }: ProbeRecord): Bal
   return { round: isNewRound ? event.round : box.round, votes, ballots };
 }
 
-/** Text logs and older films have no `recvset`. Their boxes show the votes that the events name. */
+/** Returns the ballots that the event itself names. Used for text logs and older films, which have no `recvset`. */
 function namedBallots(event: ElectionEvent, self: Sid, round: bigint | null): [number, number][] {
   if ('supporters' in event) return ballotsFor(event.vote, event.supporters);
   if (event.type === 'voteChanged' && event.vote.leader !== self)

@@ -12,18 +12,21 @@ export interface Comparison {
   readonly winner: VoteView;
   /** The best of the other candidates, or null if there was none. */
   readonly runnerUp: VoteView | null;
-  /** The field in which the winner beat the runner-up. Null if it did not, as when the lab breaks the voting rule. */
+  /**
+   * The field in which the winner beat the runner-up. Null if the winner was not better, as when the lab breaks the
+   * voting rule.
+   */
   readonly decidedBy: VoteField | null;
 }
 
-/** A voter that has decided for the winner, but had not voted for it when it won. */
+/** A voter that accepted the winner, but had not yet voted for it when the election was decided. */
 export interface Latecomer {
   readonly sid: number;
-  /** The position of that decision in the event stream. */
+  /** The position of the latecomer's decision in the event stream. */
   readonly roleIndex: number;
-  /** Its process started after the winner's decision. */
+  /** True if the latecomer's process started after the winner's decision. */
   readonly hasStartedSince: boolean;
-  /** Its vote for itself would have beaten the winner's. */
+  /** True if the latecomer's vote for itself would have beaten the winner's. */
   readonly wasBetter: boolean;
 }
 
@@ -35,9 +38,9 @@ export interface Election extends Comparison {
   readonly epoch: Epoch | null;
   /** The leader before this election, if it is known. */
   readonly previousLeader: number | null;
-  /** The winner had lost its leader, and had not merely started. */
+  /** True if the winner entered the election because it lost its leader, not because it had just started. */
   readonly isFailover: boolean;
-  /** The events that decided it, in chronological order. */
+  /** The events that decided the election, in chronological order. */
   readonly reasons: readonly Explanation[];
 }
 
@@ -66,7 +69,7 @@ function compare(winner: VoteView, others: readonly VoteView[]): Comparison {
 export interface Candidacy {
   /** The server's vote for itself, with which it entered the election. */
   readonly own: VoteView;
-  /** Its latest change of vote, if any. */
+  /** The server's latest change of vote, if any. */
   readonly change: Explanation | null;
 }
 
@@ -109,7 +112,9 @@ export function concludeElection(
   };
 }
 
-/** Adds a voter that has decided for the winner after the winner itself. `own` is the vote with which it began to look. */
+/**
+ * Adds a voter that accepted the winner after the winner had decided. `own` is that voter's initial vote for itself.
+ */
 export function withLatecomer(
   election: Election,
   own: VoteView,
@@ -117,13 +122,13 @@ export function withLatecomer(
 ): Election {
   const { voters, latecomers, winner, epoch } = election;
   const sid = Number(own.leader);
-  // A server that has been in the winner's epoch only returns.
+  // A server that has already been in the winner's epoch is rejoining, so it is not a latecomer.
   const isKnown =
     voters.includes(sid) ||
     latecomers.some((each) => each.sid === sid) ||
     own.peerEpoch >= (epoch ?? Infinity);
   if (isKnown) return election;
-  // A leader is not late for the election that its own loss has caused.
+  // The previous leader does not count as a better candidate in the election that its own loss caused.
   const wasLost = election.isFailover && sid === election.previousLeader;
   const wasBetter = !wasLost && bestFirst(own, winner) < 0;
   return { ...election, latecomers: [...latecomers, { ...decision, sid, wasBetter }] };

@@ -1,15 +1,23 @@
-/** Finds the fault that made a server give up its role. A fault that only came earlier is not a cause. Pure. */
+/**
+ * Finds the fault that made a server give up its role. A fault is not the cause merely because it came earlier. Pure.
+ */
 
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
 import type { Entry } from '../timeline/causalOrder.ts';
 import type { Outages } from '../servers/outages.ts';
 import { select, sidOf } from '../timeline/select.ts';
 
-/** No timeout of a room or the lab is longer, so an older fault is not the cause. */
+/** The longest time that a server needs to notice a fault. No timeout in a room or the lab is longer. */
 export const MAX_NOTICE_MS = 30_000;
-/** A server may learn only after a repair that the other side has given up. A leader checks once per tick. */
+/**
+ * How long after its repair a fault can still be the cause. A server may learn only then that its peer has given up,
+ * and a leader checks its followers only once per tick.
+ */
 const MAX_AFTERMATH_MS = 2_500;
-/** A shorter time between a fault and its first effect is not worth a step, and a shorter delay causes no election. */
+/**
+ * The shortest wait that matters. A shorter time from a fault to its first effect gets no step, and a shorter link
+ * delay causes no election.
+ */
 export const MIN_WAIT_MS = 500;
 
 const commandOf = ({ record: { event } }: Entry): EnsembleCommand | undefined =>
@@ -65,7 +73,7 @@ function findLostPeers(inRole: readonly Entry[], looking: Entry): readonly numbe
   );
 }
 
-/** The recorded fault that made a server start `looking`, or else that event itself. */
+/** Returns the recorded fault that caused the event `looking`, or `looking` itself if no such fault is found. */
 export function findCause(entries: readonly Entry[], outages: Outages, looking: Entry): Entry {
   const sid = sidOf(looking);
   const earlier = entries.filter(
@@ -101,7 +109,8 @@ export function findCause(entries: readonly Entry[], outages: Outages, looking: 
         isFault && entry.atMs > rejoinedMs && findEndMs(entry) > looking.atMs - MAX_AFTERMATH_MS
       );
     });
-    // A timeout counts from the start of the silence, whatever happens behind it.
+    // A timeout counts from the start of the silence, so its cause is the first lasting fault, whatever faults
+    // followed.
     const silencing = faults.find(
       (fault) => commandOf(fault)?.verb !== 'slow' && findEndMs(fault) === Infinity,
     );
@@ -109,12 +118,12 @@ export function findCause(entries: readonly Entry[], outages: Outages, looking: 
   }
 
   const faults = findLostPeers(inRole, looking).map(findSeparation);
-  // If one loss is unexplained, it may be the one that ended the quorum.
+  // If the loss of any peer is unexplained, name no fault: that loss may be the one that ended the quorum.
   const found = faults.includes(undefined)
     ? undefined
     : inRole.findLast((entry) => faults.includes(entry));
   if (found === undefined) return looking;
-  // One command may stop several servers.
+  // One command may stop several servers. Return the first of its events.
   return (
     inRole.find((entry) => outages.has(entry) && entry.record.timeMs === found.record.timeMs) ??
     found

@@ -1,4 +1,4 @@
-/** What the times of an election mean: when it happened, and whether its span was a failover. Pure. */
+/** Determines when an election happened, and whether its duration measures a failover. Pure. */
 
 import { countLeading } from '../../../core/base/binarySearch.ts';
 import type { StateCause } from '../../../core/ports/probe.ts';
@@ -12,9 +12,11 @@ import type { Timeline } from '../timeline/timeline.ts';
 type LeaderLoss = Extract<StateCause, { kind: 'leaderLost' }>;
 
 /**
- * Without the leader's events, an election is dated by a follower that has caught up, at `syncedMs`, possibly after the epoch's first
- * writes or joins. Null if that could misplace it, because it can be any time ago: the first that is known of the epoch is a join, or
- * none of its `entries` is the loss of a leader and a fault or departure is recorded earlier.
+ * Dates an election whose leader's events are missing. The only evidence is a follower that caught up at `syncedMs`,
+ * possibly after the epoch's first writes or joins, so the election is moved before those.
+ *
+ * Returns null if the election could have happened at any earlier time. That is the case if the first known event of
+ * the epoch is a join, or if a fault or departure is recorded earlier and none of `entries` is the loss of a leader.
  */
 export function dateBeforeItsEffects(
   { commits, notable }: Timeline,
@@ -41,7 +43,7 @@ export function dateBeforeItsEffects(
 const isLeaderLoss = ({ record: { event } }: Explained): boolean =>
   event.type === 'state' && event.cause.kind === 'leaderLost' && event.cause.wasJoining !== true;
 
-/** The followers' losses of another leader than the `winner`, from `fromMs` on. */
+/** Lists the events, from `fromMs` on, in which a follower lost a leader other than `winner`. */
 export const listLeaderLosses = (
   entries: readonly Explained[],
   fromMs: number,
@@ -54,7 +56,10 @@ export const listLeaderLosses = (
     .filter((each) => each.kind === 'leaderLost')
     .filter((each) => each.wasJoining !== true && Number(each.leader) !== winner);
 
-/** Otherwise the time from `fromMs` to `end` includes the wait for another server or for the network. */
+/**
+ * Whether the time from `fromMs` to `end` measures a failover: a quorum lost its leader, and no heal happened
+ * meanwhile. Otherwise that time includes waiting for another server or for the network.
+ */
 export const isFailover = (
   losses: readonly LeaderLoss[],
   fromMs: number,

@@ -19,24 +19,27 @@ export interface ElectionSpan {
   /** Null while the election is in progress. */
   readonly untilMs: number | null;
   readonly leader: number | null;
-  /** Null while it is in progress. */
+  /** Null while the election is in progress. */
   readonly epoch: Epoch | null;
 }
 
 export interface RecordedElection extends ElectionSpan {
   /** Who voted for whom. Null unless the winner's decision is recorded. */
   readonly result: Election | null;
-  /** The `upToDate` events of the learners that belong to it. Those of the others end a join. */
+  /** The `upToDate` events of the learners that belong to this election. Any other `upToDate` event ends a join. */
   readonly synced: readonly Entry[];
 }
 
-/** Both lists are in the order of their ends. */
+/** Both lists are sorted by end time. */
 export interface ElectionList {
   readonly elections: readonly RecordedElection[];
   readonly joins: readonly JoinSpan[];
 }
 
-/** The one source of when each election began and ended, and who belongs to it. `explained` must be in chronological order. */
+/**
+ * The single source for when each election started and ended, and which servers belong to it. `explained` must be in
+ * chronological order.
+ */
 export function listElections(explained: readonly Entry[]): ElectionList {
   const results = findResults(explained);
   const joins = findJoinSpans(explained, results);
@@ -64,7 +67,10 @@ export const startsLooking = (event: ProbeEvent): boolean =>
   event.type === 'roundStarted' ||
   (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING');
 
-/** Servers notice the same fault within this time of each other. One that has looked for longer had another reason. */
+/**
+ * Servers notice the same fault within this time of each other. A server that has been LOOKING for longer had another
+ * reason.
+ */
 export const NOTICE_SPREAD_MS = 3_000;
 /** A tab may record a fault this long after its first effect. */
 const NEWS_DELAY_MS = 500;
@@ -92,7 +98,10 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     if (event.type === 'established') epochs.add(event.epoch);
   let fromMs: number | null = null;
   let leader: Sid | null = null;
-  /** The leader may have served until then, so a server that looked earlier did not start the next election. */
+  /**
+   * The latest time at which the leader may still have served. A server that was LOOKING earlier did not start the next
+   * election.
+   */
   let servedMs = -Infinity;
   let faultMs = -Infinity;
   /** Servers that are LOOKING or not yet in sync with their leader. While it is empty, there is no election. */
@@ -112,7 +121,10 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     const times = [...looking].flatMap((sid) => lookedMs.get(sid) ?? []);
     return Math.min(noticedMs, ...times.filter((atMs) => atMs >= earliestMs));
   };
-  /** For a winner that was looking already before the last fault: its first event after that. */
+  /**
+   * Returns the time of the server's first event after the last fault. Used for a winner that was already LOOKING
+   * before that fault.
+   */
   const findNextMs = (sid: Sid): number | undefined =>
     explained.find(
       ({ atMs, record }) => atMs > faultMs && record.sid === sid && record.event.topic !== 'room',
@@ -129,7 +141,8 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     const [subject, change] = findProcessChange(entry) ?? [sid, null];
     if (startsLooking(event)) {
       if (event.type === 'state' || !looking.has(sid)) lookedMs.set(sid, atMs);
-      // The oldest stored event may be younger than the leader.
+      // The leader may have been elected before the oldest stored event, so take its id from the first follower that
+      // loses it.
       if (
         lookedMs.size === 1 &&
         event.type === 'state' &&
@@ -160,7 +173,7 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     } else if (event.type === 'serving' && event.serving) noteServing(sid);
     else if (event.type === 'committed' && sid === leader) servedMs = atMs;
     else if (change === 'back') {
-      // A restarted server has no role yet, but one that was frozen keeps its own.
+      // A restarted server has no role yet, but a thawed server still has the role it had before it was frozen.
       away.delete(subject);
       if (readProcessCommand(event)?.verb === 'thaw' && hasQuorum(entry)) fromMs = null;
     } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
@@ -224,11 +237,17 @@ export interface JoinSpan {
   readonly isReturn: boolean;
 }
 
-/** A server that was looking during an election, but learned only its result, belongs to it if it catches up within this time. */
+/**
+ * A server that was LOOKING during an election, but learned only the result, belongs to that election if it catches up
+ * within this time.
+ */
 const lateLearnerMs = (wasSlowed: boolean): number =>
   1_000 + (wasSlowed ? SLOW_VOTE_MS + 6 * SLOW_MESSAGE_MS : 0);
 
-/** The same for an observer that had lost the old leader. It is often a guest's, on a slower link. */
+/**
+ * Like `lateLearnerMs`, for an observer that lost the old leader. An observer is often in a guest's tab, on a slower
+ * link.
+ */
 const LATE_OBSERVER_MS = 15_000;
 
 /** Whether the fault stops all messages between the two servers, in at least one direction. */
@@ -245,13 +264,16 @@ function findJoinSpans(
     Sid,
     {
       fromMs: number;
-      /** Null until its first vote shows whether it has started with data. */
+      /** Null until the server's first vote shows whether it started with data. */
       isReturn: boolean | null;
       isElector: boolean;
-      /** The epoch in its deciding vote. An election starts a later epoch, so syncing to this one means that it joined. */
+      /**
+       * The epoch in the server's deciding vote. An election starts a later epoch, so a server that syncs to this same
+       * epoch has joined an existing leader.
+       */
       votedEpoch?: Epoch;
       isObserver?: boolean;
-      /** The last transaction that its leader had committed when it chose how to synchronize it. */
+      /** The leader's last committed transaction when it chose how to synchronize this server. */
       committed?: Zxid;
       lost: Sid | null;
     }
@@ -275,7 +297,7 @@ function findJoinSpans(
     else if (event.type === 'state' && event.state === 'LOOKING') {
       searches.set(sid, {
         fromMs: atMs,
-        // A first attempt to join can fail, which does not make the second one a return.
+        // A first attempt to join can fail. The second attempt is then still a first join, not a return.
         isReturn: event.cause.kind === 'started' ? null : (search?.isReturn ?? true),
         isElector: false,
         lost: event.cause.kind === 'leaderLost' ? event.cause.leader : null,
@@ -291,16 +313,18 @@ function findJoinSpans(
       const { fromMs, isReturn, isElector, isObserver, lost, committed } = search;
       const start = epochStarts.get(event.epoch);
       const electedMs = start?.atMs;
-      // The leader was elected without such a server, however soon it was healed.
+      // A server that was cut off from the winner took no part in the election, however soon the partition was healed.
       const wasCutOff =
         start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
       const late = results.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
-      // Most failovers have a follower that merely learns the result last, which is no join of its own.
+      // In most failovers, one follower merely learns the result last. That follower belongs to the election and has no
+      // separate join.
       const hasMissedVote =
         (late?.hasStartedSince === true || late?.wasBetter === true) &&
         start?.supporters.includes(sid) === false;
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
-      // A server that starts can also decide by votes that are left over from an election long ago.
+      // A starting server can also decide using votes left over from an old election. It then looks like an elector,
+      // although the leader was already serving.
       const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
       const hasVoted = results.get(event.epoch)?.voters.includes(Number(sid)) === true;
       const isJoin =

@@ -7,13 +7,16 @@ import { MAX_NOTICE_MS } from './causes.ts';
 import type { RecordedElection } from './elections.ts';
 
 export interface MissedWrite {
-  /** The old leader's event. */
+  /** The old leader's `committed` event for the write. */
   readonly commit: EntryOf<'committed'>;
   /** The candidates that lack the write. */
   readonly sids: readonly number[];
 }
 
-/** The last such write, shortly before the election. Null if there is none. */
+/**
+ * Returns the last write that was committed shortly before the election and that cut links kept from other candidates,
+ * or null.
+ */
 export function findMissedWrite(
   timeline: Timeline,
   { fromMs, result }: RecordedElection,

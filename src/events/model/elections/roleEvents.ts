@@ -11,9 +11,9 @@ type Lists<Key> = ReadonlyMap<Key, readonly Explained[]>;
 
 export interface RoleEvents {
   readonly byEpoch: Lists<Epoch>;
-  /** By the time at which the join ended. */
+  /** The events of each join, keyed by the time at which the join ended. */
   readonly byJoinEnd: Lists<number>;
-  /** The losses of a role that belong to neither. */
+  /** The losses of a role that belong to neither an election nor a join. */
   readonly losses: readonly Explained[];
   /** The events of the servers that are not in sync yet, by server. */
   readonly searches: Lists<number>;
@@ -37,7 +37,10 @@ export function assignRoleEvents(
   { elections, joins }: ElectionList,
 ): RoleEvents {
   const joinEnds = new Set(joins.map(({ untilMs }) => untilMs));
-  /** Each server's events since it was last in sync. Only their end shows whether they were an election or a join. */
+  /**
+   * Each server's events since it was last in sync. Only the last of them shows whether they belong to an election or a
+   * join.
+   */
   const searches = new Map<number, Explained[]>();
   const lastGroups = new Map<number, Explained[]>();
   const byEpoch = new Map<Epoch, Explained[]>();
@@ -51,7 +54,9 @@ export function assignRoleEvents(
   const isInElection = ({ atMs }: Entry): boolean =>
     elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
 
-  /** A leader that steps down, or a learner that loses a leader which goes on serving, is news in itself. */
+  /**
+   * Whether the event is reported on its own: a leader steps down, or a learner loses a leader that continues to serve.
+   */
   function isLoss(entry: Entry): boolean {
     const { event } = entry.record;
     if (event.type !== 'state') return false;
@@ -61,7 +66,10 @@ export function assignRoleEvents(
     return lastLeader === Number(cause.leader);
   }
 
-  /** A server whose vote is given or taken synchronizes again with the same leader. The change of voters has the row for that. */
+  /**
+   * Whether the server is synchronizing again with the same leader because it was promoted or demoted. The row of the
+   * reconfiguration already covers that.
+   */
   const isResync = (sid: number, epoch: Epoch): boolean =>
     (searches.get(sid) ?? []).some(
       ({ atMs, record: { event } }) =>
