@@ -1,6 +1,6 @@
 /**
- * Which leader can commit a write. A leader's own state does not say that, because one that is partitioned, or has lost its
- * followers, stays LEADING until a timeout. Pages, the lab and the test helpers all use this rule. Pure.
+ * Decides whether a leader can commit a write. The leader's own state is not enough: a leader that is partitioned or
+ * has lost its followers stays LEADING until a timeout. Pages, the lab and the test helpers all use this rule. Pure.
  */
 
 import type { ServerState } from '../../../core/wire/serverStates.ts';
@@ -10,7 +10,7 @@ export interface RunningServer {
   readonly sid: number;
   readonly state?: ServerState | null | undefined;
   readonly serving?: boolean | undefined;
-  /** The server that it follows, or null if it follows none. */
+  /** The leader that this server follows, or null if it follows none. */
   readonly leader?: number | null | undefined;
   readonly epoch?: bigint | number | undefined;
 }

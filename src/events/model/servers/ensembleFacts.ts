@@ -1,6 +1,6 @@
 /**
- * The part of an ensemble's picture that explains it: causes, departures, elections and synchronizations. It is
- * checkpointed with the picture, so no number of later events makes a page forget it. Pure.
+ * The facts that explain an ensemble's state: causes, departures, elections and synchronizations. They are checkpointed
+ * with the picture, so a page keeps them however many events follow. Pure.
  */
 
 import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
@@ -19,13 +19,16 @@ import {
   type SyncChosen,
 } from './serverFacts.ts';
 
-/** Limits each list. The logs show fewer epochs than this. */
+/** Maximum length of each list. The log view shows fewer epochs than this. */
 const MAX_LISTED_COUNT = 64;
 
 const append = <Item>(items: readonly Item[], item: Item): readonly Item[] =>
   [...items, item].slice(-MAX_LISTED_COUNT);
 
-/** Observers come and go without any fault. */
+/**
+ * Whether the event may be a reaction to a fault. Observers come and go without any fault, so they count only when they
+ * lose their leader.
+ */
 function isReaction(event: ProbeEvent, sid: number, membership: Membership): boolean {
   if (event.type === 'learnerDropped') return membership.isVoter(event.learner);
   return event.type === 'state' && (membership.isVoter(sid) || event.cause.kind === 'leaderLost');
@@ -45,7 +48,7 @@ export class EnsembleFacts {
   reconfig: ReconfigFacts = NO_RECONFIG;
   /** The last server that is known to have led. */
   lastLeader: number | null = null;
-  /** The position in the event stream from which that is known. */
+  /** The position in the event stream at which `lastLeader` became known. */
   leaderIndex = 0;
   /** Whether a session has expired in the latest epoch. */
   hasExpiry = false;
@@ -53,7 +56,10 @@ export class EnsembleFacts {
   forcedExpiries: readonly SessionId[] = [];
   /** The position in the event stream of a room's last fault that cut a link or halted a server. 0 if there is none. */
   faultIndex = 0;
-  /** The same for the last time that a server lost its leader, or a voter changed its state or was dropped by its leader. */
+  /**
+   * The position in the event stream at which a server last lost its leader, or a voter changed its state or was
+   * dropped by its leader.
+   */
   reactionIndex = 0;
   /** The number of events read, without details. */
   eventCount = 0;
@@ -113,7 +119,10 @@ export class EnsembleFacts {
     this.#change(sid, { hadFullDisk });
   }
 
-  /** For a return that only signalling has shown. A frozen tab gets no peer link to that server, and so no event. */
+  /**
+   * Records a return that was seen only through signalling. A frozen tab has no peer link to the returning server, and
+   * so gets no event.
+   */
   noteReturn(sid: number): void {
     if (this.of(sid).departure !== null) this.#change(sid, { hasReturned: true });
   }

@@ -63,7 +63,7 @@ export class EnsemblePicture {
   readonly seats = new Map<number, SeatView>();
   readonly lastRoles = new Map<number, LastRole>();
   write: WritePicture | null = null;
-  /** The last proposal that is not a session's or a poll's. */
+  /** The zxid of the last proposal, excluding session transactions and poll writes. */
   lastWrite: Zxid | null = null;
   /** The number of such proposals that are known in the epoch of `lastWrite`. */
   writeCount = 0;
@@ -75,13 +75,16 @@ export class EnsemblePicture {
   /** Outside a room: the servers that are frozen or without power, so that their connections stay open. */
   muted = new Set<number>();
   timeouts: Timeouts;
-  /** Only at the live moment of a room. */
+  /** The room's current reports. Set only at the live moment of a room. */
   reports: RoomReports | null = null;
   /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
   #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
-  /** Whose view of the room counts for the record being read. */
+  /** The server whose view of the room applies to the record being read. */
   #witness = 0;
-  /** The servers whose last event is inherited. No more may follow, since an observer gets none from other observers. */
+  /**
+   * The servers whose last event is inherited. This tab may never get a newer one, since an observer receives no events
+   * from other observers.
+   */
   #inherited = new Set<number>();
 
   /**
@@ -140,7 +143,7 @@ export class EnsemblePicture {
     return copy;
   }
 
-  /** `why` is the record's explanation. Without one, `facts` stay as they are. */
+  /** Applies an event. `why` is the event's explanation; without it, `facts` is not updated. */
   read(record: ProbeRecord, why: Explanation | null = null): void {
     const { event } = record;
     const sid = Number(record.sid);
@@ -203,15 +206,16 @@ export class EnsemblePicture {
   }
 
   /**
-   * Merges the room's reports into the newest picture. Reports and events travel separately, so either can be late. Who
-   * runs is always as reported, and a role is taken from whichever is newer by that server's own clock.
+   * Merges the room's reports into the newest picture. Reports and events travel separately, so either can be late. The
+   * reports always decide which servers are running. A server's role comes from its report or its events, whichever is
+   * newer by that server's own clock.
    */
   confirm(reports: RoomReports): void {
     const { seats, faults, membership, unlinked } = reports;
     this.reports = reports;
     this.faults = faults;
     this.members.confirm(membership);
-    // What an earlier link has brought is outdated.
+    // These servers send no more events, so the membership that they reported over an earlier link is outdated.
     for (const sid of unlinked) this.members.forgetBelief(sid);
     this.links.unlinked(unlinked);
     for (const sid of [...this.seats.keys(), ...this.servers.keys()]) {
@@ -235,7 +239,10 @@ export class EnsemblePicture {
     endElection(server);
   }
 
-  /** A watcher's start and its bad network explain nothing about the other servers. */
+  /**
+   * Whether the event is another tab's watcher starting or losing contact. Such events explain nothing about the other
+   * servers.
+   */
   #isWatchersTrouble({ sid, event }: ProbeRecord): boolean {
     if (Number(sid) === this.#witness || this.seats.get(Number(sid))?.isWatcher !== true)
       return false;
@@ -243,7 +250,10 @@ export class EnsemblePicture {
     return event.type === 'presence' && (event.state === 'silent' || event.state === 'cutOff');
   }
 
-  /** This tab's seat outranks a role that is known only from the inherited past. */
+  /**
+   * Tracks which servers are known only from the inherited past. For such an observer, a seat recorded by this tab
+   * overrides the inherited role.
+   */
   #readOrigin(record: ProbeRecord): void {
     const { event, sid } = record;
     if (originOf(record) !== undefined) this.#inherited.add(Number(sid));

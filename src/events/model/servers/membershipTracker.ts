@@ -8,12 +8,12 @@ import { epochOf } from '../../../core/wire/ids.ts';
 import type { ServerState } from '../../../core/wire/serverStates.ts';
 import { Membership } from '../../recording/membership.ts';
 
-/** A server's place in the active membership. `removed` and `none` are not members, and `none` never was one. */
+/** A server's place in the active membership. `removed` is a former member, and `none` has never been a member. */
 export type Standing = 'voter' | 'observer' | 'removed' | 'none';
 
 interface Belief {
   readonly membership: Membership;
-  /** Its voters changed without a reconfiguration, because its files were edited or deleted. */
+  /** True if the server's voter list changed without a reconfiguration, because its files were edited or deleted. */
   readonly isEdited: boolean;
 }
 
@@ -24,7 +24,7 @@ export class MembershipTracker {
   #isReported = false;
   /** The newest established epoch. A change from an earlier one has been either completed or discarded. */
   #epoch = 0n;
-  // Both are replaced on each change, so that copies can share them.
+  // These two collections are replaced on each change, so that copies of the tracker can share them.
   #beliefs: ReadonlyMap<number, Belief> = new Map();
   #formerMembers: ReadonlySet<number> = new Set();
 
@@ -71,7 +71,10 @@ export class MembershipTracker {
     if (this.#isTrusted(sid)) this.#readConfigs(reported);
   }
 
-  /** Adopts the voters that a room reports, unless the events have shown later ones. Its `next` has no version. */
+  /**
+   * Adopts the voters that a room reports, unless the events have shown a later configuration. `reported.next` has no
+   * version.
+   */
   confirm(reported: Membership): void {
     const { version, next } = reported;
     const current = this.#current;
@@ -94,7 +97,8 @@ export class MembershipTracker {
   }
 
   #readConfigs(reported: Membership): void {
-    // Version 0, a room's initial voters or a joiner's own list, is never adopted. A change proposed on top of it is.
+    // Version 0 is a room's initial voters or a joining server's own list, and is never adopted. A change proposed on
+    // top of version 0 is adopted.
     if (reported.version < this.#current.version) return;
     const { next } = reported;
     const isOpen = next !== null && epochOf(next.version) >= this.#epoch;
@@ -104,7 +108,10 @@ export class MembershipTracker {
     }
   }
 
-  /** A `state` event has no version, so it counts only until one is known, or after an offline recovery. */
+  /**
+   * Reads the voters in a `state` event. They have no version, so they count only until a membership has been reported,
+   * or after an offline recovery.
+   */
   #readVoters(sid: number, reported: Membership, state: ServerState): void {
     const before = this.#beliefs.get(sid);
     if (before === undefined || !before.membership.hasSameVoters(reported)) {

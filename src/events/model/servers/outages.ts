@@ -55,9 +55,15 @@ export function findOutages(entries: readonly Entry[]): Outages {
   const hasRun = new Set<number>();
   /** Reports that the server's next event may still disprove. */
   const unconfirmed = new Map<number, Entry>();
-  /** A tab is often silent for a moment. That counts only once a follower gives up on it. */
+  /**
+   * Unconfirmed reports of silence. A tab is often silent for a moment, so silence is an outage only once a follower
+   * gives up on that server.
+   */
   const silences = new Map<number, Entry>();
-  /** The tabs that have seen each server return since it left. Its own events of that time may have gone with its tab. */
+  /**
+   * The tabs that have seen each server return since it left. The server's own events of that return may have been lost
+   * with its tab.
+   */
   const witnesses = new Map<number, Set<bigint>>();
   const late = findLateKeepAlives(entries);
   for (const entry of entries) {
@@ -73,7 +79,7 @@ export function findOutages(entries: readonly Entry[]): Outages {
         unconfirmed.delete(sid);
       }
       witnesses.delete(sid);
-      // The room may have seen the server go just before it heard why.
+      // The room may have reported the server as gone just before it recorded the command. Use the earlier event.
       const report = unconfirmed.get(sid);
       if (report !== undefined || !down.has(sid)) outages.set(report ?? entry, { sid, absence });
       unconfirmed.delete(sid);
@@ -106,7 +112,8 @@ export function findOutages(entries: readonly Entry[]): Outages {
       const isStart =
         event.type === 'loaded' || (event.type === 'state' && event.cause.kind === 'started');
       const report = unconfirmed.get(sid);
-      // A leader that lives checks again, so a check that may have come before the report need not count.
+      // A quorum check close to the report may really have come before it, so ignore that check. A leader that is still
+      // running will check again.
       const isCheck =
         event.type === 'pingCheck' && entry.atMs > (report?.atMs ?? -Infinity) + CLOCK_ERROR_MS;
       const isAlive = event.topic === 'election' || isCheck || event.type === 'upToDate';

@@ -35,7 +35,10 @@ export function connectionsAfter(
 export const withoutOpener = (known: PeerConnections, sid: number): PeerConnections =>
   new Map([...known].filter(([, { opener }]) => opener !== sid));
 
-/** Null if no such connection is known. The newer of the opener's event and `report` decides. */
+/**
+ * Returns the connection's state from the opener's event or from `report`, whichever is newer. Returns null if the
+ * connection is unknown.
+ */
 export function findConnectionState(
   known: PeerConnections,
   connection: OpenConnection,

@@ -62,7 +62,10 @@ export class PictureLinks {
     else this.#cables.set(`${from}>${to}`, { state, sinceMs });
   }
 
-  /** `directions` is the start of their keys, such as `2>`. */
+  /**
+   * Discards the messages queued in each direction whose key starts with `directions`. For example, `2>` matches
+   * everything that server 2 sends.
+   */
   dropQueuedMessages(directions: string, nowMs: number): void {
     for (const [direction, { state }] of this.#cables) {
       if (direction.startsWith(directions)) this.#cables.set(direction, { state, sinceMs: nowMs });
@@ -89,7 +92,10 @@ export class PictureLinks {
     );
   }
 
-  /** Whether `by` reports a silence on a peer link that is still open. That is a delay, and not yet a loss. */
+  /**
+   * Whether server `by` reports silence on a peer link that is still open. The keep-alive is then late, but the peer is
+   * not lost yet.
+   */
   isLateKeepAlive(by: number, { peer, state, byHand }: Presence): boolean {
     return (
       state === 'silent' &&
@@ -103,7 +109,7 @@ export class PictureLinks {
     const recorded = this.#links.get(linkKey(one, other)) ?? null;
     const reported = this.#picture.reports?.linkBetween(one, other) ?? null;
     if (reported !== null) return { ...reported, reason: recorded?.reason ?? '' };
-    // The link may have come back, and this tab would not have heard of it.
+    // If this tab hears neither server, their link may have recovered without this tab receiving an event.
     const isOutdated =
       this.#picture.isLastKnown(one) &&
       this.#picture.isLastKnown(other) &&

@@ -1,4 +1,4 @@
-/** Brings what a room says about its seats into an `EnsemblePicture`. Pure. */
+/** Applies a room's reports about its seats to an `EnsemblePicture`. Pure. */
 
 import type { SeatView } from '../../../core/ports/probe.ts';
 import { readDeparture } from '../timeline/departures.ts';
@@ -11,7 +11,7 @@ export function mergeRole(picture: EnsemblePicture, sid: number, seat: SeatView)
   if (server === undefined) return seat;
   server.isOutOfReach = false;
   const { state, serving, readOnly, roleChangedMs } = server;
-  // This tab's own status is never late. Older films do not have the time.
+  // This tab's own report is never late, so it always wins. Seats in older films have no `roleChangedMs`, and win too.
   if (sid !== picture.self && state !== null && roleChangedMs > (seat.roleChangedMs ?? Infinity))
     return { ...seat, state, serving, readOnly, isLoading: false, leader: undefined };
   const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);
@@ -34,9 +34,9 @@ export function readSeat(picture: EnsemblePicture, sid: number, seat: SeatView |
     before === undefined
       ? seat?.presence === 'here' && picture.servers.has(sid)
       : before.state !== null;
-  // It no longer reports a state, so it has died without an event, or this tab has lost it.
+  // The server no longer reports a state, so it has died without an event, or this tab has lost contact with it.
   const hasEnded = wasRunning && seat?.state === null;
-  // The old seat may be all that is known of its last role.
+  // Remove the server before replacing its seat, because the old seat may be the only record of its last role.
   if (hasEnded) picture.remove(sid);
   if (seat === null) picture.seats.delete(sid);
   else picture.seats.set(sid, seat);

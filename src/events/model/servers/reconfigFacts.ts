@@ -5,7 +5,7 @@ import type { Explanation } from '../timeline/explainer.ts';
 
 interface Activation {
   readonly report: Explanation;
-  /** Its position in the event stream. */
+  /** The report's position in the event stream. */
   readonly index: number;
 }
 

@@ -9,7 +9,7 @@ export interface RoleFacts {
   /** How long the server took to settle on the leader; null if there was no election. */
   readonly electionMs: number | null;
   readonly wasSlowed?: boolean | undefined;
-  /** The learners that are connected to it. One that has just reconnected may appear twice. */
+  /** The learners connected to this server. A learner that has just reconnected may appear twice. */
   readonly learners: readonly { readonly sid: number; readonly isObserver: boolean }[];
   /** How a learner caught up, and from whom: the leader, or for an observer perhaps a follower. */
   readonly sync: { readonly from: number; readonly kind: 'DIFF' | 'TRUNC' | 'SNAP' } | null;

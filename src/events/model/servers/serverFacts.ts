@@ -21,10 +21,10 @@ export const methodOf = ({ sync }: SyncChosen): SyncMethod =>
 
 /** What a server has achieved since it last began to look for a leader. */
 interface Progress {
-  /** Its current vote, or the one with which it has decided. */
+  /** The server's current vote, or its final vote once it has decided. */
   readonly vote: VoteView | null;
   readonly proposedEpoch: Epoch | null;
-  /** The methods by which it has synchronized voters. */
+  /** The methods by which the server, as leader, has synchronized voters. */
   readonly syncMethods: readonly SyncMethod[];
 }
 
@@ -36,29 +36,35 @@ export interface ServerFacts extends Progress {
   readonly leader: number | null;
   /** Whether it has established its epoch, or synced with its leader, since it entered its current state. */
   readonly isSynced: boolean;
-  /** It has stopped serving in its current state, which it is about to leave. */
+  /** True if the server has stopped serving, and is about to leave its current state. */
   readonly hasStoppedServing: boolean;
   /** The leader that has established its epoch with this server's support, since this server's last change of state. */
   readonly supported: number | null;
-  /** Its part in the election that is running. */
+  /** The server's candidacy in the running election. */
   readonly candidacy: Candidacy | null;
-  /** The election that gave it its current state, if it won. */
+  /** The election that the server won to reach its current state, if any. */
   readonly election: Election | null;
-  /** How its leader synchronizes it. Null until the leader has chosen. */
+  /** How the leader synchronizes this server. Null until the leader has chosen. */
   readonly sync: SyncChosen | null;
-  /** The last synchronization of a voter that joined this leader after its election, unless it is outdated by a later fault or search. */
+  /**
+   * The last synchronization of a voter that joined this leader after its election. Reset by a later fault, or when
+   * that voter looks for a leader again.
+   */
   readonly catchUp: SyncChosen | null;
   /** The last command that was applied to its process. */
   readonly command: PresenceVerb | null;
   /** Whether it has exited and not started again. */
   readonly hasStopped: boolean;
-  /** An injected full disk made it exit. That fault may have ended since. */
+  /** True if an injected full disk made the server exit. The fault may have ended since. */
   readonly hadFullDisk: boolean;
-  /** How its tab or process ended, until it has a state again. */
+  /** How the server's tab or process ended. Reset when the server reports a state again. */
   readonly departure: 'closed' | 'crashed' | null;
-  /** A fault has deleted its data, and it has not caught up since. Unlike that fault, this outlives its tab. */
+  /**
+   * True if a fault deleted the server's data and the server has not caught up since. Unlike the fault, this flag
+   * outlives the server's tab.
+   */
   readonly isWiped: boolean;
-  /** Its tab is back after that departure. */
+  /** True if the server's tab has returned since `departure`. */
   readonly hasReturned: boolean;
   /** The event that best explains its current state. */
   readonly reason: Explanation | null;
@@ -139,7 +145,8 @@ export function findFactChanges(
       return { proposedEpoch: event.epoch };
     case 'syncChosen':
       return { sync: event, reason };
-    // After these two its log grows. If its next vote is reported late, the old one must not stand in for it.
+    // After `upToDate` or `established` the server's log grows, so clear its candidacy. Otherwise the outdated vote
+    // would be used if its next vote is reported late.
     case 'upToDate':
       return { isSynced: true, candidacy: null, leader: Number(event.leader) };
     case 'established': {

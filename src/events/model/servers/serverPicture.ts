@@ -25,12 +25,12 @@ export interface ServerPicture {
   zab: ZabState | null;
   /** When `state` or `serving` last changed, by the server's own clock. */
   roleChangedMs: number;
-  /** It has started, and has neither served nor lost a leader since. */
+  /** True if the server has neither served nor lost a leader since it started. */
   hasJustStarted: boolean;
   serving: boolean;
-  /** It has no leader and answers only reads. */
+  /** True if the server has no leader and answers only reads. */
   readOnly: boolean;
-  /** Its tree has not matched its leader's digest since it was last loaded. */
+  /** True if a digest mismatch with the leader has been found since the server last loaded its tree. */
   hasDiverged: boolean;
   epoch: Epoch | null;
   /** The last applied transaction. */

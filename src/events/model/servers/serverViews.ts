@@ -21,7 +21,7 @@ export interface ServerView {
   readonly standing: Standing;
   /** A guest's observer that may only watch. The diagram has no card for it. */
   readonly isWatcher: boolean;
-  /** What the change in flight does to its vote. */
+  /** How the reconfiguration in flight changes this server's vote. */
   readonly change: 'gainsVote' | 'losesVote' | null;
   /** The membership as this server knows it, which may be outdated. */
   readonly knownMembership: Membership;
@@ -29,9 +29,9 @@ export interface ServerView {
   readonly disk: SeatView['disk'];
   /** The fault that was injected into its process in a room. */
   readonly halt: Halt | null;
-  /** This tab does not hear from it now, so its zxids and votes may be outdated. */
+  /** True if this tab does not currently hear the server, so its zxids and votes may be outdated. */
   readonly isLastKnown: boolean;
-  /** It runs, but has not read its disk yet. */
+  /** True if the server is running but has not read its disk yet. */
   readonly isLoading: boolean;
   /** Null while the server is stopped or unreachable. */
   readonly state: ServerState | null;
@@ -59,7 +59,10 @@ export function serverViews(picture: EnsemblePicture, { self }: Viewpoint): read
     .map((sid) => serverView(picture, sid, sid === self));
 }
 
-/** The room's report lags behind an election, so it counts only if some of the server's own events are missing. */
+/**
+ * Whether the server serves clients. The room's report lags behind an election, so it is used only if some of the
+ * server's own events are missing.
+ */
 export function isServing(
   { sid, state, picture }: ServerView,
   { seats }: EnsemblePicture,

@@ -3,7 +3,7 @@
 import type { ProbeEvent } from '../../../core/ports/probe.ts';
 import { type SessionId, sessionIdToString } from '../../../core/wire/ids.ts';
 
-/** Only the leader knows why it expired a session. The transaction is the same in both cases. */
+/** Why a session expired. Only the leader knows the cause, because the transaction is the same for both kinds. */
 export type ExpiryCause =
   | { readonly kind: 'forced' }
   | { readonly kind: 'timeout'; readonly timeoutMs: number };

@@ -16,21 +16,24 @@ export interface ReportedTimeout extends Timeout {
 }
 
 interface Learner {
-  /** The leader, or for an observer perhaps a follower. */
+  /** The server that the learner is connected to: the leader, or for an observer possibly a follower. */
   readonly master: number;
   /** `syncLimit`. Null until the learner is up to date, and in older films. */
   readonly timeoutMs: number | null;
-  /** Null unless its packets are recorded. */
+  /** The last packet received from the master. Null unless the learner's packets are recorded. */
   readonly heard: ProbeRecord | null;
-  /** The master's ping rounds since `heard` that nothing held back. */
+  /** The number of the master's ping rounds since `heard` during which no fault affected the link. */
   readonly missedCount: number;
-  /** In a room, the peer link to a silent tab breaks before `syncLimit` is over. */
+  /** The peer link's timeout. In a room, the link to a silent tab breaks before `syncLimit` expires. */
   readonly link: ReportedTimeout | null;
 }
 
 /** The leader reports only the sessions that expire first, and no view shows more. */
 const MAX_SESSION_COUNT = 32;
-/** One round's ping may still be on its way. After more, pings arrive but are not recorded. */
+/**
+ * Ping rounds that may pass without a recorded ping, since one ping may still be in flight. More rounds mean that pings
+ * arrive but are not recorded.
+ */
 const MAX_MISSED_COUNT = 1;
 
 export class Timeouts {
@@ -55,7 +58,7 @@ export class Timeouts {
     return this.#learners.get(sid)?.master ?? null;
   }
 
-  /** Call it if the learner has ended, or has changed its leader unseen. */
+  /** Call when the learner has stopped, or has changed its leader without this page seeing the events. */
   forgetLearner(sid: number): void {
     this.#learners.delete(sid);
   }
@@ -130,7 +133,8 @@ export class Timeouts {
       this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
     if (!('peer' in event) || Number(event.peer) !== learner.master) return;
     if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
-      // An inherited past has only the packets of writes, so a later ping is likely.
+      // An inherited past has the packets of writes but no pings, so an inherited packet is probably not the last that
+      // the learner received.
       const heard = originOf(record) === undefined ? record : null;
       this.#learners.set(id, { ...learner, heard, missedCount: 0 });
     } else if (
