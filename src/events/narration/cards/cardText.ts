@@ -30,16 +30,16 @@ export interface CardText {
   readonly label: string;
   readonly isRunning: boolean;
   readonly isFrozen?: boolean;
-  /** It has a role, but is known not to serve clients. */
+  /** True if the server has a role but is known not to serve clients. */
   readonly isJoining?: boolean;
   readonly line: string;
   /** Replaces a `line` that is too long for a small card. */
   readonly tileLine?: string;
-  /** What a chip shows instead of the role: its vote or its membership. */
+  /** The text that a chip shows instead of the role: the server's vote or its membership. */
   readonly chipLine?: string;
   /** Shown after `line`. */
   readonly zxid?: Zxid;
-  /** In slow motion: its candidates so far and its ballot box, until its leader has decided. */
+  /** In slow motion, the server's candidates so far and its ballot box. Shown until its leader has decided. */
   readonly ballot?: BallotBox;
   /** A fault of the disk or the clock, which takes the place of `line`. */
   readonly fault: string | null;
@@ -95,7 +95,7 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
       summary,
     };
   }
-  // Like a frozen server, it cannot report this itself.
+  // Read the power loss from the faults. Like a frozen server, a server without power cannot report its own state.
   if (wasEnded(faults, sid, 'poweredOff')) {
     const summary = `Server ${sid} has no power. Other servers notice only when their timeouts expire.`;
     const lines = formerRole(server, context);
@@ -165,7 +165,8 @@ function absenceOf(
 ): SeatAbsence {
   if (presence === 'here' && wasEnded(faults, sid, 'crashed')) return 'crashed';
   if (presence !== 'absent') return presence;
-  // A tab that opened later has not seen the server leave. Another tab may have, or its data shows that it has run.
+  // A tab that opened later did not see the server leave. Use another tab's report of the departure, or else the
+  // server's disk, which shows that it has run.
   if (disk !== 'none' && facts.departure !== null) return facts.departure;
   if (disk === 'here') return 'closed';
   return disk === 'elsewhere' ? 'elsewhere' : 'absent';
@@ -234,7 +235,7 @@ function roleTexts(server: SnapshotServer, state: ServerState, context: StatusCo
   return state === 'LEADING' ? leaderTexts(server, context) : learnerTexts(server, context);
 }
 
-/** At full speed, the boxes would only flash. */
+/** Includes the ballot box only in slow motion. At full speed it would disappear too quickly to read. */
 const showBallot = (
   box: BallotBox | undefined,
   { isSlowed }: StatusContext,
@@ -335,7 +336,7 @@ function leaderTexts(server: SnapshotServer, context: StatusContext): Texts {
   const isReplaced = context.leader !== null && context.leader.sid !== sid;
   const shortage =
     scene === 'room' && (isReplaced || context.situation.kind === 'isolated') ? 'no quorum' : '';
-  // A card has room for two parts.
+  // A card's line has room for only two parts, so pending ACKs replace the epoch.
   const cutLine = isPending ? `cut off · ${acks}` : withEpoch(server, 'cut off');
   return {
     line: isCutOff(server, context) ? cutLine : withEpoch(server, detail || shortage),
@@ -358,7 +359,7 @@ function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   }
   if (!server.serving && facts.hasStoppedServing)
     return { line: 'stopped serving', summary: `Server ${sid} has stopped serving clients.` };
-  // The leader has sent it nothing to synchronize with yet.
+  // In slow motion, show separately the phase before the leader has started to synchronize this server.
   const isWaiting =
     context.isSlowed && server.picture?.role?.sync === null && facts.leader !== null;
   if (scene !== 'logs' && !server.serving) {
@@ -388,7 +389,7 @@ function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   const trouble = isCut ? 'cut off' : behind;
   return {
     line: isCut ? cutLine : withEpoch(server, lag),
-    // A room's observer never has more than a chip.
+    // In a room, an observer is drawn only as a chip, so the chip must show the problem.
     ...(state === 'OBSERVING' && trouble !== '' && { chipLine: trouble }),
     summary:
       state === 'OBSERVING'

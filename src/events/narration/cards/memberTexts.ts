@@ -20,7 +20,8 @@ export function memberTexts(
     line,
     summary: `${summary} ${sentence}`,
   });
-  // The lines of a leader and of a server in an election say more than these would.
+  // Replace only a learner's state line. The line of a leader or of a server in an election is more informative than
+  // these.
   const isLearner = state === 'FOLLOWING' || state === 'OBSERVING';
   if (change === 'gainsVote') {
     return add(isLearner ? 'new voter, pending' : null, 'A change in flight makes it a voter.');
