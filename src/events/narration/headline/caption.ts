@@ -31,9 +31,9 @@ export type Topic =
 
 export interface Caption extends HeadlineMessage {
   readonly topic: Topic;
-  /** The server that it calls the leader, or the winner of an election. */
+  /** The server that the caption names as the leader, or as the winner of an election. */
   readonly leader?: number;
-  /** The other servers that it is about. */
+  /** The other servers that the caption is about. */
   readonly sids?: readonly number[];
   /** A sentence that changes too often for a screen reader to announce it. */
   readonly progress?: string;

@@ -1,4 +1,7 @@
-/** Says by which method a server has caught up, and what it received or rolled back. Every tab can, from the events. Pure. */
+/**
+ * Describes how a server caught up, and what it received or rolled back. This needs only the events, so it works in
+ * every tab. Pure.
+ */
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
@@ -14,13 +17,16 @@ import { isOneWrite, nameDropped, nameWrite } from './writeNames.ts';
 export interface CatchUpText {
   readonly sid: number;
   readonly method: string;
-  /** What became of the writes. Empty if only sessions were concerned. */
+  /** What happened to the writes. Empty if only session transactions were involved. */
   readonly effect: string;
-  /** Both of these, for a headline that has other news too. A rollback is shortened to fit one line. */
+  /**
+   * `method` and `effect` together, for a headline that has other news too. A rollback is shortened to fit one line.
+   */
   readonly brief: string;
   /**
-   * The rollback of a known write, or a catch-up that this tab has staged, matters more than who leads. A transaction whose
-   * events this tab has missed is usually a session's.
+   * Whether the catch-up matters more than who leads. True for the rollback of a known write, and for a catch-up that
+   * this tab staged. The rollback of an unknown transaction does not count, because that is usually a session
+   * transaction.
    */
   readonly isMainNews: boolean;
   readonly why: string;
@@ -33,7 +39,10 @@ export const isRollback = (sync: SyncChosen): boolean =>
 const hadLostTxn = ({ learnerZxid }: SyncChosen, { writes, atMs }: ClusterSnapshot): boolean =>
   isTxnZxid(learnerZxid) && writes.writeAt(learnerZxid, atMs).fate.kind === 'lost';
 
-/** Of the servers that have just rejoined, as after a partition, one that has rolled back a known write. */
+/**
+ * Describes a server that has just rejoined, as after a partition, and rolled back a known write. Returns null if there
+ * is none.
+ */
 export function describeLostWrite(
   situation: Leading,
   snapshot: ClusterSnapshot,
@@ -60,7 +69,7 @@ export function findLostWrite(situation: Leading, snapshot: ClusterSnapshot): Ca
   return null;
 }
 
-/** Null if no server has had anything to catch up with since the last write. */
+/** Describes the latest catch-up. Returns null if no server has had to catch up since the last write. */
 export function describeCatchUp(
   { leader, followers }: Leading,
   snapshot: ClusterSnapshot,
@@ -125,7 +134,10 @@ function describeReceipt(
     : `It received the writes that it had missed, up to ${nameWrite(last)}.`;
 }
 
-/** A leader that is cut off also logs the expiry of sessions, after the user's write. Those are left out. */
+/**
+ * Lists the writes that the learner dropped. Leaves out the session expiries that a cut-off leader logs after the
+ * user's write.
+ */
 function listDropped(sync: SyncChosen, { txnLogs, writes }: ClusterSnapshot): DroppedWrites {
   const { learner, learnerZxid: last } = sync;
   const removed = txnLogs.logs.get(Number(learner))?.removed ?? [];

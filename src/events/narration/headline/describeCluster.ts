@@ -95,7 +95,7 @@ const noQuorum = (title: string, detail: string): Caption => ({ topic: 'noQuorum
 
 function electedCaption(leader: Voter, snapshot: ClusterSnapshot): Caption {
   const isSuccessor = leader.facts.cause?.kind === 'reconfigured';
-  // Beside its predecessor's card, a successor would look like a contradiction.
+  // While the old leader's card still says LEADING, naming its successor would look like a contradiction.
   const isAlone = snapshot.servers.every((one) => one === leader || one.state !== 'LEADING');
   const handover = isSuccessor && isAlone ? null : handoverCaption(snapshot);
   if (handover !== null) return handover;
@@ -120,7 +120,8 @@ function isolatedCaption(
   voters: readonly Voter[],
   snapshot: ClusterSnapshot,
 ): Caption {
-  // The tab may be gone, and the news of that still on its way.
+  // Without an injected fault, the leader's tab may have closed and the report may not have arrived yet. So do not
+  // claim that it still leads.
   if (
     snapshot.scene === 'room' &&
     !leader.isSelf &&
@@ -157,7 +158,7 @@ function isolatedCaption(
 const lookingSids = (voters: readonly Voter[]): readonly number[] =>
   sidsOf(voters.filter(({ state }) => state === 'LOOKING'));
 
-/** Empty if none of them is. */
+/** Returns a sentence that names the voters that are LOOKING, or an empty string if there are none. */
 function votingText(voters: readonly Voter[]): string {
   const sids = lookingSids(voters);
   if (sids.length === 0) return '';
@@ -234,7 +235,7 @@ function electingCaption(
   snapshot: ClusterSnapshot,
   isPaused: boolean,
 ): Caption {
-  // Logs may leave out the very server that leads.
+  // The logs may not include the server that leads.
   const isCertain = voters.every(({ condition }) => condition !== 'unknown');
   const title = isCertain ? 'No leader.' : 'No leader is known.';
   const favourite = voting.find(({ picture }) => (picture?.finalizeWait?.waitMs ?? 0) > 0);

@@ -77,7 +77,10 @@ function explainSessions(
     : null;
 }
 
-/** Of the servers that would have beaten the winner, those that follow it now. */
+/**
+ * Explains why the servers in `better`, which would have beaten the winner, follow it instead. Names only those that
+ * are following.
+ */
 export function explainLatecomers(
   better: readonly number[],
   { disabledRule, servers }: ClusterSnapshot,
@@ -92,7 +95,7 @@ export function explainLatecomers(
     : `${names} would have been better candidates in the election, but came too late, and follow the leader that a quorum had already chosen.`;
 }
 
-/** Null unless a cut keeps the former leader from a quorum. */
+/** Explains that a partition keeps the former leader from a quorum. Returns null if that is not the case. */
 export function explainSmallSide(
   { sid: former, condition }: SnapshotServer,
   { membership, reaches }: ClusterSnapshot,
@@ -103,7 +106,7 @@ export function explainSmallSide(
     : null;
 }
 
-/** Null unless a voter runs without the data that it once had. */
+/** Explains why voters that have lost their data may not vote. Returns null if no such voter is running. */
 export function explainEmptyDisks({ servers, picture }: ClusterSnapshot): string | null {
   const sids = sidsOf(
     servers.filter(

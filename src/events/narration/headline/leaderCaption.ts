@@ -20,7 +20,7 @@ type Remark = Partial<Caption>;
 export const WHY_JOINING =
   'A server that finds a working leader joins it, and the leader stays. The leader sends the transactions it is missing (DIFF), has it drop those that the leader lacks (TRUNC), or sends a snapshot (SNAP).';
 
-/** What matters more than any news. */
+/** Returns a warning that takes priority over any news, or null. */
 export const findWarning = (situation: Leading, snapshot: ClusterSnapshot): Remark | null =>
   divergence(situation) ??
   formerLeader(situation, snapshot) ??
@@ -77,7 +77,7 @@ export function describeVictory(
   election: Election,
   { disabledRule, membership }: ClusterSnapshot,
 ): Remark | null {
-  // Without these, a vote does not go to the newest log.
+  // With this rule or this bug fix switched off, the newest log does not necessarily win, so give no reason.
   const detail =
     disabledRule === 'history' || disabledRule === 'fix-2845'
       ? null
@@ -123,7 +123,7 @@ function divergence({ followers }: Leading): Remark | null {
 }
 
 function formerLeader({ leader }: Leading, snapshot: ClusterSnapshot): Remark | null {
-  // It may have lost its vote too.
+  // Search all servers, not only the voters, because the former leader may have lost its vote too.
   const server = snapshot.servers.find(
     ({ sid, state }) => state === 'LEADING' && sid !== leader.sid,
   );
@@ -138,7 +138,10 @@ function formerLeader({ leader }: Leading, snapshot: ClusterSnapshot): Remark | 
   };
 }
 
-/** Only in the lab: a room drops some write events under load, so its latest write may be long committed. */
+/**
+ * Describes an uncommitted write, but only in the lab. A room drops some write events under load, so a write that seems
+ * pending may have been committed long ago.
+ */
 function pendingWrite({ leader }: Leading, snapshot: ClusterSnapshot): Remark | null {
   const { picture, membership, scene, disabledRule } = snapshot;
   const { write } = picture;

@@ -41,7 +41,7 @@ export function describeNewLeader(
   const { election, cause } = leader.facts;
   if (cause?.kind === 'reconfigured') return describeSuccessor(situation, snapshot);
   if (election === null) return null;
-  // A first leader without a rival is no more than the cluster's description.
+  // A first leader without a rival is not news: the cluster's ordinary description says the same.
   if (election.runnerUp === null && election.epoch === 1n) return null;
   const former = missing.find(({ sid }) => sid === election.previousLeader);
   const isTakeover = former !== undefined && !news.isRestored && news.after === undefined;
@@ -67,7 +67,7 @@ export function describeNewLeader(
   return { ...outcome, ...unreached, why };
 }
 
-/** A link can stay slow after the last cut has ended. */
+/** Whether no link is delayed. A link can stay slow after the last cut has ended. */
 export const isNetworkHealthy = ({ picture }: ClusterSnapshot): boolean =>
   !picture.faults.some(({ kind }) => kind === 'delay');
 
@@ -114,7 +114,10 @@ function describeUnreached(
     : { detail: absentees(situation, snapshot)?.detail, sids: sidsOf(missing) };
 }
 
-/** A new leader's report can overtake its events. Until those arrive, the latest news is still the loss of its predecessor. */
+/**
+ * Describes a takeover that is known only from the new leader's report, which can arrive before its events. Until the
+ * events arrive, the latest news is still the loss of the old leader.
+ */
 export function describeReportedTakeover(
   { leader, missing }: Leading,
   snapshot: ClusterSnapshot,
@@ -152,7 +155,7 @@ function describeTakeover(
   };
 }
 
-/** Null unless the new leader took over without its predecessor's last write. */
+/** Describes the old leader's last writes if the new leader lacks them. Returns null otherwise. */
 function describeLostProposal({ picture, writes, atMs, leader }: ClusterSnapshot): string | null {
   const { lastWrite: zxid } = picture;
   if (zxid === null || epochOf(zxid) + 1n !== leader?.epoch) return null;
@@ -167,7 +170,7 @@ function describeLostProposal({ picture, writes, atMs, leader }: ClusterSnapshot
 function describeLoss(former: SnapshotServer): string {
   if (former.condition === 'down') return END_VERBS[endOf(former)];
   if (former.condition === 'frozen') return 'froze';
-  // This tab was offline then, and another one saw it leave.
+  // This tab was offline when the server left, but another tab saw the departure.
   if (former.condition === 'unreachable' && former.facts.departure !== null)
     return END_VERBS[former.facts.departure];
   return former.condition === 'running' ? 'was cut off' : 'stopped responding';

@@ -23,10 +23,16 @@ import { recentChange } from './reconfigCaption.ts';
 import { describeHeal, describeReturn } from './returnCaption.ts';
 import { MAX_PATH_LENGTH, nameRequest, nameWrite, nameZnodes } from './writeNames.ts';
 
-/** An epoch with more writes than this has a program writing, whose writes are too many to read about. */
+/**
+ * Writes are not narrated in an epoch that has more than this many. A program is then writing, faster than anyone can
+ * read.
+ */
 const MAX_NARRATED_COUNT = 50;
 
-/** Null if the news is not worth a sentence, or the servers' present state does not bear it out. */
+/**
+ * Describes the latest news. Returns null if the news is not worth a sentence, or if the servers' current state does
+ * not confirm it.
+ */
 export function describeOutcome(snapshot: ClusterSnapshot): Caption | null {
   const { scene, phase, situation, picture } = snapshot;
   if (scene !== 'room' || phase.kind !== 'settled' || situation.kind !== 'leading') return null;
@@ -75,7 +81,7 @@ function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot):
   if (zxid === null || epochOf(zxid) !== leader.epoch || zxid > (leader.applied ?? 0n)) return null;
   const { label, effect: write } = snapshot.writes.writeAt(zxid, snapshot.atMs);
   if (label === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
-  // A server that left after the write is the later news.
+  // If a server left after the write, its departure is the more recent news, so do not describe the write.
   const hasMissed = ({ sid, condition, disk }: SnapshotServer): boolean => {
     const log = snapshot.txnLogs.logs.get(sid);
     return condition === 'down' && (log === undefined ? disk === 'none' : lacksTxn(log, zxid));

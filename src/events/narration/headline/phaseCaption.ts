@@ -35,7 +35,7 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
         why: 'Tabs close their peer link when they have not heard each other for a while. They need a new one before their servers can connect.',
       };
     case 'joining':
-      // Beside an old leader's card, this would look like a contradiction.
+      // While an old leader's card still says LEADING, naming another leader would look like a contradiction.
       if (servers.some((one) => one.state === 'LEADING' && one !== leader)) return null;
       return (
         leader && {
@@ -57,15 +57,15 @@ function describeElection(snapshot: ClusterSnapshot): Caption | null {
   if (situation.kind === 'leaderAway') {
     const { leader, followers } = situation;
     if (leader.condition !== 'down' || endOf(leader) === 'poweredOff') return null;
-    // A cut also holds back the close of a connection.
+    // A cut also delays the closing of a connection, so a cut-off follower has not noticed the loss yet.
     if (followers.some(({ sid }) => !snapshot.reaches(leader.sid, sid))) return null;
   }
-  // Beside an old leader's card, a winner would look like a contradiction.
+  // Name the winner only if no old leader's card still says LEADING, which would look like a contradiction.
   const leaders = servers.filter(({ state }) => state === 'LEADING');
   if (situation.kind === 'elected' && leaders.length === 1) {
     const { leader } = situation;
     if (leader.facts.cause?.kind === 'reconfigured') return null;
-    // Its report does not say whether it was elected, or named by its predecessor.
+    // Only the server's report is known, which does not say whether it was elected or named by the previous leader.
     if (leader.isLastKnown) {
       const title = `Server ${leader.sid} is about to lead, and is waiting for its followers.`;
       return { topic: 'electing', leader: leader.sid, title };

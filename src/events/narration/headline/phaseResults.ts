@@ -23,7 +23,10 @@ type Labels = Readonly<Record<Stage, string>>;
 const ELECTION: Labels = { vote: 'Vote', epoch: 'New epoch', sync: 'Synchronize', serve: 'Serve' };
 const REJOIN: Labels = { ...ELECTION, vote: 'Ask', epoch: 'Epoch' };
 
-/** Null outside slow motion, and if the latest news is something else. */
+/**
+ * Lists the phases. Returns null outside slow motion, or if the latest news is neither a slowed election nor a slowed
+ * rejoin.
+ */
 export function listPhases(snapshot: ClusterSnapshot): readonly PhaseResult[] | null {
   const step = findSlowMotionStep(snapshot);
   const labels = step === null ? labelNews(snapshot) : labelStep(step);

@@ -15,7 +15,10 @@ import { isNetworkHealthy } from './newLeaderCaption.ts';
 const WHY_UNNOTICED =
   'A server notices silence only when a timeout such as syncLimit runs out. This fault ended earlier, so the connections stayed open, and no election or catch-up was needed.';
 
-/** Whether every voter has kept its role since the last fault began. A tab that does not hear them, or has none of their earlier events, cannot tell. */
+/**
+ * Whether every voter has kept its role since the last fault started. False if this tab cannot tell, because it does
+ * not hear the voters or has none of their earlier events.
+ */
 function wentUnnoticed(
   { leader, followers }: Leading,
   { picture, room }: ClusterSnapshot,
@@ -41,17 +44,18 @@ export function describeReturn(
     const detail = `The freeze of server ${sid} was shorter than the timeout, so no role changed.`;
     return follower || sid === leader.sid ? { sids: [sid], detail, why: WHY_UNNOTICED } : null;
   }
-  // It has only chosen the leader so far.
+  // A follower that is not in sync has only chosen its leader, and is not back yet.
   if (follower?.isSynced !== true) return null;
   const { election, catchUp: sync } = leader.facts;
   const { cause, roleIndex } = follower.facts;
-  // On a later return, that is old news.
+  // Mention that the server was late for the election only on its first join, not when it returns later.
   const isFirstJoin = election?.latecomers.some((each) => each.roleIndex === roleIndex) === true;
   const better = listBetterLatecomers(election).filter((each) => each === sid && isFirstJoin);
   const withLatecomer = (why: string): string =>
     joinSentences(explainLatecomers(better, snapshot), why);
   const catchUp = describeCatchUp(situation, snapshot);
-  // Whatever its cause: a server can also find the leader by votes that are left over from the election.
+  // Report the catch-up even if the state's cause is not `joined`: a server can also find the leader through votes left
+  // over from the election.
   if (catchUp?.sid === sid && (isNew !== true || catchUp.effect !== ''))
     return { ...toOutcome(catchUp), why: withLatecomer(catchUp.why) };
   const hasJoined =

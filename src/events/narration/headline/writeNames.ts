@@ -37,7 +37,10 @@ export function nameWrite({ txnType, path }: TxnEffect): string {
   }
 }
 
-/** The write itself, or such as `2 writes, including the creation of /b`. Null if none of them is known to write a znode. */
+/**
+ * Names the dropped write, or several as in `2 writes, including the creation of /b`. Returns null if none of them is
+ * known to write a znode.
+ */
 export function nameDropped({ writes, isCounted }: DroppedWrites): string | null {
   const effect = writes.find((write) => write.effect !== null)?.effect;
   if (!effect) return null;
