@@ -13,7 +13,7 @@ import { snapshotBefore } from '../../model/snapshot/momentBefore.ts';
 import type { EventGroup } from './eventGroup.ts';
 import { listRemaining, wasLeader } from '../../model/snapshot/departure.ts';
 
-/** Null unless the entry is a departure. */
+/** Describes a departure. Returns null for any other entry. */
 export function describeDeparture(
   timeline: Timeline,
   entry: Entry,

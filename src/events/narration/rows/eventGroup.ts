@@ -13,7 +13,7 @@ import type { MessageScope } from './messageScope.ts';
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
 import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
 
-/** What a program calls one of its writes. A minor one is folded in the logs, like a session's. */
+/** A program's name for one of its writes. The log view folds a minor write, as it does a session transaction. */
 export interface WriteName {
   readonly text: string;
   readonly isMinor: boolean;
@@ -33,9 +33,9 @@ export interface Remaining {
   readonly isQuorum: boolean;
 }
 
-/** What a row asserts, so that nothing has to read its text. */
+/** The facts that a row states, as data, so that no code has to parse the row's text. */
 export type RowSubject =
-  /** `started` are the voters that it names as having started. */
+  /** `started` lists the voters that the row names as having just started. */
   | {
       readonly kind: 'election';
       readonly leader: number;
@@ -53,9 +53,9 @@ export type RowSubject =
     }
   /** `command` is null for the end of a fault. */
   | { readonly kind: 'command'; readonly command: EnsembleCommand | null }
-  /** `listed` are those whose fate it gives. */
+  /** `listed` holds the writes whose fate the row states. */
   | { readonly kind: 'writes'; readonly first: Zxid; readonly listed: readonly Write[] }
-  /** It asserts no more than the events that it quotes. */
+  /** The row states nothing beyond the events that it quotes. */
   | { readonly kind: 'events' };
 
 export interface EventGroup extends EventLine {
@@ -64,20 +64,25 @@ export interface EventGroup extends EventLine {
   readonly id: string;
   readonly kind: 'election' | 'recovery' | 'fault' | 'write' | 'guests' | 'other';
   readonly atMs: number;
-  /** The moment that shows it, if that is not `atMs`: a write is in no log yet when it is proposed. */
+  /**
+   * The moment to show for this row, if it differs from `atMs`. For example, a write is in no log yet when it is
+   * proposed.
+   */
   readonly momentMs?: number;
-  /** The event that gives the time of day. It is an earlier one if the group's own have been evicted. */
+  /**
+   * The event that gives the row's time of day. If the group's own events have been evicted, this is an earlier event.
+   */
   readonly record: ProbeRecord;
   readonly sinceRecordMs?: number;
   /** The cause or the outcome, whichever `text` does not give. */
   readonly detail: string;
-  /** Null if it was not recorded. */
+  /** The explanation of the deciding event, or null if that event was not recorded. */
   readonly deciding: Explanation | null;
   readonly sids: readonly number[];
   readonly lines: readonly EventLine[];
 }
 
-/** What changed who leads or serves, the departures that led to it, and warnings. */
+/** Whether the event is a main one: a change in who leads or serves, a departure, or a warning. */
 export const isMain = ({ weight, record: { event } }: Explanation): boolean =>
   weight === 'turn' || event.type === 'warning' || readDeparture(event) !== null;
 

@@ -4,5 +4,5 @@ import type { Zxid } from '../../../core/wire/ids.ts';
 
 export type MessageScope =
   | { readonly zxids: readonly Zxid[] }
-  /** With `sid`, only what concerns that server. */
+  /** A time range. If `sid` is set, only the messages that concern that server. */
   | { readonly fromMs: number; readonly untilMs: number; readonly sid?: number };

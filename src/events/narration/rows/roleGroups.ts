@@ -34,7 +34,8 @@ export function groupRoleEvents(
   const voting = looking.filter((entries) =>
     entries.some(({ atMs }) => atMs >= (unfinished?.fromMs ?? Infinity)),
   );
-  // The others have a row for their loss, or are about to follow the winner.
+  // Outside a running election, list only servers that have just started. Any other LOOKING server already has a row
+  // for losing its role, or is about to follow the winner.
   const starting = looking.filter((entries) => !voting.includes(entries) && entries.some(isStart));
 
   const healsMs = notable.flatMap(({ atMs, record: { event } }) =>

@@ -30,7 +30,7 @@ interface ElectionRecord {
   readonly healsMs: readonly number[];
 }
 
-/** `entries` led to one epoch. */
+/** Builds an election's row from the `entries` that led to one epoch. */
 export function describeElection(
   entries: readonly Explained[],
   { spans, election, healsMs }: ElectionRecord,
@@ -62,7 +62,7 @@ export function describeElection(
   }
   const losses = listLeaderLosses(entries, span.fromMs, leader);
   const [loss] = losses;
-  // A voter that restores the quorum has no row of its own.
+  // Name the voters that started during the election, because a voter that restores the quorum has no row of its own.
   const started = (election?.voters ?? []).filter(
     (sid) =>
       epoch > 1 &&
@@ -130,7 +130,10 @@ function syncText({ sync, proposalCount }: SyncChosen, leader: number): string {
   }
 }
 
-/** The servers of `starts` began to look together. Without `span`, the other servers have a leader. */
+/**
+ * Builds the row for servers that started LOOKING together, at the events `starts`. `span` is omitted if the other
+ * servers have a leader.
+ */
 export function describeSearch(
   starts: readonly Explained[],
   entries: readonly Explained[],

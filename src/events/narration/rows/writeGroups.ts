@@ -34,7 +34,10 @@ export interface Names {
 interface Run {
   readonly writes: Commit[];
   readonly isDemo: boolean;
-  /** The transactions right after `writes` that were not recorded, as under load. Some may be those of sessions. */
+  /**
+   * The number of transactions directly after `writes` that were not recorded, as under load. Some may be session
+   * transactions.
+   */
   skippedCount: number;
 }
 
@@ -51,7 +54,7 @@ export class WriteGroups {
   readonly #syncs: Explained[] = [];
   /** The writes whose time is known. */
   readonly #commits: Commit[] = [];
-  /** The others, which this tab knows only from a server's catch-up. */
+  /** The writes whose time is unknown, because this tab learned of them only from a server's catch-up. */
   readonly #caughtUp: { readonly commit: Commit; readonly sid: number }[] = [];
   /** The first report of each session that expired with ephemeral znodes. */
   readonly #expiries = new Map<bigint, Explained>();
@@ -146,18 +149,23 @@ export class WriteGroups {
     });
   }
 
-  /** One row for the writes between two of `others`, which are sorted by time. The demo's get their own, or they would bury the user's. */
+  /**
+   * Returns one row for the writes between each two rows of `others`, which must be sorted by time. The demo's writes
+   * get separate rows, so that they do not hide the user's.
+   */
   listRuns(others: readonly EventGroup[]): readonly EventGroup[] {
     const runs = new Map<number, Run>();
     let lastRun: Run | undefined;
     for (const [index, commit] of this.#commits.entries()) {
       const previous = this.#commits[index - 1];
       const place = findIndexAtTime(others, commit.atMs);
-      // Across another row, such as this tab's freeze, nothing says where the skipped writes belong.
+      // Count skipped zxids only within one row. If another row lies between two writes, such as this tab's freeze, the
+      // skipped writes could be on either side of it.
       const isNext = previous !== undefined && findIndexAtTime(others, previous.atMs) === place;
       if (lastRun && isNext && epochOf(previous.zxid) === epochOf(commit.zxid))
         lastRun.skippedCount += Number(commit.zxid - previous.zxid) - 1;
-      // What was skipped after a session's transaction is more likely of other sessions.
+      // Zxids skipped after a session transaction are probably session transactions too, so they are not counted as
+      // writes.
       lastRun = undefined;
       const label = this.#labelOf(commit);
       if (label?.session && (label.path === null || this.#isExpiry(commit))) continue;
@@ -230,7 +238,7 @@ export class WriteGroups {
     };
   }
 
-  /** Such as `4 refused` and `1 lost`. */
+  /** Counts the writes that failed, as phrases such as `4 refused` and `1 lost`. */
   #countFailures(writes: readonly Commit[]): readonly string[] {
     const kinds = writes.map((commit) => this.#writeOf(commit).fate.kind);
     return (['refused', 'lost'] as const).flatMap((failure) => {
@@ -240,7 +248,7 @@ export class WriteGroups {
   }
 
   #titleOf({ writes, isDemo, skippedCount }: Run): string {
-    // A sample can miss the first and last writes of a run.
+    // Round the count of a sampled run, because the sample can miss the run's first and last writes.
     const precision = skippedCount > 0 ? { maximumSignificantDigits: 2 } : {};
     const total = (writes.length + skippedCount).toLocaleString('en', precision);
     if (isDemo) {
@@ -338,7 +346,7 @@ export class WriteGroups {
     return [...sids];
   }
 
-  /** Cheaper than the whole write, for the loops over all of them. */
+  /** Returns only the label, which is cheaper than `#writeOf`. Use it in loops over all writes. */
   #labelOf({ zxid, atMs }: Commit): TxnLabel | null {
     return this.#writes.labels.find(zxid, atMs);
   }
@@ -348,7 +356,7 @@ export class WriteGroups {
   }
 }
 
-/** Empty if only the root is above both. */
+/** Returns the deepest path that contains both paths, or an empty string if that is the root. */
 function findCommonAncestor(one: string, other: string): string {
   let top = one;
   while (top !== '' && other !== top && !other.startsWith(`${top}/`))
