@@ -1,10 +1,12 @@
-/** Shows a znode's path or name so that it differs from every other. Pure. */
+/** Formats a znode's path or name so that two different paths never look the same. Pure. */
 
 import { unicodeEscape } from '../../../core/base/userText.ts';
 
 /** Spaces that a page would collapse, or that cannot be seen at either end of a name. */
 const HIDDEN_SPACES = /(^|\/) +| +(?=\/|$)| {2,}/g;
-/** Characters that draw nothing or only a gap, and those that would be taken for our own marks. */
+/**
+ * Characters that are invisible or look like a space, and characters that could be mistaken for the marks added here.
+ */
 const AMBIGUOUS = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800␣]|\\(?=u[\da-f]{4})/gu;
 const NOT_ASCII = /[^ -~]/g;
 

@@ -33,7 +33,10 @@ export const voteText = (view: VoteView): string =>
     ? 'nobody'
     : `server ${view.leader} (epoch ${view.peerEpoch}, zxid ${zxidText(view.zxid)})`;
 
-/** Why the winner beat the runner-up, or null if there was none. */
+/**
+ * Says why the winner beat the runner-up. Returns null if there was no runner-up, or if the winner was not the better
+ * candidate.
+ */
 export function victoryText(
   { winner, runnerUp, decidedBy }: Election,
   voters: readonly number[],

@@ -3,7 +3,7 @@
 import { escapeLines } from '../../../core/base/userText.ts';
 import type { Sid } from '../../../core/wire/ids.ts';
 
-/** A text in two parts, for a list that sets the first one apart. */
+/** A text in two parts, for a list that emphasizes the first part. */
 export interface Heading {
   /** Without a final period. */
   readonly text: string;
@@ -22,10 +22,10 @@ export interface Sentence {
 
 export type Wording = string | Required<Pick<Sentence, 'text' | 'heading'>>;
 
-/** A trailing reason may already end with a period. */
+/** Removes a doubled final period, which occurs when an appended reason already ends with one. */
 const withOnePeriod = (text: string): string => (text.endsWith('..') ? text.slice(0, -1) : text);
 
-/** A wording may contain users' paths and names. */
+/** Builds a sentence. The text is escaped, because it may contain users' paths and names. */
 export function makeSentence(wording: Wording, source: string): Sentence {
   if (typeof wording === 'string') return { text: escapeLines(withOnePeriod(wording)), source };
   const { text, detail } = wording.heading;
@@ -67,7 +67,7 @@ export const idList = (sids: readonly (number | Sid)[]): string =>
 export const serverList = (sids: readonly (number | Sid)[]): string =>
   sids.length === 1 ? `server ${idList(sids)}` : `servers ${idList(sids)}`;
 
-/** The same for the start of a sentence. */
+/** Like {@link serverList}, but capitalized for the start of a sentence. */
 export const serverListTitle = (sids: readonly (number | Sid)[]): string =>
   sids.length === 1 ? `Server ${idList(sids)}` : `Servers ${idList(sids)}`;
 
@@ -90,7 +90,7 @@ export function clockOffsetText(offsetMs: number): string {
   return unit === undefined ? `${sizeMs} ms` : counted(sizeMs / unit[1], unit[0]);
 }
 
-/** To follow a duration that may have been slowed. */
+/** The suffix for a duration that was measured in slow motion, or an empty string. */
 export const slowedSuffix = (wasSlowed: boolean): string => (wasSlowed ? ' in slow motion' : '');
 
 /** Such as `0x100002f3a8d0000 "billing"`. */

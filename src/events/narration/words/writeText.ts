@@ -21,7 +21,7 @@ export const nameAction = ({ op }: TxnLabel): string => ACTIONS.get(op) ?? opNam
 export const listChangeNames = ({ change }: TxnLabel): readonly string[] =>
   change ? nameChange(change) : [];
 
-/** What was asked, such as `set /app/x 42`. */
+/** Describes the write's request, such as `set /app/x 42`. */
 export function formatTxnLabel(label: TxnLabel): string {
   const { path, value, excerpt, laterCount = 0 } = label;
   const [action, [change]] = [nameAction(label), listChangeNames(label)];
@@ -52,13 +52,19 @@ export function formatFate(fate: WriteFate, label: TxnLabel | null): string {
   }
 }
 
-/** Why a transaction deletes a znode that no client asked to delete. These hold whatever its fate. */
+/**
+ * Why a transaction deletes a znode that no client asked to delete. Each sentence is true whether or not the
+ * transaction commits.
+ */
 export const CAUSE_SENTENCES: Readonly<Record<DeletionCause, string>> = {
   sessionEnd: 'The end of a session deletes its ephemeral znodes.',
   cleanup: 'The leader deletes an empty container, or a znode whose TTL has expired.',
 };
 
-/** Its names, longest first, such as "add voter 4". The votes that it gives or takes come first. None if it only changes addresses. */
+/**
+ * Returns alternative names for a change, longest first, such as "add voter 4". Each name mentions changed votes first.
+ * Returns no names if only addresses change.
+ */
 function nameChange(change: MemberChange): readonly string[] {
   const { promoted, demoted, newObservers, removed, voters } = change;
   const name = (verb: string, role: string, sids: readonly number[]): readonly string[] => {

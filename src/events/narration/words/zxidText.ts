@@ -2,7 +2,10 @@
 
 import { SUSPECT_ZXID, type Zxid, zxidToString } from '../../../core/wire/ids.ts';
 
-/** A server that has lost its data advertises -1, which is unreadable in hexadecimal. */
+/**
+ * Formats a zxid. A server that has lost its data advertises -1, which is shown in words because it is unreadable in
+ * hexadecimal.
+ */
 export const zxidText = (zxid: Zxid): string =>
   zxid === SUSPECT_ZXID ? 'none (empty disk)' : zxidToString(zxid);
 
