@@ -2,7 +2,7 @@
 
 import type { Replay, ReplayStep, StepKind } from './replay.ts';
 
-/** Returns the replay unchanged if it lacks one of the steps. */
+/** Returns the short version, or the unchanged replay if it lacks a step that the short version needs. */
 export function briefReplay(replay: Replay): Replay {
   const find = (kind: StepKind): ReplayStep | undefined =>
     replay.steps.findLast((step) => step.kind === kind);

@@ -17,7 +17,7 @@ import { replayElection } from './electionReplay.ts';
 import { replayJoin } from './joinReplay.ts';
 import { findProposal, replayWrite } from './writeReplay.ts';
 
-/** A longer replay keeps its first `OPENING_STEP_COUNT` steps and its last ones. */
+/** Maximum number of steps. A longer replay keeps its first `OPENING_STEP_COUNT` steps and its last steps. */
 const MAX_STEP_COUNT = 16;
 const OPENING_STEP_COUNT = 4;
 
@@ -53,7 +53,10 @@ export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs =
   };
 }
 
-/** The server that joins, or that received the write from its client. It is drawn even if it is a watcher. 0 if there is none. */
+/**
+ * Returns the server that joins, or that received the write from its client, or 0 if there is none. That server is
+ * drawn even if it is a watcher.
+ */
 function findActor(entries: readonly Entry[], subject: ReplaySubject): number {
   if (subject.kind !== 'write') return subject.kind === 'join' ? subject.sid : 0;
   const proposed = findProposal(entries, subject.zxid, subject.atMs);
@@ -63,7 +66,8 @@ function findActor(entries: readonly Entry[], subject: ReplaySubject): number {
 
 function shorten(all: readonly ReplayStep[]): readonly ReplayStep[] {
   let steps = all;
-  // Servers that start one by one repeat these steps, which would crowd out those that occur only once.
+  // Servers that start one by one repeat these kinds of step. Drop the repeats first, so that steps that occur only
+  // once are kept.
   for (const repeated of ['noQuorum', 'load']) {
     if (steps.length <= MAX_STEP_COUNT) break;
     const kept = [steps.find(({ kind }) => kind === repeated), steps.at(-1)];

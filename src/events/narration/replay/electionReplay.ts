@@ -37,7 +37,7 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
   const during = between(entries, fromMs, endMs);
   const decision = leader === null ? undefined : select(during, 'state', leader).at(-1);
   const decidedMs = decision?.record.event.state === 'LEADING' ? decision.atMs : endMs;
-  // Its followers finish after the leader, unless the next fault comes first.
+  // The followers catch up after the leader is established. Include their events, up to the next fault.
   const after = between(entries, endMs, span.synced.at(-1)?.atMs ?? endMs);
   const nextFault = after.findIndex((entry) => outages.has(entry));
   const established = select(during, 'established').find(({ atMs }) => atMs === endMs);
@@ -86,7 +86,7 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
       .map((entry) => joinedKey(excerpt, entry)),
   ]);
 
-  // Durations count from the cause.
+  // Set the steps before the cause aside, because durations are measured from the cause.
   const opening = allSteps.filter(({ atMs }) => atMs < fromMs);
   const steps = allSteps.slice(opening.length);
   const cause = decision?.record.event.cause;
@@ -110,8 +110,8 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
     entries.some(
       (entry) => entry.atMs < byMs && sidOf(entry) === sid && startsLooking(entry.record.event),
     );
-  // Without a fault to count from, a voter whose events are missing may have been looking for much longer, or serving
-  // until it left.
+  // Without a fault to measure from, the start is known only if every voter's events are. A voter whose events are
+  // missing may have been LOOKING for much longer, or may have served until it left.
   const isStartKnown =
     fromMs < first.atMs ||
     (supporters.every((sid) => hasLookedBy(sid, endMs)) &&
@@ -145,7 +145,10 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
   };
 }
 
-/** Whether the winner has been in an epoch that no event up to `first` knows. Its leader may have served since then. */
+/**
+ * Whether the winner has been in an epoch that no event before `first` mentions. That epoch's leader is then missing
+ * from the recording, and may have served in the meantime.
+ */
 function mayHideLeader({ entries, timeline }: Recording, first: Entry, winner: VoteView): boolean {
   if (timeline.isLab) return false;
   const own = select(entries, 'roundStarted', sidOf(first)).find(({ atMs }) => atMs >= first.atMs);

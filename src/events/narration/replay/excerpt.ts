@@ -25,7 +25,10 @@ export const between = (
   untilMs: number,
 ): readonly Entry[] => entries.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
 
-/** Draws the voters at `votersMs`, the `needed` servers, and a few others that took part. */
+/**
+ * Cuts out the events from `fromMs` to `untilMs`. The excerpt draws the voters at `votersMs`, the `needed` servers, and
+ * a few other servers that took part.
+ */
 export function cutExcerpt(
   recording: Recording,
   fromMs: number,
@@ -44,7 +47,7 @@ export function cutExcerpt(
   return { ...recording, entries, membership, sids: sids.sort((a, b) => a - b) };
 }
 
-/** The times at which a server that has no majority might get one. */
+/** Returns the times at which a server without a majority might gain one: each fault event and each server start. */
 export const findChanges = (
   { entries }: Excerpt,
   faults: readonly KeyEvent[],
@@ -53,7 +56,7 @@ export const findChanges = (
   ...selectStarts(entries).map(({ atMs }) => atMs),
 ];
 
-/** Whether some of the time since `lookingMs` went by waiting for another server or for a repair. */
+/** Whether part of the time since `lookingMs` was spent waiting for another server or for a repair. */
 export const hasWaited = (steps: readonly ReplayStep[], lookingMs: number): boolean =>
   steps.some(
     ({ kind, atMs }) =>

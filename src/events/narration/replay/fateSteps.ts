@@ -1,4 +1,4 @@
-/** Ends the replay of a write with its fate, also if a later leader decided that. Pure. */
+/** Ends the replay of a write with the write's fate, even if a later leader decided that fate. Pure. */
 
 import { epochOf, type Zxid } from '../../../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from '../../model/timeline/causalOrder.ts';
@@ -11,7 +11,7 @@ import { durationText } from './stepText.ts';
 import type { StepWords } from './stepWords.ts';
 import type { Write } from '../../model/writes/writes.ts';
 
-/** `tookMs` is null unless its own leader's commit is recorded. */
+/** Summarizes the write's fate. `tookMs` is null unless a commit by the proposing leader is recorded. */
 export function summarizeWrite({ label, fate }: Write, tookMs: number | null): string {
   switch (fate.kind) {
     case 'open':
@@ -26,7 +26,10 @@ export function summarizeWrite({ label, fate }: Write, tookMs: number | null): s
   }
 }
 
-/** The first sign of an epoch after that of `zxid`. A tab can have a follower's events without its leader's. */
+/**
+ * Returns the first event of an epoch after that of `zxid`. `upToDate` counts too, because a tab can have a follower's
+ * events without the leader's.
+ */
 export const findNextEpoch = (
   entries: readonly Entry[],
   zxid: Zxid,
@@ -35,7 +38,10 @@ export const findNextEpoch = (
     .filter(({ record }) => record.event.epoch > epochOf(zxid))
     .sort((one, other) => one.atMs - other.atMs)[0];
 
-/** The start of the next epoch in `entries`, as a step after `last`. Null if there is none, or it decided nothing. */
+/**
+ * Builds a step after `last` for the start of the next epoch in `entries`. Returns null if there is no next epoch, or
+ * if that epoch did not decide the write's fate.
+ */
 export function buildFateStep(
   { timeline, outages, sids }: Excerpt,
   entries: readonly Entry[],

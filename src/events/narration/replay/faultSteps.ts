@@ -71,7 +71,7 @@ function describeOutage(
     const detail = 'A server that resumes does not know what it has missed.';
     return { title, detail, sids, evidence: NOTES.silence };
   }
-  // A tab that opened later lacks the leader's own events, but its followers name it.
+  // A tab that opened later lacks the leader's own events, so use the leader that the followers name.
   const leads = (sid: number): boolean =>
     server(sid).state === null
       ? all.map(server).some(({ leader, absence: away }) => leader === sid && away === null)
@@ -100,7 +100,10 @@ function describeOutage(
     : { title, detail: 'The size of a majority stays the same.', sids, evidence: NOTES.majority };
 }
 
-/** A replay opens with the last of the cuts that together cost a quorum. */
+/**
+ * Lists the links that were already cut. Several cuts may together cost the quorum, but a replay opens only with the
+ * last of them.
+ */
 function describeEarlierCuts(excerpt: Excerpt, opening: Entry): Evidence | null {
   const [{ sids }, picture] = [excerpt, pictureBefore(excerpt, opening)];
   const cuts = sids.flatMap((from) =>
@@ -213,7 +216,8 @@ export function withWaitStep(
   const [first, last] = [steps[0], steps[at]];
   if (first === undefined || last === undefined || looking.atMs - last.atMs < MIN_WAIT_MS)
     return steps;
-  // Without its fault, silence is dated only when it has been noticed.
+  // If the fault behind a silence is not recorded, the silence is dated when it was noticed, so the length of the wait
+  // is unknown.
   if (first.servers.some(({ sid, absence }) => absence === 'silent' && first.sids.includes(sid)))
     return steps;
   const waits = last.servers.flatMap(({ sid, state, absence }) => {
@@ -226,7 +230,7 @@ export function withWaitStep(
   const opening = select(entries, 'deed').find(({ atMs }) => atMs === first.atMs);
   const command = opening?.record.event.parsed;
   const peers = command?.verb === 'break' ? command.between : first.sids;
-  // A cut elsewhere does not hide that a connection has closed.
+  // Only a cut between these servers hides that their connection has closed. A cut on another link does not.
   const isHidden = last.cutLinks.some(
     (link) => peers.length === 0 || link.every((end) => end === own || peers.includes(end)),
   );

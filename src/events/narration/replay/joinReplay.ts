@@ -33,7 +33,7 @@ export function replayJoin(recording: Recording, sid: number, nearMs: number): R
   const last = select(entries, 'upToDate', sid).find(({ atMs }) => atMs === span?.untilMs);
   if (first === undefined || last === undefined) return null;
   const leader = Number(last.record.event.leader);
-  // An election among the others has a replay of its own, so this one starts after it.
+  // An election among the other servers has its own replay, so the replay of the join starts after that election.
   const electedMs =
     select(entries, 'established').findLast(({ atMs }) => atMs < last.atMs)?.atMs ?? -Infinity;
   const causeMs = findCause(entries, outages, first).atMs;

@@ -12,7 +12,7 @@ import type { Absence } from '../../model/servers/outages.ts';
 export type ReplaySubject =
   | { readonly kind: 'election'; readonly fromMs: number }
   | { readonly kind: 'join'; readonly sid: number; readonly fromMs: number }
-  /** The last transaction with this zxid that was proposed by `atMs`. */
+  /** Refers to the last transaction with this zxid that was proposed at or before `atMs`. */
   | { readonly kind: 'write'; readonly zxid: Zxid; readonly atMs: number };
 
 export interface Replay {
@@ -21,20 +21,23 @@ export interface Replay {
   /** `174 ms until a leader was serving` */
   readonly summary: string;
   readonly voters: readonly number[];
-  /** At least one. */
+  /** A replay has at least one step. */
   readonly steps: readonly ReplayStep[];
   /** What the recording lacks, and anything else that limits the replay. */
   readonly caveats: readonly string[];
-  /** Events of servers that belong to no other replay of its kind, the most telling first. Empty if it was not recorded. */
+  /**
+   * Server events that identify this replay, because no other replay of its kind has them. The most distinctive comes
+   * first. Empty if the replay's events were not recorded.
+   */
   readonly identity: readonly ProbeRecord[];
 }
 
 /** A step of a replay, named so that another tab can find it among its own events. */
 export interface ReplayReference {
   readonly kind: ReplaySubject['kind'];
-  /** One of the replay's `identity`, with the time of its own server's clock. */
+  /** One of the events in the replay's `identity`. The time is on the clock of the server that reported the event. */
   readonly event: { readonly sid: number; readonly sequence: number; readonly timeMs: number };
-  /** The steps up to the one that is meant. Another tab may lack some, or have more. */
+  /** The steps up to and including the referenced step. Another tab's replay may have fewer or more steps. */
   readonly steps: readonly { readonly kind: string; readonly sids: readonly number[] }[];
 }
 
@@ -75,7 +78,7 @@ export interface StepText {
   readonly evidence: Evidence;
   /** Where Apache ZooKeeper does this, such as `Leader.lead`. A fault has no method. */
   readonly method?: string | undefined;
-  /** The election connections that the step is about. One from a lower id to a higher one is dropped. */
+  /** The election connections that the step is about. A connection from a lower id to a higher id is dropped. */
   readonly dials?: readonly { readonly from: number; readonly to: number }[];
 }
 
@@ -88,7 +91,10 @@ export interface ReplayStep extends StepText {
   readonly messages: readonly ReplayMessage[];
   /** Pairs of servers between which messages are known to be held, lower id first. */
   readonly cutLinks: readonly (readonly [number, number])[];
-  /** The open connections of each pair, by `low,high`. A pair is missing if they are not known. */
+  /**
+   * The open connections of each pair of servers, keyed by `low,high`. A pair is missing if its connections are
+   * unknown.
+   */
   readonly connections: ReadonlyMap<string, readonly OpenConnection[]>;
   readonly logs: TxnLogs;
   /** The client that asked for the write, if it is known. */
@@ -136,11 +142,14 @@ export interface ReplayServer {
   readonly absence: Absence | null;
   readonly isServing: boolean;
   readonly leader: number | null;
-  /** Its `currentEpoch`, if the recording shows it. */
+  /** The server's `currentEpoch`, if the recording shows it. */
   readonly epoch: bigint | null;
-  /** Its round (`logicalclock`), while it looks for a leader. */
+  /** The server's election round (`logicalclock`), while it is looking for a leader. */
   readonly round: bigint | null;
-  /** Whom it has voted for in its last election, ending with its current vote. Empty if it has no vote. */
+  /**
+   * The candidates that the server voted for in its last election, ending with its current vote. Empty if it has no
+   * vote.
+   */
   readonly votes: readonly number[];
   /** The candidate by voter. Null unless the server is in an election or has just ended one. */
   readonly ballots: ReadonlyMap<number, number> | null;

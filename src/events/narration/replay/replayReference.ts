@@ -12,7 +12,7 @@ import type { Replay, ReplayReference, ReplaySubject } from './replay.ts';
 
 type StepName = ReplayReference['steps'][number];
 
-/** Null if the replay's events were not recorded. */
+/** Builds a reference to the step at `index`. Returns null if the replay's events were not recorded. */
 export function referToReplay(
   kind: ReplaySubject['kind'],
   { identity: [record], steps }: Replay,
@@ -26,7 +26,10 @@ export function referToReplay(
   };
 }
 
-/** Null if this timeline lacks that election, join or write. Epochs and zxids can be used twice, so only the event counts. */
+/**
+ * Builds the replay that a reference points to. Returns null if this timeline lacks that election, join or write. The
+ * match is by event, because epochs and zxids can be used twice.
+ */
 export function buildReferencedReplay(
   timeline: Timeline,
   { kind, event }: ReplayReference,
@@ -38,7 +41,7 @@ export function buildReferencedReplay(
   const subject = entry && findSubject(timeline, kind, entry);
   if (subject === undefined) return null;
   const replay = buildReplay(timeline, subject);
-  // A subject stands for the nearest election or join, which may be another one.
+  // `buildReplay` picks the election or join nearest to the subject's time, which may not be the referenced one.
   return replay.identity.some(isReferenced) ? { subject, replay } : null;
 }
 
@@ -62,7 +65,9 @@ const isAlike = (one: StepName, other: StepName): boolean =>
   one.kind === other.kind &&
   (one.sids.length + other.sids.length === 0 || one.sids.some((sid) => other.sids.includes(sid)));
 
-/** If the replay lacks the referenced step, `index` is that of the last earlier one that it has. */
+/**
+ * Finds the referenced step. If the replay lacks that step, `index` is the nearest earlier step that the replay has.
+ */
 export function findReferencedStep(
   { steps }: Replay,
   reference: ReplayReference,

@@ -1,6 +1,6 @@
 /**
- * The servers and their logs as a replay advances. After its start, only a server's own events and the narrated faults
- * change it, because a room's other reports lag behind. Pure.
+ * Tracks the servers and their logs as a replay advances. After the replay's start, only a server's own events and the
+ * narrated faults change this state, because a room's other reports lag behind. Pure.
  */
 
 import { type Entry, MIN_EVENT_GAP_MS } from '../../model/timeline/causalOrder.ts';
@@ -31,7 +31,7 @@ export class ReplayState {
   /** Servers whose tab has come back since they left. */
   readonly #returned = new Set<number>();
   readonly #outages: Outages;
-  /** Read only for its connections and epochs. */
+  /** Used only for the servers' connections and epochs. */
   readonly #picture: EnsemblePicture;
 
   /** The state just before the event at `fromMs`. */
@@ -105,7 +105,7 @@ export class ReplayState {
     }
     if (event.type === 'presence' && event.state === 'here') this.#returned.add(Number(event.peer));
     if (event.type === 'notificationReceived' && this.#returned.has(Number(event.peer))) {
-      // It runs again, but its own events are missing.
+      // A vote from a server that has returned shows that it is running again, although its own events are missing.
       if (this.#roles.get(Number(event.peer))?.absence === 'closed')
         this.#update(Number(event.peer), UNKNOWN);
     }

@@ -26,7 +26,7 @@ function findSupport({ entries }: Excerpt, decision: EntryOf<'state'>): readonly
     .reverse();
 }
 
-/** `election` is the one that led to an epoch. */
+/** Returns a key event for each win. `election` is the election that led to an established epoch, if any. */
 export function findWinKeys(
   excerpt: Excerpt,
   own: readonly Entry[],
@@ -111,8 +111,9 @@ export function findLeaderFoundKeys(excerpt: Excerpt, own: readonly Entry[]): re
 }
 
 /**
- * A server waits in vain until something changes: another server starts, the network heals or the recording ends.
- * `changes` are the times of those events. A timeout that only a slow machine caused is not a step.
+ * Returns a key event for each time a server waits without a majority until something changes: another server starts,
+ * the network heals or the recording ends. `changes` are the times of those changes. A timeout caused only by a slow
+ * machine gets no step.
  */
 export function findNoQuorumKeys(
   excerpt: Excerpt,

@@ -12,7 +12,10 @@ import { NOTES, plural } from './stepText.ts';
 export const selectStarts = (entries: readonly Entry[]): readonly Entry[] =>
   select(entries, 'state').filter(({ record }) => record.event.cause.kind === 'started');
 
-/** `own` are the events of the narrated servers. A text log does not say what was loaded, so it gets no such step. */
+/**
+ * Returns a key event for each server that loads its data. `own` are the events of the narrated servers. A text log
+ * does not say what was loaded, so its replay has no such step.
+ */
 export function findLoadKeys({ timeline }: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
   const loads = selectStarts(own).flatMap((start) => {
     const sid = sidOf(start);
@@ -75,7 +78,7 @@ export function findLoadKeys({ timeline }: Excerpt, own: readonly Entry[]): read
   }));
 }
 
-/** Servers that found the same share a row. The first cell names them. */
+/** Merges the rows of servers that found the same data on their disks. The first cell lists those servers. */
 function mergeEqualRows(rows: readonly (readonly string[])[]): readonly (readonly string[])[] {
   const merged = new Map<string, readonly string[]>();
   for (const [name = '', ...cells] of rows) {
@@ -104,7 +107,10 @@ const findDials = ({ entries, sids }: Excerpt): readonly Dial[] =>
     return isDial && sids.includes(from) && sids.includes(to) ? { entry, from, to } : [];
   });
 
-/** One step at most, since the rule is the same for every pair. A connection that is simply kept is news only at a start. */
+/**
+ * Returns the step about election connections. There is at most one, since the rule is the same for every pair. A
+ * connection that is simply kept is narrated only when its server starts.
+ */
 export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
   const dials = findDials(excerpt);
   const narrated = dials.filter(({ entry }) => own.includes(entry));
@@ -132,14 +138,15 @@ export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): rea
       Number(record.event.peer) === first.to,
   );
   if (hasCarriedVote) return narrated.filter(({ entry }) => entry === kept).map(keptKey);
-  // The step waits for the second of its two connections, since votes may change between them.
+  // Place the step at the later of its two connections, since votes may change between them.
   const entry = kept !== undefined && kept.atMs > first.entry.atMs ? kept : first.entry;
   return [{ entry, kind: 'dropped', describe: () => describeDropped(first, kept) }];
 }
 
 /**
- * The opening of the connection that the pair uses instead of `dropped`. The higher id either connects back before
- * `endMs` and the next fault, or has just connected by itself. Its events may be gone, so those of the lower id count too.
+ * Finds the opening of the connection that the pair uses instead of `dropped`. The server with the higher id either
+ * connects back before `endMs` and the next fault, or had just connected on its own. That server's events may be
+ * missing, so the other server's `accepted` event counts too.
  */
 function findKept({ entries, outages }: Excerpt, dropped: Dial, endMs: number): Entry | undefined {
   const {
@@ -208,7 +215,7 @@ function describeKept(
     .filter(({ to }, at, all) => all.findIndex((other) => other.to === to) === at);
   step.include(firsts.map(({ entry }) => entry));
   const peers = firsts.filter(({ entry }) => step.hasHappened(entry)).map(({ to }) => to);
-  // Its vote has been waiting for these connections.
+  // Draw the server's vote too, since it was queued until these connections opened.
   step.draw(
     select(entries, 'notificationSent', from).filter((entry) => {
       const { peer, vote, round } = entry.record.event;

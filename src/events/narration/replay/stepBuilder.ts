@@ -1,7 +1,7 @@
 /**
  * Turns the key events of a recording into steps. Similar events share a step unless another key event lies causally
- * between them, so the steps do not depend on how fast each server ran. A step shows all that happened before its first
- * event, and the rest of its events with their causes. Pure.
+ * between them, so the steps do not depend on how fast each server ran. A step shows everything that happened before
+ * its first event, plus the step's other events and their causes. Pure.
  */
 
 import type { Entry } from '../../model/timeline/causalOrder.ts';
@@ -31,11 +31,11 @@ export interface Excerpt {
 export interface KeyEvent {
   readonly entry: Entry;
   readonly kind: StepKind;
-  /** The server that it is about, if not the one that reported it. */
+  /** The server that the event is about, if that is not the server that reported it. */
   readonly sid?: number;
-  /** Events of one kind may share a step if this is the same too. */
+  /** Events of the same kind can share a step only if their variants are equal too. */
   readonly variant?: string;
-  /** Called for the first event of a step, once all of them have happened. Null leaves the step out. */
+  /** Called on a step's first event, after all the step's events have been applied. Return null to omit the step. */
   describe(step: StepContext): StepText | null;
 }
 
@@ -45,18 +45,21 @@ export interface StepContext {
   readonly logs: TxnLogs;
   server(sid: number): ReplayServer;
   hasHappened(entry: Entry): boolean;
-  /** Lets these events happen too, except those that would anticipate a later step. */
+  /** Applies these events in this step too, except those that belong to a later step. */
   include(entries: readonly Entry[]): void;
-  /** Includes these ends of messages and draws the messages, one for each direction of a link. */
+  /** Applies these send or receive events and draws their messages, at most one for each direction of a link. */
   draw(entries: readonly Entry[]): void;
-  /** Lets the messages of earlier steps arrive, if they change nobody's mind. */
+  /**
+   * Delivers the messages drawn in earlier steps, except those that make the receiver change its vote or round, or
+   * decide.
+   */
   deliver(): void;
   wasDrawn(entry: Entry): boolean;
 }
 
 /** Nothing that happened after a step of these kinds is shown before it. */
 const BARRIERS: ReadonlySet<StepKind> = new Set(['fault', 'noQuorum']);
-/** Steps of these kinds describe a state that any decision would end. */
+/** Steps of these kinds show the state before any election decision, so they must not include a decision. */
 const BEFORE_DECISIONS: ReadonlySet<StepKind> = new Set(['lost', 'load', 'vote', 'round']);
 const DECISIONS: ReadonlySet<string> = new Set([
   'voteChanged',

@@ -8,7 +8,10 @@ const FIRST_PROCESSORS = {
   OBSERVING: 'ObserverRequestProcessor',
 } as const;
 
-/** In the order in which the write passes them. Empty for a step that is not part of a write. */
+/**
+ * Returns the step's processors in the order in which the write passes through them. Empty for a step that is not part
+ * of a write.
+ */
 export function findProcessors({ kind, sids, servers }: ReplayStep): readonly string[] {
   const states = servers.filter(({ sid }) => sids.includes(sid)).map(({ state }) => state);
   switch (kind) {

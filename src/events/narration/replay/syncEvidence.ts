@@ -1,4 +1,4 @@
-/** Why a leader chose DIFF, TRUNC or SNAP, and the transactions that this is about. Pure. */
+/** Explains why a leader chose DIFF, TRUNC or SNAP, and selects the affected transactions. Pure. */
 
 import { type Zxid, zxid as toZxid } from '../../../core/wire/ids.ts';
 import { zxidText } from '../words/zxidText.ts';
@@ -8,7 +8,7 @@ import type { TxnLogs } from '../../model/writes/txnLogs.ts';
 import type { Evidence } from './replay.ts';
 import { type EntryOf, sidOf } from '../../model/timeline/select.ts';
 
-/** Of the transactions to drop, and of those to send, this many get a column of their own. */
+/** Maximum number of transactions to drop, and of transactions to send, that get their own column. */
 const MAX_SHOWN_COUNT = 3;
 const MAX_SEARCH_COUNT = 50;
 
@@ -23,7 +23,7 @@ export function explainSync(
     (sid) => logs.get(sid)?.runs,
   );
 
-  /** Goes back from `last` while `isConcerned` holds. Writes come before sessions. */
+  /** Collects zxids backwards from `last` while `isConcerned` holds. Writes have priority over session transactions. */
   function collect(runs: Runs, last: Zxid, isConcerned: (zxid: Zxid) => boolean): readonly Zxid[] {
     const found: Zxid[] = [];
     let zxid = findPrevious(runs, toZxid(last + 1n));

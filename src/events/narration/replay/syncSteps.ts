@@ -12,7 +12,7 @@ import { explainSync } from './syncEvidence.ts';
 
 const logsOf = (...sids: readonly number[]): Evidence => ({ kind: 'logs', sids, zxids: [] });
 
-/** The packets of these types that the server of `after` sent from then on. */
+/** Returns the packets of these types that the server which reported `after` sent after that event. */
 const sentAfter = (
   { entries }: Excerpt,
   after: Entry,

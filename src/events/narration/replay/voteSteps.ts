@@ -101,7 +101,10 @@ function describeFirstVotes(
   };
 }
 
-/** The last notification that the server received from the one that changed its mind. */
+/**
+ * Returns the notification that caused a change of vote or round: the last one received from the server that `change`
+ * names.
+ */
 const findTrigger = (
   { entries }: Excerpt,
   change: EntryOf<'voteChanged' | 'roundAdopted'>,
@@ -130,7 +133,10 @@ export function findRoundKeys(excerpt: Excerpt, own: readonly Entry[]): readonly
   });
 }
 
-/** Of a server's changes in a row, only the last is narrated. Its card lists the others. */
+/**
+ * Returns a key event for each change of vote. If a server changes its vote several times in a row, only the last
+ * change is narrated, and the server's card lists the others.
+ */
 export function findSwitchKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
   const changes = new Set(select(own, 'voteChanged'));
   const latest = new Map<number, EntryOf<'voteChanged'>>();
@@ -164,7 +170,8 @@ function describeSwitch(
   step.deliver();
   if (sids.length === 1)
     step.draw([findTrigger(excerpt, first)].flat().filter((each) => !step.wasDrawn(each)));
-  // Every voter gets the new vote. Those for the candidate are the ones that elect it.
+  // Every voter receives the new vote. Draw only the messages to the candidate, because those are the ones that elect
+  // it.
   step.draw(
     findAnnouncements(excerpt, changes, step).filter(
       ({ row }) => row?.type === 'message' && row.to === Number(vote.leader),

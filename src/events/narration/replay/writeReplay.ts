@@ -48,7 +48,7 @@ export function replayWrite(recording: Recording, zxid: Zxid, byMs: number): Rep
   const endMs = Math.min(leaderEnd?.atMs ?? -Infinity, decidedMs);
   const untilMs = Math.max((own.at(-1) ?? proposed).atMs, endMs);
 
-  // The leader reports the new configuration apart from its proposal.
+  // The leader reports a new configuration in a `membership` event, separately from the `proposed` event.
   const joint = select(entries, 'membership').find(
     ({ record }) => record.event.next?.version === zxid,
   );

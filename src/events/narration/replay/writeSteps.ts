@@ -25,11 +25,14 @@ const requestIdOf = ({ record }: EntryOf<'sent'>): string | undefined =>
 const sentOfKind = (entries: readonly Entry[], kind: string): readonly EntryOf<'sent'>[] =>
   select(entries, 'sent').filter(({ row }) => row?.type === 'message' && row.kind === kind);
 
-/** Whether that learner was told of the commit. `own` are the write's events. */
+/** Whether the learner `sid` received the commit. `own` are the write's events. */
 const hasReceivedCommit = (own: readonly Entry[], sid: number): boolean =>
   select(own, 'received', sid).some(({ row }) => row?.type === 'message' && row.kind === 'commit');
 
-/** The events of a write, in order. A server's part ends with its role, since catching up later is another matter. */
+/**
+ * Returns the events of a write, in order. A server's events count only until its role ends, because a later catch-up
+ * is not part of the write.
+ */
 export function findWriteEvents(
   entries: readonly Entry[],
   proposed: EntryOf<'proposed'>,
@@ -92,7 +95,8 @@ export function findWriteKeys(
   const committedMs = commits[0]?.atMs ?? Infinity;
   const acks = sentOfKind(own, 'ack').filter(({ atMs }) => atMs < committedMs);
   const ownFlush = select(own, 'flushed', leader).filter(({ atMs }) => atMs < committedMs);
-  // A server that gives up its role also applies what it has only logged, but serves no clients then.
+  // A server that gives up its role also applies transactions that it has only logged, but serves no clients then. So
+  // count `applied` only after a commit.
   const isCommitted = (sid: number): boolean =>
     sid === leader ? commits.length > 0 : hasReceivedCommit(own, sid);
   const isSyncing = (entry: Entry): boolean =>

@@ -102,7 +102,7 @@ function describeDeletion({
       detail: CAUSE_SENTENCES[cause],
     }),
     apply: (sids) => ({
-      // A path can contain `{Servers}`.
+      // Append the path after `plural`, because a path can itself contain `{Servers}`.
       title: `${plural(sids, '{Servers} deletes', '{Servers} delete')} ${znodes}`,
       detail: 'A server’s clients see the result only from then on.',
     }),
