@@ -69,7 +69,10 @@ function faultText(who: string, command: EnsembleCommand): Wording | null {
   return sid === undefined ? null : PROCESS_TEXTS[command.verb](who, sid);
 }
 
-/** A room does not say who ended a fault. It may also have run out. */
+/**
+ * Describes the end of a fault without naming a user. A room does not record who ended a fault, and the fault may also
+ * have expired.
+ */
 function faultEndText(command: EnsembleCommand): string | null {
   switch (command.verb) {
     case 'start':

@@ -24,7 +24,7 @@ export interface ExplanationText extends RuleDescription {
 /** Maximum number of session ids listed in one explanation. A program may have thousands of sessions. */
 const NAMED_COUNT = 20;
 
-/** Views ask for the same words in every drawing. */
+/** Caches the texts, because views ask for the same ones in every render. */
 const texts = new WeakMap<Explanation, ExplanationText>();
 
 export function wordExplanation(why: Explanation): ExplanationText {

@@ -96,7 +96,7 @@ function stateText(
           `It was in sync with ${formatTally(known, cause.synced)}, and needed ${formatQuorum(known)}.`,
         );
       }
-      // With a majority in sync, only a reconfiguration can have blocked it.
+      // If a majority was in sync, only a reconfiguration can have made the leader step down.
       if (cause.synced.length >= majorityOf(cause.voterCount)) {
         return withReason(`Server ${self} stepped down`, `${cause.reason}.`);
       }

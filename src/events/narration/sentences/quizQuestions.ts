@@ -107,7 +107,10 @@ function syncs(explained: readonly Entry[]): readonly QuizQuestion[] {
   });
 }
 
-/** Null during a reconfiguration, when an answer depends on which servers have heard of the change. */
+/**
+ * Returns the membership, or null during a reconfiguration, when an answer would depend on which servers know of the
+ * change.
+ */
 const settledMembership = (why: Entry['why']): Membership | null =>
   why?.membership.nextVoters === null ? why.membership : null;
 

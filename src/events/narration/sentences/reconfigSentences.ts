@@ -8,17 +8,22 @@ import { Membership } from '../../recording/membership.ts';
 import { idList, makeSentence, type Sentence, serverList } from '../words/sentence.ts';
 import { zxidText } from '../words/zxidText.ts';
 
-/** More observers are left out of a sentence. A room's configuration lists every unused seat as one. */
+/**
+ * A sentence omits the observers if there are more than this. A room's configuration lists every unused seat as an
+ * observer.
+ */
 const MAX_LISTED_OBSERVER_COUNT = 7;
 
-/** `before` is what the server knew until this event, or null if that is not known. */
+/**
+ * Describes a `membership` event. `before` is the membership that the server knew before the event, or null if unknown.
+ */
 export function membershipSentence(
   event: Extract<PeerEvent, { type: 'membership' }>,
   self: Sid,
   before: Membership | null,
 ): Sentence | null {
   const now = Membership.reportedIn(event);
-  // A joiner still has the list that it started with.
+  // Version 0 without a proposed change means that a joining server still has the server list that it started with.
   if (now === null || (now.version === 0n && now.next === null)) return null;
   const say = (text: string): Sentence => makeSentence(text, 'QuorumPeer');
   const isRepeated = before?.version === now.version;
