@@ -58,7 +58,10 @@ export class GatedPipes implements FaultyConnections {
     this.#cut(() => true);
   }
 
-  /** A socket's flow control crosses the delay too, which limits what is queued. */
+  /**
+   * Delays a client's pipe. The socket's flow control messages are delayed too, which limits the
+   * queued data.
+   */
   #delayClient(pipe: Pipe, accept: (delayed: Pipe) => PipeHandler): PipeHandler {
     const traffic = this.#faults.clients.open();
     const handler = accept({
@@ -102,7 +105,8 @@ export class GatedPipes implements FaultyConnections {
     const deliver = (call: () => void, from = open.other): void => {
       if (!this.#hasEnded) this.#faults.pass(call, from);
     };
-    // The pipe stays listed while its close is held, so that a `break` still drops the messages before that.
+    // The pipe stays in `#open` while a fault delays its close, so that a `break` can still drop
+    // the messages that are queued before the close.
     const closed = (reason: string): void =>
       deliver(() => {
         this.#open.delete(open);

@@ -90,7 +90,7 @@ export class HostedRun implements ServerParts {
     const { clock, faults, handler, writePolicy } = context;
     this.#platform = platform;
     this.#context = context;
-    // A reply takes a round trip.
+    // Slow motion delays both a vote and its reply, so an election needs twice the delay.
     const extraElectionTimeMs = (): number => (context.isSlowed() ? 2 * SLOW_VOTE_MS : 0);
     this.#config = { ...roomConfig(options, false), writePolicy, extraElectionTimeMs };
     this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
@@ -113,7 +113,7 @@ export class HostedRun implements ServerParts {
     );
   }
 
-  /** By the clock of the server's events. */
+  /** The current time on the clock that timestamps the server's events. */
   get #nowMs(): number {
     return readEventClock(this.#context.clock);
   }
@@ -183,7 +183,7 @@ export class HostedRun implements ServerParts {
       // Deferred, because the server is in the middle of a call.
       clock.soon(() => {
         if (event.type === 'membership') handler.reconfigured(event.active);
-        // Pages explain a new role from its events, so those must not come later than the status.
+        // Pages explain a new role from the server's events, so send the events before the status.
         if (event.type === 'serving' && event.serving) this.batches.flush();
         this.reportStatus();
       });
@@ -192,13 +192,16 @@ export class HostedRun implements ServerParts {
     if (event.topic === 'session') this.#census.observe(event);
     if (this.batches.watches(event.topic)) this.batches.emit(event);
     if (this.#platform.probe?.watches(event.topic) === true) this.#platform.probe.emit(event);
-    // Last, so that these times are not before the event's.
+    // Update the state last, so that its timestamps are not earlier than the event's timestamp.
     if (event.type === 'state') this.#isLoading = false;
     if (event.type === 'state' || event.type === 'serving') this.#roleChangedMs = this.#nowMs;
     this.#outline.observe(event);
   }
 
-  /** An idle server is not woken for this, since its host reports the status before each keep-alive. */
+  /**
+   * Schedules a status report. An idle server needs no polling, because its host reports the status
+   * before each keep-alive.
+   */
   #pollSoon(): void {
     if (this.#isPollDue || this.#isClosed) return;
     this.#isPollDue = true;
@@ -212,7 +215,10 @@ export class HostedRun implements ServerParts {
     });
   }
 
-  /** For a server that writes no more. A flush that it has started may still reach the disk, and so may a leader's snapshot. */
+  /**
+   * Returns the bounds of the log's end, for a server that is stopped or frozen. The end is not
+   * exact: a flush in progress may still reach the disk, and so may a snapshot from the leader.
+   */
   #findLogEnd(): LogEnd | undefined {
     if (this.#peer?.db.initialized !== true) return undefined;
     const { lastDurableZxid, lastAppendedZxid } = this.#peer.db;

@@ -137,7 +137,8 @@ export class HostedServer implements MemberServer {
       clock: this.#clock,
       random: this.#random,
       faults,
-      // A viewer's server never leads, but its events must not repeat its own page's requests either.
+      // A viewer's server never leads, but it must refuse writes too. Otherwise its events would
+      // repeat the requests of the viewer's own page.
       writePolicy: (...write) => !isReadOnlyViewer() && policy(...write),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,

@@ -1,6 +1,7 @@
 /**
- * What this tab knows of the voters that it does not hear now: their last role, their device, and where their logs end. It is passed on
- * to tabs that open later. It is for display only, and no decision about seats or data may read it.
+ * Keeps the last known role, device and log end of each voter that this tab cannot hear. Tabs that
+ * open later receive a copy. The reports are for display only: no decision about seats or data may
+ * depend on them.
  */
 
 import type { LastRole } from '../../core/ports/probe.ts';
@@ -33,7 +34,7 @@ const reportsField = listOf(
 const isAway = ({ presence }: Member): boolean =>
   presence === 'absent' || presence === 'closed' || presence === 'crashed';
 
-/** It runs, and its keep-alives arrive. */
+/** Whether the member's server is running and its keep-alives arrive. */
 const isHeard = ({ isSelf, state, link, logEnd }: Member): boolean =>
   state !== null && logEnd === undefined && (isSelf || link?.state === 'up');
 
@@ -44,7 +45,10 @@ export class LastReports {
   #reports = new Map<number, LastReport>();
   #voters: readonly Member[] = [];
 
-  /** Call with every change of the members, so that no short return goes unnoticed. */
+  /**
+   * Call on every change of the members. Otherwise a voter could return briefly without being
+   * noticed.
+   */
   update(voters: readonly Member[], hasRoomServer: boolean): void {
     const leader = findCurrentLeader(voters);
     const seesAllTabs = hasRoomServer && !voters.some(({ lacksSignalling }) => lacksSignalling);
@@ -65,7 +69,10 @@ export class LastReports {
     this.#reports = new Map(reports.map((report) => [report.sid, report]));
   }
 
-  /** A tab can close after a write, and before the keep-alive that would have reported it. */
+  /**
+   * Reads the log end from `flushed` events. Keep-alives are not enough, because a tab can close
+   * after a write and before its next keep-alive.
+   */
   readEvents({ sid, records }: EventBatch): void {
     const known = this.#reports.get(Number(sid));
     const event = records.findLast((record) => record.event.type === 'flushed')?.event;
@@ -88,7 +95,10 @@ export class LastReports {
     return reportsField.write(stopped.flatMap(({ sid }) => this.#reports.get(Number(sid)) ?? []));
   }
 
-  /** Takes another voter's reports of the servers that this tab has never met. What it has seen itself is newer. */
+  /**
+   * Adopts another voter's reports about servers that this tab has never met. For all other
+   * servers, this tab's own observations are newer.
+   */
   adopt(json: unknown, from: number): void {
     const find = (sid: number): Member | undefined =>
       this.#voters.find((voter) => Number(voter.sid) === sid);
@@ -109,7 +119,10 @@ export class LastReports {
   }
 }
 
-/** A leader that has been replaced does not know what its successor has sent. */
+/**
+ * Finds the serving leader of the newest epoch. A replaced leader is ignored, because it does not
+ * know what its successor has sent.
+ */
 const findCurrentLeader = (voters: readonly Member[]): Member | undefined =>
   voters.find(
     (one) =>
@@ -119,7 +132,10 @@ const findCurrentLeader = (voters: readonly Member[]): Member | undefined =>
       voters.every(({ epoch }) => (epoch ?? 0n) <= (one.epoch ?? 0n)),
   );
 
-/** `kept` is the earlier bound, if this tab has seen that the voter stayed away since. */
+/**
+ * Returns the upper bound of a voter's log, based on what the leader last sent to the voter. `kept`
+ * is the previous bound, or null unless this tab knows that the voter has been away ever since.
+ */
 function boundByLeader(sid: number, leader: Member | undefined, kept: Zxid | null): Zxid | null {
   if (leader === undefined) return kept;
   const sent = leader.lastSent?.find(({ voter }) => voter === sid)?.zxid ?? null;
@@ -133,7 +149,10 @@ function findLogged({ loggedZxid, isLoading, epoch }: Member, known: LastReport 
   return maxZxid(loggedZxid, known?.lastRole?.epoch === epoch ? before : NO_ZXID);
 }
 
-/** The steps of an election are reported late, so only a role in which it serves is certain. */
+/**
+ * Returns the member's role only while its server is serving. Other roles are uncertain, because
+ * the steps of an election are reported late.
+ */
 const readRole = ({ state, serving, epoch }: Member): LastRole | undefined =>
   serving && state !== null ? { state, epoch } : undefined;
 

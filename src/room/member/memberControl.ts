@@ -11,7 +11,10 @@ import { recordLinkTimeouts } from './faultRecording.ts';
 import type { SeatPlatform } from './memberPlatform.ts';
 import type { SeatedMember } from './seatedMember.ts';
 
-/** A woken server first has to notice what it has missed, or the others would see its old role on the new link. */
+/**
+ * Delay before a woken server reconnects. The server must first notice what it has missed, or the
+ * other members would see its outdated role on the new peer link.
+ */
 const RELINK_MS = 250;
 
 /** Call `start` once the member has its control, and before its server starts. */
@@ -26,7 +29,7 @@ export function connectControl(
   const faults: SeatFaults = new SeatFaults(toFaultyServer(member), sharedFaults, clock, () => {
     const hasWoken = links.isMuted && !faults.isSilent;
     links.isMuted = faults.isSilent;
-    // The failed attempts meanwhile have put the next one up to 30 s away.
+    // Connection attempts failed while the tab was muted, so the backoff may have reached 30 s.
     if (hasWoken) clock.after(RELINK_MS, () => links.networkChanged());
     faultEvents.update();
     control.ownFaultsChanged();

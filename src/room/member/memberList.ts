@@ -15,7 +15,10 @@ import type { RoomSession } from '../session/roomSession.ts';
 import type { RoomRight } from '../membership/invites/roomLink.ts';
 import type { VoterDevices } from './voterDevices.ts';
 
-/** The others notice a departure a little sooner or later than this tab, so their links count only after this long. */
+/**
+ * Other members notice a departure slightly earlier or later than this tab. A peer link that they
+ * report to a departed voter therefore counts only after this delay.
+ */
 const LINK_REPORT_LAG_MS = 4_000;
 
 export class MemberList {
@@ -23,7 +26,10 @@ export class MemberList {
   readonly #session: RoomSession;
   readonly #right: RoomRight;
   readonly #devices: VoterDevices;
-  /** Since when others have reported a link to each voter that this tab takes for gone. */
+  /**
+   * For each voter that this tab considers gone, the time since which other members have reported a
+   * peer link to that voter.
+   */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
   readonly #watcherSids = new Set<number>();
@@ -54,7 +60,10 @@ export class MemberList {
     }));
   }
 
-  /** The same for the voters alone, which is cheap enough for every change in a large room. */
+  /**
+   * Like {@link members}, but lists only the voters. Cheap enough to call on every change in a
+   * large room.
+   */
   voters(own: KnownStatus): readonly Member[] {
     const here = this.#listPresent();
     return this.#session.roster.voters.sids.map((sid) =>
@@ -62,7 +71,10 @@ export class MemberList {
     );
   }
 
-  /** See {@link Member.isWatcher}. An empty seat keeps its last answer, since a guest's last events come after its goodbye. */
+  /**
+   * See {@link Member.isWatcher}. For an empty seat, returns the result for its last holder,
+   * because a guest's last events arrive after its goodbye.
+   */
   isWatcher(sid: number): boolean {
     const holder = this.#session.roster.holderOf(sid);
     if (holder === null && sid !== this.#sid) return this.#watcherSids.has(sid);
@@ -72,8 +84,9 @@ export class MemberList {
   }
 
   /**
-   * Without the room server, this tab does not hear that another browser's voter has come back. If the others have links
-   * to it, it is cut off from this tab rather than gone. Returns whether the list has changed.
+   * Without the room server, this tab is not notified when a voter in another browser comes back.
+   * If other members have peer links to such a voter, marks it as cut off from this tab rather than
+   * gone. Returns whether the member list has changed.
    */
   findUnmetVoters(nowMs: number): boolean {
     const { roster, links } = this.#session;
@@ -143,7 +156,8 @@ export class MemberList {
       links,
       sessions = report?.sessions,
     } = member === null || report === null ? {} : this.#session.links.extrasOf(member.tab);
-    // Only signalling would say that the server runs again.
+    // Ignore the log end of a member that signalling cannot reach: this tab would not learn that
+    // the member's server has started again.
     const logEnd = member?.reach.size === 0 ? undefined : member?.state.logEnd;
     const disk = this.#session.diskOf(sid);
     const device = disk === 'here' ? undefined : this.#deviceOf(sid, member);
@@ -175,7 +189,8 @@ export class MemberList {
       const binding = this.#session.roster.ledger.bindings[sid];
       return binding && this.#devices.get(binding.diskId);
     }
-    // This tab may not have read yet that the browser has a new tab's disk.
+    // The member is a tab of this browser, even if this tab has not yet read the record that lists
+    // the member's disk.
     if (member.reach.has('broadcast')) return undefined;
     const { seat, device } = member.state;
     if (device !== undefined && seat.kind === 'holding' && this.#kindOf(sid) === 'participant')

@@ -57,7 +57,9 @@ export interface ServerHandler {
   dial(header: PipeHeader, handler: PipeHandler): Pipe | null;
 }
 
-/** Keeps the text of `VoterDevices`: one for each room, shared by the tabs of a browser. */
+/**
+ * Stores the serialized `VoterDevices`. Each room has one store, which the tabs of a browser share.
+ */
 export interface DeviceStore {
   read(): string | null;
   write(text: string): void;
@@ -68,13 +70,13 @@ export interface SeatPlatform {
   start(options: RunOptions): void;
   /** Deletes the stopped server's files, and marks the disk so that it does not vote like a new one. */
   wipe(): Promise<void>;
-  /** A page loads this code only when it needs it. */
+  /** Loads the reconfiguration code, which a page fetches on demand. */
   loadReconfigurer(): Promise<{ readonly reconfigureRoom: typeof reconfigureRoom }>;
   /** Whether a server that an injected full disk has stopped starts again when that fault ends. */
   readonly restartsAfterFullDisk?: boolean;
   /** Replaces the random password of the server's super user. */
   readonly superPassword?: string;
-  /** Without it, the labels of absent voters last only as long as this member. */
+  /** Without a store, the device labels of absent voters are lost when this member leaves. */
   readonly deviceStore?: DeviceStore;
   statusChanged?(): void;
   faultsChanged?(faults: readonly TabFault[]): void;

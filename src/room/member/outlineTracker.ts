@@ -17,7 +17,7 @@ type Database = Pick<
 export class OutlineTracker {
   readonly #sid: number;
   readonly #nowMs: () => number;
-  /** By the connection's id. */
+  /** The open connections, keyed by connection id. */
   readonly #connections = new Map<number, OpenConnection>();
   #connectionsAtMs: number;
   #committedZxid: Zxid | undefined;
@@ -33,7 +33,8 @@ export class OutlineTracker {
 
   observe(event: ProbeEvent): void {
     if (event.topic === 'connection') this.#observeConnection(event);
-    // After this, the server applies the rest of its log, so its status no longer says what was committed.
+    // Record the committed zxid from the event. After it stops serving, the server applies the rest
+    // of its log, so its status no longer shows what was committed.
     if (event.type === 'serving' && event.zxid !== undefined) {
       if (event.zxid > (this.#committedZxid ?? 0n)) this.#committedZxid = event.zxid;
     }
@@ -63,7 +64,7 @@ export class OutlineTracker {
     const { port, connection } = event;
     if (port === 'client') return;
     if (event.type === 'opened') {
-      // A learner names itself only in its first packet, but its address already has its seat.
+      // A learner sends its sid only in its first packet, but its address already contains the sid.
       const peer = parseSeatAddress(event.remote);
       if (peer === null) return;
       const [opener, acceptor] =

@@ -1,6 +1,7 @@
 /**
- * Protects a server that has later writes than the rest of its room, because the others were restored from backups. It
- * refuses their leader for its older epoch, but only until their epoch has caught up. Then it would be overwritten.
+ * Protects a server that has newer writes than the rest of its room, because the other servers were
+ * restored from backups. The server refuses their leader, whose epoch is older, but only until that
+ * epoch catches up. The leader would then overwrite the newer writes.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -29,7 +30,10 @@ export class RestoreGuard {
   readonly #roster: Roster;
   readonly #clock: Clock;
   #refusals: Refusals | null = null;
-  /** Takes effect before it is stored. Undefined until this member has changed it. */
+  /**
+   * The new value of `keptZxid`, which takes effect before it is stored. Undefined until this
+   * member changes the value.
+   */
   #keptZxid: Zxid | null | undefined;
 
   constructor(roster: Roster, clock: Clock) {
@@ -59,7 +63,8 @@ export class RestoreGuard {
       this.#refusals.count >= MIN_REFUSAL_COUNT && nowMs - earlier.sinceMs >= MIN_REFUSING_MS;
     const logged = this.#roster.report?.loggedZxid ?? '0';
     const zxid = zxidOf(BigInt.asIntN(64, BigInt(`0x${logged}`)));
-    // An epoch that was only proposed has no writes, and the next election lets such a server in again.
+    // An epoch that was only proposed has no writes to protect. A server that has accepted such an
+    // epoch can rejoin after the next election.
     if (!isRepeated || epochOf(zxid) <= epoch || !this.#isServed(this.#refusals)) return false;
     void this.#store(zxid);
     return true;
@@ -70,7 +75,10 @@ export class RestoreGuard {
     if (this.keptZxid !== null) await this.#store(null);
   }
 
-  /** A majority has accepted the epoch of our writes, so only one that has lost this promise can serve an earlier epoch. */
+  /**
+   * Whether a quorum is serving the refused epoch. A majority accepted the newer epoch of our
+   * writes, so a quorum can serve an older epoch only if servers have lost their accepted epoch.
+   */
   #isServed({ epoch, sinceMs }: Refusals): boolean {
     const { members, voters } = this.#roster;
     const serving = [...members.values()].flatMap((member) => {

@@ -27,12 +27,12 @@ export class ServerRun {
     this.#world = world;
   }
 
-  /** Also true while it is stopping. */
+  /** Also true while the server is stopping. */
   get running(): boolean {
     return this.#state.kind !== 'stopped';
   }
 
-  /** Whether it is shutting down, and will stay stopped. */
+  /** Whether the server is shutting down and will stay stopped. */
   get isStopping(): boolean {
     return this.#state.kind === 'stopping' && !this.#state.thenStart;
   }
@@ -42,7 +42,7 @@ export class ServerRun {
     return this.#state.kind === 'stopped' ? this.#state.reason : null;
   }
 
-  /** Whether it is stopped although nobody has asked for that, before or since. */
+  /** Whether the server stopped by itself, and no stop has been requested since. */
   get hasFailed(): boolean {
     return this.#state.kind === 'stopped' && this.#state.hasFailed === true;
   }
@@ -73,7 +73,10 @@ export class ServerRun {
     });
   }
 
-  /** Stops the server, and keeps it stopped during `work`. It starts again unless `work` succeeds and `thenStart` is false. */
+  /**
+   * Stops the server, and keeps it stopped during `work`. The server then starts again, unless
+   * `work` succeeds and `thenStart` is false.
+   */
   async whileStopped(work: () => Promise<void>, thenStart: boolean): Promise<void> {
     if (this.#isHeld) throw new Error('Another operation on this server’s files is in progress.');
     this.#isHeld = true;

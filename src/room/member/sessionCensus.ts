@@ -1,4 +1,7 @@
-/** Counts the sessions of a room's server for its status, and tells those of pages from those of clients. */
+/**
+ * Counts the sessions of a room's server for its status, and distinguishes the sessions of pages
+ * from those of clients.
+ */
 
 import type { Connection } from '../../core/ports/network.ts';
 import type { SessionEvent } from '../../core/ports/probe.ts';
@@ -7,7 +10,9 @@ import type { SessionId } from '../../core/wire/ids.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
 
-/** A connection of the client port. Its session id is 0 until it has asked for one. */
+/**
+ * A connection to the client port. Its session id is 0 until the client has requested a session.
+ */
 interface Cnxn {
   readonly sessionId: SessionId;
   readonly connection: Pick<Connection, 'remoteAddress'>;
@@ -24,7 +29,10 @@ export class SessionCensus {
     this.#cnxns = cnxns;
   }
 
-  /** A short program can connect and exit between two counts. */
+  /**
+   * Tracks sessions from events, because a short-lived program can connect and exit between two
+   * calls of `count`.
+   */
   observe(event: SessionEvent): void {
     const id = event.sessionId;
     if (event.type === 'closed') this.#seen.delete(id);

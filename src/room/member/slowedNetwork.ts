@@ -17,7 +17,10 @@ import type { ProbeEvent } from '../../core/ports/probe.ts';
 import { PacketType } from '../../core/wire/quorumPackets.ts';
 import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/recording/index.ts';
 
-/** A connection with more than this in its queue delivers the oldest data early, as during a large snapshot. */
+/**
+ * When a connection has queued more bytes than this, as during a large snapshot, it delivers the
+ * oldest data early.
+ */
 const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 /** An election connection starts with a version, a sid, and the length of the address that follows. */
 const PREAMBLE_HEAD_BYTES = 20;
@@ -176,7 +179,8 @@ class SlowedConnection implements Connection, ConnectionHandler {
     const isFirst = this.#expectsPreamble;
     this.#expectsPreamble = false;
     if (!this.#isDelayed && this.#queue.length === 0) return this.#handler?.received(bytes);
-    // The preamble is a part of opening the connection. Delayed, it would make both servers dial again.
+    // The preamble is part of opening the connection. Delaying it would make both servers dial
+    // again.
     const preambleBytes = isFirst ? measurePreamble(bytes) : 0;
     if (preambleBytes > 0) this.#handler?.received(bytes.subarray(0, preambleBytes));
     if (preambleBytes === bytes.length || this.#isOver) return;

@@ -1,4 +1,7 @@
-/** Remembers the devices of other browsers' voters, so that an absent one keeps its label, also on the next visit. */
+/**
+ * Remembers the devices of voters in other browsers, so that an absent voter keeps its device
+ * label, even on the next visit.
+ */
 
 import { listOf, readOrNull, shape, text } from '../../core/wire/fieldCodec.ts';
 import { tryParseJson } from '../../core/base/json.ts';
@@ -6,7 +9,9 @@ import { type Device, deviceField } from '../membership/devices.ts';
 import type { DiskId } from '../membership/signalling/messages.ts';
 import type { DeviceStore } from './memberPlatform.ts';
 
-/** More than a room has voters. The oldest entries are dropped. */
+/**
+ * This limit exceeds the number of voters in any room. Beyond it, the oldest entries are dropped.
+ */
 const MAX_ENTRY_COUNT = 16;
 
 const entriesField = listOf(
