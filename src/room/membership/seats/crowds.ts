@@ -6,12 +6,13 @@
 import type { RoomRecord } from './bindings.ts';
 import { needsGrant, occupantOf, type RosterView } from './rosterView.ts';
 
-/** Fewer rivals settle quickly. */
+/** With fewer rivals than this, competing claims settle quickly without spreading. */
 const MIN_RIVAL_COUNT = 4;
 
 /**
- * Reorders the unused observers' seats among `sids`, so that we start at our place in the order of the tabs' ids. Only as
- * many seats move as the newcomers will fill, because programs expect ten tabs to be servers 1 to 10.
+ * Rotates the unused observer seats among `sids`, so that each newcomer starts at a different seat,
+ * according to the rank of its tab id. Rotates only as many seats as the newcomers will fill,
+ * because programs expect ten tabs to be servers 1 to 10.
  */
 export function spreadOverSeats(
   view: RosterView,

@@ -38,7 +38,10 @@ export class Grants {
     }
   }
 
-  /** Runs a reconfiguration on the leader. The new voters are granted their seats first, and nobody else until it ends. */
+  /**
+   * Runs a reconfiguration on the leader. First grants the new voters their seats. No other seat is
+   * granted until the reconfiguration ends.
+   */
   async whileReconfiguring<Result>(
     newVoters: readonly number[],
     reconfigure: () => Promise<Result>,

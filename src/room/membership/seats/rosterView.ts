@@ -26,7 +26,7 @@ export interface RosterView {
   /** Includes bindings that are still being stored. */
   readonly bindings: Bindings;
   readonly storedBindings: Bindings;
-  /** As stored. `voters` may be newer. */
+  /** The membership in the stored record. `voters` may be newer. */
   readonly membership: RoomMembership | undefined;
   readonly voters: readonly number[];
   /** The room has been reconfigured, or is about to be. */
@@ -38,7 +38,10 @@ export interface RosterView {
   readonly members: readonly RosterEntry[];
 }
 
-/** Whether other tabs take our word for a history: we have a seat, and a link that allows voting. */
+/**
+ * Whether other tabs trust the history that we report. This requires a seat, and an invite link
+ * that allows voting.
+ */
 export const isBelieved = ({ seat, mayVote }: RosterView): boolean => isSeated(seat) && mayVote;
 
 const isActive = ({ admitted, silent }: RosterEntry): boolean => admitted && !silent;
@@ -64,7 +67,10 @@ export const activeMembers = ({ members }: RosterView): readonly RosterEntry[] =
 export const holdsVote = ({ voters }: RosterView, seat: Seat): boolean =>
   isSeated(seat) && voters.includes(seat.sid);
 
-/** Whether anyone may count this seat's vote. Stale members still count those of the initial voters. */
+/**
+ * Whether any member may count this seat's vote. A member with an outdated configuration still
+ * counts the votes of the initial voters.
+ */
 export const isVotingSeat = ({ servers, voters }: RosterView, sid: number): boolean =>
   sid <= servers || voters.includes(sid);
 
