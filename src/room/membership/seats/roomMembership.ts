@@ -1,4 +1,6 @@
-/** A room's configuration: which seats vote, and the same in ZooKeeper's format. Pure. */
+/**
+ * A room's configuration: which seats vote, and how that is written in ZooKeeper's format. Pure.
+ */
 
 import { allSids, formatSeatHost, voterSids } from './seats.ts';
 
