@@ -16,24 +16,35 @@ export const LATE_REPORT_MS = 1_500;
 /** Contact is checked this often. */
 const CHECK_INTERVAL_MS = 1_000;
 
-/** For a member to store a record, or to wipe its disk. The tabs of one browser store one after another. */
+/**
+ * Maximum wait for a member to store a record or wipe its disk. The tabs of one browser store their
+ * changes one at a time.
+ */
 export const MAX_STORE_MS = 25_000;
-/** For all requests of one change of the voters. */
+/** Maximum wait for all the requests of one change of the voters. */
 export const MAX_CHANGE_MS = 30_000;
-/** For an order and its answer to travel, if either member stalls. */
+/**
+ * Maximum wait for an order and its answer to be delivered, allowing for a stall of either member.
+ */
 export const MAX_TRANSIT_MS = LOST_CONTACT_MS + 5 * CHECK_INTERVAL_MS;
-/** For the answer to a fault. */
+/** Maximum wait for the answer to a fault order. */
 export const MAX_ORDER_MS = MAX_TRANSIT_MS + MAX_STORE_MS;
-/** For the answer to a wipe, whose server first waits for the other members' answers. */
+/**
+ * Maximum wait for the answer to a wipe order. The server to be wiped first waits for the other
+ * members' answers.
+ */
 export const MAX_WIPE_MS = MAX_ORDER_MS + MAX_TRANSIT_MS;
-/** For the answer to a change of the voters, which is stored before and after its requests. */
+/**
+ * Maximum wait for the answer to a change of the voters, which waits for storage both before and
+ * after its requests.
+ */
 export const MAX_RECONFIG_MS =
   MAX_TRANSIT_MS + LATE_REPORT_MS + MAX_STORE_MS + MAX_CHANGE_MS + MAX_STORE_MS;
 
 /** `overdue`: the maximum has passed, although the others were in contact. */
 export type WaitResult = 'done' | 'lostContact' | 'overdue';
 
-/** Calls `wait` until it resolves with true. It must resolve with false after `timeoutMs`. */
+/** Calls `wait` until it resolves with true. `wait` must resolve with false after `timeoutMs`. */
 export async function waitWhileInContact(
   wait: (timeoutMs: number) => Promise<boolean>,
   isInContact: () => boolean,

@@ -45,7 +45,8 @@ export class FaultOrders {
     const key = this.#key;
     if (key === null) return NO_RIGHT;
     const { sharedFaults, sid } = this.#world;
-    // Only Heal ends a cut, and with it every other fault. But a later command for the same client replaces the cut.
+    // Heal would end the cut, but also every other fault. Instead, replace the cut with a new
+    // command for the same client that has a duration of zero.
     for (const client of new Set(
       faults.flatMap((fault) => (fault.kind === 'cutOff' ? fault.client : [])),
     )) {

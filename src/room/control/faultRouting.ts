@@ -9,15 +9,21 @@ interface Delivery {
   readonly checksSession: boolean;
   /** `isCheck`: the fault depends on this server's answer. */
   ask(sid: number, isCheck: boolean): Promise<string | null>;
-  /** Called once nobody can refuse the fault for the whole room. */
+  /** Called once the fault can no longer be refused for the room as a whole. */
   accepted(): void;
 }
 
-/** A held client can be released after its session has expired, and without a leader. */
+/**
+ * Whether the fault requires an open session. Releasing a held client does not: that must work
+ * after the session has expired, and without a leader.
+ */
 export const needsOpenSession = (fault: Fault, shared: SharedFaults): boolean =>
   'client' in fault && !(fault.verb === 'releaseClient' && shared.hasDelayed(fault.client));
 
-/** Calls `ask` for each server concerned. Resolves with null, or with what each server that did not confirm it has to say. */
+/**
+ * Calls `ask` for each affected server. Resolves with null on success, or with the messages of the
+ * servers that did not confirm the fault.
+ */
 export async function routeFault(
   fault: Fault,
   servers: readonly number[],

@@ -2,18 +2,24 @@
 
 import type { TabId } from '../membership/signalling/messages.ts';
 
-/** A smaller difference counts as none. It may be only the delay of the quickest message so far. */
+/**
+ * A smaller clock offset is treated as zero, because it may be only the latency of the fastest
+ * message so far.
+ */
 export const MIN_CLOCK_OFFSET_MS = 2_000;
 
 export class MemberClocks {
-  /** The smallest difference between the time of arrival and the time of sending. */
+  /**
+   * For each tab, the smallest observed difference between a message's arrival time and its send
+   * time.
+   */
   readonly #offsets = new Map<TabId, number>();
 
   observe(tab: TabId, sentAtMs: number, nowMs: number): void {
     this.#offsets.set(tab, Math.min(nowMs - sentAtMs, this.#offsets.get(tab) ?? Infinity));
   }
 
-  /** Returns null if that member has not told us its time. */
+  /** Returns null if the member has not yet reported its time. */
   toLocalMs(tab: TabId, theirMs: number): number | null {
     const offsetMs = this.#offsets.get(tab);
     if (offsetMs === undefined) return null;

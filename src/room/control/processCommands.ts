@@ -1,13 +1,14 @@
 /**
- * Decides whether a process order or a Heal that arrives late may still act on a server's process. Among one sender's
- * commands, an earlier one never undoes a later one. Their numbers come from wall clocks, so those of different senders
- * are never compared. Other senders' orders, and unnumbered ones, apply on arrival. Pure.
+ * Decides whether a process order or a Heal that arrives late may still act on a server's process.
+ * An earlier command never undoes a later command from the same sender. Command numbers come from
+ * wall clocks, so the numbers of different senders are never compared. Orders from other senders,
+ * and unnumbered orders, apply on arrival. Pure.
  */
 
 import type { TabId } from '../membership/signalling/messages.ts';
 
 export interface CommandId {
-  /** The member that gave it. */
+  /** The member that issued the command. */
   readonly tab: TabId;
   /** See `FaultCommand.number`. */
   readonly number: number | undefined;
@@ -31,7 +32,11 @@ export class ProcessCommands {
   readonly #applied = new HighestNumbers();
   #lastOrder: (CommandId & { readonly atMs: number }) | null = null;
 
-  /** A later order counts even if it was refused: after "already running", the sender does not expect its earlier crash. */
+  /**
+   * Returns false if a later command from the same sender has already arrived, even if that command
+   * was refused. For example, a sender whose `start` was refused with "already running" does not
+   * expect its earlier `crash` to take effect afterwards.
+   */
   admitOrder(order: CommandId): boolean {
     const isLatest = this.#arrived.isBelow(order);
     this.#arrived.add(order);
@@ -45,14 +50,17 @@ export class ProcessCommands {
   }
 
   /**
-   * A Heal is never refused, so only a later command that took effect outranks it. It acts once, although it arrives both
-   * as an order and as an announcement. `givenAtMs` is for the latter: when it was given at the latest, by our wall clock.
+   * Returns whether the Heal may act. A Heal is never refused, so only a later command that took
+   * effect overrides it. A Heal acts only once, although it arrives both as an order and as an
+   * announcement. For an announcement, `givenAtMs` is the latest time at which the Heal can have
+   * been issued, on our wall clock.
    */
   admitHeal(heal: CommandId, givenAtMs = Infinity): boolean {
     this.#arrived.add(heal);
     const last = this.#lastOrder;
     const isComparable = last?.tab === heal.tab && last.number !== undefined;
-    // Members pass a Heal on for an hour. That must not end what another sender has ordered since.
+    // A Heal can arrive late, because members forward it for an hour. Suppose tab 1 heals, and tab
+    // 2 then crashes this server: the late Heal must not restart the server.
     const isOutdated = last !== null && !isComparable && givenAtMs < last.atMs;
     if (isOutdated || !this.#applied.isBelow(heal)) return false;
     this.#applied.add(heal);

@@ -39,12 +39,12 @@ const NOTICE_MS = 10_000;
 
 export interface FaultyServer {
   readonly sid: number;
-  /** Also true while it is frozen or shutting down. */
+  /** Also true while the server is frozen or shutting down. */
   readonly running: boolean;
-  /** It is shutting down, and will not start again by itself. */
+  /** The server is shutting down, and will not restart by itself. */
   readonly isStopping: boolean;
   readonly leads: boolean;
-  /** It stays stopped, because it has writes that the room has lost. See `RestoreGuard`. */
+  /** The server stays stopped, because it has writes that the room has lost. See `RestoreGuard`. */
   readonly keepsNewerData?: boolean;
   start(): void;
   stop(): void;
@@ -93,7 +93,8 @@ export class SeatFaults {
   /** Enforces the shared faults from now on. Call it before the server handles its first message. */
   start(): void {
     this.#shared.onChange(() => this.#publish());
-    // A member that slept through Heal gets only its announcement, and not the order.
+    // A member that was asleep during a Heal receives only the announcement and not the order, so
+    // the announcement must heal the process too.
     this.#shared.onHeal((heal) => void this.#healProcess(heal, heal.givenAtMs));
     if (this.#shared.inForce.length > 0) this.#publish();
   }
@@ -143,7 +144,10 @@ export class SeatFaults {
     this.#publish();
   }
 
-  /** Call when a stopped server starts. Its page can start it without a command. */
+  /**
+   * Call when a stopped server starts, to clear its process fault. The server's page can start it
+   * without a command.
+   */
   serverStarted(): void {
     if (this.#process === null || this.isSilent) return;
     this.#process.timer.cancel();
@@ -227,7 +231,8 @@ export class SeatFaults {
     if (recorded === 'poweredOff') return recorded;
     if (!this.#server.running) return 'stopped';
     if (recorded === 'frozen') return recorded;
-    // A shutdown may hang, and then only a crash ends it.
+    // A shutdown may hang, and only a crash can then end it. So a stopping server counts as running
+    // for `crash`.
     return this.#server.isStopping && verb !== 'crash' ? 'stopped' : 'running';
   }
 
@@ -258,7 +263,7 @@ export class SeatFaults {
     }
   }
 
-  /** Only this server's entries. */
+  /** The fault state, limited to this server's faults. */
   get #state(): FaultState {
     const { sid } = this.#server;
     const all = [...this.#shared.inForce, ...(this.#process === null ? [] : [this.#process])];

@@ -21,12 +21,15 @@ import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import { type ControlMessage, NO_RIGHT } from './controlMessages.ts';
 import type { ControlWorld } from './controlWorld.ts';
 
-/** Both are above anything that a real tab sends. */
+/** Limits on a received replay. Both exceed anything that a real tab sends. */
 const MAX_STEP_COUNT = 64;
 const MAX_SERVER_COUNT = 255;
 
 interface Version {
-  /** No other tab can repeat it, so an old show cannot be brought back. */
+  /**
+   * The tab that signed the message. No other tab can resend the message, so an old show cannot be
+   * revived.
+   */
   readonly tab: TabId;
   /** Counts that tab's messages. */
   readonly number: number;
@@ -53,7 +56,9 @@ const versionField = shape<Version>({
 });
 
 export interface ShownReplay {
-  /** The same from **Show to guests** until its end, whichever replays are opened meanwhile. */
+  /**
+   * Stays the same from **Show to guests** until the show ends, even if other replays are opened.
+   */
   readonly id: string;
   /** The server of the tab that shows it. */
   readonly sid: number;
@@ -66,7 +71,7 @@ export class ShownReplays {
   readonly #world: Pick<ControlWorld, 'tab' | 'roster'>;
   readonly #listeners = new Set<() => void>();
   #own: { readonly version: Version; readonly text: string } | null = null;
-  /** The latest of each tab. The show that started last is at the end. */
+  /** The latest version from each tab. The show that started last is at the end. */
   readonly #received = new Map<TabId, Version>();
   /** The state of each member's connection when it was last sent our show. */
   readonly #connections = new WeakMap<RosterEntry, string>();

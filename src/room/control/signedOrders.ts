@@ -25,7 +25,9 @@ import {
   type WaitResult,
 } from './deadlines.ts';
 
-/** Without an answer, the order may have been carried out, or may be later. */
+/**
+ * If no answer arrived, the order may already have been executed, or may still be executed later.
+ */
 export type OrderResult =
   | { readonly kind: 'answered'; readonly refusal: Refusal | null }
   | { readonly kind: Exclude<WaitResult, 'done'> };
@@ -56,7 +58,7 @@ export class SignedOrders {
    * only validly signed orders add to it.
    */
   readonly #answers = new Map<string, ControlMessage | null>();
-  /** By nonce. */
+  /** The orders that await an answer, keyed by nonce. */
   readonly #pending = new Map<string, PendingOrder>();
 
   constructor(room: string, key: ControlKey | null, world: OrdersWorld) {
@@ -89,7 +91,8 @@ export class SignedOrders {
         if (clock.now() - pending.sentMs >= REPEAT_MS) this.#transmit(pending);
         return this.#conditions.when(isOver, timeoutMs);
       },
-      // A bridge or a frozen server sends no keep-alives, so its silence counts only from the order on.
+      // A bridge or a frozen server sends no keep-alives, so measure its silence from no earlier
+      // than the time when the order was sent.
       () => clock.now() - Math.max(startMs, roster.members.get(to)?.heardMs ?? 0) < LOST_CONTACT_MS,
       maxMs,
     );

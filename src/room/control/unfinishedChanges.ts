@@ -12,12 +12,18 @@ export type VoterSet = readonly number[];
 export class UnfinishedChanges {
   readonly #roster: WipesWorld['roster'];
   readonly #sid: number;
-  /** What each voter has logged. It stays on that server's disk when the server stops reporting. */
+  /**
+   * The proposed voters that each voter has logged. An entry is kept when its server stops
+   * reporting, because the change is still on that server's disk.
+   */
   readonly #logged = new Map<number, VoterSet>();
   /** The changes that we, as the leader, are about to propose or have proposed. */
   readonly #intended = new Set<VoterSet>();
   readonly #reported = new WeakMap<RosterEntry, readonly VoterSet[]>();
-  /** A newer configuration ends every change that was based on this one. */
+  /**
+   * The version of the current configuration. A newer configuration ends every change that was
+   * based on this version.
+   */
   #version: string | null = null;
   #hasSeenLeader = false;
   readonly #haveSeenLeader = new WeakSet<RosterEntry>();
@@ -27,7 +33,10 @@ export class UnfinishedChanges {
     this.#sid = sid;
   }
 
-  /** What we know at first hand. Only this is passed on, or members would keep a finished change alive between them. */
+  /**
+   * The changes that this member knows first-hand. Only these are reported to others. Otherwise
+   * members would keep a finished change alive by echoing it to each other.
+   */
   get own(): readonly VoterSet[] {
     const sets = [...this.#intended, ...this.#logged.values()];
     return [...new Map(sets.map((voters) => [voters.join(), voters])).values()];
@@ -55,7 +64,10 @@ export class UnfinishedChanges {
     this.#reported.set(from, sets);
   }
 
-  /** Call the result when the change has ended, or its outcome is in our server's report. */
+  /**
+   * Registers a change that the leader is about to propose. Call the returned function when the
+   * change has ended, or when our server's report shows its outcome.
+   */
   intend(voters: VoterSet): () => void {
     this.#intended.add(voters);
     return () => void this.#intended.delete(voters);
@@ -73,7 +85,10 @@ export class UnfinishedChanges {
     }
   }
 
-  /** A server that is still loading reports no change either, so only one that serves proves that there is none. */
+  /**
+   * Records the unfinished change in a server's report. A server that is still loading also reports
+   * no change, so only a serving server's report proves that there is none.
+   */
   #observe(sid: number | null, report: ServerReport | null): void {
     if (sid === null || report === null || !this.#roster.voters.has(sid)) return;
     this.#hasSeenLeader ||= report.state === 'LEADING' && report.serving;
