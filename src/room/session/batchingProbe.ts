@@ -16,7 +16,10 @@ const BATCH_MS = 15;
  * individually.
  */
 const FREQUENT_BATCH_MS = 100;
-/** Pings leave with the host's next keep-alive, which wakes the same threads. This limit is for a host that has stopped. */
+/**
+ * Maximum delay for ping events. They normally leave with the host's next keep-alive, which wakes
+ * the same threads, so this limit applies only if the host has stopped.
+ */
 const HEARTBEAT_BATCH_MS = 600;
 /** Maximum queue length. Beyond it the oldest events are dropped and counted. */
 const MAX_BATCH_COUNT = 10_000;

@@ -15,7 +15,10 @@ const CATCH_UP_STARTS: ReadonlySet<number> = new Set([
 ]);
 
 export class CatchUpValues {
-  /** For each peer, the connection whose catch-up has ended. On any other, a packet counts as part of one. */
+  /**
+   * For each peer, the connection whose catch-up has finished. A packet on any other connection is
+   * treated as part of a catch-up.
+   */
   readonly #synchronized = new Map<Sid, number>();
 
   /** Call with all events of one server, in order. */
@@ -24,7 +27,7 @@ export class CatchUpValues {
       const { event } = record;
       if (event.topic !== 'packet') return record;
       const { peer, connection, packetType } = event;
-      // A restarted server numbers its connections from the start again.
+      // Forget the old connection, because a restarted server reuses connection ids.
       if (CATCH_UP_STARTS.has(packetType)) this.#synchronized.delete(peer);
       if (packetType === PacketType.NEWLEADER) this.#synchronized.set(peer, connection);
       return this.#synchronized.get(peer) === connection ? record : withoutValues(record);

@@ -54,12 +54,12 @@ export interface ClientLinksWorld {
 
 interface Client {
   readonly pair: LinkPair;
-  /** It has proven that it holds `vote`. */
+  /** The client has proven that it holds the `vote` secret. */
   readonly isTrusted: boolean;
   readonly isRelayShared: boolean;
   readonly generation: number;
   keptAliveAtMs: number;
-  /** The progress of its first link. It stays `up` afterwards. */
+  /** The progress of the client's first link. The stage stays `up` afterwards. */
   stage: 'queued' | 'offered' | 'answered' | 'relaying' | 'up';
   offeredAtMs: number;
   signalledAtMs: number;
@@ -84,7 +84,8 @@ export class ClientLinks {
   }
 
   signalled(tab: TabId, signal: LinkSignal, via: ChannelKind): void {
-    // A phone that wakes knows that its link is dead, seconds before the keep-alives would show it here.
+    // A phone that wakes up knows that its link is dead seconds before missing keep-alives would
+    // reveal that here. So a request with a newer generation replaces the old link.
     const known = this.#clients.get(tab)?.generation ?? Infinity;
     if (signal.kind === 'ask' && (signal.generation ?? 0) > known)
       this.#drop(tab, 'that client has started over');
@@ -125,7 +126,8 @@ export class ClientLinks {
     this.#shutsOutViewers = isOn;
     for (const [tab, { pair, isTrusted, isNearby }] of isOn ? [...this.#clients] : []) {
       if (isTrusted || isNearby) continue;
-      // Both ways, because the room server is about to close, and a relayed link closes with it.
+      // Notify the client over both signalling and the peer link, because the room server is about
+      // to close, and a relayed link closes with it.
       this.#signal(tab, { kind: 'shutOut' });
       pair.sayGoodbye(SHUT_OUT);
       // This keeps a WebRTC connection open until the goodbye has left.
@@ -139,7 +141,7 @@ export class ClientLinks {
     for (const tab of [...this.#clients.keys()]) this.#drop(tab, 'this tab closed');
   }
 
-  /** Adds a client to the queue. Returns null if the server is full, or shuts it out. */
+  /** Adds a client to the queue. Returns null if the server is full or the client is shut out. */
   #admit(
     tab: TabId,
     { proof, relay: wanted, generation = 0 }: Ask,

@@ -1,6 +1,7 @@
 /**
- * Finds the voters that only the leader hears. A guest that has lost the room server keeps its WebRTC links, but a tab
- * that opens later cannot meet it.
+ * Finds the voters that the leader can reach but this tab cannot. For example, a guest that has
+ * lost the room server keeps its WebRTC links, but a tab that opens later cannot connect to that
+ * guest.
  */
 
 import type { Member } from '../membership/admin.ts';
@@ -16,7 +17,10 @@ interface Session {
   readonly departures: ReadonlyMap<number, Departure>;
 }
 
-/** By sid. Empty in the leader's own tab, and in one that has no peer link to the leader. */
+/**
+ * Returns the contacts by sid. Empty in the leader's own tab, and in a tab that has no peer link to
+ * the leader.
+ */
 export function findLeaderContacts({
   roster,
   links,

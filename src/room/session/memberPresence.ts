@@ -41,7 +41,7 @@ export class MemberPresence {
     this.#handler = handler;
   }
 
-  /** Whether the tab is in this browser, and its lock would report its end. */
+  /** Whether the tab is in this browser, and its lock will reveal when it closes or crashes. */
   isWatched(tab: TabId): boolean {
     return this.#watches.has(tab) && this.#locks.areReal;
   }
@@ -58,7 +58,7 @@ export class MemberPresence {
 
   gone(member: RosterEntry, how: Departure): void {
     const sid = member.admitted ? seatSid(member.state.seat) : null;
-    // First, because each step below notifies pages that read the members.
+    // Record the departure first, because each step below notifies pages that read the members.
     if (sid !== null) this.departures.set(sid, how);
     this.#watches.get(member.tab)?.();
     this.#watches.delete(member.tab);
@@ -92,7 +92,8 @@ export class MemberPresence {
       this.#linkedTabs.add(tab);
       this.#parts.roster.setSilent(tab, false);
       this.#handler.linkUp(tab, sid);
-      // A link that moves to another transport says nothing new about the tab.
+      // Report presence only if the link was not up. A switch to another transport does not change
+      // the tab's presence.
       if (!wasUp)
         this.#handler.event({
           topic: 'room',
@@ -107,7 +108,7 @@ export class MemberPresence {
     } else if (state === 'down' && member !== undefined && member.reach.size === 0) {
       this.#parts.roster.remove(tab, 'cutOff');
     } else if (state === 'down' && !this.#locks.areReal && member?.reach.has('server') === false) {
-      // It may have crashed, and a new tab must be able to take over its disk.
+      // The tab may have crashed. Mark it as silent, so that a new tab can take over its disk.
       this.#parts.roster.setSilent(tab, true);
     }
     this.#handler.changed();

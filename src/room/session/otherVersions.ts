@@ -1,13 +1,17 @@
 /**
- * Tracks the members whose protocol differs from ours. Their messages are ignored, so to the seat rules they are on the
- * other side of a partition, which those rules survive: only one side can have a majority of the disks.
+ * Tracks the members whose protocol version differs from ours. Their messages are ignored, so the
+ * seat rules treat them as the other side of a partition. That is safe, because only one side can
+ * have a majority of the disks.
  */
 
 import type { TabId } from '../membership/signalling/messages.ts';
 import type { ChannelKind } from '../membership/signalling/signalling.ts';
 import type { RoomLocks } from './sessionWorld.ts';
 
-/** Limits what other browsers can make us remember. It is larger than a room's seats and audience together. */
+/**
+ * Limits the number of tabs that other browsers can make us track. The limit exceeds a room's seats
+ * and audience combined.
+ */
 const MAX_TAB_COUNT = 1024;
 
 interface OtherVersionsHandler {
@@ -33,7 +37,10 @@ export class OtherVersions {
     return this.#present.size;
   }
 
-  /** Stays true, because a member that reloads is briefly gone, and then comes back with its copy of the room. */
+  /**
+   * Whether any such member has been seen. Stays true after the member leaves, because a reloading
+   * member disappears briefly and then returns with its copy of the room.
+   */
   get hasMetAny(): boolean {
     return this.#met.size > 0;
   }
@@ -55,12 +62,18 @@ export class OtherVersions {
     if (isNew) this.#handler.met(tab);
   }
 
-  /** A tab of this browser can run without the room server, so its lock decides if there is one. */
+  /**
+   * A tab of this browser can run without the room server. If Web Locks are available, such a tab
+   * is removed only when its lock is released.
+   */
   leftRoomServer(tab: TabId): void {
     if (!this.#nearby.has(tab) || !this.#locks.areReal) this.#remove(tab);
   }
 
-  /** The room server has no other member. It does not report those that left while we were disconnected. */
+  /**
+   * Call when the room server has no other member. The room server does not report the members that
+   * left while we were disconnected.
+   */
   aloneAtRoomServer(): void {
     for (const tab of this.#present) if (!this.#nearby.has(tab)) this.#remove(tab);
   }

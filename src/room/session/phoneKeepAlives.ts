@@ -1,12 +1,19 @@
 /**
- * Keep-alives on the shared relay. At the servers' pace, those of 200 phones keep a core busy. They can be rarer, since
- * the relay reports a closed connection at once. Each gap lies between two ticks, so that jitter does not matter.
- * `AdaptiveTimeout` follows the pace, to 4 s on a phone and 10 s on its server.
+ * Keep-alive intervals on the shared relay. At the rate used between servers, the keep-alives of
+ * 200 phones would saturate a core. They can be less frequent, because the relay reports a closed
+ * connection immediately. Each interval lies between two ticks, so that jitter does not matter.
+ * `AdaptiveTimeout` adapts to these rates, reaching 4 s on a phone and 10 s on its server.
  */
 
-/** Once a second. A phone must still leave a frozen server before its demo session expires. */
+/**
+ * Results in one keep-alive per second. A phone must detect a frozen server and leave it before the
+ * phone's demo session expires.
+ */
 export const TO_PHONE_GAP_MS = 750;
-/** Every three seconds. A vanished phone only takes up a place, and its session has its own timeout. */
+/**
+ * Results in one keep-alive every three seconds. A vanished phone only occupies a client slot, and
+ * its session has a separate timeout.
+ */
 export const FROM_PHONE_GAP_MS = 2_750;
 /**
  * The minimum timeout on any kind of link. A gap of 2 s silences a link for about 3.3 s. A much longer timeout would

@@ -24,7 +24,7 @@ interface Parts {
   readonly signalling: Signalling;
   readonly presence: MemberPresence;
   readonly otherVersions: OtherVersions;
-  /** The connection has opened, and nobody has been told yet. */
+  /** Called when the connection has opened, before the page or any other tab is notified. */
   counted(): void;
   /** The other tabs have been greeted. */
   connected(): void;

@@ -40,7 +40,10 @@ export interface RoomServerChannel extends SignallingChannel {
 
 /** What was stored about the room on earlier visits. */
 export interface SessionMemory extends RoomMemory {
-  /** The room was joined with another key before, so its servers' disks do not belong to this link. */
+  /**
+   * The room was previously joined with another key, so the stored disks do not belong to this
+   * invite link.
+   */
   readonly knowsAnotherKey: boolean;
   /** This browser or data directory had data of the room before this tab joined. */
   readonly knewRoom: boolean;
@@ -64,7 +67,7 @@ export interface SessionWorld {
   readonly locks: RoomLocks;
   readonly makeLink: LinkManagerWorld['makeLink'];
   readonly disks: SeatDisks;
-  /** What the other browsers' cards call this member. */
+  /** The device name that other browsers show on this member's card. */
   readonly device?: Device | undefined;
   /** Opens the signalling channel to the other tabs of this browser. */
   nearby(received: (sealed: Uint8Array) => void): SignallingChannel;

@@ -10,9 +10,12 @@ import type { Clock, Timer } from '../../core/ports/clock.ts';
 import { MAX_TIMEOUT_MS } from '../transport/adaptiveTimeout.ts';
 import type { LinkKind } from '../transport/peerLink.ts';
 
-/** A gap between two ticks that counts as sleep. A shorter one is a busy page. */
+/** A gap between two ticks that counts as sleep. A shorter gap is attributed to a busy page. */
 const SLEEP_MS = 2_000;
-/** How long a page takes to read what had arrived before its connections died. That does not show that they work. */
+/**
+ * How long a page takes to read the messages that arrived before its connections died. Those
+ * messages do not prove that the connections still work.
+ */
 const BACKLOG_MS = 150;
 /** A little more than one keep-alive interval. */
 const KEEP_ALIVE_WAIT_MS = 550;
@@ -29,7 +32,10 @@ export interface WakingHandler {
 export class Waking {
   readonly #clock: Clock;
   readonly #handler: WakingHandler;
-  /** By the wall clock, because the monotonic clock may stop while the device sleeps. */
+  /**
+   * The time of the last tick. Uses the wall clock, because the monotonic clock may stop while the
+   * device sleeps.
+   */
   #tickedAtMs: number;
   #resumedMs = -Infinity;
   #sleptMs = 0;
@@ -58,7 +64,10 @@ export class Waking {
     this.#tickedAtMs = wallTimeMs;
   }
 
-  /** The page has become visible. That can come before its first tick, or seconds after it, when the phone is unlocked. */
+  /**
+   * Call when the page becomes visible. This can happen before the page's first tick after waking,
+   * or seconds later, when the phone is unlocked.
+   */
   shown(): void {
     this.tick();
     if (this.#clock.now() - this.#resumedMs >= WAKING_MS) return;

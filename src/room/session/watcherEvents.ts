@@ -16,12 +16,15 @@ export type Delivery = 'now' | 'later' | 'never';
 export function findSubject(event: ProbeEvent): number | null {
   if ('learner' in event) return Number(event.learner);
   if ('peer' in event && event.peer !== undefined && event.peer >= 0n) return Number(event.peer);
-  // A learner names itself only in its first packet, but its address already has its seat.
+  // A learner sends its sid only in its first packet, but its address already contains the sid.
   const isBetweenServers = event.topic === 'connection' && event.port !== 'client';
   return isBetweenServers && event.remote !== undefined ? parseSeatAddress(event.remote) : null;
 }
 
-/** For an event about another guest. A guest's page still lists the visits, and says whose server forwarded a write. */
+/**
+ * Chooses when to deliver an event about another guest. Some of these events are needed, because a
+ * guest's page lists the visits and shows whose server forwarded a write.
+ */
 export function chooseDelivery(event: ProbeEvent): Delivery {
   if (event.topic === 'packet' && event.packetType === PacketType.REQUEST) return 'now';
   // Only rare events are stored, so only they can be sent later. `film()` includes all of them.

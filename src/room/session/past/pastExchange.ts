@@ -1,6 +1,7 @@
 /**
- * Passes the room's past from older tabs to newer ones. It goes only to the page's timeline, and never to the listeners of
- * events, so a test that waits for an event sees nothing old. A member without a timeline takes no part.
+ * Passes the room's past from older tabs to newer tabs. The past goes only to the page's timeline,
+ * never to event listeners, so a test that waits for an event sees no old events. A member without
+ * a timeline does not participate.
  */
 
 import { readOrNull } from '../../../core/wire/fieldCodec.ts';
@@ -41,7 +42,10 @@ export class PastExchange {
     return { openForMs, commitCount: this.#store.countCommits() };
   }
 
-  /** Where the past that this tab waits for ends, by the events' clock. Null if it waits for none. */
+  /**
+   * The time, on the event clock, at which the past that this tab is loading ends. Null if no past
+   * is loading.
+   */
   get loadingUntilMs(): number | null {
     return this.#fetcher.isLoading ? this.#fetcher.openedMs : null;
   }
@@ -56,7 +60,8 @@ export class PastExchange {
     const reply = readOrNull(replyField, json);
     if (reply !== null) return this.#fetcher.received(tab, reply);
     const request = readOrNull(requestField, json);
-    // The tab asks again. It inherits only once, so it must not get a past that is still incomplete here.
+    // Ignore the request while this tab's own past is incomplete. The other tab inherits a past
+    // only once, and it will repeat its request.
     if (request !== null && this.#isVoter && !this.#fetcher.isPending)
       this.#donor?.asked(tab, request);
   }

@@ -22,10 +22,13 @@ const CLOCK_PRECISION_MS = 1;
 interface Candidate {
   readonly tab: TabId;
   readonly sid: number;
-  /** By this tab's clock. */
+  /** When the candidate's tab opened, on this tab's clock. */
   readonly openedMs: number;
   commitCount: number;
-  /** A silent donor may only be frozen, so it is asked again after the others. */
+  /**
+   * How often the candidate has timed out. A silent donor may only be frozen, so it is asked again
+   * after the other candidates.
+   */
   silenceCount: number;
   isInvalid: boolean;
 }
@@ -59,7 +62,10 @@ export class PastFetcher {
     this.#isLoading = world.awaitsReplies() || world.listTabsWithPast().length > 0;
   }
 
-  /** True until this tab has the past, or expects none. Never true again after that, nor in a new room. */
+  /**
+   * True until this tab has the past, or no longer expects a past. It never becomes true again, and
+   * is never true in a new room.
+   */
   get isLoading(): boolean {
     return this.#isLoading;
   }
@@ -124,8 +130,9 @@ export class PastFetcher {
   }
 
   /**
-   * Only a tab of this browser passes on values. One that was frozen or offline has fewer commits. A follower wins a tie,
-   * because a busy leader's page would delay the whole room.
+   * Prefers a donor in this browser, because only such a donor passes on values. Next prefers more
+   * commits, because a tab that was frozen or offline has fewer. A follower wins a tie, because a
+   * busy leader's page would delay the whole room.
    */
   #chooseDonor(): Candidate | undefined {
     const world = this.#world;
@@ -193,7 +200,10 @@ export class PastFetcher {
     if (nowMs - this.#transfer.askedMs >= ASK_AGAIN_MS) this.#ask(this.#transfer);
   }
 
-  /** A donor that cannot even be asked, because its link is down, soon gives way to one that has not failed yet. */
+  /**
+   * Returns the transfer's timeout. It is short if the request could not be sent because the
+   * donor's link is down, and another donor has not failed yet.
+   */
   #findTimeoutMs({ donor, askedMs }: Transfer): number {
     const hasOther = [...this.#candidates.values()].some(
       (other) =>
