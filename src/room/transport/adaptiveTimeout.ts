@@ -18,7 +18,10 @@ const HALF_LIFE_MS = 5_000;
 const BUSY_PAUSE_MS = 1_000;
 /** A link counts as late at least this long before its deadline. */
 export const WARNING_MS = 1_000;
-/** A punctual tab counts as late after this long, even if its link has more time. Pages and commands need to know. */
+/**
+ * A normally punctual tab counts as late after this long, even if its link has a longer timeout.
+ * Pages and commands need to learn of the silence early.
+ */
 const LATE_MS = 4_000;
 
 /**
@@ -48,7 +51,10 @@ export class AdaptiveTimeout {
   readonly #leastMs: () => number;
   #heardMs = -Infinity;
   #longestPauseMs = FIRST_PAUSE_MS;
-  /** The shared gap when the silence started. Its decay must not bring the deadline forward. */
+  /**
+   * The shared gap at the time when the silence started. It is stored so that the decay of the
+   * shared gap cannot bring the deadline forward.
+   */
   #sharedPauseMs = 0;
 
   /** `leastMs` returns the minimum timeout. */
@@ -72,7 +78,7 @@ export class AdaptiveTimeout {
     return this.#heardMs;
   }
 
-  /** How long the current silence may last in all. */
+  /** The maximum total duration of the current silence. */
   limitMs(nowMs: number, shared: KeepAliveGapTracker | null = null): number {
     return Math.max(this.#leastMs(), this.#adaptedMs(nowMs, shared));
   }

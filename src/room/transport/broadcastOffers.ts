@@ -11,7 +11,9 @@ const OFFER_AGAIN_MS = 3_000;
 /** Total time spent offering a BroadcastChannel. */
 export const BROADCAST_OFFERS_MS = BROADCAST_OFFER_COUNT * OFFER_AGAIN_MS;
 
-/** The offers end with the current state, or with `giveUp`. */
+/**
+ * Repeats the offer until the connector changes state. Calls `giveUp` if the last offer times out.
+ */
 export function repeatBroadcastOffer(
   link: string,
   world: ConnectorWorld,

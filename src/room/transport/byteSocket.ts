@@ -80,7 +80,7 @@ export class ByteSocket implements Connection {
   /** Accepts an incoming socket. */
   accept(handler: ConnectionHandler): void {
     this.#pipe?.send(ACCEPTED);
-    // The listener may have closed it at once.
+    // The listener may already have closed the socket.
     if (this.#state !== 'dialling') return;
     this.#handler = handler;
     this.#state = 'open';

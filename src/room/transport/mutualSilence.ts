@@ -14,7 +14,10 @@ export class MutualSilence {
   #firstSignalMs: number | null = null;
   #isConfirmed = false;
 
-  /** Signals that arrive together prove nothing, since keep-alives may be queued behind them. */
+  /**
+   * Whether the other tab has kept signalling for `UNHEARD_MS`. Signals that arrive in one burst
+   * prove nothing, because keep-alives may be queued behind them.
+   */
   get isConfirmed(): boolean {
     return this.#isConfirmed;
   }

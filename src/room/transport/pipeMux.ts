@@ -13,7 +13,7 @@ export interface PipeHeader {
   readonly to: number;
   /** The source sid, 0 for the page's own client, or {@link SEATLESS}. */
   readonly from: number;
-  /** The page opens it for a page of another origin. */
+  /** The page opens the pipe on behalf of a page from another origin. */
   readonly isGuest?: boolean;
 }
 
@@ -117,7 +117,8 @@ export class PipeMux {
     const handler = this.#pipes.get(id)?.handler;
     if (channel === null) handler?.take?.(null);
     if (channel === null || !(channel instanceof RTCDataChannel)) return;
-    // The pipe was refused or closed while its channel was on the way. Nobody else can tell the other tab.
+    // The pipe was refused or closed while its data channel was being transferred. Close the
+    // channel, because nothing else can notify the other tab.
     if (handler === undefined) channel.close();
     else handler?.take?.(channel);
   }

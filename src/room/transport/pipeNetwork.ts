@@ -23,7 +23,10 @@ import { type PipeHeader, SEATLESS, TRUSTED_SEATLESS } from './pipeMux.ts';
  */
 const LISTENER_WAIT_MS = 250;
 const MAX_BACKLOG_COUNT = 64;
-/** A guest has the host of the page that admitted it, and therefore its rights. */
+/**
+ * The address of a guest page. It has the same host as the page that admitted the guest, and
+ * therefore the same rights.
+ */
 const GUEST_ADDRESS = `${remoteOf(0)}:guest`;
 
 /** An incoming connection to a port that has no listener yet. */

@@ -14,7 +14,10 @@ import { TimedState } from './timedState.ts';
 const START_AFTER_MS = 700;
 /** Interval between the offers of one attempt, since signals can be lost. */
 const OFFER_AGAIN_MS = 10_000;
-/** A busy tab reads the offer late, and opens its WebSockets one by one. Starting over would put it at the end of that queue. */
+/**
+ * How often one attempt is offered. A busy tab reads the offer late, and opens its WebSockets one
+ * at a time. Starting a new attempt would put this link at the end of that queue.
+ */
 const OFFER_COUNT = 3;
 
 type State =

@@ -14,7 +14,10 @@ export interface NamedLink {
 }
 
 export class ReplacedLinks {
-  /** Maps each link to its missed ticks: those since its last keep-alive in which another link received one. */
+  /**
+   * Maps each link to its number of missed ticks: the ticks since its last keep-alive during which
+   * another link received a keep-alive.
+   */
   readonly #links = new Map<NamedLink, number>();
   /** The link to which each socket's last migration was started. */
   readonly #movedTo = new WeakMap<MigratablePipe, string>();
@@ -34,8 +37,9 @@ export class ReplacedLinks {
   moveSocketsTo({ id, link }: NamedLink): void {
     for (const old of this.#links.keys()) {
       for (const [number, { port, socket, isKnownToPeer }] of old.link.movable) {
-        // The new link can overtake the frame that opens the socket. The peer would refuse the move, and the socket would
-        // stay on the old link for good. So it waits for a later tick.
+        // The new link can overtake the frame that opens the socket. The peer would then refuse the
+        // migration, and the socket would stay on the old link permanently. So wait for a later
+        // tick.
         if (!isKnownToPeer) continue;
         if (this.#movedTo.get(socket) === id || !socket.canMove) continue;
         this.#movedTo.set(socket, id);
@@ -77,7 +81,8 @@ export class ReplacedLinks {
   closeUnusedAndDead(timeoutMs: number): void {
     for (const [old, count] of this.#links) {
       const missedCount = this.#isHeardElsewhere ? count + 1 : count;
-      // A paused tab may have missed the marker that completes a socket's move at its end.
+      // Keep a link with unacknowledged frames open. A paused tab may have missed the marker that
+      // completes a socket's migration.
       const isUnused = old.link.pipeCount === 0 && old.link.hasUnacknowledged !== true;
       if (isUnused || missedCount * TICK_MS >= timeoutMs) this.#close(old);
       else this.#links.set(old, missedCount);

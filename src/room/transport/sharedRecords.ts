@@ -12,7 +12,10 @@ const HEADER_BYTES = 1 + ID_BYTES + 2;
 const MAX_MESSAGE_BYTES = 16 * 1024;
 export const MAX_RECORD_BYTES = MAX_MESSAGE_BYTES - ADDRESS_BYTES - HEADER_BYTES;
 
-/** Each end sends `open`, and gets it back once both have. A frame is any number of `part` records and a `last` one. */
+/**
+ * Each end sends `open`, and receives `open` once both ends have sent it. A frame consists of any
+ * number of `part` records followed by a `last` record.
+ */
 const KINDS = ['open', 'part', 'last', 'close'] as const;
 
 export interface SharedRecord {

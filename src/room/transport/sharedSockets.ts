@@ -19,11 +19,14 @@ export class SharedSockets {
     string,
     { readonly handler: RelaySocketHandler; readonly parts: Uint8Array[] }
   >();
-  /** Sent at the end of the task. Until the connection is up, it holds only `open` and `close`. */
+  /**
+   * The records to send at the end of the current task. Until the connection is up, the queue holds
+   * only `open` and `close` records.
+   */
   #queued: SharedRecord[] = [];
   #send: ((message: Uint8Array<ArrayBuffer>) => void) | null = null;
 
-  /** Whether the room server is connected and supports this. */
+  /** Whether the room server is connected and supports shared sockets. */
   get isUp(): boolean {
     return this.#send !== null;
   }
@@ -32,7 +35,7 @@ export class SharedSockets {
     this.#sockets.set(link, { handler, parts: [] });
     this.#push({ kind: 'open', link });
     return {
-      // Only a link's events ask for this, and clients get none.
+      // Only a link's event stream reads `bufferedBytes`, and clients receive no events.
       bufferedBytes: 0,
       send: (frame) => {
         for (let at = 0; at < frame.length; at += MAX_RECORD_BYTES) {
