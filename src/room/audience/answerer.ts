@@ -29,11 +29,14 @@ const COUNTER_INTERVAL_MS = 1_000;
 export interface GivenAnswer {
   readonly question: string;
   readonly option: number;
-  /** The servers have acknowledged it, so it counts. */
+  /** The servers have acknowledged the answer, so it counts. */
   readonly isStored?: boolean | undefined;
 }
 
-/** `unconfirmed`: no server has acknowledged it yet. `full` and `refused`: the leader has not taken it. */
+/**
+ * `unconfirmed`: no server has acknowledged the answer yet. `full` and `refused`: the leader has
+ * not accepted the answer.
+ */
 export type AnswerState = 'unconfirmed' | 'stored' | 'full' | 'refused';
 
 export interface OwnAnswer {
@@ -92,7 +95,10 @@ export class Answerer {
     ];
   }
 
-  /** Null until a question is asked, once it is cleared, and from the first suggestion after its verdict. */
+  /**
+   * Null until a question is asked, and after it is cleared. Also null once the question has an
+   * outcome and the demo has moved on to the next suggestion.
+   */
   get question(): PollQuestion | null {
     return this.#question?.outcome && this.#questionZxid < this.#stepZxid ? null : this.#question;
   }
@@ -154,7 +160,10 @@ export class Answerer {
     this.#changed();
   }
 
-  /** Each write requires that version of the question, so that none is acknowledged after the last count has begun. */
+  /**
+   * Stores the answer. Each write checks the question's `version`, so that no answer is
+   * acknowledged after the final count has started.
+   */
   async #put(question: PollQuestion, version: number, text: string): Promise<WriteResult> {
     const name = bytesToHex(deriveSecret(this.#secret, `answer ${question.id}`, 16));
     const credential = `${name}:${bytesToHex(deriveSecret(this.#secret, `sign ${question.id}`, 16))}`;
@@ -168,7 +177,7 @@ export class Answerer {
         if (await this.#isFull(question)) return 'full';
         const receipt = Op.create(path + RECEIPT_SUFFIX, '', { mode: CreateMode.EPHEMERAL, acl });
         const created = this.#zk.multi([check, receipt, Op.create(path, text, { acl })]);
-        // Another tab of this browser may have been faster.
+        // Another tab of this browser may have created the answer first.
         if (await succeeds(created, ErrorCode.NodeExists)) return 'stored';
       }
       if (stored !== text) await this.#zk.multi([check, Op.setData(path, text)]);
@@ -180,7 +189,10 @@ export class Answerer {
     }
   }
 
-  /** Null if this device has no answer yet. A refused write would tell that too, but appear in every log. */
+  /**
+   * Reads this device's answer, or returns null if it has none. A failed write would reveal the
+   * same, but would appear in every server's log.
+   */
   async #read(path: string): Promise<string | null> {
     // This server may lack an earlier write whose reply was lost.
     await this.#zk.sync(path);

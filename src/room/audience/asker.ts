@@ -30,7 +30,10 @@ export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter
 /** A poll is open, or another page has changed the question since this page last read it. */
 export class PollConflictError extends Error {}
 
-/** The other pages settle a question only if the leader's page has not, and one after the other. */
+/**
+ * The leader's page settles a question first. The other pages wait for this delay, staggered by
+ * sid, and settle the question only if it is still open.
+ */
 const FALLBACK_DELAY_MS = 2_000;
 const FALLBACK_STEP_MS = 250;
 const FALLBACK_STEP_COUNT = 16;
@@ -53,14 +56,17 @@ export class Asker {
   #tally: AnswerTally | null = null;
   /** The latest leaders, oldest first. Another election can end before a question is settled. */
   #leaders: readonly { readonly sid: number; readonly epoch: number }[] = [];
-  /** How long this page leaves it to others to settle a question about that leader. */
+  /** How long this page waits for another page to settle a question about the latest leader. */
   #delayMs = 0;
   #fallback: Timer | null = null;
   /** The question that this page is settling or has settled. Its znode is read again only afterwards. */
   #settledId: string | null = null;
-  /** An open question of the room that this one was restored from. Its answers are unreadable with our secret. */
+  /**
+   * An open question inherited from the room that this room was restored from. Our secret cannot
+   * read its answers.
+   */
   #inherited: PollQuestion | null = null;
-  /** Of the question's znode, or -1 if it does not exist. */
+  /** The version of the question's znode, or -1 if the znode does not exist. */
   #version = -1;
 
   /**
@@ -112,7 +118,7 @@ export class Asker {
 
   /** @throws PollConflictError instead of replacing an open poll, or a question that this page has not seen */
   async ask(draft: QuestionDraft): Promise<void> {
-    // Unlike `loaded`, this fails if the session ends.
+    // Unlike `loaded`, `open` rejects if the session ends.
     await Promise.all([this.loaded, this.open()]);
     if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
     await this.#publish(this.#createQuestion(draft)).catch((error: unknown) => {
@@ -123,11 +129,12 @@ export class Asker {
   }
 
   /**
-   * Closes the question. If several pages do so, the first one wins. The first write shuts the phones out, so that the
-   * count has every answer that was acknowledged.
+   * Closes the question. If several pages try, the first page wins. The first write blocks further
+   * answers, so that the final count includes every acknowledged answer.
    */
   async settle(right: number | null): Promise<void> {
-    // The version must be this question's, because another one may replace it while the answers are read.
+    // Capture the question and its version now, because another question may replace it while the
+    // answers are being read.
     const [question, tally] = [this.question, this.#tally];
     if (question === null || tally === null) return;
     const closing = question.closing ?? { right };
@@ -151,13 +158,16 @@ export class Asker {
     await deleteEndedAnswers(this.#zk).catch(ignoreKeeperError);
   }
 
-  /** Removes the question from every page, unless another has replaced it. */
+  /** Removes the question from every page, unless another question has replaced it. */
   async clear(): Promise<void> {
     if (this.question === null) return;
     await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
   }
 
-  /** Deletes the polls' znodes, with the counter. Resolves with what must remain. */
+  /**
+   * Deletes the polls' znodes, including the counter. Resolves with the top znodes that could not
+   * be deleted.
+   */
   async remove(): Promise<readonly Leftover[]> {
     await this.#authenticated;
     return deletePolls(this.#zk, this.#reader);
@@ -193,7 +203,7 @@ export class Asker {
     if (question === null || question.outcome !== null || this.#settledId === question.id) return;
     const decision = this.#findDecision(question);
     if (decision === null) return;
-    // The page that started to close it normally finishes too.
+    // If a page has started to close the question, give that page time to finish.
     const delayMs = Math.max(this.#delayMs, question.closing === null ? 0 : FALLBACK_DELAY_MS);
     if (delayMs > 0 && !hasWaited) {
       this.#fallback ??= this.#clock.after(delayMs, () => {
@@ -206,13 +216,19 @@ export class Asker {
     await this.settle(decision.right).catch(ignoreKeeperError);
   }
 
-  /** Does the work that a lost connection may have interrupted. Another page may be faster. */
+  /**
+   * Resumes the work that a lost connection may have interrupted. Another page may complete it
+   * first.
+   */
   #resume(): void {
     void this.#settleIfDecided();
     if (this.#inherited !== null) this.#replace(this.#inherited).catch(ignoreKeeperError);
   }
 
-  /** Asks an inherited question again, unless it was about to end, or about the old room's election. */
+  /**
+   * Asks an inherited question again. Clears it instead if it was closing, or if it was about an
+   * election in the old room.
+   */
   async #replace(inherited: PollQuestion): Promise<void> {
     if (inherited.leaderAfter === null && inherited.closing === null)
       await this.#publish({ ...this.#createQuestion(inherited), isRepeated: true });
@@ -232,7 +248,8 @@ export class Asker {
     if (question !== null && question.outcome === null && this.#tally === null) {
       this.#tally = new AnswerTally(this.#zk, this.#clock, question, {
         changed: this.#changed,
-        // The question is written too, so that the phones answer again.
+        // Recreate the answers' parent. The question is rewritten too, so that the phones send
+        // their answers again.
         missing: () => {
           if (this.question?.closing === null) this.#publish(question).catch(ignoreKeeperError);
         },

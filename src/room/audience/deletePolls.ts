@@ -9,9 +9,13 @@ import { answersPath, readQuestion } from './question.ts';
 const FIRST_FORMAT_PATH = '/hall';
 const OWN_CHILD = /^(question|counter|answers-[0-9a-f]{32})$/;
 
-/** Also deletes those that an interrupted page has left behind. */
+/**
+ * Deletes the answers of all finished polls, including answers that an interrupted page has left
+ * behind.
+ */
 export async function deleteEndedAnswers(zk: ZooKeeper): Promise<void> {
-  // In this order, because another page may ask a question in between.
+  // List the children before reading the question, because another page may ask a new question
+  // between the two reads.
   const { children } = await zk.getChildren(AUDIENCE_PATH);
   const { data } = await zk.getData(QUESTION_PATH);
   const latest = readQuestion(new TextDecoder().decode(data ?? new Uint8Array()));
@@ -36,7 +40,7 @@ async function deleteFirstFormat(zk: ZooKeeper, speaker: string): Promise<readon
   const { acl } = await zk.getACL(FIRST_FORMAT_PATH);
   const users = acl?.map(({ id }) => id.id) ?? [];
   if (users.includes(speaker)) return deleteTop(zk, FIRST_FORMAT_PATH);
-  // Without any speaker in its ACL, it is a user's own znode.
+  // If the ACL names no speaker, the znode belongs to a user.
   return users.some((user) => user.startsWith('speaker:'))
     ? [{ path: FIRST_FORMAT_PATH, cause: 'otherRoom' }]
     : [];

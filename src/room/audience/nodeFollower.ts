@@ -11,9 +11,9 @@ const RETRY_MS = 500;
 export interface WatchedZnode {
   readonly text: string;
   readonly version: number;
-  /** Tells it from an earlier znode with the same path. */
+  /** Distinguishes this znode from an earlier znode with the same path. */
   readonly czxid: bigint;
-  /** Orders its last change among those of other znodes. */
+  /** Orders this znode's last change relative to the changes of other znodes. */
   readonly mzxid: bigint;
 }
 

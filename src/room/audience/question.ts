@@ -22,7 +22,7 @@ import { ANSWERS_PREFIX } from '../../events/recording/index.ts';
 /** The data of the polls' top znode. The number is the version of their format. */
 export const POLLS_MARK = 'Tabkeeper polls 2';
 
-/** Answers and receipts of one poll, which is enough for 1,000 phones. */
+/** Maximum number of answers and receipts in one poll, which is enough for 1,000 phones. */
 export const MAX_CHILD_COUNT = 2_000;
 export const MAX_OPTION_COUNT = 7;
 /** Maximum length of a question or an option, so that it fits on a phone. */
@@ -38,11 +38,14 @@ export interface PollQuestion {
   readonly reader: string;
   /** Set if the question asks which server will lead after `epoch`. `sids` holds the server id for each option. */
   readonly leaderAfter: { readonly epoch: number; readonly sids: readonly number[] } | null;
-  /** It was open in the room that this one was restored from, and is asked again without those answers. */
+  /**
+   * The question was open in the room that this room was restored from. It is being asked again,
+   * without the old answers.
+   */
   readonly isRepeated?: boolean | undefined;
   /** Set while the answers are counted for the last time. Phones can no longer answer then. */
   readonly closing: Pick<PollOutcome, 'right'> | null;
-  /** Null until that count is done. */
+  /** Null until the final count is complete. */
   readonly outcome: PollOutcome | null;
 }
 
@@ -60,8 +63,9 @@ export const answersPath = ({ id }: Pick<PollQuestion, 'id'>): string => ANSWERS
 export const ANSWER_NAME = /^[0-9a-f]{32}$/;
 
 /**
- * An answer is persistent, so that it outlives its session, and therefore has no owner. It is created together with
- * an ephemeral sibling, its receipt, which has this suffix. That shows the leader that the session has answered.
+ * An answer is persistent so that it outlives its session, and therefore has no owner. It is
+ * created together with a receipt: an ephemeral sibling with this suffix. The receipt shows the
+ * leader that the session has answered.
  */
 export const RECEIPT_SUFFIX = '-receipt';
 

@@ -121,7 +121,10 @@ export class AnswerTally {
 
 const UNREADABLE: ReadonlySet<number> = new Set([ErrorCode.NoNode, ErrorCode.NoAuth]);
 
-/** For work that is repeated anyway: after a reconnect, or by the new session's `Asker`. */
+/**
+ * Ignores a ZooKeeper error in work that will be repeated anyway, either after a reconnect or by
+ * the new session's `Asker`.
+ */
 export function ignoreKeeperError(error: unknown): void {
   if (!(error instanceof KeeperError)) throw error;
 }

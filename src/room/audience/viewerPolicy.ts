@@ -1,4 +1,7 @@
-/** Enforces "Viewers cannot edit", and who may change what of a poll, on the leader. Pure. */
+/**
+ * The leader's write policy. Enforces "Viewers cannot edit", and who may change each part of a
+ * poll. Pure.
+ */
 
 import type { WriteFacts, WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
@@ -12,7 +15,10 @@ import { ANSWER_NAME, MAX_CHILD_COUNT, RECEIPT_SUFFIX } from './question.ts';
 /** The source id of a server's own page. */
 const OWN_PAGE = 0;
 const IN_POLL = new RegExp(`^(${ANSWERS_PREFIX}[0-9a-f]{32})/(.*)$`, 's');
-/** An answer is the number of an option, and the counter has no data. Neither is a place for a message to the screen. */
+/**
+ * An answer is the index of an option, and the counter has no data. The limit keeps viewers from
+ * using either to put a message on the screen.
+ */
 const MAX_DATA_BYTES = 1;
 /** An answer's ACL names its author and the speaker. */
 const MAX_ACL_COUNT = 2;
@@ -27,7 +33,7 @@ const DIGEST_ID = /^(speaker|[0-9a-f]{32}):[A-Za-z0-9+/]{27}=$/;
 export const createViewerPolicy =
   (readRights: () => WriteRights | null): WritePolicy =>
   ({ learner, client }, write, facts) => {
-    // This holds for editors too, because the count relies on it.
+    // This check applies to editors too, because the tally relies on one answer per session.
     if (write.op === 'create' && IN_POLL.test(write.path)) return isFirstAnswer(write, facts);
     const rights = readRights();
     if (rights === null || isAudienceUpdate(write) || isDemoWrite(write, facts)) return true;
@@ -42,7 +48,10 @@ const isAudienceUpdate = ({ op, path, data }: ZnodeWrite): boolean =>
   (data?.length ?? 0) <= MAX_DATA_BYTES &&
   (path === COUNTER_PATH || IN_POLL.test(path));
 
-/** A session gets one receipt in a poll, which it cannot delete, and may create only the answer of that name. */
+/**
+ * A session may create one receipt per poll, which it cannot delete. It may then create only the
+ * answer that matches the receipt's name.
+ */
 function isFirstAnswer({ path, data, flags, acl }: ZnodeWrite, facts: WriteFacts): boolean {
   const [, parent = '', name = ''] = IN_POLL.exec(path) ?? [];
   const isSmall =
