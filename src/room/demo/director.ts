@@ -19,7 +19,7 @@ import {
 import { decodeText, DEMO_MARK, readStep } from './layout.ts';
 import { type DemoSnapshot, readSnapshot } from './snapshot.ts';
 
-/** How long workers and phones get to leave. One that is cut off never does. */
+/** How long to wait for workers and phones to leave. A client that is cut off never leaves. */
 const LEAVE_TIMEOUT_MS = 3_000;
 
 /** Does nothing if the demo exists. Rejects if the user has a znode of that name. */
@@ -58,7 +58,7 @@ export class Director {
   #zk: ZooKeeper;
   /** Requests that wait for the next session. */
   #waiting: (() => void)[] = [];
-  /** What is due unless the state changes first. */
+  /** The scheduled work, which is cancelled if the demo's state changes first. */
   #due: { readonly subject: string; readonly timer: Timer } | null = null;
 
   constructor(world: DirectorWorld) {
@@ -86,8 +86,8 @@ export class Director {
   }
 
   /**
-   * Resolves with whether this call made the change, so that of two pages only one carries out a suggestion. After a
-   * lost reply that is unknown, and the result is false.
+   * Resolves with whether this call changed the step, so that only one of two competing pages
+   * carries out a suggestion. If a reply was lost, the outcome is unknown and the result is false.
    */
   async moveStep(from: number, to: number): Promise<boolean> {
     let hasMoved = false;
@@ -106,7 +106,7 @@ export class Director {
     return this.#request((zk) => zk.delete(path).catch(nullOn(ErrorCode.NoNode)));
   }
 
-  /** Ends the workers. Any page then removes the znodes, so this one may close. */
+  /** Stops the workers. Any page then removes the demo's znodes, so this page may close. */
   stop(): Promise<void> {
     return this.#request((zk) => zk.delete(DEMO_PATH + COLOUR).catch(nullOn(ErrorCode.NoNode)));
   }
@@ -117,7 +117,10 @@ export class Director {
     for (const resume of this.#waiting.splice(0)) resume();
   }
 
-  /** Without a quorum the session is replaced, so a request may have to wait for several. */
+  /**
+   * Sends a request, and repeats it in the next session if the session expires. Without a quorum,
+   * the session may be replaced several times.
+   */
   async #request(send: (zk: ZooKeeper) => Promise<unknown>): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
@@ -156,14 +159,19 @@ export class Director {
   }
 }
 
-/** Another page may be faster, or the demo may have been stopped. */
+/**
+ * Creates the microphone's znode, unless another page has already done so or the demo has been
+ * stopped.
+ */
 async function addMicrophone(zk: ZooKeeper): Promise<void> {
   await zk
     .multi([Op.check(DEMO_PATH + COLOUR, -1), Op.create(DEMO_PATH + MICROPHONE, '')])
     .catch(nullOn(ErrorCode.NodeExists, ErrorCode.NoNode));
 }
 
-/** One transaction, so that it fails as a whole if the demo has been started again. */
+/**
+ * Deletes the demo in one transaction, so that nothing is deleted if the demo has been restarted.
+ */
 async function removeDemo(zk: ZooKeeper): Promise<void> {
   for (;;) {
     const paths = [DEMO_PATH];

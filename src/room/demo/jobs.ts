@@ -19,7 +19,9 @@ export interface Jobs {
 export interface Acknowledgement {
   readonly worker: string;
   readonly job: number;
-  /** From {@link identifyCounter}, since a restarted demo counts from 1 again. */
+  /**
+   * The id from {@link identifyCounter}. It is needed because a restarted demo counts from 1 again.
+   */
   readonly counter: string;
 }
 
@@ -27,10 +29,13 @@ export type JobProblem = 'lost' | 'repeated';
 
 export const NO_JOBS: Jobs = { done: 0, last: {} };
 
-/** A room whose data was deleted uses zxids again. */
+/**
+ * Identifies one counter znode. The id includes `ctime`, because a room whose data was deleted
+ * reuses zxids.
+ */
 export const identifyCounter = ({ czxid, ctime }: Stat): string => `${czxid}/${ctime}`;
 
-/** Anything else that is written over the counter reads as no jobs, which {@link findJobProblem} reports. */
+/** Invalid data in the counter is read as zero jobs, which {@link findJobProblem} then reports. */
 export function readJobs({ data, stat }: GetDataResponse): Jobs {
   const json = tryParseJson(decodeText(data));
   if (!isObject(json)) return NO_JOBS;
@@ -55,9 +60,10 @@ export function findJobProblem(
     ({ worker, job, counter }) =>
       counter === identifyCounter(stored.stat) && Number(last[worker] ?? 0) < job,
   );
-  // If the count has reached that number all the same, another worker has done the job again.
+  // An acknowledged job is missing. If the count has nevertheless reached that job's number,
+  // another worker has repeated the job.
   if (missing !== undefined) return done < missing.job ? 'lost' : 'repeated';
-  // Each job is one write, and the servers count the writes.
+  // Each job is one write, so the count must match the znode's version.
   const expected = imported + stored.stat.version;
   if (done === expected) return null;
   return done < expected ? 'repeated' : 'lost';

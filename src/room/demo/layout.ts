@@ -1,6 +1,9 @@
 /** The demo's data and names. Its clients use {@link DEMO_PATH} as their chroot, so they cannot recreate it. Pure. */
 
-/** The data of {@link DEMO_PATH}, which tells the demo from a user's own znode. The number is the format's version. */
+/**
+ * The data of {@link DEMO_PATH}, which distinguishes the demo from a user's own znode. The number
+ * is the format's version.
+ */
 export const DEMO_MARK = 'Tabkeeper demo 1';
 /** The shortest time between a page's reads of {@link DEMO_PATH}. A user's own znode of that name may change often. */
 export const DEMO_READ_INTERVAL_MS = 500;

@@ -13,7 +13,10 @@ import { MICROPHONE } from '../../events/recording/index.ts';
 
 /** How long a phone keeps the microphone if others are waiting. */
 export const TURN_MS = 5_000;
-/** A phone recounts after this time for each phone ahead, so a long queue is rarely read. */
+/**
+ * A waiting phone rereads the queue after this delay multiplied by the number of phones ahead, so a
+ * long queue is rarely read.
+ */
 const RECOUNT_MS = 1_000;
 const QUEUE: Queue = { path: MICROPHONE, kind: 'lock-' };
 
@@ -57,7 +60,8 @@ export class Turn {
         const { children } = await retry(() => zk.getChildren(MICROPHONE, notify));
         if (children.length > 1) return 'timeUp';
       }
-      // Each watches the phone ahead, so that a release wakes only one. The holder watches its own znode.
+      // Each phone watches the phone ahead of it, so that a release wakes only one phone. The
+      // holder watches its own znode.
       const watched = contenders[aheadCount - 1] ?? znode;
       if ((await retry(() => zk.getData(watched, notify)).catch(nullOn(ErrorCode.NoNode))) === null)
         continue;

@@ -47,7 +47,7 @@ export class Participant {
     void this.#runSessions();
   }
 
-  /** Null until a server has opened it. */
+  /** Null until a server has opened the session. */
   get session(): Session | null {
     const session = this.#zk?.session ?? null;
     return session?.sessionId === 0n ? null : session;

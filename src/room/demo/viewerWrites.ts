@@ -1,4 +1,7 @@
-/** The writes with which a viewer takes part in the demo. None can carry a message to the screen. Pure. */
+/**
+ * The writes that a viewer needs to take part in the demo. None of these writes can put a message
+ * on the screen. Pure.
+ */
 
 import type { WriteFacts, ZnodeWrite } from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
@@ -19,7 +22,8 @@ export function isDemoWrite(
   if (!isMicrophone && parent !== DEMO_PATH + WORKERS) return false;
   if (decodeText(facts.dataOf(DEMO_PATH)) !== DEMO_MARK) return false;
   const own = facts.ownEphemerals();
-  // A turn that the host has just skipped is gone, so deleting it fails with NoNode.
+  // The host may have just skipped the turn and deleted its znode. Allow the delete, which then
+  // fails with NoNode.
   if (op === 'delete') return own.has(path) || (isMicrophone && !facts.exists(path));
   const isNamed = isMicrophone
     ? flags === CreateMode.EPHEMERAL_SEQUENTIAL && LOCK_NAME.test(name)

@@ -27,7 +27,10 @@ export interface Worker {
   readonly fail: (error: unknown) => void;
 }
 
-/** Each worker's latest job, stored outside the ensemble. A restored backup would take a copy in a znode back too. */
+/**
+ * Each worker's latest job, stored outside the ensemble. A copy in a znode would be rolled back too
+ * when a backup is restored.
+ */
 export interface AcknowledgementStore {
   read(): readonly Acknowledgement[];
   save(latest: Acknowledgement): void;
@@ -52,7 +55,8 @@ export function startWorker(world: WorkerWorld): Participant {
   let known: readonly Acknowledgement[] = [];
 
   function open(): ZooKeeper {
-    // Opening a session is a write, so its server then has every job that was acknowledged before.
+    // Read the acknowledgements before opening the session. Opening a session is a write, so the
+    // session's server then has every job that was acknowledged earlier.
     known = acknowledgements.read();
     return world.open();
   }
@@ -110,7 +114,10 @@ export function startWorker(world: WorkerWorld): Participant {
   return new Participant({ ...world, open, run });
 }
 
-/** Closing the leader's tab also ends its worker. If that held the lock, the election would seem to have moved it. */
+/**
+ * Lets another worker take the lock first. Closing the leader's tab also stops its worker, and if
+ * that worker held the lock, the election would appear to have moved the lock.
+ */
 async function waitForContender(zk: ZooKeeper, clock: Clock): Promise<void> {
   const wakeup = new Wakeup();
   const { children } = await retry(() => zk.getChildren(LOCK, wakeup.notify));
@@ -120,7 +127,10 @@ async function waitForContender(zk: ZooKeeper, clock: Clock): Promise<void> {
   timer.cancel();
 }
 
-/** A reloaded tab finds the entry of its previous worker. Only it can tell the pages that that worker is gone. */
+/**
+ * Marks the entry of the worker that this tab ran before a reload. Only this tab can notify the
+ * other pages that the previous worker is gone.
+ */
 async function markAbandoned(zk: ZooKeeper, entry: string, home: number): Promise<void> {
   const found = await zk.getData(entry).catch(nullOn(ErrorCode.NoNode));
   if (found === null) return;
