@@ -1,4 +1,7 @@
-/** Which secret an address without one stands for. It gives this browser the rights that it has stored. Pure. */
+/**
+ * Finds the secret for a room URL that contains none, so that this browser gets the rights that it
+ * has stored. Pure.
+ */
 
 import { toBase64Url } from './encoding.ts';
 import { readRoomLink, type RoomSecret } from './roomLink.ts';
@@ -6,8 +9,8 @@ import type { Visit } from './visits.ts';
 import { votingSecret } from './votingRight.ts';
 
 /**
- * `right` is that of the link that the tab was opened with. With `&observer`, an address is a watch-only link in the host's
- * browser too, unless the tab was opened with a secret.
+ * `right` is the right of the invite link that the tab was opened with. A URL with `&observer` is
+ * watch-only even in the host's browser, unless the tab was opened with a secret.
  */
 export function findOwnSecret(
   visit: Visit | null,
@@ -19,7 +22,9 @@ export function findOwnSecret(
   return right === 'vote' ? votingSecret(secret) : secret;
 }
 
-/** Whether the visit has this secret, or the one that it is derived from. */
+/**
+ * Whether the visit's link contains this secret, or the control secret from which it is derived.
+ */
 export function hasSecret(visit: Visit | null, { right, seed }: RoomSecret): boolean {
   const own = findOwnSecret(visit, false, right);
   return own?.right === right && toBase64Url(own.seed) === toBase64Url(seed);

@@ -98,10 +98,13 @@ export function readRoomLink(text: string): RoomLink | null {
   return parsed.kind === 'room' ? parsed.link : null;
 }
 
-/** A voter's `sid` is a flaw as long as the secret is missing, so this reads the rest of such a link. */
+/**
+ * Parses a link without its `sid`. A voter's `sid` would make the link invalid as long as the
+ * secret is missing.
+ */
 export const readSeatlessLink = (text: string): RoomLink | null => readRoomLink(removeSid(text));
 
-/** These two keep the rest of the text as it is, even if it has flaws. */
+/** `removeSid` and `removeSecret` leave the rest of the text unchanged, even if it has flaws. */
 export const removeSid = (text: string): string => text.replace(/&sid=\d*/, '');
 export const removeSecret = (text: string): string => text.replace(/&(?:control|vote)=[\w-]+/, '');
 
@@ -132,7 +135,10 @@ export function getRoomRight({ room, secret }: Pick<RoomLink, 'room' | 'secret'>
   return secret?.right ?? 'watch';
 }
 
-/** Whether it is what a page's address bar shows: it has neither a secret nor a guest's role, in a room with rights. */
+/**
+ * Whether the link is what a page's address bar shows: a link to a room with rights that has
+ * neither a secret nor a guest role.
+ */
 export const isBareAddress = (link: RoomLink): boolean =>
   getRoomRight(link) === 'watch' && !link.observer && !link.audience;
 

@@ -20,7 +20,7 @@ export function isVisit(value: unknown): value is Visit {
   const { url, lastVisitedMs, hasJoined }: Partial<Record<keyof Visit, unknown>> = Object(value);
   return (
     typeof url === 'string' &&
-    // The list of rooms links to it.
+    // The list of rooms links to this URL, so accept only HTTP(S).
     /^https?:\/\//.test(url) &&
     readRoomLink(url) !== null &&
     Number.isFinite(lastVisitedMs) &&
@@ -28,7 +28,10 @@ export function isVisit(value: unknown): value is Visit {
   );
 }
 
-/** Keeps the link with the most rights, so that trying an invite link or a mistyped one does not cost the host control. */
+/**
+ * Keeps the link with the most rights, so that the host does not lose control by trying a guest's
+ * invite link or a mistyped link.
+ */
 export function mergeVisits(known: Visit | null, visit: Visit): Visit {
   if (known === null) return visit;
   const [before, after] = [readRoomLink(known.url), readRoomLink(visit.url)];

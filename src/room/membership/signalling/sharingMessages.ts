@@ -79,7 +79,10 @@ export type SharingCommand =
   | { readonly kind: 'shareOnLan'; readonly address: string | null }
   | { readonly kind: 'setPublicUrl'; readonly url: string }
   | { readonly kind: 'checkPublicUrl' }
-  /** Answered at once. The status then shows the progress. It replaces a running tunnel only if that has a problem. */
+  /**
+   * The command is answered immediately, and the status then shows the progress. A running tunnel
+   * is replaced only if it has a problem.
+   */
   | { readonly kind: 'startTunnel' }
   | { readonly kind: 'stopTunnel' }
   | { readonly kind: 'stop' };
