@@ -9,7 +9,10 @@ import { SpanIndex } from './timeSearch.ts';
 
 const MEGABYTE = 1_000_000;
 const SHOWN_PATHS = 5;
-/** A smaller length starts with a zero byte, which rules out TLS and every text protocol. */
+/**
+ * A smaller request length starts with a zero byte, so it cannot be a misread TLS handshake or text
+ * protocol.
+ */
 const MAX_UNAMBIGUOUS_BYTES = 2 ** 24;
 
 export function diagnoseLargeRequests(log: MergedLog): readonly Cause[] {

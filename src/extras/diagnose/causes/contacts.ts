@@ -12,7 +12,7 @@ const ROLE_ENDS: ReadonlySet<LogEventType> = new Set([
   'leadershipEnded',
 ]);
 
-/** By `myid`. */
+/** Returns the time of each server's last contact, keyed by `myid`. */
 export function findLastContacts(log: MergedLog): ReadonlyMap<number | null, number> {
   const contacts = new Map<number | null, number>();
   const note = (myids: readonly (number | null)[], atMs: number): void => {
@@ -26,12 +26,14 @@ export function findLastContacts(log: MergedLog): ReadonlyMap<number | null, num
       note(listParties(each, log), atMs);
       if (event.type === 'upToDate' || event.type === 'established') servingSinceMs = atMs;
       else if (ROLE_ENDS.has(event.type)) servingSinceMs = Infinity;
-      // A new session has passed through its own server and the leader. It may have been on its way for a while, and
-      // a server that has just joined also commits old ones.
+      // A new session proves contact with the session's own server and with the leader. Date that
+      // contact earlier, because the request may have been delayed. Ignore sessions right after
+      // joining, because a server that has just joined also commits old sessions.
       const sentMs = atMs - log.syncLimitMs;
       if (event.type !== 'sessionOpened' || sentMs <= servingSinceMs) continue;
       const parties = [log.leaderOf(lane, atMs), Number(sidOfSession(event.sessionId))];
-      // A server's own log is better evidence.
+      // Infer contact only for servers without a log, because a server's own log is better
+      // evidence.
       note(
         parties.filter((myid) => myid !== null && log.laneOf(myid) === null),
         sentMs,
@@ -41,7 +43,10 @@ export function findLastContacts(log: MergedLog): ReadonlyMap<number | null, num
   return contacts;
 }
 
-/** An accepted connection does not count, because a frozen process or a proxy accepts one too. */
+/**
+ * Lists the servers that the entry shows to be in contact. An accepted connection does not count,
+ * because a frozen process or a proxy also accepts connections.
+ */
 function listParties(
   { lane, event, atMs }: Occurrence,
   log: MergedLog,
@@ -57,7 +62,8 @@ function listParties(
       return [lane.myid, log.leaderOf(lane, atMs)];
     case 'established':
       return [lane.myid, ...event.supporters.map(Number)];
-    // A handshake that fails has reached the server, and is a cause of its own.
+    // A failed handshake shows that a peer reached this server. The failure is reported as a
+    // separate cause.
     case 'failure':
       return event.id === 'quorumAuthentication' || FAILURES[event.id].kind === 'failedTls'
         ? [lane.myid]

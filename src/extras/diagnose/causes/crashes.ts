@@ -1,6 +1,6 @@
 /**
- * Finds Tabkeeper servers that were killed and started again. They log every requested stop, whereas Apache's log none,
- * so its restarts cannot be told from crashes. Pure.
+ * Finds Tabkeeper servers that were killed and restarted. Tabkeeper logs every requested stop.
+ * Apache ZooKeeper does not, so its restarts cannot be distinguished from crashes. Pure.
  */
 
 import type { Cause } from '../incident.ts';
@@ -17,7 +17,7 @@ interface Crash {
   readonly start: Occurrence;
 }
 
-/** One cause for each crash. Those in one of the `known` restart loops are left out. */
+/** Returns one cause for each crash, except for crashes within a `known` restart loop. */
 export function diagnoseCrashes(
   log: MergedLog,
   absences: readonly Absence[],
@@ -45,7 +45,8 @@ function findCrashes(lane: ServerLane, log: MergedLog): readonly Crash[] {
     const [start] = runs[at + 1] ?? [];
     const last = run.at(-1);
     if (start === undefined || last === undefined || run.some(isLoggedEnd)) return [];
-    // A server handles signals only once it runs. Only Tabkeeper's lines have an `original`.
+    // Consider only Tabkeeper processes that finished starting, because a server handles signals
+    // only once it is running. Only Tabkeeper's lines have an `original`.
     if (!run.some((each) => isRunning(each) && each.fact.original !== undefined)) return [];
     // A start may have failed because the earlier process was still running.
     const outcome = runs[at + 1]?.find((each) => isRunning(each) || isLoggedEnd(each));
@@ -84,7 +85,10 @@ function causeOf({ last, start }: Crash, absence: Absence | undefined): Cause {
   };
 }
 
-/** Whether a file starts in this period, by the server's own clock, without overlapping an earlier one. */
+/**
+ * Whether lines may be missing: a log file starts in this period, on the server's own clock, and
+ * does not overlap the previous file.
+ */
 const hasGap = ({ parts }: ServerLane, fromMs: number, toMs: number): boolean =>
   parts.some(
     ({ source: { firstMs } }, at) =>

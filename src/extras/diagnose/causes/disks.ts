@@ -19,7 +19,10 @@ import { between, firstBetween, findLastAtOrBefore } from './timeSearch.ts';
 const MANY_SLOW_FLUSHES = 3;
 /** Slow flushes closer together than this form one episode. */
 const BURST_GAP_MS = 5 * 60_000;
-/** A flush that lasts about as long as a silence was delayed by the same pause. */
+/**
+ * A flush that lasts about as long as a silence in the log was delayed by the same pause that
+ * caused the silence.
+ */
 const SAME_PAUSE_FRACTION = 0.8;
 const STAGES: ReadonlySet<LogEventType> = new Set(['started', 'upToDate', 'established']);
 /** Number of messages that peers must receive from a silent server to prove that it was running. */

@@ -108,7 +108,8 @@ const COLLECT: Readonly<Partial<Record<CauseKind, string>>> = {
 
 export function findCauses(log: MergedLog): Finding {
   const { served, outages: all } = computeAvailability(log);
-  // A removed server need not serve. One that never joined has an outage like any other.
+  // Ignore the outage of a removed server, which need not serve. A server that never joined still
+  // counts as having an outage.
   const outages = all.filter(
     ({ lane, end, toMs }) =>
       end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
@@ -134,15 +135,17 @@ export function findCauses(log: MergedLog): Finding {
     ...diagnoseRestartLoops(log, ofServers()),
     ...diagnoseStoppedServers(log, new Maintenance(log, outages, []), ofServers()),
   );
-  // The stops that are now reported account for their own lost connections.
+  // Rebuild `Maintenance` with the stops found above, because those stops explain their own lost
+  // connections.
   const maintenance = new Maintenance(log, outages, found);
   const crashes = diagnoseCrashes(log, absences, found);
   found.push(...diagnoseUnreachablePeers(log, outages, maintenance, [...ofServers(), ...crashes]));
-  // A refused login explains a server without a leader, but not one that has stopped.
+  // A refused login explains why a server has no leader, but not why a server has stopped.
   const explainsOutage = (cause: Diagnosis): boolean =>
     SERVER_KINDS.includes(cause.kind) || (isRefusal(cause) && cause.certainty !== 'possible');
   found.push(...diagnoseMissingQuorums(log, outages, found.filter(explainsOutage)));
-  // A server may have been killed to end an outage, so its crash does not explain one.
+  // Add the crashes only at this point. A server may have been killed to end an outage, so its
+  // crash does not explain the outage.
   found.push(...crashes);
   const signs = findUnexplained(log, maintenance, found.filter(explainsOutage));
   const unclear = signs
@@ -300,7 +303,10 @@ function adviceFor(causes: readonly Cause[], log: MergedLog): readonly string[] 
   return [...kinds].flatMap((kind) => COLLECT[kind] ?? []);
 }
 
-/** A likely cause comes before a certain one only if it took a server out of service and the other did not. */
+/**
+ * Orders the causes. A likely cause ranks above a certain cause only if the likely cause took a
+ * server out of service and the certain cause did not.
+ */
 function byCertaintyAndEffect(
   log: MergedLog,
   { outages }: Availability,

@@ -1,6 +1,6 @@
 /**
- * Weighs guesses against logged reasons. If a log says why two servers do not get together, a guess about the same two,
- * such as a proxy or a blocked port, is only `possible`. Pure.
+ * Weighs guesses against logged reasons. If a log says why two servers cannot connect, a guess
+ * about the same two servers, such as a proxy or a blocked port, is only `possible`. Pure.
  */
 
 import type { Cause, Span } from '../incident.ts';
@@ -15,13 +15,19 @@ import { firstBetween, SpanIndex } from './timeSearch.ts';
 
 /** A cause with what is needed to rank it. */
 export interface Diagnosis extends Cause {
-  /** Set if it is about connections between servers: the entries that it rests on, in order of time. */
+  /**
+   * For a cause about connections between servers, the log entries that support the cause, in order
+   * of time.
+   */
   readonly peerEntries?: readonly Occurrence[];
-  /** It is a guess, and a logged reason explains the same entries. */
+  /** The cause is a guess, and a logged reason explains the same entries. */
   readonly isOutweighed?: true;
 }
 
-/** A refusal explains a timeout up to this much later. It covers `initLimit`, and the minute in which lines are suppressed. */
+/**
+ * A refusal explains a timeout up to this much later. The period covers `initLimit`, and the minute
+ * during which repeated lines are suppressed.
+ */
 export const REFUSAL_EFFECT_MS = 90_000;
 /** The two ends of a connection log its failure this close together. */
 const SAME_FAILURE_MS = 5_000;
@@ -46,7 +52,8 @@ export function weighGuesses(
   return found.map((cause) => {
     if (cause.basis !== 'guess') return cause;
     const reasons = (cause.peerEntries ?? []).map((each) =>
-      // A health check repeats its line for ever, and says nothing about a connection that never opened.
+      // A health check causes refusals indefinitely, so such refusals do not explain a connection
+      // that never opened.
       cause.kind === 'unreachablePeer' && !wasAccepted(each) && !refusals.isBeforePeerListened(each)
         ? firmRefusals.findExplaining(each)
         : refusals.findExplaining(each),
@@ -69,7 +76,10 @@ const wasAccepted = ({ event }: Occurrence): boolean =>
 class Refusals {
   readonly #log: MergedLog;
   readonly #outages: ReadonlyMap<ServerLane, SpanIndex<Outage>>;
-  /** By `keyOf` a server that took part, with the other one and without it. In order of time. */
+  /**
+   * The refusals in order of time. Each is indexed under `keyOf` for each server involved, both
+   * with the other server and with a null peer.
+   */
   readonly #byParties = new Map<string, Occurrence[]>();
 
   constructor(entries: readonly Occurrence[], log: MergedLog, outages: readonly Outage[]) {
@@ -99,7 +109,10 @@ class Refusals {
     return firstBetween(this.#byParties.get(keyOf(entry.lane.server, peer)) ?? [], fromMs, toMs);
   }
 
-  /** Whether the peer's host answered this dial, and its server was only about to start its first election. */
+  /**
+   * Whether the peer's host refused this dial only because the peer was starting up and had not yet
+   * started its first election.
+   */
   isBeforePeerListened(dial: Occurrence): boolean {
     const { event, atMs } = dial;
     if (event.type !== 'notReached' || !CLOSED_PORT.test(event.reason)) return false;
@@ -109,7 +122,10 @@ class Refusals {
     return looking === undefined || atMs <= looking.atMs;
   }
 
-  /** Most refusals name only an address. The refused server is then among those that were running without a leader. */
+  /**
+   * Lists the servers that may have been refused. Most refusals name only an address, in which case
+   * every other server that had an outage at that time is a candidate.
+   */
   #listRefused(refusal: Occurrence): readonly number[] {
     const { lane, atMs } = refusal;
     const named = findNamedPeer(refusal, this.#log);
@@ -121,7 +137,11 @@ class Refusals {
     );
   }
 
-  /** A refusal accounts for the whole outage. A peer that had not started yet can only be refused once it has. */
+  /**
+   * Returns the period in which a refusal explains this entry. It spans the server's whole outage.
+   * It also spans the peer's upcoming start-up, because a peer can be refused only after it has
+   * started.
+   */
   #findPeriod({ lane, atMs }: Occurrence, peer: number | null): Span {
     const own = this.#outages.get(lane)?.find(atMs);
     const startUp = peer === null ? undefined : this.#findStartUp(peer, atMs);

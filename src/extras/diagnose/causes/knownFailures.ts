@@ -88,12 +88,18 @@ export function diagnoseKnownFailures(
   });
 }
 
-/** Whether none of the entries repeats or falls into an outage. A refused peer's outage is in another server's log. */
+/**
+ * Whether none of the entries repeats or falls within an outage. The outages of all servers count,
+ * because a refused peer's outage appears in another server's log.
+ */
 const isIsolated = (entries: readonly Occurrence[], downtime: SpanIndex): boolean =>
   findUnrepeated(entries).length === entries.length &&
   !entries.some(({ atMs }) => downtime.overlaps(atMs - SAME_FAILURE_MS, atMs + SAME_FAILURE_MS));
 
-/** Whether what reads like a failed start ended a process that had served clients. */
+/**
+ * Whether an entry that looks like a failed start is actually the exit of a process that had
+ * already served clients.
+ */
 function isLaterExit(
   { event, fact, lane, atMs }: OccurrenceOf<'failure'>,
   log: MergedLog,
@@ -105,7 +111,10 @@ function isLaterExit(
   );
 }
 
-/** With a low `snapCount`, the next snapshot is due before even a fast disk has written the last. */
+/**
+ * Whether a skipped snapshot is harmless. With a low `snapCount`, the next snapshot is due before
+ * even a fast disk has written the previous snapshot.
+ */
 function isSkippedQuickSnapshot(
   { event, lane, atMs }: OccurrenceOf<'failure'>,
   log: MergedLog,

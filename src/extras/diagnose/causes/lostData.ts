@@ -11,12 +11,12 @@ import { firstBetween } from './timeSearch.ts';
 /** Servers that lose their data this close together have one cause. */
 const SAME_LOSS_MS = 10 * 60_000;
 
-/** The entry that shows what a start found. */
+/** The entry that shows which data a server found when it started. */
 interface Loss extends Occurrence {
   readonly zxid: Zxid;
-  /** The entry that shows more. */
+  /** The earlier entry that shows that the server had more data. */
   readonly before: Occurrence;
-  /** A crash before a flush would explain it too. */
+  /** A crash before a flush would also explain the missing data. */
   readonly isDoubtful: boolean;
 }
 
@@ -36,9 +36,12 @@ export function diagnoseLostData(log: MergedLog): readonly Cause[] {
 /** What one server's log shows about its data directory. */
 class DataHistory {
   readonly losses: Loss[] = [];
-  /** The last transaction that is known to be in its files. A zxid in memory can be ahead of them. */
+  /**
+   * The last transaction that is known to be in the server's files. A zxid in memory can be ahead
+   * of the files.
+   */
   #stored: { readonly zxid: Zxid; readonly entry: Occurrence } | null = null;
-  /** Shows that there was some transaction. */
+  /** An entry that shows that the server had at least one transaction. */
   #written: Occurrence | null = null;
   #served: Occurrence | null = null;
   #previous: Occurrence | null = null;
@@ -85,7 +88,8 @@ class DataHistory {
         if (this.#stored?.entry.event.type === 'logCreated') this.#stored = null;
         break;
       case 'restored':
-        // ZooKeeper's procedure for a restore starts with an empty directory.
+        // ZooKeeper's restore procedure starts with an empty directory, so this run's empty start
+        // was not a loss.
         if ((this.losses.at(-1)?.atMs ?? -Infinity) >= this.#startMs) this.losses.pop();
         this.#stored = null;
         this.#written = entry;
@@ -164,7 +168,10 @@ function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
   };
 }
 
-/** Whether the server then followed a leader that was at least as far as it had been itself. */
+/**
+ * Whether the server later followed a leader that had at least the zxid that the server had reached
+ * before the loss.
+ */
 function hasCaughtUp({ lane, atMs, before: { event } }: Loss, log: MergedLog): boolean {
   const sync = firstBetween(log.of('syncReceived', lane), atMs);
   if (sync === undefined || sync.event.zxid === null) return false;

@@ -1,6 +1,6 @@
 /**
- * Diagnoses a server that went behind a zxid that its log shows to be committed, and lists the other
- * truncations, about which the logs prove nothing. Pure.
+ * Diagnoses a server that lost a transaction that its own log shows was committed. Also lists the
+ * other truncations, for which the logs do not show whether committed transactions were lost. Pure.
  */
 
 import {
@@ -23,33 +23,42 @@ import { between, findLastAtOrBefore, firstBetween } from './timeSearch.ts';
 const SAME_LOSS_MS = 10 * 60_000;
 /** A leader and its followers log one synchronization within this time. */
 const SAME_SYNC_MS = 1_000;
-/** Each shows that a synchronization has changed the server's history. */
+/** Each of these events shows that a synchronization has changed the server's history. */
 const CHANGES = ['historyKept', 'truncated', 'newLeader', 'upToDate'] as const;
 const NO_ZXID = asZxid(0n);
 
 interface Election extends Occurrence {
-  /** The last zxid of its winner. */
+  /** The last zxid of the election's winner. */
   readonly zxid: Zxid;
-  /** The epoch that the winner established, or a lower one if the logs do not say. */
+  /** The epoch that the winner established, or a lower epoch if the logs do not show it. */
   readonly epoch: bigint;
-  /** An earlier leader had established this epoch or a later one, which intact disks rule out. */
+  /**
+   * An earlier leader had already established this epoch or a later epoch, which cannot happen with
+   * intact disks.
+   */
   readonly reusesEpoch: boolean;
 }
 
 interface Committed extends Occurrence {
   readonly zxid: Zxid;
-  /** Otherwise the logs show only that a quorum had logged it. */
+  /**
+   * Whether the server served this transaction. If false, the logs show only that a quorum had
+   * logged it.
+   */
   readonly wasServed: boolean;
 }
 
-/** A server takes a history that lacks some of its transactions. */
+/** An entry in which a server adopts a history that lacks some of the server's transactions. */
 export interface Removal extends Occurrence {
-  /** Null unless a committed transaction is among them. */
+  /** Null unless a committed transaction was removed. */
   readonly committed: Committed | null;
   readonly election: Election | null;
   /** The line that names the folder with the old files. */
   readonly kept: OccurrenceOf<'historyKept'> | null;
-  /** The synchronization ended before it had changed the files, and no later one has. */
+  /**
+   * The synchronization ended before it changed the files, and no later synchronization has changed
+   * them.
+   */
   readonly isIntact?: true;
 }
 
@@ -66,7 +75,10 @@ export function listRemovals(log: MergedLog): readonly Removal[] {
     .sort((one, other) => one.atMs - other.atMs);
 }
 
-/** `known` has the servers that started with older data, which need no second cause. */
+/**
+ * `known` lists the causes found so far. A server already reported as starting with older data gets
+ * no second cause.
+ */
 export function diagnoseLostWrites(
   removals: readonly Removal[],
   known: readonly Cause[],
@@ -112,7 +124,7 @@ class ServerHistory {
   readonly #log: MergedLog;
   readonly #elections: readonly Election[];
   #committed: Committed | null = null;
-  /** The last zxid in its files, as of its last start or election. */
+  /** The last zxid in the server's files, as of its last start or election. */
   #logged: Zxid | null = null;
   #sync: OccurrenceOf<'syncReceived'>['event'] | null = null;
   #joinedMs = -Infinity;
@@ -120,7 +132,7 @@ class ServerHistory {
   #isServing = false;
   #isStandalone = false;
   #isObserver = false;
-  /** It has served standalone since its files were last read. */
+  /** The server has served standalone since its files were last read. */
   #wasStandalone = false;
 
   constructor(lane: ServerLane, log: MergedLog, elections: readonly Election[]) {
@@ -166,7 +178,8 @@ class ServerHistory {
       case 'servingEnded':
         return this.#note(entry, event.zxid);
       case 'restored':
-        // ZooKeeper's procedure for a restore starts with an empty directory.
+        // ZooKeeper's restore procedure starts with an empty directory, so this run's removal was
+        // not a loss.
         if ((this.removals.at(-1)?.atMs ?? -Infinity) >= this.#startMs) this.removals.pop();
         this.#committed = this.#logged = null;
         return;
@@ -182,13 +195,17 @@ class ServerHistory {
 
   #read(entry: Occurrence, zxid: Zxid): void {
     this.#logged = zxid;
-    // A standalone server commits whatever it has logged, and only it writes in epoch 0.
+    // A standalone server commits everything that it has logged, and only a standalone server
+    // writes in epoch 0.
     if (this.#wasStandalone || epochOf(zxid) === 0n) this.#note(entry, zxid);
     else this.#noteLoggedByQuorum(entry, zxid);
     this.#wasStandalone = false;
   }
 
-  /** A transaction that all of its leader's first supporters have logged is in every later leader's history. */
+  /**
+   * Treats a transaction as committed if all the servers that established its leader's epoch have
+   * logged it. Such a transaction is in every later leader's history.
+   */
   #noteLoggedByQuorum(entry: Occurrence, zxid: Zxid): void {
     const log = this.#log;
     // A leader's first followers synchronize before it establishes its epoch.
@@ -250,7 +267,10 @@ class ServerHistory {
     this.#joined(entry);
   }
 
-  /** Whether the lines after a TRUNC or SNAP show that it failed before it changed anything. */
+  /**
+   * Whether the lines after a TRUNC or SNAP show that the synchronization failed before it changed
+   * any file.
+   */
   #leftFilesIntact(sync: Occurrence, logsChanges: boolean): boolean {
     const next = <Type extends LogEventType>(type: Type): OccurrenceOf<Type> | undefined => {
       const all = this.#log.of(type, this.#lane);
@@ -267,14 +287,17 @@ class ServerHistory {
     return read.atMs < changedMs && read.event.zxid === this.#logged;
   }
 
-  /** From here on, the server has the history of that leader. */
+  /** Records that the server has adopted its leader's history. */
   #joined({ atMs }: Occurrence): void {
     this.attempt = null;
     this.#joinedMs = atMs;
     this.#committed = this.#logged = null;
   }
 
-  /** An election since this server was last in sync whose winner lacked `zxid`, and cannot have written it later. */
+  /**
+   * Finds an election, since this server was last in sync, whose winner lacked `zxid` and cannot
+   * have written that transaction later.
+   */
   #findElectionWithout(zxid: Zxid, { atMs }: Occurrence): Election | null {
     const toMs = atMs + SAME_SYNC_MS;
     const recent = between(this.#elections, this.#joinedMs, toMs);
@@ -291,7 +314,7 @@ class ServerHistory {
 /** A counter of 0 marks the start of an epoch, which is in no log. */
 const isTransaction = (zxid: Zxid): boolean => zxid > 0n && counterOf(zxid) > 0n;
 
-/** From a winner's own log, or from its replies to others. */
+/** Lists the elections, based on each winner's own log or on its replies to other servers. */
 function listElections(log: MergedLog): readonly Election[] {
   const replies = log.of('vote').flatMap((entry) => {
     const { state, vote } = entry.event;
@@ -390,12 +413,15 @@ function listClues(loss: Loss): Cause['evidence'] {
   ];
 }
 
-/** The old files may have been purged since, and an observer's data wins no election. */
+/**
+ * The advice is conditional because the old files may have been purged. It names a voter because an
+ * observer's data cannot win an election.
+ */
 const RESTORE =
   'If they still exist, restore only those, on a voter. Empty the other servers, and start that voter with just enough of them for a quorum.';
 
 function describeRestore(removals: readonly Removal[]): string {
-  // The server that was furthest ahead has the most to bring back.
+  // Prefer the files of the server that was furthest ahead, because they restore the most data.
   const [kept] = removals
     .flatMap((removal) => removal.kept ?? [])
     .sort((one, other) => Number((other.event.zxid ?? 0n) - (one.event.zxid ?? 0n)));
@@ -407,7 +433,10 @@ function describeRestore(removals: readonly Removal[]): string {
 const describeKept = ({ lane, event }: OccurrenceOf<'historyKept'>): string =>
   `${lane.name} kept the old files in ${event.folders}.`;
 
-/** Sentences for an all-clear. Empty if nothing was removed. */
+/**
+ * Returns the sentences about truncations to append to a "No trouble found" summary. Empty if
+ * nothing was removed.
+ */
 export function describeRemovals(removals: readonly Removal[]): readonly string[] {
   if (removals.length === 0) return [];
   const lanes = [...new Set(removals.map(({ lane }) => lane))];

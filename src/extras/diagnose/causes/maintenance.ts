@@ -47,18 +47,21 @@ export function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence |
   return last?.event.type === 'shutDown' ? last : null;
 }
 
-/** Killed servers leave the same lines as stopped ones, unless they log their shutdown. */
+/**
+ * Whether every server logged a requested shutdown. Without that line, a killed server and a
+ * stopped server leave the same log.
+ */
 export const isShutDown = (log: MergedLog): boolean =>
   log.lanes.every((lane) => findLastShutdown(lane, log) !== null);
 
 export class Maintenance {
-  /** The servers whose end is reported as a cause, or is part of a logged shutdown of all. */
+  /** The servers whose stop is reported as a cause, or all servers if each logged a shutdown. */
   readonly #stopped: ReadonlySet<ServerLane>;
   readonly #log: MergedLog;
   readonly #contacts: ReadonlyMap<number | null, number>;
   /** The role with which each learner last joined a leader. */
   readonly #roles: ReadonlyMap<number, MemberRole | undefined>;
-  /** Any other server may be an observer. */
+  /** The servers that are known to be voters. Any other server may be an observer. */
   readonly #knownVoters: ReadonlySet<number>;
   /** When each server was restarting, by `myid`. */
   readonly #restarts: ReadonlyMap<number, SpanIndex>;
@@ -120,7 +123,7 @@ export class Maintenance {
   /** Whether a start, a stop or a reconfiguration accounts for this lost or failed connection. */
   explains(loss: Occurrence): boolean {
     const { event, lane, atMs, fact } = loss;
-    // This entry represents dropped entries too, and those were never checked.
+    // This entry also stands for dropped entries, which were never checked.
     if (fact.count > 1) return false;
     if (event.type === 'learnerLate')
       return isRetired(this.#log.lateLearnerOf({ ...loss, event }), atMs, this.#log);
@@ -149,7 +152,10 @@ export class Maintenance {
     }
   }
 
-  /** Whether a diagnosis may blame the peer for this loss. If not, and nothing explains it, it is only listed. */
+  /**
+   * Whether a diagnosis may blame the peer for this loss. A loss that is neither blamed on the peer
+   * nor explained is only listed as unexplained.
+   */
   blamesPeer(loss: Occurrence): boolean {
     return !this.explains(loss) && !this.#isInconclusive(loss);
   }
@@ -195,14 +201,16 @@ export class Maintenance {
     const isClosed =
       event.type === 'notReached' ? CLOSED_PORT.test(event.reason) : !isTimeout(loss);
     if (!isClosed) return false;
-    // A member whose quorum connection was closed by a reconfiguration joins again.
+    // A member whose quorum connection was closed by a reconfiguration rejoins. So a
+    // reconfiguration does not explain a peer that was never heard from again.
     const isQuorumLink = event.type === 'learnerLost' || event.type === 'leaderLost';
     if (isQuorumLink && peer !== null && this.lastContactMs(peer) < atMs) return false;
-    // A peer that closes its connections for a reconfiguration logs that too. One that has died does not.
+    // A peer that closes its connections for a reconfiguration keeps logging, whereas the log of a
+    // dead peer has ended.
     const own = peer === null ? null : this.#log.laneOf(peer);
     if (this.#reconfigs.overlaps(atMs))
       return own === null || this.#log.endOf(own) >= atMs - MARGIN_MS;
-    // Not every layout says which learner was lost.
+    // Some log layouts do not say which learner was lost.
     return (
       peer === null &&
       event.type === 'learnerLost' &&
@@ -215,7 +223,10 @@ export class Maintenance {
     );
   }
 
-  /** A server can also die just after its start. */
+  /**
+   * Whether the server was still running after `atMs`. A start alone does not prove that, because a
+   * server can die just after starting.
+   */
   #runsAfter(myid: number, atMs: number): boolean {
     const lane = this.#log.laneOf(myid);
     return (
@@ -266,7 +277,10 @@ export class Maintenance {
 
 const pairKey = ({ server }: ServerLane, peer: number | null): string => `${server} ${peer}`;
 
-/** The servers that a line or a file shows as voters at some time. A session does not, since observers have clients too. */
+/**
+ * The servers that a log line or a file shows as voters at some time. A session is no evidence,
+ * because observers have clients too.
+ */
 function findKnownVoters(log: MergedLog): ReadonlySet<number> {
   const voters = [
     ...log

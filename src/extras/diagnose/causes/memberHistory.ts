@@ -12,9 +12,9 @@ import { findLastAtOrBefore } from './timeSearch.ts';
 
 export interface MemberChange {
   readonly atMs: number;
-  /** If it is inferred, its version is only a number in sequence, with epoch 0. */
+  /** If the membership is inferred, its version is only a sequence number, with epoch 0. */
   readonly membership: Membership;
-  /** False if the logs do not show what changed. It may have removed any follower. */
+  /** False if the logs do not show what changed. The change may then have removed any follower. */
   readonly isKnown: boolean;
 }
 
@@ -143,7 +143,10 @@ function collectEvidence(
   return servers;
 }
 
-/** A server keeps its role until a line says otherwise, and a joiner is taken to be added by the next change. */
+/**
+ * Returns the server's role in each period. A server keeps its role until a line says otherwise,
+ * and a joining server is assumed to be added by the next change.
+ */
 function fillRoles({ firstPeriod, roles }: Evidence, lastPeriod: number): readonly MemberRole[] {
   const isJoiner = roles.get(firstPeriod) === 'none';
   const byPeriod: MemberRole[] = [];

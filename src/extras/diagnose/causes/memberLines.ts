@@ -11,7 +11,7 @@ const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[[0:]*1\])$/;
 
 interface Member {
   readonly myid: number;
-  /** Null if it only means "this machine", as a server's own line often does. */
+  /** Null if the address only means "this machine", as it often does in a server's own line. */
   readonly address: string | null;
   readonly isObserver: boolean;
 }
@@ -22,12 +22,13 @@ interface MemberFile {
 }
 
 /**
- * Says how the files contradict each other. One machine may go by several names, and a proxy may
- * change its ports, so other addresses for one id are no contradiction.
+ * Describes how the files contradict each other. Different addresses for the same id are not a
+ * contradiction, because a machine may have several names and a proxy may change its ports.
  */
 export function compareMemberLines(log: MergedLog): Cause['evidence'] {
   const files = log.supportFiles.flatMap(({ path, parsed, dynamicVersion }) =>
-    // With reconfiguration, each file has the members of another time.
+    // With reconfiguration, each file lists the members at a different time, so the files cannot be
+    // compared.
     parsed.kind === 'configuration' && dynamicVersion === undefined && !parsed.isReconfigurable
       ? { path, members: readMembers(parsed) }
       : [],
@@ -59,7 +60,8 @@ function describeDifference(one: MemberFile, other: MemberFile, log: MergedLog):
     if (rival !== undefined && !same.some((each) => each.myid === myid))
       return `${address} is server ${log.formatMyid(myid)} in ${one.path}, but server ${log.formatMyid(rival.myid)} in ${other.path}.`;
   }
-  // Only an observer itself and the voters need its line.
+  // Compare only the voters, because an observer's line is needed only by that observer and the
+  // voters.
   const [voters, otherVoters] = [one, other].map(({ members }) =>
     formatMyids(
       members.flatMap(({ myid, isObserver }) => (isObserver ? [] : myid)),

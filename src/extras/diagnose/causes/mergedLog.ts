@@ -43,7 +43,7 @@ const LEADER_ONLY_EVENTS: ReadonlySet<LogEventType> = new Set([
 
 export class MergedLog {
   readonly lanes: readonly ServerLane[];
-  /** The lanes without those whose every start failed. */
+  /** The lanes, excluding servers that failed on every start. */
   readonly startedLanes: readonly ServerLane[];
   readonly supportFiles: readonly OwnedSupportFile[];
   /** The ended sessions found in the transaction logs; empty if there are no such logs. */
@@ -74,7 +74,10 @@ export class MergedLog {
   readonly #closedLearners = new Map<string, number | null>();
   /** Each server's leaders over time, inferred from the votes it received. */
   readonly #leaders = new Map<ServerLane, { readonly atMs: number; readonly leader: number }[]>();
-  /** The leader of each `leaderLost` entry, by the order of lines, since the next election can end at the same timestamp. */
+  /**
+   * The leader that each `leaderLost` entry refers to. Determined by line order, because the next
+   * election can end at the same timestamp.
+   */
   readonly #lostLeaders = new Map<FactWithFile, number | undefined>();
   /** Each learner's id, by the name of its handler thread. */
   readonly #learners = new Map<string, number>();
@@ -227,7 +230,7 @@ export class MergedLog {
     return this.#closedLearners.get(key) ?? null;
   }
 
-  /** Whether the entry is a refusal that may as well be that of a scanner or health check. */
+  /** Whether the entry is a refusal that a scanner or health check could equally have caused. */
   isStrayRefusal(each: Occurrence): boolean {
     this.#strayRefusals ??= findStrayRefusals(this);
     return this.#strayRefusals.has(each);

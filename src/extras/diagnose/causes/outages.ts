@@ -119,7 +119,7 @@ export function hasLongLeaderGap(log: MergedLog): boolean {
   });
 }
 
-/** Infinity if the logs do not show it. */
+/** Returns when this leadership ended, or Infinity if the logs do not show its end. */
 function findEndOfLeadership({ lane, atMs }: Occurrence, log: MergedLog): number {
   const firstAfter = (type: LogEventType): Occurrence | undefined =>
     firstBetween(log.of(type, lane), atMs + 1);

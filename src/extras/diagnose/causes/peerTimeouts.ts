@@ -42,8 +42,8 @@ interface Verdict {
   readonly kind: 'pause' | 'cutLink' | 'unknown' | 'explained';
   readonly timeout: PeerTimeout;
   /**
-   * The entry in which the other server noticed the loss. If it was paused, `silence` is set
-   * instead.
+   * The entry in which the other server noticed the loss. If that server was paused, `silence` is
+   * set instead.
    */
   readonly noticed: Occurrence | null;
   readonly silence: AlignedSilence | null;
@@ -358,7 +358,8 @@ function cutCause(group: readonly Verdict[], log: MergedLog): Cause {
   const ends = [...lanes.values()];
   const span = computeTimeSpan(timeouts);
   const isProven = !isOneWay && log.areClocksAligned(ends) && wereRunning(ends, span, log);
-  // Servers that wake together hear each other at once, whereas a cut rarely ends just as it is noticed.
+  // Servers that resume from a shared pause reconnect immediately, whereas a partition rarely ends
+  // just when it is noticed.
   const mayBePause = ends.every((lane) => rejoinsAtOnce(lane, span.fromMs, log));
   return {
     kind: 'cutLink',

@@ -91,7 +91,10 @@ export function diagnoseUnreachablePeers(
   });
 }
 
-/** Whether both ends of a failed dial went on running, which rules out that the peer had just not started yet. */
+/**
+ * Whether both ends of a failed dial kept running, which rules out that the peer simply had not
+ * started yet.
+ */
 function ranTogether(dial: Occurrence, log: MergedLog): boolean {
   const peer = log.lanes.find(({ myid }) => myid === log.peerOf(dial));
   if (peer === undefined) return false;
@@ -118,7 +121,7 @@ export function diagnoseMissingQuorums(
   known: readonly Cause[],
 ): readonly Diagnosis[] {
   const explained = new SpanIndex(known.map(({ span }) => span));
-  // A stopped server does not explain why a majority of the others elects nobody.
+  // A stopped server does not explain why a majority of running servers fails to elect a leader.
   const explainedDespiteMajority = new SpanIndex(
     known.flatMap(({ kind, span }) => (kind === 'stoppedServer' ? [] : span)),
   );

@@ -24,13 +24,13 @@ import { between, firstBetween, findLastAtOrBefore, SpanIndex } from './timeSear
 export interface Absence {
   readonly lane: ServerLane;
   readonly fromMs: number;
-  /** When it rejoined, or else when it started. */
+  /** When the server rejoined, or when it started if it did not rejoin. */
   readonly toMs: number;
-  /** Null if it never started again. */
+  /** The entry of the server's next start, or null if it never started again. */
   readonly start: Occurrence | null;
   /** The entry in which another server noticed; null if none did. */
   readonly noticed: Occurrence | null;
-  /** Its own line about the shutdown, which only Tabkeeper writes. */
+  /** The server's own log line about its shutdown, which only Tabkeeper writes. */
   readonly shutDown: Occurrence | null;
 }
 
@@ -152,7 +152,10 @@ function causeOf(
 const hasKnownStop = ({ noticed, shutDown }: Absence): boolean =>
   noticed !== null || shutDown !== null;
 
-/** A learner that its leader refuses also logs that it has lost the leader, which is still running. */
+/**
+ * Drops the `leaderLost` entries that a refusal caused. A learner that its leader refuses logs that
+ * it has lost the leader, although the leader is still running.
+ */
 function withoutRefused(
   failures: readonly Occurrence[],
   leader: ServerLane,
@@ -193,7 +196,8 @@ function absencesOf(
     const silence = before !== undefined && before.toMs > last.atMs ? before : undefined;
     const lastMs = Math.max(last.atMs, silence?.fromMs ?? 0);
     const shutDown = last.event.type === 'shutDown' ? last : null;
-    // Nobody may lose a follower that stops together with its leader. A refusal shows that it was down by then.
+    // If a follower stops together with its leader, no server may log the loss. A refused
+    // connection then shows that the follower was down by that time.
     const noticed =
       firstLoss(losses, lastMs, start.atMs) ?? firstBetween(refusals, lastMs, start.atMs) ?? null;
     const back = firstBetween(returns, start.atMs);

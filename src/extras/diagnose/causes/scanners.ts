@@ -1,4 +1,7 @@
-/** Tells the refusal of a peer from that of a scanner or health check, where both cause the same line. Pure. */
+/**
+ * Distinguishes a refused peer from a refused scanner or health check, where both cause the same
+ * log line. Pure.
+ */
 
 import { FAILURES } from '../failures.ts';
 import { computeTimeSpan, groupBy, splitIntoBursts } from './grouping.ts';
@@ -21,7 +24,10 @@ export function fitsScanner({ event, fact: { warning } }: Occurrence): boolean {
     : scannerCanCause;
 }
 
-/** The refusals that fit a scanner, and neither name a member nor repeat. They are no evidence about any peer. */
+/**
+ * Finds the refusals that a scanner could have caused, and that neither name a member nor repeat.
+ * They are not evidence about any peer.
+ */
 export function findStrayRefusals(log: MergedLog): ReadonlySet<Occurrence> {
   const single = findUnrepeated(log.of('failure').filter(fitsScanner));
   if (single.length === 0) return new Set();
@@ -38,7 +44,10 @@ export function findStrayRefusals(log: MergedLog): ReadonlySet<Occurrence> {
   return new Set(single.filter((each) => !namesMember(each)));
 }
 
-/** Each server counts by itself, because one scan reaches them all. `failures` must be sorted by time. */
+/**
+ * Finds the failures that do not repeat. Repeats are counted per server, because one scan reaches
+ * all servers. `failures` must be sorted by time.
+ */
 export const findUnrepeated = (failures: readonly Occurrence[]): readonly Occurrence[] =>
   groupBy(failures, ({ event, lane }) => `${'id' in event ? event.id : ''} ${lane.server}`)
     .flatMap((own) => splitIntoBursts(own, REPEAT_GAP_MS))

@@ -25,7 +25,7 @@ const SLOW_KINDS: ReadonlySet<CauseKind> = new Set(['slowDisk', 'fullDisk', 'pau
 
 interface Status {
   readonly file: number;
-  /** Null if its server is unknown. */
+  /** Null if the server that the status came from is unknown. */
   readonly lane: ServerLane | null;
   readonly parsed: StatusFile;
 }

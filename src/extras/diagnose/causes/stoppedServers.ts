@@ -19,7 +19,7 @@ interface LostServer {
   readonly myid: number;
   /** Null if its log is missing. */
   readonly lane: ServerLane | null;
-  /** The first entry in which another server lost it for good. */
+  /** The first entry in which another server lost this server permanently. */
   readonly noticed: Occurrence;
 }
 
@@ -94,11 +94,11 @@ export const writesShutdown = (lane: ServerLane, log: MergedLog): boolean =>
 function mayStillRun({ lane, noticed }: LostServer, log: MergedLog): boolean {
   // `diagnosePeerTimeouts` names a silent server whose log is missing.
   if (lane === null) return isSilence(noticed);
-  // A shutdown closes the connections before its last line.
+  // A shutdown closes the connections before the server logs its last line.
   if (findLastShutdown(lane, log) !== null) return log.endOf(lane) > noticed.atMs + log.syncLimitMs;
   if (log.endOf(lane) > noticed.atMs + MARGIN_MS) return true;
   if (wasRefused(noticed, lane, log)) return true;
-  // A running server notices the same loss.
+  // If the server were still running, it would have noticed the same loss.
   return between(log.entriesOf(lane), noticed.atMs - MARGIN_MS, Infinity).some(
     (each) =>
       (noticed.lane.myid !== null && findLostPeer(each, log) === noticed.lane.myid) ||

@@ -1,6 +1,6 @@
 /**
- * Finds leaders that each kept a quorum of their own for longer than `syncLimit`. A deposed, frozen or
- * crashed leader does not, because any two quorums of one ensemble share a server. Pure.
+ * Finds leaders that each kept a separate quorum for longer than `syncLimit`. A deposed, frozen or
+ * crashed leader cannot do so, because any two quorums of one ensemble share a server. Pure.
  */
 
 import { majorityOf } from '../../../events/recording/index.ts';
@@ -24,18 +24,21 @@ export interface Side {
   readonly established: Established;
   /** The ids of the leader and of the followers that stayed with it. */
   readonly quorum: readonly number[];
-  /** Its own log shows that it was still running by then. */
+  /**
+   * The leader's own log shows that it was still running `syncLimit` after the second leader was
+   * established.
+   */
   readonly isProven: boolean;
 }
 
 interface Leadership {
   readonly established: Established;
-  /** The time of its last line as the leader. */
+  /** The time of the server's last log line as the leader. */
   readonly aliveMs: number;
   readonly wasKilled: boolean;
   /** When each voter last connected. */
   readonly joined: ReadonlyMap<number, number>;
-  /** The voters that it has lost since. */
+  /** The voters that the leader has lost since they last connected. */
   readonly lost: ReadonlySet<number>;
 }
 
@@ -90,7 +93,10 @@ function findLostLearner(entry: Occurrence, log: MergedLog): number | null {
   return entry.event.type === 'learnerLost' ? log.learnerOf(entry) : null;
 }
 
-/** A leader that is silent when its followers leave for another has probably crashed. */
+/**
+ * Whether the earlier leader was still running when the later leader took over. A leader that logs
+ * nothing when its followers move to another leader has probably crashed.
+ */
 function wasAlive(earlier: Leadership, later: Leadership): boolean {
   if (earlier.aliveMs >= later.established.atMs) return true;
   const moved = [...later.joined.keys()].filter((myid) => earlier.joined.has(myid));
