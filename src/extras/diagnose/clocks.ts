@@ -12,7 +12,10 @@ import type { ServerLane, FactWithFile } from './lanes.ts';
  * Width of the range assumed for a clock offset when the logs show messages in only one direction.
  */
 const FASTEST_MS = 500;
-/** Such a range is only a guess. So it ranks as if it were this wide, behind the bounds from a quick exchange in both directions. */
+/**
+ * A range based on one direction is only a guess. It is ranked as if it were this wide, so that the
+ * bounds from a quick exchange in both directions take precedence.
+ */
 const ONE_WAY_WIDTH_MS = 2_000;
 /** The longest time that a partition or a pause is assumed to hold a message. Time zones differ by more. */
 const MAX_DELAY_MS = 600_000;
@@ -27,9 +30,15 @@ const MAX_REFERENCE_COUNT = 16;
 interface Limits {
   readonly fromMs: number;
   readonly toMs: number;
-  /** If only one direction counts, the bound that it proves. The other is assumed. */
+  /**
+   * If messages in only one direction were used, the bound that they prove. The other bound is
+   * assumed.
+   */
   readonly onlyProven?: 'from' | 'to';
-  /** A delay explains those messages as well as an offset does, so any other evidence ranks higher. */
+  /**
+   * A delay would explain these messages as well as a clock offset, so any other evidence ranks
+   * higher.
+   */
   readonly mayBeDelay?: boolean;
 }
 
@@ -38,7 +47,10 @@ function widthOf({ fromMs, toMs, onlyProven, mayBeDelay }: Limits): number {
   return onlyProven === undefined ? toMs - fromMs : ONE_WAY_WIDTH_MS;
 }
 
-/** Of two guesses, the later one wins if the earlier one would have its message arrive before it was sent. */
+/**
+ * Whether `limits` should replace the current estimate. If both are guesses from one direction, the
+ * new guess wins when the current estimate implies that a message arrived before it was sent.
+ */
 function isBetter(limits: Limits, own: Estimate, known: Estimate): boolean {
   if (limits.onlyProven === undefined || own.widthMs !== ONE_WAY_WIDTH_MS)
     return widthOf(limits) < own.widthMs;
@@ -129,7 +141,8 @@ function limitsOfSent(known: readonly Mark[], other: readonly Mark[]): Limits | 
   const toMs = (outgoing[0]?.lagMs ?? Infinity) + LINE_DELAY_MS;
   const fromMs = -(incoming[0]?.lagMs ?? Infinity) - LINE_DELAY_MS;
   if (toMs === Infinity && fromMs === -Infinity) return null;
-  // Wide bounds mean that one direction was delayed. Their middle would be off by half of that delay.
+  // Wide bounds mean that one direction was delayed. Their midpoint would be off by half of that
+  // delay, so use only the prompt direction.
   const isOnlyPrompt = (messages: readonly Message[], opposite: readonly Message[]): boolean =>
     toMs - fromMs > ONE_WAY_WIDTH_MS && werePrompt(messages) && !werePrompt(opposite);
   if (toMs === Infinity || isOnlyPrompt(incoming, outgoing)) {
@@ -150,8 +163,9 @@ function mayHaveBeenHeld(messages: readonly Message[]): boolean {
 }
 
 /**
- * Whether there is evidence that the fastest messages were not held. A sync answers a handshake that has just
- * succeeded. Held messages arrive together, so they do not show the same lag at two times.
+ * Whether there is evidence that the fastest messages were not held up. A sync is such evidence,
+ * because it answers a handshake that has just succeeded. So is the same lag at two different
+ * times, because held messages arrive together.
  */
 function werePrompt(messages: readonly Message[]): boolean {
   const [fastest] = messages;

@@ -100,7 +100,9 @@ export class FactStore {
   }
 }
 
-/** The warning in the words of its own log, which are the only ones that a report may quote. */
+/**
+ * The warning in its original wording. A report may quote only that wording, never a translation.
+ */
 export const quoteWarning = ({ warning, original }: LogFact): Warning | null =>
   warning === null || original === undefined
     ? warning

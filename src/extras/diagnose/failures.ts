@@ -396,7 +396,8 @@ const TABLE = {
     remedy:
       'Check that more than half of the servers run, have the same server.N lines and can reach each other.',
   },
-  // A server that stops cuts its handshakes off. Up to 1.11.0, so did a Tabkeeper server whose peer had dialled first.
+  // A server that stops aborts its handshakes. Up to 1.11.0, a Tabkeeper server also aborted a
+  // handshake if its peer had dialled first.
   cutHandshake: {
     kind: 'wrongProtocol',
     certainty: 'possible',
@@ -487,7 +488,7 @@ const TABLE = {
     cause: 'An epoch holds about four billion transactions. Then the leader steps down by design.',
     remedy: 'Write less, or restart the leader at a quiet time before the counter runs out.',
   },
-  // Every `join` process logs this, also those whose data is not in question.
+  // Every `join` process logs this warning, even a process whose own data is not affected.
   roomDivergence: {
     kind: 'damagedData',
     certainty: 'likely',

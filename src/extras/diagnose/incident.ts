@@ -12,7 +12,10 @@ export interface Incident {
   readonly servers: readonly IncidentServer[];
   /** The number of voters, from the configuration or else from the votes; null if unknown. */
   readonly voterCount: number | null;
-  /** The members at the start, if the logs show that they change. `voterCount` is then that of the start too. */
+  /**
+   * The initial members, if the logs show that the membership changes. `voterCount` is then the
+   * initial count too.
+   */
   readonly members?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   /** The period from the first known event to the last; null if there are no events. */
   readonly span: Span | null;
@@ -148,27 +151,33 @@ export interface Cause {
   readonly basis: Basis;
   /** A one-sentence summary, such as “The disk of server 2 was slow.” */
   readonly title: string;
-  /** How it led to the symptoms, in a few sentences. */
+  /** How the cause led to the symptoms, in a few sentences. */
   readonly text: string;
   /** What to do about it. */
   readonly remedy: string;
   /** The affected servers, by `IncidentServer.server`. */
   readonly servers: readonly number[];
   readonly span: Span;
-  /** The lines that show it, in order of time. Never empty. */
+  /** The lines that show the cause, in order of time. Never empty. */
   readonly evidence: readonly Clue[];
-  /** The ensemble has repaired it by itself, so it comes after all other causes. */
+  /** The ensemble has recovered by itself, so this cause is listed after all others. */
   readonly isRecovered?: true;
-  /** The server that did not come back only fell silent, so it may be frozen. */
+  /** The server that did not come back only stopped responding, so it may be frozen. */
   readonly isSilent?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];
 }
 
-/** `certain`: the alternatives are ruled out. `likely`: it fits best. `possible`: it fits, but so do others. */
+/**
+ * `certain`: the alternatives are ruled out. `likely`: the cause fits best. `possible`: the cause
+ * fits, but so do others.
+ */
 export type Certainty = 'certain' | 'likely' | 'possible';
 
-/** `loggedReason`: the files state it, or prove it. `guess`: it is inferred from symptoms, such as a silence or a timeout. */
+/**
+ * `loggedReason`: the files state or prove the cause. `guess`: the cause is inferred from symptoms,
+ * such as a silence or a timeout.
+ */
 export type Basis = 'loggedReason' | 'guess';
 
 export type CauseKind =

@@ -26,14 +26,20 @@ export interface KnownFailure {
    */
   readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely' | 'whileJoining';
   /**
-   * A scanner or health check causes this refusal too, or those of its messages that match. It then counts as the
-   * refusal of a peer only if it names a member or repeats.
+   * A scanner or health check can also cause this refusal. A pattern limits that to the matching
+   * messages. Such a refusal counts as the refusal of a peer only if it names a member or repeats.
    */
   readonly scannerCanCause?: true | RegExp;
-  /** The message does not name the cause, so it is only `possible` unless it repeats or some server has an outage then. */
+  /**
+   * The message does not name the cause. The cause is therefore only `possible`, unless the message
+   * repeats or a server has an outage at that time.
+   */
   readonly needsCorroboration?: true;
   /** Dropped if the server logs a more specific failure at the same time. */
   readonly isFallback?: true;
-  /** Default: `loggedReason`. A `guess` shows only that two servers did not meet, so a refusal is a better explanation. */
+  /**
+   * Default: `loggedReason`. A `guess` shows only that two servers failed to connect, so a logged
+   * refusal is a better explanation.
+   */
   readonly basis?: Basis;
 }

@@ -119,7 +119,10 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
   return { lanes: lanes.sort((one, other) => one.server - other.server), repeated, doubtful };
 }
 
-/** `repeated` must not yet have the console outputs that go by their names. */
+/**
+ * Finds the files that were treated as copies but may be another server's log. `repeated` must not
+ * yet contain the console outputs that were matched by file name.
+ */
 function findDoubtful(
   parts: readonly LogPart[],
   copies: ReadonlyMap<LogPart, LogPart>,
@@ -138,9 +141,10 @@ function findDoubtful(
 }
 
 /**
- * Maps the files of a log without an id that has only failed starts to the log that their names pair them with. Kafka's
- * script overwrites `zookeeper.out` at each start, so an earlier attempt is only in a rotated `server.log`. A shared
- * folder is not enough: `zk2.log` beside `zk1.log` is from another server, whose myid file may be missing.
+ * Finds logs that have no id and contain only failed starts, and maps their files to the log with
+ * the matching name. Kafka's script overwrites `zookeeper.out` at each start, so an earlier attempt
+ * appears only in a rotated `server.log`. Sharing a folder is not enough: `zk2.log` next to
+ * `zk1.log` is from another server, whose myid file may be missing.
  */
 function findFailedStarts(
   parts: readonly LogPart[],
@@ -163,7 +167,10 @@ function findFailedStarts(
   );
 }
 
-/** The attempt may have failed because the server was running, so its start and its exit are not that server's. */
+/**
+ * Keeps only the warnings of a failed start. The attempt may have failed because the server was
+ * already running, so its start and exit must not be attributed to that server.
+ */
 const withOnlyWarnings = (part: LogPart): LogPart => ({
   ...part,
   source: {
@@ -174,7 +181,10 @@ const withOnlyWarnings = (part: LogPart): LogPart => ({
   },
 });
 
-/** `parts` have one id and are sorted by time. Copies go to `repeated`, also those that add their end to a lane. */
+/**
+ * Splits logs with the same id into one list per server. `parts` must be sorted by time. Every copy
+ * is recorded in `repeated`, even a copy whose later lines are added to a lane.
+ */
 function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>): LogPart[][] {
   const lanes: OpenLane[] = [];
   let recent: readonly LogPart[] = [];
@@ -209,7 +219,9 @@ function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>)
   return lanes.map((lane) => lane.parts);
 }
 
-/** What a later copy of a log has after the end of the `known` ones. Null if nothing. */
+/**
+ * Returns the part of `copy` that follows the end of the `known` logs, or null if there is none.
+ */
 function findNewEnd(copy: LogPart, known: readonly LogPart[]): LogPart | null {
   const firstMs = Math.max(...known.map(({ source }) => source.lastMs));
   const shared = new Set(
@@ -256,7 +268,10 @@ function laneOf(
   };
 }
 
-/** The server id of each file of one rotated log. A file without one takes the id of another. */
+/**
+ * Returns the server id of each file of one rotated log. A file without an id takes the id of
+ * another file.
+ */
 function assignMyids(files: readonly LogPart[]): readonly (readonly [LogPart, number | null])[] {
   const [shared = null] = files.flatMap(
     ({ chosenMyid, source }) => chosenMyid ?? source.myid ?? [],
@@ -276,7 +291,10 @@ function assignMyids(files: readonly LogPart[]): readonly (readonly [LogPart, nu
   });
 }
 
-/** zkServer.sh saves the console output as `zookeeper.out`, or under the name of the log, in the log's folder. */
+/**
+ * Maps each console output to its log. zkServer.sh saves the output in the log's folder, either as
+ * `zookeeper.out` or under the log's name.
+ */
 function findLogsOfOutputs(parts: readonly LogPart[]): ReadonlyMap<LogPart, LogPart> {
   const named = parts.flatMap((part) => {
     const [, folder, name, type] = /^(.*\/)?(zookeeper[^/]*)\.(out|log) $/.exec(stemOf(part)) ?? [];
@@ -302,9 +320,10 @@ function findLogsOfOutputs(parts: readonly LogPart[]): ReadonlyMap<LogPart, LogP
 }
 
 /**
- * Maps the files of a log without an id to a file of another log that shares its lines, as Kafka's `server.log` and
- * `zookeeper.out` do. The members of an ensemble also log the same lines, such as a new session. So one of the two must
- * be from a standalone server, or be the console output beside the other.
+ * Maps the files of a log without an id to a file of another log with the same lines, such as
+ * Kafka's `server.log` and `zookeeper.out`. Members of an ensemble also log identical lines, for
+ * example about a new session. So two logs count as copies only if one is from a standalone server,
+ * or is console output in the other's folder.
  */
 function findCopies(
   parts: readonly LogPart[],
@@ -358,7 +377,8 @@ function addOutputs(
     for (const { output, file } of own) {
       const facts = output.source.facts.filter((fact) => !known.has(markOf(fact)));
       for (const fact of facts) known.add(markOf(fact));
-      // The console may have a higher threshold than the log.
+      // The console may have a higher log level than the log file, so ignore its silences in
+      // periods that the log covers.
       const silences = output.source.silences.filter(
         ({ fromMs, toMs }) => !covered.overlaps(fromMs + 1, toMs - 1),
       );
@@ -381,7 +401,7 @@ const pairKeyOf = (part: LogPart): string =>
 
 const folderOf = ({ path }: LogPart): string => path.replace(/[^/]*$/, '');
 
-/** Whether one is console output, and the other a log in its folder. */
+/** Whether one file is console output and the other is a log in the same folder. */
 const isOutputBeside = (one: LogPart, other: LogPart): boolean =>
   stemOf(one).includes('.out ') !== stemOf(other).includes('.out ') &&
   folderOf(one) === folderOf(other);
@@ -396,7 +416,8 @@ const byTime = (one: LogPart, other: LogPart): number =>
 function canBeOneServer(one: LogPart, other: LogPart): boolean {
   // Without dates, the logs of two days look as if they were written at the same time.
   if (one.source.missingDate === 'date' || other.source.missingDate === 'date') return true;
-  // The log of an idle standalone server is too short for the overlap to tell.
+  // The log of an idle standalone server is so short that the overlap cannot distinguish two
+  // servers. Compare their start times too.
   const startedTogether =
     Math.abs(standaloneStartMs(one) - standaloneStartMs(other)) < STARTED_TOGETHER_MS;
   if (startedTogether && (stemOf(one) !== stemOf(other) || overlapMs(one, other) > 0)) return false;

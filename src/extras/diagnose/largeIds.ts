@@ -1,6 +1,7 @@
 /**
- * Server ids are 64-bit, but the analysis and its replay count servers in numbers, which cannot tell
- * ids from 2^53 apart. Such ids get small stand-ins, in the same order and with the same low byte. Pure.
+ * Server ids are 64-bit, but the analysis and its replay store them as numbers, which lose
+ * precision from 2^53. Such ids are replaced by small stand-ins with the same order and the same
+ * low byte. Pure.
  */
 
 import { type Sid, sid } from '../../core/wire/ids.ts';
@@ -59,7 +60,7 @@ function listIds({ sources, parsed }: ScannedFile<LoggedId>): readonly bigint[] 
   const add = (id: Sid): Sid => (ids.add(id), id);
   for (const { myid, facts } of sources) {
     if (myid !== null) ids.add(myid);
-    // A port scanner's bytes are no server's id.
+    // Skip unknown peers, whose "id" may be just the bytes that a port scanner sent.
     for (const { event } of facts) if (event.type !== 'unknownPeer') mapSids(event, add);
   }
   return [...ids].map(BigInt);

@@ -34,7 +34,10 @@ export const SETTINGS = ['tickTime', 'initLimit', 'syncLimit'] as const;
 export type Setting = (typeof SETTINGS)[number];
 
 type StartEvent =
-  /** `logsShutdown`: it is Tabkeeper, whose log ends with `shutDown` unless it still runs or was killed. */
+  /**
+   * `logsShutdown`: the server is Tabkeeper, whose log ends with `shutDown` unless the server is
+   * still running or was killed.
+   */
   | { readonly type: 'started'; readonly isStandalone?: true; readonly logsShutdown?: true }
   | { readonly type: 'version'; readonly version: string }
   | { readonly type: 'host'; readonly host: string }
@@ -44,7 +47,10 @@ type StartEvent =
   | { readonly type: 'setting'; readonly name: Setting; readonly value: number }
   /** A standalone server or a leader has finished starting. */
   | { readonly type: 'serving' }
-  /** Only Tabkeeper logs these two. `zxid` is the last one that clients could see. */
+  /**
+   * Only Tabkeeper logs `servingEnded` and `shutDown`. `zxid` is the last zxid that clients could
+   * see.
+   */
   | { readonly type: 'servingEnded'; readonly zxid: Zxid }
   | { readonly type: 'shutDown' }
   /** The process exits by itself. */

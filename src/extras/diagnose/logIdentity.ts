@@ -1,11 +1,14 @@
-/** Looks for evidence in the lines themselves that logs come from one server, from two, or from none that ran. Pure. */
+/**
+ * Looks for evidence in the log lines that two logs come from the same server, from different
+ * servers, or from a server that never ran. Pure.
+ */
 
 import type { LogFact } from './factStore.ts';
 import { FAILURES } from './failures.ts';
 import type { CauseKind } from './incident.ts';
 import type { LogEventType } from './logEvent.ts';
 
-/** Failures that do harm by keeping a server from serving. */
+/** The kinds of failure that prevent a server from serving. */
 export const STOPPING_KINDS: readonly CauseKind[] = ['failedStart', 'cannotBind', 'wrongJava'];
 /** A process that logs one of these has got past its start. */
 export const SIGNS_OF_RUNNING: ReadonlySet<LogEventType> = new Set([
@@ -54,8 +57,9 @@ function identityOf({ event }: LogFact): string | null {
 }
 
 /**
- * Whether two logs with the same lines could still be from two standalone servers. Those log the same lines if they
- * start within one second, unless the times have milliseconds or there is a session, whose id has them too.
+ * Whether two logs with identical lines could still come from two standalone servers. Such servers
+ * log identical lines if they start within the same second, unless the timestamps have milliseconds
+ * or a session is logged, since session ids contain milliseconds.
  */
 export function mayBeTwins(one: readonly LogFact[], other: readonly LogFact[]): boolean {
   const isCoarseStart = (facts: readonly LogFact[]): boolean =>

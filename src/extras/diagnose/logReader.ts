@@ -123,13 +123,16 @@ export class LogReader {
   }
 }
 
-/** Tells apart the logs that `cat` has joined: where the next one starts, time goes back and the id changes. */
+/**
+ * Separates logs that were concatenated, as with `cat`. Where the next log starts, the time jumps
+ * back and the server id changes.
+ */
 class OriginReader {
   readonly from: string;
   readonly sources: SourceReader[];
   #current: SourceReader;
   #lastMs = -Infinity;
-  /** The entries since time went back, until one names its server. */
+  /** The entries since the time jumped back, buffered until an entry names its server. */
   #undecided: LogEntry[] | null = null;
 
   constructor(from: string) {
@@ -227,7 +230,7 @@ class SourceReader {
     this.#facts.add(entry);
     this.#traits.add(entry);
     if (this.#traits.lacksClientPort(entry)) {
-      // ZooKeeper logs no warning, so this adds the one of `tabkeeper server`.
+      // ZooKeeper logs no warning about this, so add the warning that `tabkeeper server` would log.
       this.#facts.add({
         ...entry,
         level: 'warn',

@@ -213,7 +213,7 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
       read: ({ to }) => ({ type: 'syncReceived', sync: 'TRUNC', zxid: zxidOf(to) }),
     },
   ],
-  // These two are Tabkeeper's own.
+  // `Receiving` and `Truncated` are Tabkeeper's own messages.
   Receiving: [
     {
       text: /^Receiving (?<sync>TRUNC|SNAP) .* zxid (?<to>0x[0-9a-f]+)$/,

@@ -1,4 +1,7 @@
-/** Works out what no single line says: whether a client wrote a log, and whether a server has a client port. Pure. */
+/**
+ * Infers what no single line states: whether a client wrote a log, and whether a server has a
+ * client port. Pure.
+ */
 
 import type { LogEntry } from './logEntries.ts';
 
@@ -10,7 +13,10 @@ const CLIENT_LOGGER =
   /\bClientCnxn|\bZooKeeper(?:Client)?$|\bZkClient|\.curator\.|ConnectionStateManager|^kazoo\./;
 /** Kafka is a client too, but most of its log files never mention ZooKeeper. */
 const KAFKA_LOGGER = /^(?:kafka\.|org\.apache\.kafka\.|state\.change\.logger$)/;
-/** A trailing logger with two parts or a line number stays in the message. */
+/**
+ * Matches a Kafka logger at the end of a message. A trailing logger stays in the message if its
+ * name has only two parts or includes a line number.
+ */
 const KAFKA_MESSAGE = / \((?:org\.apache\.)?kafka\.[\w.$]+(?::\d+)?\)$/;
 const CLIENT_MESSAGE =
   /^(?:Client environment:|Initiating client connection|Opening socket connection to server|Session establishment complete|Client session timed out|Session 0x\w+ for se)/;

@@ -25,7 +25,7 @@ export const REFUSALS = {
       'A certificate is missing, expired, untrusted or issued for another host name, or the two ends share no TLS version or cipher suite.',
     remedy: 'The line has the reason. Compare the ssl.quorum.* settings and stores on all servers.',
   },
-  // Apache's accepting end logs no reason, only that TLS has closed the socket.
+  // Apache ZooKeeper's accepting end logs no reason, only that TLS has closed the socket.
   peerHandshake: {
     kind: 'failedTls',
     certainty: 'likely',

@@ -127,9 +127,12 @@ class ServerReplay {
   #round = -1n;
   #ownVote: VoteView | null = null;
   #leader: Sid | null = null;
-  /** The leader of its next role, if a reconfiguration starts that role without an election. */
+  /**
+   * The leader for this server's next role, if a reconfiguration starts that role without an
+   * election.
+   */
   #designated: Sid | null = null;
-  /** The configuration that its last `membership` event reported as active. */
+  /** The configuration that this server's last `membership` event reported as active. */
   #active: Membership | null = null;
   /** The last zxid of this server's initial synchronization with the leader. */
   #synced: Zxid | null = null;
@@ -151,7 +154,10 @@ class ServerReplay {
     this.#lastMs = atMs;
   }
 
-  /** A removed server that is stopped logs nothing, and no restart shows it either. Its leader loses it, though. */
+  /**
+   * Adds a stop event for a removed server. Such a server logs nothing when it is stopped, and no
+   * restart reveals the stop. However, its leader logs the lost connection.
+   */
   endIfRemoved(moments: readonly Moment[]): void {
     const { members } = this.#ensemble;
     const lastMs = this.#lastMs;
@@ -180,7 +186,10 @@ class ServerReplay {
     return event.type === 'learnerLost' ? this.#learnerOf(thread) : undefined;
   }
 
-  /** ZooKeeper does not log its members, so a server gets those of the moment when it reconfigures or has synced. */
+  /**
+   * ZooKeeper does not log its members. So when a server reconfigures or has synchronized, assume
+   * that it has the membership inferred for that moment.
+   */
   #inferMembership({ type }: LogEvent, atMs: number, place: LogLineLocation): void {
     const { members } = this.#ensemble;
     if (members === null || !LEARNS_MEMBERS.has(type)) return;

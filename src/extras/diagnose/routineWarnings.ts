@@ -22,13 +22,14 @@ const ROUTINE: readonly RegExp[] = [
   /^skipACL is set, reconfig operation will skip ACL checks/,
   /^Got EOF exception while reading the digest/,
   /^The configuration numWorkerThreads and maxQueueSize are deprecated and ignored/,
-  // The same from `tabkeeper server`, after the name of its zoo.cfg.
+  // Similar warnings from `tabkeeper server`, which follow the name of its zoo.cfg.
   /: the ensemble cannot tolerate a failure; /,
   /: \d+ participants tolerate no more failures than /,
   /: admin\.serverPort opens the AdminServer, /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
-  // The messages that were repeated are judged themselves. They may be harmless, such as frequent snapshots.
+  // The repeated messages are evaluated separately. They may be harmless, such as frequent
+  // snapshots.
   /^Suppressing repeated messages for a minute/,
   /^Refused \d+ more connections for similar reasons$/,
   // Tabkeeper's notes on what went as planned.

@@ -245,7 +245,10 @@ export function translateTabkeeperMessage(record: LayoutRecord): Translation | n
 const CONFIGURATION_WARNING =
   /^(?:configuration|\S*[./\\]\S*|.*\.(?:cfg|conf|properties)|.*, line \d+): /;
 
-/** The process exits after every error of its own, and a room's warnings have the page's wording. */
+/**
+ * Translates a message by its logger. The process exits after every error from the `tabkeeper`
+ * logger, and the `room` logger's warnings use the page's wording.
+ */
 function translateByLogger({ logger, level, message }: LayoutRecord): Translation | null {
   if (logger === 'tabkeeper' && level === 'error')
     return { message: 'Unexpected exception, exiting abnormally', exception: message };

@@ -34,7 +34,7 @@ const LEVELS: ReadonlyMap<string, Level> = new Map([
 /** Text in brackets. Thread names have brackets of their own: `[QuorumPeer[myid=1](plain=[::]:2181)]`. */
 const BRACKETED = String.raw`\[((?:[^[\]]|\[[^[\]]*\])*)\]`;
 const SEPARATOR = String.raw`[ \t]*(?:[-|:][ \t]+)?`;
-/** A client puts its server's address here. */
+/** Matches the `myid` field. In a client's log, this field holds the server's address. */
 const MYID = String.raw`\[myid[:=]? ?([\w.:-]*)\]`;
 const LEVEL = String.raw`\[?(${[...LEVELS.keys()].join('|')})\b(?: *\])?`;
 

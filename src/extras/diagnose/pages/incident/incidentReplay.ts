@@ -35,7 +35,8 @@ export class IncidentReplay extends RecordingControls {
       members === undefined
         ? guessMembership(ids, film, voterCount ?? ids.length)
         : new Membership(members.voters, members);
-    // The timeline gives each event its own time, so those of the last millisecond come a little after it.
+    // The timeline gives each event a distinct time, so the events of the last millisecond end
+    // slightly after `lastLineMs`.
     const endMs = (): number => Math.max(lastLineMs, cluster.timeline.span?.toMs ?? 0);
     const cluster: ClusterState = new ClusterState(0, membership, endMs, endMs, { isLab: false });
     for (const batch of film) cluster.addEvents(batch);
@@ -71,7 +72,10 @@ export class IncidentReplay extends RecordingControls {
     return record !== null && isLogged(record) ? record : null;
   }
 
-  /** Links between leaders and their followers, and cut links. Logs say too little about the others to draw them. */
+  /**
+   * The links between leaders and their followers, and the cut links. The logs say too little about
+   * other links to draw them.
+   */
   get links(): readonly PeerLink[] {
     const { servers, playhead } = this.cluster;
     const { atMs } = playhead;
@@ -112,8 +116,9 @@ export class IncidentReplay extends RecordingControls {
 }
 
 /**
- * The timeline puts each event a little after its millisecond. So if a cause starts with a server's stop, this is the time
- * of that event. Otherwise the server would still be drawn as running.
+ * Returns the time at which to show a cause. The timeline places each event slightly after its
+ * timestamp. If the cause starts with a server's stop, use the time of that event, or the server
+ * would still be drawn as running.
  */
 function findStartMs({ timeline }: ClusterState, { servers, span }: Cause): number {
   const stop = timeline.explained.findLast(
