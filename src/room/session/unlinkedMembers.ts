@@ -2,7 +2,8 @@
  * Notices that a member has gone silent while there is no peer link to it, and so no keep-alive to miss. Otherwise a tab
  * that crashed before its link came up would keep its seat and its last report forever.
  *
- * A silent tab can lose its seat, and a slow link is no reason for that. So the member is asked over signalling first.
+ * A silent tab can lose its seat, which must not happen merely because a link is slow. So the
+ * member is first asked over signalling.
  */
 
 import { LOST_CONTACT_MS, REPEAT_MS } from '../control/deadlines.ts';
