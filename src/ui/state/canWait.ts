@@ -4,7 +4,9 @@ import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { isHeartbeat, isRare } from '../../events/recording/index.ts';
 import type { Timeline } from '../../events/model/index.ts';
 
-/** `timeline` must have the record already. */
+/**
+ * Whether drawing this event can be delayed. Add the record to the timeline before calling this.
+ */
 export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boolean {
   const { event } = record;
   if (isHeartbeat(event) || event.type === 'pingCheck') return true;
@@ -12,7 +14,8 @@ export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boole
   if (event.type === 'seat' || (event.type === 'link' && event.state === 'connecting')) return true;
   // Another watch-only guest is only a dot in the diagram.
   if (seats.concernsWatcher({ record, atMs: Infinity })) return true;
-  // The packet that names the learner follows.
+  // An opened connection without a peer id can wait, because the packet that names the learner
+  // follows.
   if (event.topic === 'connection') return event.type === 'opened' && (event.peer ?? 0n) < 0n;
   // Each guest's page opens a session, which the logs and Messages hide.
   const isOfWrite = (event.topic === 'txn' || event.topic === 'packet') && !isRare(event);

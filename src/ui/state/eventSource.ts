@@ -9,7 +9,10 @@ export interface EventSource {
   listen(listener: (batch: Batch) => void): () => void;
   /** Asks for these topics too. Events that come with every write are limited to `perSecondCount` for each server. */
   watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
-  /** Asks for the messages of other watch-only guests, which such a guest's tab does not get otherwise. */
+  /**
+   * Requests the messages of other watch-only guests. By default, a watch-only guest's tab does not
+   * receive them.
+   */
   showWatchers(isShown: boolean): void;
 }
 

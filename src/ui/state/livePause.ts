@@ -1,6 +1,7 @@
 /**
- * Keeps a paused room at the picture that was on screen. On a slow link or a busy machine, that picture is a little behind
- * the servers, so events from before the pause are still to be drawn. The pause moves back to just before them.
+ * Keeps a paused room at the picture that was on screen. On a slow link or a busy machine, the
+ * picture lags behind the servers, so events from before the pause may not have been drawn yet.
+ * Drawing them would change the paused picture, so the playhead moves back to just before them.
  */
 
 import { untrack } from 'svelte';

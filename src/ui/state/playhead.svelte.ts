@@ -9,15 +9,24 @@ export const SPEEDS = [1, 10, 50, 200, 1_000, 5_000] as const;
 const ROOM_SPEED = 1_000;
 /** At this speed an election of simulated servers takes a few seconds. */
 const LAB_SPEED = 500;
-/** Playback shortens idle periods to this. */
+/** Playback shortens longer idle periods to this duration. */
 const MAX_IDLE_MS = 1_200;
-/** The limit before a ping in the lab, so that an idle ensemble plays faster. */
+/**
+ * In the lab, an idle period that ends with a ping is shortened to this duration instead of
+ * `MAX_IDLE_MS`, so that an idle ensemble plays faster.
+ */
 const MAX_PING_IDLE_MS = 250;
 /** In a room, playback pauses this long at each decision, so that its sentence can be read. */
 const READING_MS = 1_500;
-/** Longest time counted for one frame. A hidden tab has no frames, and playing continues where it stopped. */
+/**
+ * The most real time that one frame can count for. A hidden tab gets no frames, so without this
+ * limit playback would jump ahead when the tab is shown again.
+ */
 const MAX_FRAME_MS = 100;
-/** The same in real time, which must keep up on a busy machine. */
+/**
+ * Replaces `MAX_FRAME_MS` during a slowed election. That election plays in real time, so it must
+ * keep up even with the long frames of a busy machine.
+ */
 const MAX_REAL_FRAME_MS = 500;
 /** At this speed and above, a message arrives within a frame, and a busy cluster changes in every frame. */
 const FAST_SLOWDOWN = 10;
@@ -124,7 +133,10 @@ export class Playhead {
     this.isPlaying = false;
   }
 
-  /** Advances playback by `elapsedMs` of real time. In a slowed election it neither skips nor pauses. */
+  /**
+   * Advances playback by `elapsedMs` of real time. During a slowed election (`isSlowed`), playback
+   * neither skips idle periods nor pauses at decisions.
+   */
   frame(elapsedMs: number, isSlowed = false): void {
     if (!this.isPlaying) return;
     if (isSlowed)

@@ -26,7 +26,10 @@ export interface HostsStep {
 
 export interface ReplayRequest {
   readonly subject: ReplaySubject;
-  /** The page opened it, so it takes no focus and closes at its end. */
+  /**
+   * True if the page opened the replay, not the user. Such a replay does not take the focus, and
+   * closes when it ends.
+   */
   readonly isAutomatic: boolean;
   /** Set if the replay follows the host. Reactive. */
   readonly readHostsStep?: (() => HostsStep) | undefined;
@@ -53,7 +56,10 @@ export class Replays {
   /** The last events of the elections and joins that have been opened. */
   readonly #watched = new SvelteSet<ProbeRecord>();
   readonly #synced = $derived.by(() => this.#findLast(['established', 'upToDate']));
-  /** Servers report separately, so an event may arrive after later ones. That changes this count or time. */
+  /**
+   * Servers report separately, so an event can arrive after events that happened later. This key
+   * changes when `#synced` moves or an earlier event is inserted, which recomputes `#finished`.
+   */
   readonly #syncedKey = $derived.by(() => {
     const atMs = this.#synced?.atMs ?? -Infinity;
     return `${findIndexAtTime(this.#source.explained(), atMs)} ${atMs}`;
@@ -66,7 +72,10 @@ export class Replays {
     const list = listElections(past);
     return { election: findLastElection(list, past), joins: list.joins };
   });
-  /** A number, so that the subjects below stay the same objects while only later events arrive. */
+  /**
+   * The start time of the unwatched election. A number compares by value, so the replay subjects
+   * derived from it stay the same objects while only later events arrive.
+   */
   readonly #unwatchedElectionMs = $derived.by(() => {
     const { election } = this.#finished;
     const isLeading = this.#source.stateOf(election?.leader ?? NaN) === 'LEADING';
@@ -78,7 +87,7 @@ export class Replays {
     const fromMs = this.#unwatchedElectionMs;
     return fromMs === null ? null : ({ kind: 'election', fromMs } as const);
   });
-  /** The same for the last server that has joined since. */
+  /** The latest join of a server since that election, until its replay has been watched. */
   readonly join = $derived.by(() => {
     const span = this.#finished.joins.at(-1);
     const event = this.#synced?.record.event;
@@ -89,7 +98,11 @@ export class Replays {
       this.#source.stateOf(span.sid) !== 'LOOKING';
     return isCurrent && !this.#isWatched(span) ? this.#offerJoin(span) : null;
   });
-  /** The later of the two, which is the join. A new server that came before the first write has nothing to show. */
+  /**
+   * The replay to offer. The join is preferred, because it is more recent than the election. But
+   * the join of a new server before the first write has nothing to show, so the election is offered
+   * then.
+   */
   readonly offer = $derived.by(() => {
     const { election, join } = this;
     if (election === null || join === null) return election ?? join;
@@ -98,13 +111,17 @@ export class Replays {
       : election;
   });
 
-  /** How a server came back, if that is the latest news and has not been watched: by a join, or else by an election. */
+  /**
+   * The replay of how a server came back: its join, or else the election. Null if the comeback is
+   * not the latest event or has been watched.
+   */
   readonly comeback = $derived.by(() => {
     const { election, joins } = this.#finished;
     const last = joins.at(-1);
     if (last === undefined) return this.election;
     if (last.untilMs === this.#synced?.atMs) return last.isReturn ? this.join : null;
-    // A server also synchronizes when its role changes, which does not make an earlier election news again.
+    // A server also synchronizes when its role changes. If that happened after the election, the
+    // election is no longer the latest event and is not offered.
     return last.fromMs > (election?.untilMs ?? Infinity) ? null : this.election;
   });
 

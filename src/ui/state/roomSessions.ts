@@ -15,12 +15,12 @@ export type SessionsServer = Pick<Admin, 'members' | 'roomEvents'> & {
 
 export type HolderReply =
   | { readonly kind: 'held'; readonly sid: bigint }
-  /** All servers have answered, and none holds it. */
+  /** All servers have answered, and none holds the session. */
   | { readonly kind: 'nowhere' }
-  /** No server that answered holds it, but some did not answer. */
+  /** None of the servers that answered holds the session, but some servers did not answer. */
   | { readonly kind: 'unknown' };
 
-/** The part that views use. */
+/** The part of `RoomSessions` that views use. */
 export type SessionSource = Pick<
   RoomSessions,
   'owners' | 'holderOf' | 'ask' | 'endings' | 'endingOf'
@@ -53,7 +53,10 @@ export class RoomSessions {
     };
   }
 
-  /** The holder according to the servers' events; null if they contain none. */
+  /**
+   * The session's holder according to the servers' events. Null if no event has reported the
+   * session.
+   */
   holderOf(session: bigint): Holder | null {
     return this.#holders.of(session);
   }
@@ -69,8 +72,9 @@ export class RoomSessions {
   }
 
   /**
-   * Asks every server with a peer link, and resolves as soon as one has the session. Observers have no link to each
-   * other, but the one that opened the session is asked anyway, since most sessions never move.
+   * Asks every server that this tab has a peer link to, and resolves as soon as one reports the
+   * session. Observers have no links to each other, but the server that opened the session is asked
+   * even without a link, since most sessions never move.
    */
   ask(session: bigint): Promise<HolderReply> {
     const openedAt = sidOfSession(session);

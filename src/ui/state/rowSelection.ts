@@ -16,7 +16,7 @@ const listRecords = (row: TimelineRow): readonly ProbeRecord[] =>
 
 export class RowSelection {
   readonly #page: Page;
-  /** Null is the live moment. */
+  /** The moment to return to when the selection is closed. Null means the live moment. */
   #returnMs: number | null = null;
   #shownMs: number | null = null;
 
@@ -38,7 +38,10 @@ export class RowSelection {
     this.#page.selectedRow = row;
   }
 
-  /** Selects the same event among rows that were built again. If it is not there, its details still stay open. */
+  /**
+   * Selects the same event again after the rows were rebuilt. If no new row has the event, the old
+   * row stays selected, so that its details stay open.
+   */
   findAgain(rows: readonly TimelineRow[]): void {
     const { selectedRow } = this.#page;
     if (selectedRow === null) return;

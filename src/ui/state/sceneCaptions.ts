@@ -21,7 +21,7 @@ export class SceneCaptions {
     this.#captions = [...this.#captions, caption];
   }
 
-  /** Oldest first. One that is still shown ends now. */
+  /** Lists the captions, oldest first. A caption that is still shown gets `nowMs` as its end. */
   list(nowMs: number): readonly SceneCaption[] {
     return this.#captions.map((each) => ({ ...each, untilMs: Math.min(each.untilMs, nowMs) }));
   }

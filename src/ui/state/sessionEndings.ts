@@ -36,7 +36,7 @@ export class SessionEndings {
     for (const record of records) {
       if (this.#causes.read(record.event)) this.#addCauses();
       const ending = endingOf(record, isRejoining);
-      // Every server reports it; the first event is enough.
+      // Every server reports the end of a session, so only the first report is stored.
       if (ending !== null && !this.#endings.has(ending.sessionId))
         this.#add({ ...ending, cause: this.#causes.of(ending.sessionId) });
     }

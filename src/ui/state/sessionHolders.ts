@@ -6,7 +6,7 @@ import type { EventBatch, Member } from '../../room/membership/admin.ts';
 
 export type Holder =
   | { readonly kind: 'held'; readonly sid: bigint }
-  /** Without a connection. Its client may return to any server. */
+  /** The session has no connection. Its client may reconnect to any server. */
   | { readonly kind: 'away'; readonly sid: bigint }
   | { readonly kind: 'ended' };
 
@@ -21,8 +21,9 @@ const MAX_SESSION_COUNT = 10_000;
 
 export class SessionHolders {
   /**
-   * The reported connections of each session, the last reported one at the end. There can be several, if a server has
-   * not noticed yet that its client has moved on, or if its events arrive late.
+   * The reported connections of each session, in the order of reporting. A session can have several
+   * if a server has not yet noticed that the client has moved, or if that server's events arrive
+   * late.
    */
   readonly #connections = new Map<bigint, readonly Connection[]>();
   readonly #holders = new SvelteMap<bigint, Holder>();
@@ -30,7 +31,8 @@ export class SessionHolders {
   read({ sid, records }: EventBatch): void {
     for (const { event } of records) {
       if (event.topic === 'session') this.#readSession(sid, event);
-      // A LOOKING server has no clients. This also covers a restart after a crash, which it could not report.
+      // A LOOKING server has no clients. This case also covers a restart after a crash, where the
+      // server could not report that its connections closed.
       else if (event.topic === 'peer' && event.type === 'state' && event.state === 'LOOKING') {
         this.#detachAll(sid);
       }
@@ -59,7 +61,8 @@ export class SessionHolders {
         this.#connections.delete(sessionId);
         this.#set(sessionId, { kind: 'ended' });
         return;
-      // One of the events above follows each of these, unless the leader fails before a quorum has agreed.
+      // These events can be ignored: each is followed by an event handled above, unless the leader
+      // fails before a quorum has agreed.
       case 'expired':
       case 'closing':
       case 'moved':

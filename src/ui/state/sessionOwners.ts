@@ -14,10 +14,15 @@ export interface Owner {
 
 type Server = Pick<Member, 'sid' | 'presence' | 'serving' | 'readOnly' | 'sessions'>;
 
-/** Programs can open new sessions for as long as the page is open. */
+/**
+ * Limits the stored owners, because programs can open new sessions for as long as the page is open.
+ */
 const MAX_SESSION_COUNT = 10_000;
 
-/** The clients of a silent tab move to other servers, which it cannot report. */
+/**
+ * Whether a server's list of clients can be trusted. The clients of a silent tab move to other
+ * servers, and the silent tab cannot report that.
+ */
 export const hasClients = ({ presence, serving, readOnly }: Server): boolean =>
   presence === 'here' && (serving || readOnly === true);
 
@@ -26,7 +31,10 @@ export const shortSessionText = (id: bigint): string =>
   `0x${sidOfSession(id).toString(16)}…${longToHex(id).slice(-4)}`;
 
 export class SessionOwners {
-  /** Outlives the statuses, since a closed tab reports nothing. */
+  /**
+   * Owners are remembered after they disappear from the statuses, since a closed tab reports
+   * nothing.
+   */
   readonly #owners = new SvelteMap<bigint, Owner>();
 
   read(servers: readonly Server[]): void {
@@ -45,8 +53,9 @@ export class SessionOwners {
   }
 
   /**
-   * The last server of a client's session that has no connection now, or else null. `holder` is what the events say,
-   * which decides where a server does not list its sessions.
+   * If a client's session has no connection, returns the server that it was last connected to;
+   * otherwise null. `holder` comes from the servers' events, and decides the result when a server
+   * does not list its sessions.
    */
   findLostServer(id: SessionId, servers: readonly Server[], holder: Holder | null): number | null {
     const owner = this.of(id);

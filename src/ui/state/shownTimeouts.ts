@@ -13,7 +13,10 @@ export function getLeaderTimeout(cluster: ClusterState, server: ServerView): Tim
   return cluster.timeline.localizeWait(timeout) ?? undefined;
 }
 
-/** When the session expires if its client stays away. No session expires without a leader, and a new one restarts all timeouts once it serves. */
+/**
+ * The timeout after which the session expires if its client stays away. Undefined without a serving
+ * leader: no session expires then, and a new leader restarts all timeouts.
+ */
 export function getSessionTimeout(cluster: ClusterState, id: SessionId): Timeout | undefined {
   if (cluster.focus?.hasTimeouts === false) return undefined;
   const timeout = cluster.picture.timeouts.ofSession(id);
