@@ -1,9 +1,14 @@
-/** Which button the headline's advice means. Only that one is filled. Pure. */
+/**
+ * Finds the button that the headline's advice refers to. Only that button is drawn filled. Pure.
+ */
 
 import type { QuorumRemedy } from './quorumRemedy.ts';
 import type { RoomHealth } from './roomHealth.ts';
 
-/** A server that has stopped, or has not noticed yet, also advises on the quorum. */
+/**
+ * If this tab's server is stopped, or is still serving because it has not noticed a lost quorum,
+ * the quorum problem is nested in `advice.quorum`.
+ */
 const findProblem = (advice: RoomHealth | null): RoomHealth | null =>
   advice?.kind === 'stopped' || advice?.kind === 'serving' ? (advice.quorum ?? null) : advice;
 

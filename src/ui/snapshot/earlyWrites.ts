@@ -15,9 +15,12 @@ import {
 } from '../../events/model/index.ts';
 
 export interface EarlyWrites {
-  /** Later transactions wait for the leader's row. Null if none does. */
+  /**
+   * Transactions after this zxid are not drawn until the leader's row has them. Null if no
+   * transaction is held back.
+   */
   readonly shownUpTo: Zxid | null;
-  /** When the first of them stops waiting. */
+  /** When the first held-back transaction is drawn anyway. */
   readonly expiresMs: number;
   /** For the next snapshot. */
   readonly ages: CommitAges;

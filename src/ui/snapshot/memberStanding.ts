@@ -13,11 +13,14 @@ export const isReachedOnlyBy = (member: Member, other: Member): boolean =>
   other.link?.state === 'up' &&
   other.links?.some(({ peer, state }) => peer === Number(member.sid) && state === 'up') === true;
 
-/** Whether it could form a quorum with a new tab. */
+/** Whether the member could form a quorum with a new tab. */
 export const isJoinable = (member: Member): boolean =>
   isVoting(member) && member.lacksSignalling !== true;
 
-/** A frozen tab of this browser still holds its seat's lock, so a new tab cannot replace it. */
+/**
+ * Whether the member's tab is open but its server is stopped or frozen. A frozen tab of this
+ * browser still holds its seat's lock, so a new tab cannot replace it.
+ */
 export const isStalled = ({ presence, state, disk }: Member): boolean =>
   presence === 'here' ? state === null : presence === 'silent' && disk === 'here';
 

@@ -11,7 +11,10 @@ import type { Circumstances, Room, RoomHealth } from './roomHealth.ts';
 export type QuorumRemedy =
   /** A fault has halted these voters, and their cards can start or resume them. */
   | { readonly kind: 'endHalt'; readonly sids: readonly Sid[]; readonly areFrozen: boolean }
-  /** No server can restore the quorum while these faults last. `isEnough`: none has to be brought back afterwards. */
+  /**
+   * No server can restore the quorum until these faults are healed. `isEnough` is true if no tab
+   * has to be brought back after the Heal.
+   */
   | { readonly kind: 'heal'; readonly cause: 'split' | 'fullDisk'; readonly isEnough: boolean }
   /** Another tab of this browser would become a voter. `sids` is set if faults make some of the free seats useless. */
   | { readonly kind: 'openTab'; readonly sids?: readonly Sid[] }
@@ -39,14 +42,14 @@ export type Absence =
   | {
       readonly kind: 'away';
       readonly isSharingOff: boolean;
-      /** Those of them whose seat, as far as this tab knows, has never been used. */
+      /** The missing servers whose seat, as far as this tab knows, has never been used. */
       readonly unused: readonly Sid[];
     }
   /** They are running, but have lost the room server. */
   | { readonly kind: 'cutOff' }
   | { readonly kind: 'sharingStopped' }
   | { readonly kind: 'noRoomServer'; readonly problem: string }
-  /** They are here without their data, so waiting is of no use. */
+  /** The servers are present but have lost their data, so waiting does not help. */
   | { readonly kind: 'wiped' };
 
 const fillsDisk = (fault: ActiveFault): boolean => fault.kind === 'disk' && fault.state === 'full';
@@ -61,7 +64,10 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
   const voters = members.filter(({ kind }) => kind === 'participant');
   const haltOf = (sid: Sid): Halt | null => findHalt(faults, Number(sid));
   const rules = { membership, reaches: reachUnder(faults) };
-  /** The fewest of `candidates` that would restore the quorum beside `running`. Null if all of them would not. */
+  /**
+   * The smallest subset of `candidates` that would restore the quorum together with `running`. Null
+   * if even all candidates are not enough.
+   */
   const findFewest = (
     candidates: readonly Member[],
     running: readonly Member[],
@@ -73,7 +79,8 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
     majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
-  // Unless the cuts separate them, only a voter's report is outdated.
+  // Enough voters are running. Either cut links separate them, or a voter's report is just
+  // outdated.
   if (suffice(...members.filter(isVoting))) {
     const isSplit = faults.some(cutsLink) && !canElect(members.filter(isVoting), rules);
     return { kind: 'electing', ...(isSplit && { isSplit }) };
@@ -98,7 +105,7 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
   const stalled = candidates.filter((one) => halted.includes(one) || isStalled(one));
   const stored = candidates.filter((one) => isAvailable(one) && one.disk === 'here');
   const unused = candidates.filter((one) => isAvailable(one) && one.disk === 'none');
-  // In the order in which new tabs take them.
+  // The free seats, in the order in which new tabs take them.
   const free = circumstances.isClosed === true ? stored : [...stored, ...unused];
   const isObstructed = faults.some((fault) => cutsLink(fault) || fillsDisk(fault));
 
@@ -109,7 +116,8 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
     return advise({ kind: 'endHalt', sids: sidsOf(toRestart), areFrozen });
   }
   if (toOpen !== null) {
-    // Any new tab might take a wiped seat, which cannot vote.
+    // A new tab might take a wiped seat, whose server cannot vote. The advice then names the seats
+    // to open.
     const intact = free.filter(({ sid }) => room.wiped?.includes(Number(sid)) !== true);
     const named =
       (intact.length < free.length ? findFewest(intact, joinable) : null) ??
@@ -153,7 +161,7 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
   const away = lost.filter(({ presence, awaitsGrant }) => presence !== 'here' || awaitsGrant);
   const mayResume = suffice(...inReach, ...away);
   const silent = away.filter(({ presence }) => presence === 'silent');
-  // They may have a quorum, even if a further server has closed.
+  // The silent servers may have a quorum among themselves, even if another server has closed.
   if (silent.length > 0 && suffice(...inReach, ...silent) && blameNetwork(circumstances) === null)
     return { kind: 'lostData', ...shortage, sids: sidsOf(silent), cause: { kind: 'silent' } };
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);
@@ -173,7 +181,10 @@ function blameNetwork({
   return isSharingOff && wasShared ? { kind: 'sharingStopped' } : null;
 }
 
-/** The smallest first, and of equal ones those with the earliest items. A room has at most seven voters. */
+/**
+ * Lists all subsets, smallest first. Among subsets of equal size, those with the earliest items
+ * come first. A room has at most seven voters, so the list stays short.
+ */
 const listSubsets = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
   items
     .reduce<Item[][]>(

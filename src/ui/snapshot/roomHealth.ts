@@ -50,7 +50,7 @@ export type RoomHealth =
   /** Enough voters are running. `waitsFor` is set if an election alone will not let this server in. */
   | {
       readonly kind: 'electing';
-      /** They cannot reach each other until the network is healed. */
+      /** The voters cannot reach each other until the network is healed. */
       readonly isSplit?: boolean;
       /** No leader has served for `initLimit`, and a link between voters has a fault. */
       readonly isObstructed?: boolean;
@@ -73,13 +73,15 @@ export type RoomHealth =
   | {
       readonly kind: 'stopped';
       readonly reason: string;
-      /** The fault that halted it. A frozen server serves nobody, so it counts as stopped. */
+      /**
+       * The fault that halted the server. A frozen server serves nobody, so it counts as stopped.
+       */
       readonly halt?: Halt;
-      /** A fault keeps its disk full, so starting it would not help. */
+      /** A fault keeps the server's disk full, so starting the server would not help. */
       readonly isDiskFull?: boolean;
-      /** Such a fault has stopped it, so `reason` describes only that. */
+      /** A full-disk fault stopped the server, so `reason` describes only the full disk. */
       readonly hadFullDisk?: boolean;
-      /** Set if a fault halted it and the others have no quorum either. */
+      /** Set if a fault halted this server and the other servers have no quorum either. */
       readonly quorum?: RoomHealth;
       /** If this server's data was deleted: whether the voters of other browsers can still form a quorum. */
       readonly deletedData: 'recoverable' | 'lost' | null;
@@ -91,7 +93,10 @@ export interface Room extends Pick<PageSnapshot, 'membership' | 'hasQuorum'> {
   readonly members: readonly Member[];
   readonly faults: readonly ActiveFault[];
   readonly isObstructed?: boolean | undefined;
-  /** The servers whose data was deleted. A closed one's report no longer shows that. */
+  /**
+   * The servers whose data was deleted. Listed separately, because the report of a closed server no
+   * longer shows the deletion.
+   */
   readonly wiped?: readonly number[];
 }
 
@@ -120,7 +125,10 @@ export function assessHealth(
 
 type Reported = Pick<RoomInput, 'status' | 'members' | 'faults'>;
 
-/** What the reports alone show. It is cheaper than a snapshot, which first reads all new events. */
+/**
+ * Builds a `Room` from the reports alone. This is cheaper than a snapshot, which first reads all
+ * new events.
+ */
 export function readReportedRoom({ status, members, faults: listed }: Reported): Room {
   const faults = listActiveFaults(listed);
   const membership = readMembership({ status, members });
@@ -171,7 +179,8 @@ function assessElection(members: readonly Member[]): RoomHealth {
       (presence === 'absent' || presence === 'cutOff') &&
       running.some(({ serving, leader }) => serving && leader === Number(sid)),
   );
-  // A tab that fell asleep before its link came up is never found silent.
+  // A tab that fell asleep before its peer link came up is never marked as silent, so check the
+  // link's state too.
   const unlinked = running.filter(
     ({ link, disk }) => disk === 'elsewhere' && link !== null && link.state !== 'up',
   );
@@ -185,7 +194,8 @@ function assessElection(members: readonly Member[]): RoomHealth {
   );
   const sids = sidsOf([...unseen, ...needed]);
   if (sids.length > 0) return { kind: 'electing', waitsFor: { kind: 'link', sids } };
-  // A tab that does not vote can have links to voters that came at different times, and cannot meet each other.
+  // A non-voting tab can have links to voters that joined at different times and cannot connect to
+  // each other.
   const cutOff = running.filter((one) => !isJoinable(one)).map(({ sid }) => sid);
   const joinableCount = running.length - cutOff.length;
   const mayBeApart =
@@ -196,7 +206,9 @@ function assessElection(members: readonly Member[]): RoomHealth {
     : { kind: 'electing' };
 }
 
-/** The running voters of other browsers, if those of this one are no quorum without them. */
+/**
+ * The running voters of other browsers, if this browser's voters cannot form a quorum without them.
+ */
 export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
   const voters = members.filter(({ kind }) => kind === 'participant');
   const running = voters.filter(isVoting);

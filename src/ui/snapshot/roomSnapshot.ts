@@ -37,7 +37,10 @@ export interface RoomFacts {
   readonly isSlowMotion: boolean;
   readonly circumstances: Circumstances;
   readonly health: RoomHealth;
-  /** `health`, if the user should hear of it now. Null while the room may still recover by itself. */
+  /**
+   * Equals `health` if the user should be told about it now. Null while the room may still recover
+   * by itself.
+   */
   readonly advice: RoomHealth | null;
   /** The voters that may complete a quorum, although this frozen or powered-off tab does not hear them. */
   readonly unheardVoters: readonly number[];
@@ -86,7 +89,8 @@ export function buildRoomSnapshot(
   const obstructedMs = mayBeObstructed(built) ? (previous?.room.obstructedMs ?? nowMs) : null;
   const healMs = (obstructedMs ?? Infinity) + INIT_LIMIT_MS + (isSlowed ? SLOW_FAILOVER_MS : 0);
   const isObstructed = nowMs >= healMs;
-  // Its elections will keep failing, so the room counts as settled, and gets advice.
+  // Elections in an obstructed room keep failing, so the room counts as settled, which lets it get
+  // advice.
   const snapshot: ClusterSnapshot<never> = isObstructed
     ? { ...built, phase: { kind: 'settled' } }
     : built;
