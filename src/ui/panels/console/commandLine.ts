@@ -74,14 +74,14 @@ export function parseArguments(words: readonly string[], spec: OptionSpec): Argu
 const missingArgument = (option: string): CommandError =>
   new CommandError(`${CLI}MissingArgumentException: Missing argument for option: ${option}`);
 
-/** If an option is given twice, zkCli uses the first value. */
+/** Stores an option's value. If an option is given twice, zkCli uses the first value. */
 function keepFirst(options: Map<string, string>, name: string, value: string): void {
   if (!options.has(name)) options.set(name, value);
 }
 
 interface GivenOption {
   readonly name: string;
-  /** Null if it is the next word; empty for a flag. */
+  /** The option's value. Null if the value is the next word, and empty for a flag. */
   readonly value: string | null;
 }
 
@@ -91,7 +91,10 @@ const takesValue = (name: string, { valued = '', valuedNames = [] }: OptionSpec)
 const isKnown = (name: string, spec: OptionSpec): boolean =>
   takesValue(name, spec) || (name.length === 1 && spec.flags?.includes(name) === true);
 
-/** Other words that start with a hyphen can be the value of an option, as in `-v -1`. */
+/**
+ * Whether the word is a known option. An unknown word that starts with a hyphen can be an option's
+ * value, as in `-v -1`.
+ */
 function isOption(word: string, spec: OptionSpec): boolean {
   const [, name = ''] = /^-([^=]+)/.exec(word) ?? [];
   return isKnown(name, spec) || isKnown(name.slice(0, 1), spec);

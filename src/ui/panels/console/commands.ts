@@ -54,7 +54,8 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       'scheme auth',
       { wordCount: 1, maxWordCount: 2 },
       async ({ client }, { rest: [scheme = '', auth = null] }) => {
-        // The server then closes the connection, which the console reports.
+        // After a failed authentication the server closes the connection, which the console
+        // reports.
         await nullOn(ErrorCode.AuthFailed, client.addAuth(scheme, auth));
       },
     ),
@@ -282,7 +283,8 @@ async function create(context: CommandContext, args: Arguments): Promise<void> {
   validatePath(sequential ? `${path}1` : path);
   const [, data = null, list] = args.rest;
   const acl = list === undefined ? OPEN_ACL_UNSAFE : aclOf(list, printStderr);
-  // Most likely the second word of a value. The server refuses the empty ACL.
+  // An empty ACL most likely means that the second word of an unquoted value was parsed as the ACL.
+  // The server refuses an empty ACL.
   if (acl.length === 0) context.explain(explainQuoting('create'));
   const mode = modeOf({ ephemeral, sequential, container, hasTtl: ttlMs !== null });
   const creating = client.create(path, data, ttlMs === null ? { mode, acl } : { mode, acl, ttlMs });

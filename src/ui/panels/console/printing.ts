@@ -20,7 +20,10 @@ const DATE: Intl.DateTimeFormatOptions = {
   hourCycle: 'h23',
   year: 'numeric',
 };
-/** Java has short names for all time zones. Each of these locales has them for its own, and `GMT+1` for the others. */
+/**
+ * Java has short names for all time zones. Each of these locales has short names only for its own
+ * region's zones, and prints offsets such as `GMT+1` for the others.
+ */
 const ZONE_LOCALES = ['en-US', 'en-GB', 'en-AU', 'en-NZ', 'en-IN', 'en-SG', 'en-HK', 'en-ZA', 'ja'];
 
 /** `Thu Nov 26 11:25:23 UTC 2026`, the form of Java's dates. Without `timeZone`, in the page's own. */

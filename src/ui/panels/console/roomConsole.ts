@@ -11,7 +11,10 @@ import { validatePath } from './command.ts';
 import { CommandError } from './commandLine.ts';
 import type { ConsoleWorld } from './console.ts';
 
-/** Short like that of the page's own session, so that a closed tab's ephemeral znodes disappear soon. */
+/**
+ * As short as the timeout of the page's own session, so that a closed tab's ephemeral znodes
+ * disappear soon.
+ */
 const SESSION_TIMEOUT_MS = 10_000;
 const MAX_RECONNECT_PAUSE_MS = 500;
 
@@ -28,7 +31,8 @@ export function roomConsole(server: ConsoleServer): ConsoleWorld {
   const control = server.right === 'unguarded' ? undefined : server.control?.();
   return {
     home,
-    // No client of a room may reconfigure, so the control link sends a signed order to the leader instead. Other links learn why they may not.
+    // No client of a room may reconfigure, so a tab with the control link sends a signed order to
+    // the leader instead. A tab with another invite link gets the reason for the refusal.
     reconfigure: control && (async (request) => (await control).reconfigure(request)),
     connect: (address) =>
       openClient(

@@ -17,7 +17,10 @@ import { codeText, statLines } from './printing.ts';
 
 /** Znodes deleted in one `multi`. The same as zkCli's default. */
 const DEFAULT_DELETE_BATCH = 1_000;
-/** Znodes listed per round trip. Latency dominates, so one znode costs as much as this many. */
+/**
+ * Znodes listed per round trip. Latency dominates, so listing a whole batch takes about as long as
+ * listing one znode.
+ */
 const LIST_BATCH = 64;
 
 export const deleteAllCommand = command(
@@ -119,7 +122,8 @@ async function visitSubtree(
     for (let at = 0; at < paths.length; at += LIST_BATCH) {
       work.signal.throwIfAborted();
       const reading = paths.slice(at, at + LIST_BATCH);
-      // A znode that may not be read stops the visit, but only after those before it.
+      // An unreadable znode stops the traversal, but only after the znodes before it have been
+      // visited.
       const found = await Promise.allSettled(
         reading.map((path) => childrenOf(client, path, watch)),
       );

@@ -12,7 +12,10 @@ import { type Preview, previewChange } from './planChange.ts';
 
 interface AclRequest {
   readonly root: string;
-  /** The root's ACL as the form showed it. If null, the user sees it in the preview, as for the descendants. */
+  /**
+   * The root's ACL as the form showed it. If null, the user sees the root's ACL in the preview,
+   * like the ACLs of its descendants.
+   */
   readonly seen: readonly ACL[] | null;
   readonly acl: readonly ACL[];
   readonly isRecursive: boolean;

@@ -29,7 +29,7 @@ export async function previewDeletion(
   return { ...(await previewChange(deletionOf(tree), znodes, identity, work)), zxid };
 }
 
-/** A client that never pauses can win every round. */
+/** Limits the retries, because a client that keeps writing can cause a conflict in every round. */
 const MAX_ROUND_COUNT = 50;
 
 /** Reads and deletes in rounds. `written` gets each znode as it was when it was deleted. */
@@ -56,7 +56,8 @@ export async function deleteAnyway(
   for (let round = 0; round < MAX_ROUND_COUNT; round++) {
     const { tree, znodes } = await readWithParent(client, root, quiet);
     if (await tryToWrite(deletionOf(tree), znodes)) return;
-    // A `multi` fails as a whole. Deleting the leaves apart leaves the next round less to read, and others less time to write.
+    // A `multi` fails as a whole, so delete the leaves in separate batches. The next round then has
+    // less to read, which gives other clients less time to cause a conflict.
     for (const batch of batchesOf([...tree.keys()].slice(1).reverse())) {
       const found = await readZnodes(client, new Set(batch), quiet, tree);
       const leaves = [...found].filter(([, { access }]) => access?.childCount === 0);

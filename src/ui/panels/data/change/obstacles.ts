@@ -70,7 +70,8 @@ export function isDone(edit: Edit, found: Found | undefined): boolean {
   const { data, acl, ephemeral } = contentOf(found);
   switch (edit.kind) {
     case 'create': {
-      // A parent that was created on the way has null, where the form gives empty data.
+      // Treat null as empty data: an implicitly created parent has null, whereas the form sends
+      // empty data.
       const isSameData = sameBytes(data ?? NO_BYTES, edit.after.data ?? NO_BYTES);
       return isSameData && sameAcl(acl, edit.after.acl) && !ephemeral;
     }
@@ -179,7 +180,7 @@ function findDenial(
   const isOfParent = kind === 'create' || kind === 'delete';
   const access = (isOfParent ? parent : found)?.access;
   const [perms, action] = NEEDS[kind];
-  // A hidden ACL may allow it.
+  // A hidden ACL may allow the edit, so it is not reported as a denial.
   if (!access || mayAllow(access.acl, perms, identity)) return null;
   return `The ACL of ${pathText(isOfParent ? parentPath(path) : path)} does not let this tab ${action}.`;
 }

@@ -17,7 +17,10 @@ export interface Part {
   readonly sizeBytes: number;
 }
 
-/** One `multi`, or consecutive ACLs. A `multi` cannot set an ACL, so each of those is a request of its own. */
+/**
+ * One `multi`, or a run of ACL changes. A `multi` cannot set an ACL, so each ACL change is a
+ * separate request.
+ */
 interface Batch {
   readonly isAcl: boolean;
   readonly parts: readonly Part[];
@@ -47,7 +50,11 @@ export function needsSeveralRequests(plan: Writes): boolean {
   return second !== undefined || (first?.isAcl === true && first.parts.length > 1);
 }
 
-/** A parent's placeholders come before its first new child, so that a second attempt finds both or a child to create. */
+/**
+ * A parent's placeholders are written before its first new child. If the write stops halfway, a
+ * second attempt then finds either the counter already raised or a child still to create, for which
+ * it plans the placeholders again.
+ */
 function* partsOf({ steps, counters }: Writes): Generator<Part> {
   const remaining = new Map(counters.placeholders);
   for (const step of steps) {

@@ -1,7 +1,9 @@
 /**
- * A new parent numbers its sequential children from zero. If it gets `job-0000000007` back, later jobs would jump the
- * queue, and then fail for good on that name. No client can set the counter, but each create raises it by one, so
- * Import and Undo create and delete a placeholder often enough.
+ * Restores the counter that names sequential znodes. A new parent numbers its sequential children
+ * from zero. If `job-0000000007` is restored under it, later jobs would get lower numbers and jump
+ * the queue, and creates would fail permanently once the counter reaches 7. No client can set the
+ * counter, but each create raises it by one, so Import and Undo create and delete a placeholder
+ * znode until the counter is high enough.
  */
 
 import { parentPath } from '../../../../core/tree/paths.ts';
@@ -11,11 +13,14 @@ import { type LongWork, withoutProgress } from '../../../base/scheduling/longWor
 import { type Identity, mayAllow } from '../subtree/permissions.ts';
 import type { Found, Znodes } from '../subtree/readZnodes.ts';
 
-/** For each parent. A larger number may well be a timestamp. */
+/**
+ * The limit for each parent. A larger number in a name is probably a timestamp, not a sequence
+ * number.
+ */
 const MAX_PLACEHOLDER_COUNT = 100_000;
-/** Roughly, in a room of three tabs. */
+/** The approximate rate in a room of three tabs. */
 const PLACEHOLDERS_PER_MINUTE = 100_000;
-/** Fewer take only a few seconds. */
+/** Fewer placeholders than this take only a few seconds. */
 const SLOW_PLACEHOLDER_COUNT = 10_000;
 /** The counter is a signed 32-bit integer. */
 const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;

@@ -1,4 +1,4 @@
-<!-- Shows the unsaved texts that the editor cannot, such as those of deleted znodes. -->
+<!-- Shows the unsaved texts that the editor cannot show, such as those of deleted znodes. -->
 <script lang="ts">
   import { pathText } from '../../../../events/narration/index.ts';
   import Dialog from '../../../base/design/Dialog.svelte';

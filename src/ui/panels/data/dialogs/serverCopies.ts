@@ -48,7 +48,10 @@ async function read(client: ZooKeeper, path: string, syncFirst: boolean): Promis
   }
 }
 
-/** Whether another server has a newer version of the znode, or has it while this one does not. */
+/**
+ * Whether another server has a newer version of the znode, or has a znode that is missing from
+ * `copy`.
+ */
 export function isBehind(copy: ServerCopy, all: readonly ServerCopy[]): boolean {
   return all.some(
     (other) =>

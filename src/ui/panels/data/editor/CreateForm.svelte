@@ -19,7 +19,7 @@
     tree: TreeState;
     canWrite: boolean;
     entered: CreationInput;
-    /** The last one that this form has submitted. */
+    /** The last creation that this form has submitted. */
     creation: Creation | null;
     oncreate: (creation: Creation) => void;
     onclose: () => void;

@@ -6,7 +6,7 @@
   import type { HolderReply, SessionSource } from '../../../state/roomSessions.ts';
 
   interface Props {
-    /** The session id. Must not change while the component is mounted. */
+    /** The id of the owning session. Must not change while the component is mounted. */
     owner: bigint;
     members: readonly Member[];
     ownSession: SessionId;
@@ -30,7 +30,8 @@
   const presences = $derived(members.map(({ sid, presence }) => `${sid} ${presence}`).join());
   let reply: HolderReply | null = $state.raw(null);
 
-  // Without a confirmed holder, asks the servers: again after each report, and when one comes or goes.
+  // If no holder is confirmed, asks the servers. Asks again after each report, and when a server
+  // joins or leaves.
   $effect(() => {
     if ((reported !== null && reported === confirmed) || presences === '') {
       reply = null;

@@ -62,9 +62,14 @@ export class CreateFormState {
   readonly creation = $derived.by(
     () => this.#tree().edits.creations.find((each) => each === this.open?.creation) ?? null,
   );
-  /** Newest last. The next form starts with it. */
+  /**
+   * The inputs that have not been sent, newest last. The next form starts with the newest input.
+   */
   readonly #unsent: CreationInput[] = $state([]);
-  /** Those that wait for a reply. Without a quorum, a reload would lose the write. */
+  /**
+   * The inputs whose create request is waiting for a reply. They are kept because, without a
+   * quorum, a reload would lose the write.
+   */
   #sent: readonly CreationInput[] = $state.raw([]);
   readonly #tree: () => TreeState;
   readonly #onclosing: () => void;

@@ -35,6 +35,6 @@ export function limitGrowth(
   const growth = Math.min(shortage, height - MIN_TREE_ROW_COUNT * rowHeight);
   // Somebody who types is not aiming at a row, so the tree may scroll.
   if (cause === 'typed') return growth > 2 * ROUNDING ? growth : 0;
-  // The row below the selected one stays too, because a notice can take its place.
+  // Keep the row below the selected row visible too, because a notice can take up that space.
   return Math.min(growth, belowSelection, Math.max(0, belowSelection - rowHeight));
 }

@@ -19,7 +19,10 @@ export function replaceSuggestion(suggestion: string, { text, firstInput }: Path
   return text.startsWith(`${parent}/`) ? text.slice(parent.length) : text;
 }
 
-/** Adds the leading slash and drops a trailing one. A sequential znode keeps that, because its counter can be its whole name. */
+/**
+ * Adds the leading slash and drops a trailing slash. A sequential znode keeps the trailing slash,
+ * because the sequence number can be its whole name.
+ */
 export function completePath(text: string, isSequential: boolean): string {
   const path = text.startsWith('/') ? text : `/${text}`;
   return isSequential ? path : path.replace(/([^/])\/$/, '$1');

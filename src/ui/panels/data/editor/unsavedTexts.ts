@@ -8,7 +8,7 @@ import { storedJson } from '../../../base/util/storedJson.ts';
 import { CONTENT_VIEWS, type ContentView } from '../../../views/znodes/contentViews.ts';
 
 export interface UnsavedText {
-  /** Of the version that the user started from. */
+  /** The `mzxid` of the version that the user started editing. */
   readonly mzxid: Zxid;
   readonly view: ContentView;
   readonly text: string;
@@ -33,7 +33,7 @@ const entriesField = listOf(
 
 export class UnsavedTexts {
   readonly all: SvelteMap<string, UnsavedText>;
-  /** Those of the znodes that are not on screen. */
+  /** The drafts of the znodes that are not on screen. */
   readonly aside: Map<string, Draft>;
   readonly #stored: StoredValue<readonly Entry[]>;
 

@@ -10,9 +10,11 @@ import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 export interface Replica extends LogEnd {
   readonly sid: number;
   readonly isVoter: boolean;
-  /** It gets every committed write, so it lacks one only for a moment. */
+  /**
+   * True if the server receives every committed write, so that it lacks a write only for a moment.
+   */
   readonly isInSync: boolean;
-  /** False if `hasUpTo` is only the last that this tab has heard. */
+  /** False if `hasUpTo` is only the last zxid that this tab heard of, and may be outdated. */
   readonly isHeard: boolean;
 }
 
@@ -37,7 +39,10 @@ export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
 const listLacking = (replicas: readonly Replica[], { mzxid }: Version): readonly Replica[] =>
   replicas.filter((replica) => !replica.isInSync && lacksTxn(replica, mzxid));
 
-/** The mark of a row, if a voter that is away or catching up lacks this version. A guest that has left would mark every row for good. */
+/**
+ * The text that marks a row if a voter that is away or catching up lacks this version. Only voters
+ * count, because a guest that has left would mark every row permanently.
+ */
 export function describeLag(replicas: readonly Replica[], version: Version): string | undefined {
   const lacking = listLacking(replicas, version).filter(({ isVoter }) => isVoter);
   if (lacking.length === 0) return undefined;

@@ -5,7 +5,10 @@
   import { CONFIRMATION_MS } from './confirmationTime.ts';
 
   interface Props extends HTMLAttributes<HTMLElement> {
-    /** Makes it a confirmation, which goes by itself unless the user is about to use it. */
+    /**
+     * If set, the notice is a confirmation, which disappears by itself unless the user is about to
+     * use it.
+     */
     onexpire?: (() => void) | undefined;
     action?: Snippet;
     children: Snippet;

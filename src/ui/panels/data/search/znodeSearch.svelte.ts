@@ -38,7 +38,7 @@ export class ZnodeSearch {
     else this.#timer = setTimeout(() => void this.run(MAX_INSTANT_ZNODE_COUNT), TYPING_PAUSE_MS);
   }
 
-  /** Repeats a search that has failed, as one does without a quorum. */
+  /** Repeats the search if it has failed, for example because there was no quorum. */
   retry(): void {
     if ((this.result?.problem ?? null) !== null) this.setText(this.text);
   }

@@ -74,7 +74,8 @@ export class Creation {
       this.outcome = { kind: 'dropped', text: describeDroppedWrite(path) };
       ondropped?.(path);
     } else if (this.#isSequential) {
-      // Only the reply had the znode's name.
+      // The name of a sequential znode was only in the lost reply, so the znode cannot be looked
+      // up.
       this.outcome = { kind: 'failed', text: outcome.text };
     } else {
       this.outcome = (await exists(client, path))
@@ -89,7 +90,10 @@ const describeInterruption = (path: string): Outcome => ({
   text: `The connection was lost before ${pathText(path)} was created. Try again.`,
 });
 
-/** From the top down. An invalid path has none, so that its failure leaves nothing behind. */
+/**
+ * Lists the missing parents from the top down. Returns none for an invalid path, so that the failed
+ * create leaves no parents behind.
+ */
 export async function findMissingParents(
   client: ZooKeeper,
   path: string,

@@ -11,8 +11,9 @@ export interface UnansweredWrite {
 }
 
 /**
- * True only if that is certain. False if the write was committed, or if another client has changed the same znode.
- * Call it after reconnecting: the leader then refuses whatever is left of the session's old connection.
+ * True only if the write was certainly dropped. False if it was committed, or if another client has
+ * changed the same znode. Call this after reconnecting, because the leader then refuses any
+ * remaining requests from the session's old connection.
  */
 export async function wasDropped(
   client: Pick<ZooKeeper, 'sync' | 'exists'>,
