@@ -153,7 +153,10 @@ export function buildRoomSnapshot(
   };
 }
 
-/** A tab that was offline when another one left has only lost contact with it. The other tabs' events say how it left. */
+/**
+ * If this tab was offline when another tab left, it knows only that it has lost contact. The other
+ * tabs' events say how that tab left.
+ */
 function withDeparture(member: Member, { facts }: EnsemblePicture): Member {
   const { departure, hasReturned } = facts.of(Number(member.sid));
   return member.presence === 'cutOff' && departure !== null && !hasReturned
@@ -161,7 +164,10 @@ function withDeparture(member: Member, { facts }: EnsemblePicture): Member {
     : member;
 }
 
-/** A majority that is cleanly cut off from the rest elects as if the rest were down, however long that takes. */
+/**
+ * Whether faulty links may be preventing an election. A majority that is cleanly cut off from the
+ * rest is not obstructed: it elects as if the rest were down, however long that takes.
+ */
 function mayBeObstructed(snapshot: ClusterSnapshot): boolean {
   const { phase, hasQuorum, membership, picture, servers } = snapshot;
   if (phase.kind !== 'electing' || !hasQuorum) return false;

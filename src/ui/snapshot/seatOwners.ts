@@ -1,4 +1,7 @@
-/** Whose each server of a live room is, and whether it is there. Labels, buttons and advice about guests all read this. Pure. */
+/**
+ * Determines who owns each server of a live room, and whether the server is present. Labels,
+ * buttons and advice about guests all read this. Pure.
+ */
 
 import type { Member } from '../../room/membership/admin.ts';
 import type { SnapshotServer } from '../../events/model/index.ts';
@@ -8,9 +11,15 @@ export interface OwnedSeat extends Pick<Member, 'device'> {
   readonly isVoter: boolean;
   /** A `guest` is any other browser or process. An unused seat is `nobody`'s. */
   readonly owner: 'thisBrowser' | 'guest' | 'nobody';
-  /** Its tab has closed or does not answer. A server that the leader hears, or that a fault has halted in an open tab, is present. */
+  /**
+   * True if the server's tab has closed or does not answer. A server counts as present if the
+   * leader hears it, or if a fault has halted it in an open tab.
+   */
   readonly isAbsent: boolean;
-  /** By its own report, or by the leader's if this tab does not hear it. */
+  /**
+   * Whether the server is serving, according to its own report, or to the leader's report if this
+   * tab does not hear the server.
+   */
   readonly isServing: boolean;
   /** An observer that is in sync, and whose link may vote. */
   readonly isPromotable: boolean;
