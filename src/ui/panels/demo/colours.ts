@@ -7,6 +7,6 @@ export const COLOURS: ReadonlyMap<string, string> = new Map([
   ['green', '#47761a'],
 ]);
 
-/** Anybody may write to the znode, so other text is grey. */
+/** Any client may write to the znode, so text that is not a known colour is drawn grey. */
 export const toCssColour = (colour: string | null | undefined): string =>
   COLOURS.get(colour ?? '') ?? '#5d616b';

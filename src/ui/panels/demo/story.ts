@@ -6,9 +6,9 @@ import type { HeadlineMessage } from '../../../events/narration/index.ts';
 /** Why a client cannot reach any server. */
 export type Absence = 'cutOff' | 'tabClosed' | 'reloaded';
 
-/** The latest change, which the headline tells until the next one. */
+/** The latest change, which the headline reports until the next change. */
 export type News =
-  /** `former` was the leader before it. */
+  /** `former` is the leader before the election. */
   | { readonly kind: 'election'; readonly former: number }
   | { readonly kind: 'quorumBack' }
   | { readonly kind: 'healed' }
@@ -25,9 +25,9 @@ export interface Scene {
   /** Whether a fault cuts any peer link. */
   readonly isSplit?: boolean;
   readonly holderAbsence: Absence | null;
-  /** The first in the queue after the holder that is not absent too. */
+  /** The first contender in the queue after the holder that is not also absent. */
   readonly successor: Contender | null;
-  /** A waiting worker whose tab has closed, even if it is back. */
+  /** A waiting worker whose tab has closed, even if the tab has since reopened. */
   readonly orphan: Contender | null;
   /** The servers that a partition cuts off from the leader. */
   readonly cutOffSids: readonly number[];
@@ -51,7 +51,8 @@ export class NewsTracker {
       const hadLed = this.news?.kind === 'election' && this.news.former === holder?.status?.home;
       if (!hadLed || scene.holderAbsence === 'cutOff') this.news = null;
     }
-    // What happened before a partition is old news once that heals.
+    // Clear the news when a partition starts, because it would be outdated once the partition
+    // heals.
     if (before.leader !== null && before.cutOffSids.length === 0 && scene.cutOffSids.length > 0)
       this.news = null;
     if (before.isSplit === true && scene.isSplit !== true) this.news = { kind: 'healed' };

@@ -20,15 +20,15 @@ export type SuggestedAction =
 export interface Suggestion {
   readonly button: string;
   readonly text: string;
-  /** Null while it cannot be tried. */
+  /** Null while the suggestion cannot be tried. */
   readonly action: SuggestedAction | null;
 }
 
 export interface Voters {
   readonly count: number;
-  /** This tab's own server last, so that it stays up. */
+  /** The running voters. This tab's own server comes last, so that it stays up. */
   readonly running: readonly number[];
-  /** Whether one is down and about to return by itself. */
+  /** Whether a voter is down and about to restart by itself. */
   readonly isRestarting: boolean;
 }
 
@@ -38,7 +38,10 @@ export const HEAL: Suggestion = {
   action: { fault: { verb: 'heal' }, durationMs: Infinity },
 };
 
-/** Whether a leader serves and a present worker holds the lock. Each suggestion's answer has played when that is so again. */
+/**
+ * Whether a leader serves and a present worker holds the lock. A suggestion's answer has finished
+ * playing when this is true again.
+ */
 export const isAtRest = ({ snapshot, leader, hasMajority, holderAbsence }: Scene): boolean =>
   leader !== null && hasMajority && snapshot.queue.length > 0 && holderAbsence === null;
 

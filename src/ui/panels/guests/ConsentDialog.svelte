@@ -34,7 +34,7 @@
   </p>
   <p class="muted">Your answer applies to this tab, until you close it.</p>
   {#snippet footer()}
-    <!-- First, so that it gets the focus. -->
+    <!-- This button comes first, so that it gets the focus. -->
     <button onclick={() => onanswer(false)} data-testid="guest-refuse">Don’t allow</button>
     <button disabled={isTooEarly} onclick={() => onanswer(true)} data-testid="guest-allow">
       Allow

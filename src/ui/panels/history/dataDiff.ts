@@ -17,7 +17,7 @@ export interface DataDiff {
   readonly lines: readonly DiffLine[];
   /** The number of equal lines that `lines` leaves out. */
   readonly hiddenCount: number;
-  /** The number of bytes compared on each side; null if all are. */
+  /** The number of bytes compared on each side. Null if all bytes were compared. */
   readonly comparedBytes: number | null;
 }
 
@@ -81,13 +81,14 @@ function linesOf(data: Uint8Array, as: DataDiff['as']): readonly string[] {
 }
 
 /**
- * Formats JSON without commas at line ends. With them, a line would count as changed when one is added after it. Returns
- * null for anything but an object or an array.
+ * Formats JSON without commas at line ends. With commas, a line would count as changed whenever
+ * another line is added after it. Returns null for anything but an object or an array.
  */
 function prettyJson(text: string): string | null {
   if (!/^\s*[[{]/.test(text)) return null;
   try {
-    // Only a check. The parsed value has rounded numbers, and has lost repeated keys.
+    // Parse only to validate. The parsed value is not used, because it has rounded numbers and has
+    // lost repeated keys.
     JSON.parse(text);
     return prettyPrint(text.trim()).replace(/,$/gm, '');
   } catch (error) {

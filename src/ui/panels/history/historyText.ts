@@ -64,7 +64,10 @@ export const rangeOf = (report: HistoryReport): ZxidRange => ({
   lastZxid: report.lastZxid ?? startZxid(report),
 });
 
-/** Why there is no tree to show for this text, or null. The nearest tree would be mistaken for the wanted one. */
+/**
+ * Why there is no tree to show for this text, or null if there is one. Showing the nearest tree
+ * instead would mislead the user.
+ */
 export function findZxidProblem(text: string, { firstZxid, lastZxid }: ZxidRange): string | null {
   const zxid = parseZxid(text);
   if (zxid === null) return INVALID_ZXID_MESSAGE;

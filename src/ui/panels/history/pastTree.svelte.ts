@@ -53,7 +53,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   #history: PageSource<P> | null = null;
   /** The collapsed znodes on screen. Each page says which of them have children. */
   #visibleCollapsed: readonly string[] = [];
-  /** Those that the last request asked about. */
+  /** The collapsed znodes that the last request asked about. */
   #requestedCollapsed: readonly string[] = [];
   #position = 0;
   #isRequesting = false;
@@ -67,7 +67,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
     this.#onerror = onerror;
   }
 
-  /** Switches to another history and drops everything from the one before. */
+  /** Switches to another history and drops all state of the previous history. */
   use(history: PageSource<P>): void {
     this.#history = history;
     this.#generation += 1;

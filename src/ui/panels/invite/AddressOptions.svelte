@@ -10,7 +10,7 @@
   interface Props {
     sharing: SharingState;
     status: SharingStatus;
-    /** Resolves with whether it succeeded. */
+    /** Resolves with whether the command succeeded. */
     onshare: (command: SharingCommand) => Promise<boolean>;
   }
 

@@ -1,4 +1,4 @@
-<!-- Where this page cannot share the room: what it would take to invite others. -->
+<!-- Explains how to invite others when this page cannot share the room. -->
 <script lang="ts">
   import { docsUrl } from '../../base/util/pageUrl.ts';
 

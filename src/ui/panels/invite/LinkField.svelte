@@ -5,7 +5,7 @@
   import { copyText } from '../../base/util/copyText.ts';
 
   interface Props {
-    /** Null while a tunnel is on its way. */
+    /** Null while a tunnel is opening. */
     link: string | null;
     isPrimary: boolean;
     /** Says who cannot open the link, before the room is shared. */
@@ -59,7 +59,7 @@
     row-gap: var(--space-1);
   }
 
-  /* It keeps its line, so that no control moves when the room is shared. */
+  /* This element always takes up a line, so that no control moves when the room is shared. */
   p {
     flex-basis: 100%;
     min-height: 1lh;

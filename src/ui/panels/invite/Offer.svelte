@@ -12,7 +12,10 @@
   const { action, isPrimary = false, onclick, children }: Props = $props();
   const uid = $props.id();
 
-  /** The dialog opens before the room server has answered, with the focus on a link or a role that is not for guests. */
+  /**
+   * Moves the focus to the button. The dialog opens before the room server has answered, so the
+   * focus starts on a link or a role that is not meant for guests.
+   */
   function takeFocus(button: HTMLElement): void {
     const { activeElement } = document;
     if (activeElement?.matches('body, [role=dialog], input[readonly], input[type=radio]') === true)

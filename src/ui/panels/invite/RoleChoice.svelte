@@ -69,7 +69,7 @@
     background: var(--accent-soft);
   }
 
-  /* Stacked below the QR code, they must leave the link in view. */
+  /* When the roles are stacked below the QR code, they must leave the link in view. */
   @media (width < 31rem) {
     fieldset {
       gap: 0.1875rem;

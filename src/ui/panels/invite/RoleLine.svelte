@@ -1,11 +1,14 @@
-<!-- What the link allows now. It is as tall as its longest text, so that choosing a role moves nothing. -->
+<!--
+  Describes what the invite link allows. The element is as tall as its longest text, so that
+  choosing a role moves nothing.
+-->
 <script lang="ts">
   import type { InviteRole } from './inviteRoles.ts';
 
   interface Props {
     id: string;
     role: InviteRole;
-    /** Every role that it can come to describe. */
+    /** Every role that this component may have to describe. */
     possibleRoles: readonly InviteRole[];
   }
 

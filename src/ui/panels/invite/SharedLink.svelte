@@ -4,7 +4,7 @@
 
   interface Props {
     link: string;
-    /** Why the code appears only on request. Null shows it at once. */
+    /** Why the QR code appears only on request. If null, the code is shown immediately. */
     codeWarning: string | null;
   }
 

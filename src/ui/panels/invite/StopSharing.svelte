@@ -1,4 +1,7 @@
-<!-- Stops sharing. It asks first if that would cost the quorum, and afterwards says what became of the guests. -->
+<!--
+  The button that stops sharing. It asks for confirmation if the room would lose its quorum, and
+  afterwards says what happened to the guests.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Sid } from '../../../core/wire/ids.ts';
@@ -56,7 +59,8 @@
         ? ''
         : `Voting guests stay while they have a direct connection: ${serverList(votingGuests)}.`,
     ].join(' ');
-    // First, because the order reaches the other voters through the room server.
+    // Shut out the viewers first, because that order reaches the other voters through the room
+    // server.
     await onstop?.();
     if (await sharing.change({ kind: 'stop' })) stopText = text;
   }

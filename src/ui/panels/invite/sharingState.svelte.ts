@@ -25,12 +25,15 @@ export class SharingState {
   #isChecking = $state(false);
   /** The result of checking the public address. Null until it is known. */
   readonly check = $derived.by(() => (this.#isChecking ? null : (this.status?.check ?? null)));
-  /** A tunnel is on its way, so there is no link to hand out yet. */
+  /** A tunnel is still opening, so there is no link to hand out yet. */
   readonly isOpeningTunnel = $derived.by(() => {
     const state = this.status?.tunnel?.state;
     return state === 'requesting' || state === 'connecting';
   });
-  /** Whether it is shared in a way that Stop sharing ends. `--host` is not. */
+  /**
+   * Whether the room server is shared in a way that Stop sharing can end. Sharing through `--host`
+   * cannot be stopped.
+   */
   readonly isStoppable = $derived.by(() => {
     const { status } = this;
     return (
@@ -55,7 +58,7 @@ export class SharingState {
     return () => connection.abort();
   }
 
-  /** Resolves with whether it succeeded. */
+  /** Resolves with whether the command succeeded. */
   async change(command: SharingCommand): Promise<boolean> {
     this.problem = await this.#send(command);
     return this.problem === null;
@@ -77,16 +80,18 @@ export class SharingState {
     this.guestUrl = this.publicUrl = info?.publicUrl ?? null;
     this.hasTunnel = info?.hasTunnel === true;
     if (onlyIfPublic && this.publicUrl === null && !this.hasTunnel) return this.#ended(null);
-    // Behind a proxy that adds no headers, the server takes a guest for a local page.
+    // Check the hostname too: behind a proxy that adds no headers, the server mistakes a guest for
+    // a local page.
     const isLocal = ['127.0.0.1', 'localhost'].includes(location.hostname);
     if (!isLocal || info === null || info.controlUrl === null) return this.#ended(null);
     const { relayName } = new Sealer(parsed.link.room, parsed.link.key, new CryptoRandom());
     const socket = new WebSocket(info.controlUrl + relayName);
     socket.addEventListener('message', ({ data }) => this.#received(String(data)), { signal });
-    // It never opens if only the app's port is forwarded, as with `ssh -L`. The dialog then explains `--public-url`.
+    // The socket never opens if only the app's port is forwarded, as with `ssh -L`. The dialog then
+    // explains `--public-url`.
     const ended = (): void => this.#ended(this.status === null ? null : NO_CONTROL);
     socket.addEventListener('close', ended, { signal });
-    // Safari blocks it on an HTTPS page, and sends no `close` event.
+    // Safari blocks the socket on an HTTPS page, and sends no `close` event.
     socket.addEventListener('error', () => this.status === null && ended(), { signal });
     signal.addEventListener('abort', () => {
       socket.close();

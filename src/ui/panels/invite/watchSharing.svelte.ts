@@ -28,9 +28,15 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   /** The room was just created, and the room server has yet to say whether it is shared. */
   let isUndecided = $state(isNewRoom);
   let wasShared = false;
-  /** Null while the room server's status is unknown. Its restart is no reason to shut anyone out. */
+  /**
+   * Null while the room server's status is unknown, so that a restart of the room server does not
+   * shut anyone out.
+   */
   let wasStoppable: boolean | null = null;
-  /** Invite shuts the viewers out before the status changes, and the host may have let them back since. */
+  /**
+   * The Invite dialog shuts the viewers out before the status changes. They must not be shut out
+   * again, because the host may have let them back in since.
+   */
   let hasShutOut = false;
   let mayBeShared = $state(guests.hasSeats);
   const hasRoomServer = $derived(room.roomServerProblem === null);
@@ -73,10 +79,12 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
   $effect(() => {
     if (!room.isSharingAgain) return;
     room.isSharingAgain = false;
-    // A tunnel that still runs has guests to lose, so the dialog asks first.
+    // Restart only a failed tunnel. Replacing a running tunnel would disconnect its guests, so the
+    // dialog asks first.
     if (sharing.status?.tunnel?.state === 'failed') void sharing.change({ kind: 'startTunnel' });
   });
-  // Once the user has dismissed a tunnel's failure, the room server forgets it, or every new tab would show it again.
+  // Once the user has dismissed a tunnel's failure, make the room server forget it. Otherwise every
+  // new tab would show the failure again.
   $effect(() => {
     if (room.addressProblem === null && untrack(() => sharing.status?.tunnel?.state) === 'failed')
       void sharing.change({ kind: 'stopTunnel' });

@@ -1,4 +1,4 @@
-/** Puts a room's past into the player, which is fetched only now. */
+/** Embeds a room's past in the player, which is fetched on demand. */
 
 import {
   PLAYER_FILE,
@@ -19,7 +19,10 @@ interface Options {
   readonly captions: readonly SceneCaption[];
 }
 
-/** A host that sleeps does not refuse the request. This is enough for the player on a slow link. */
+/**
+ * A request to a sleeping host hangs instead of failing, so it needs a timeout. This is long enough
+ * to fetch the player on a slow link.
+ */
 const FETCH_TIMEOUT_MS = 30_000;
 
 /** Resolves with the text of the file. Rejects with a message for the user, or when cancelled. */

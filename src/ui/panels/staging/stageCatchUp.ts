@@ -75,7 +75,7 @@ async function loseWrite(
   const beforeZxid = logged(room.snapshot());
   const lost = exists ? client.setData(LOST_PATH, '') : client.create(LOST_PATH);
   const settled = lost.catch((error: unknown) => {
-    // Its connection breaks when the leader crashes.
+    // The client's connection breaks when the leader crashes.
     if (!(error instanceof KeeperError)) throw error;
   });
   await staging.waitFor(
@@ -89,7 +89,10 @@ async function loseWrite(
   await settled;
 }
 
-/** A `break` marks its links for some seconds, although they work again. Heal must not end a fault of the user's. */
+/**
+ * Clears the notices that a `break` leaves on its links for some seconds after they work again.
+ * Does nothing if the user has injected a fault, because Heal would end that fault too.
+ */
 async function clearNotices({ room, faults }: Staging, learner: number): Promise<void> {
   const isOwn = ({ isNotice, active }: RoomFault): boolean =>
     isNotice === true || (active?.kind === 'process' && active.server === learner);

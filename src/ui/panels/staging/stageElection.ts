@@ -12,7 +12,8 @@ export async function stageElection(staging: Staging, cast: Cast): Promise<null>
   const { leader, winner, helpers, lagging } = cast;
   room.setAction({ kind: 'election', question: null });
   const first = await staging.waitForLeader(0n);
-  // A server replies only after it has applied the commit, so the winner certainly knows of it.
+  // A server replies only after it has applied the commit, so writing through the winner guarantees
+  // that the winner has the write.
   const client = staging.connect(winner);
   await staging.claim(
     client,

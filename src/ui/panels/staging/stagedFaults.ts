@@ -1,4 +1,7 @@
-/** The faults that a staged scene has injected. It notices if somebody else ends them, as Heal does. */
+/**
+ * Tracks the faults that a staged scene has injected, and detects when something else ends them,
+ * such as Heal.
+ */
 
 import type { Clock } from '../../../core/ports/clock.ts';
 import type { ActiveFault, Fault } from '../../../core/ports/command.ts';
@@ -12,7 +15,7 @@ export type FaultControl = Pick<ControlAdmin, 'fault' | 'faults'>;
 interface Injected {
   readonly undo: Fault;
   fits(fault: ActiveFault): boolean;
-  /** From when on the room must list it. */
+  /** The time from which the room must list the fault. */
   dueMs: number;
 }
 
@@ -20,7 +23,7 @@ interface Injected {
 const FAULT_MS = 60_000;
 /** How long a `break` marks its link. The mark would otherwise distract from the election that follows. */
 const BREAK_NOTICE_MS = 1_000;
-/** How much later than its answer a server's report of a fault may arrive. */
+/** How long after a server's reply its report of the fault may arrive. */
 const REPORT_MS = 2_000;
 
 export class StagedFaults {

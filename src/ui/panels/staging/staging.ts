@@ -23,10 +23,15 @@ const POLL_MS = 25;
 export const READING_MS = 3_000;
 /** How often the first step checks that no other tab has started a scene. */
 const CLAIM_CHECK_COUNT = 3;
-/** The session must not expire on the way, since that would be a transaction. This is the longest that a room grants. */
+/**
+ * The longest session timeout that a room grants. The session must not expire during the scene,
+ * since an expiry is a transaction.
+ */
 const SESSION_TIMEOUT_MS = 40_000;
 
-/** The usual texts for these would speak of the user's own write or session. */
+/**
+ * Replaces the usual texts of these errors, which would refer to the user's own write or session.
+ */
 const CLIENT_PROBLEMS: Readonly<Partial<Record<number, string>>> = {
   [ErrorCode.ConnectionLoss]: 'A server that it needs has left or lost its leader.',
   [ErrorCode.SessionExpired]: 'A server that it needs was away for too long.',
@@ -51,7 +56,7 @@ export class Staging {
       return await scene(this);
     } catch (error) {
       this.room.setAction(null);
-      // Heal is no failure: the headline goes on to tell what the servers really do.
+      // A Heal is not a failure of the scene: the headline continues to report what the servers do.
       if (this.faults.wereHealed()) return null;
       if (!(error instanceof KeeperError)) throw error;
       throw new Error(CLIENT_PROBLEMS[error.code] ?? describeError(error), { cause: error });
@@ -70,8 +75,9 @@ export class Staging {
   }
 
   /**
-   * Makes the write that all logs share. If two tabs start a scene at once, only the later write's goes on. `isAsPlanned`
-   * then says whether the servers still have the parts that the scene gave them.
+   * Makes the write that all logs share. If two tabs start a scene at once, only the tab that wrote
+   * last continues. `isAsPlanned` then checks that the servers still have the roles that the scene
+   * gave them.
    */
   async claim(client: ZooKeeper, isAsPlanned: (snapshot: RoomSnapshot) => boolean): Promise<void> {
     const version = await write(client, CATCH_UP_PATH);

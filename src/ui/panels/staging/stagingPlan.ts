@@ -25,9 +25,12 @@ export interface Cast {
   readonly leader: number;
   /** The follower with the lowest id. */
   readonly winner: number;
-  /** They complete the write's majority, and crash with the leader. Otherwise an id would decide among the newest logs. */
+  /**
+   * The followers that complete the write's majority. They crash with the leader, because otherwise
+   * several servers would have the newest log and the id would decide the election.
+   */
   readonly helpers: readonly number[];
-  /** They miss the write. */
+  /** The followers that miss the write. */
   readonly lagging: readonly number[];
 }
 

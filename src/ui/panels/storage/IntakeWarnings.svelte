@@ -1,4 +1,7 @@
-<!-- Says that a server may lack some of the given files. A bundle can have hundreds of unread archives, so it names one. -->
+<!--
+  Warns that a server may lack some of the given files. A bundle can have hundreds of unread
+  archives, so the warning names only one.
+-->
 <script lang="ts">
   import { formatCount } from '../../../core/base/formatCount.ts';
   import Notice from '../../base/design/Notice.svelte';

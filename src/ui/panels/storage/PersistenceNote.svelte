@@ -24,7 +24,9 @@
   let persistence: StoragePersistence | null = $state(null);
   let wasRequested = $state(false);
 
-  /** The first write requests it, so it can change. */
+  /**
+   * Queries the persistence, which can change because the first write requests persistent storage.
+   */
   async function query(): Promise<void> {
     persistence = await queryStoragePersistence();
   }

@@ -20,7 +20,7 @@
   import type { LabChoice, LabFile } from './labFile.ts';
 
   interface Props {
-    /** Resolves with null if there is nothing to ask. */
+    /** Resolves with null if the user has nothing to choose. */
     listChoices?: () => Promise<readonly LabChoice[] | null>;
     copy: (chosen: readonly number[] | null) => Promise<LabFile>;
     onclose: () => void;

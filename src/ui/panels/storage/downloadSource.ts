@@ -16,8 +16,9 @@ interface Server extends BrowserDisks {
 }
 
 /**
- * This server's disk, and then the others, which may have writes that it has missed. There are none if it serves, or if its
- * data differs from the room's, because that is then the data to keep.
+ * Lists this server's disk, followed by this browser's other disks, which may have writes that this
+ * server missed. The others are left out if this server is serving, or if its data differs from the
+ * room's, because its own data is then the data to keep.
  */
 export function listDisksToCompare(server: Server): readonly number[] {
   const { sid, serving } = server.status();
@@ -31,7 +32,7 @@ export function listDisksToCompare(server: Server): readonly number[] {
 export const describeSkipped = (sids: readonly number[]): readonly string[] =>
   sids.map((sid) => `Server ${sid}’s disk is damaged and was skipped. It may have later writes.`);
 
-/** Describes the saved disk, which is this server's own if the choice has no newest one. */
+/** Describes the disk that was saved. If `newest` is null, that is this server's own disk. */
 export function describeSource(
   { newest, unusableSids }: DiskChoice,
   own: { readonly sid: number; readonly serving: boolean },

@@ -1,4 +1,4 @@
-/** How many voters a new room gets that continues this one. Pure. */
+/** Chooses the number of voters for a new room that continues the current room. Pure. */
 
 import { assert } from '../../../core/base/assert.ts';
 import type { Admin } from '../../../room/membership/admin.ts';
@@ -11,7 +11,10 @@ import { isThisBrowsers } from '../../snapshot/seatOwners.ts';
 
 export type OldRoom = Pick<Admin, 'shareUrl' | 'members'>;
 
-/** Promoted guests do not come along, so the user would have to open a tab for each of their seats. */
+/**
+ * Promoted guests do not move to the new room, so the user would have to open a tab for each of
+ * their seats.
+ */
 export function chooseNewRoomSize(room: OldRoom): VoterCount {
   const parsed = parseRoomLink(room.shareUrl);
   assert(parsed.kind === 'room', 'a room has a valid link');

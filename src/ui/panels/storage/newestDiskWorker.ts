@@ -1,4 +1,7 @@
-/** Chooses the newest of a browser's disks of a room, for Download and for a new room. It loads each, so it is a Worker. */
+/**
+ * Chooses the newest of a browser's disks of a room, for Download and for a new room. Runs in a
+ * Worker, because it loads every disk.
+ */
 
 import { expose } from 'comlink';
 import type { Zxid } from '../../../core/wire/ids.ts';
@@ -20,7 +23,7 @@ interface Disk {
 
 interface NewestDisk {
   readonly sid: number;
-  /** Its last transaction. */
+  /** The zxid of the disk's last transaction. */
   readonly zxid: Zxid;
 }
 
@@ -31,7 +34,10 @@ export interface DiskChoice {
   readonly unusableSids: readonly number[];
 }
 
-/** Returns null if the browser has lost a part of the disk. Any other failure may pass, so it is no reason to skip a disk. */
+/**
+ * Returns null if the browser has lost a part of the disk. Other failures may be temporary, so they
+ * are thrown instead of skipping the disk.
+ */
 async function load({ databaseName }: Disk): Promise<PreparedRestore | null> {
   try {
     const files = await new StoredDirectory(databaseName).read();

@@ -55,7 +55,7 @@ export async function openSeededRoom(
   // The new page runs the rest of the quorum in frames, so that the data shows without another step.
   const framed = voterSids(majorityOf(servers)).slice(1);
   saveFrames(link.room, Object.fromEntries(framed.map((sid) => [sid, 'starting'] as const)));
-  // The query stays, and with it read-only mode.
+  // The URL keeps its query, which preserves read-only mode.
   const url = new URL(formatRoomLink(link), location.href).href;
   rememberVisit({ url, lastVisitedMs: Date.now(), hasJoined: true });
   location.assign(formatOwnAddress(url));

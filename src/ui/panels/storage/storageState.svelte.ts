@@ -33,7 +33,10 @@ export class StorageState {
   message: string | null = $state(null);
   /** Whether the last action was a download that skipped this server's disk as damaged. */
   hasSkippedOwnDisk = $state(false);
-  /** Why Restore will refuse the zip, if the last action saved such a one. It is also a part of `message`. */
+  /**
+   * Why Restore will refuse the zip that the last action saved, or null. `message` includes this
+   * text too.
+   */
   refusal: string | null = $state(null);
   error: string | null = $state(null);
   readonly work = new WorkState();
@@ -80,7 +83,7 @@ export class StorageState {
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
       try {
         const { files } = await worker.answer(worker.remote.list(databaseName), signal);
-        // Otherwise the newest snapshot may be from before the whole log.
+        // Take a snapshot first. Otherwise the newest snapshot may be older than the whole log.
         if (sid === own.sid && sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
           await this.server.directory.takeSnapshot();
         const zip = (isSnapshotOnly: boolean): Promise<ZippedDirectory> =>

@@ -6,7 +6,10 @@ import type { Stat } from '../../../../core/wire/dataRecords.ts';
 import { isNoAuth, isNoNode } from '../../../views/znodes/problemText.ts';
 import type { LiveTree } from '../tree/liveTree.svelte.ts';
 
-/** The previous znode stays this long at most, so that a normal read changes the editor only once. */
+/**
+ * The longest time that the previous znode stays on screen. A normal read finishes sooner, so the
+ * editor changes only once.
+ */
 export const SLOW_READ_MS = 250;
 
 export interface SelectedZnode {
@@ -15,7 +18,7 @@ export interface SelectedZnode {
   readonly stat: Stat;
   /** The znode was deleted after this was read. */
   readonly isDeleted: boolean;
-  /** It comes from the row's preview, because the server has not answered yet. */
+  /** True if the value comes from the row's preview, because the server has not answered yet. */
   readonly isLastKnown?: boolean;
 }
 
@@ -26,7 +29,10 @@ export class Selection {
   refusedPath: string | null = $state(null);
   readonly #client: ZooKeeper;
   readonly #live: LiveTree;
-  /** Reads are numbered, so that one that waits for a frame cannot replace a newer one. */
+  /**
+   * Reads are numbered, so that an older result that is waiting for a frame cannot replace a newer
+   * result.
+   */
   #readCount = 0;
   #shownRead = 0;
 
@@ -37,7 +43,10 @@ export class Selection {
     this.znode = $state.raw(znode);
   }
 
-  /** A read also waits while connected, behind a write of this session that has no quorum. */
+  /**
+   * Selects a path, and shows its last known value if the read is slow. Even while connected, a
+   * read can be queued behind a write of this session that has no quorum.
+   */
   moveTo(path: string): void {
     this.path = path;
     if (this.#client.state !== 'connected' && !this.#client.readOnly) return this.showLastKnown();

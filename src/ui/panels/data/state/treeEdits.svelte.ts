@@ -1,4 +1,7 @@
-/** The user's writes in the Data tab, their outcomes, and their Undo. They outlive the session. */
+/**
+ * The user's writes in the Data tab, their outcomes, and their Undo. All of these outlive the
+ * session.
+ */
 
 import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { type LongWork, unwatched } from '../../../base/scheduling/longWork.ts';
@@ -32,7 +35,7 @@ export interface Deletion extends Action {
   readonly written: Edit[];
 }
 
-/** An Undo that has refused with `problem`, and the part of it that would work. */
+/** An Undo that was refused with `problem`, and the part of that Undo that would still work. */
 interface PartialUndo {
   readonly undo: Undo;
   readonly problem: string;
@@ -44,10 +47,12 @@ export class TreeEdits {
   tree: EditedTree;
   /** The long task that no dialog shows. */
   readonly work = new WorkState();
-  /** The creations that wait, or whose outcome is still shown. */
+  /** The creations that are waiting for a reply, or whose outcome is still shown. */
   creations: readonly Creation[] = $state.raw([]);
   readonly undoList = new UndoList();
-  /** The undo of the last action, until its notice goes. It then remains in the menu. */
+  /**
+   * The Undo of the last action, until its notice disappears. The Undo then remains in the menu.
+   */
   offeredUndo: Undo | null = $state.raw(null);
   partialUndo: PartialUndo | null = $state.raw(null);
   #unanswered: (UnansweredWrite & { readonly action: Action }) | null = null;
@@ -73,7 +78,7 @@ export class TreeEdits {
     this.creations = this.creations.filter((each) => each !== creation);
   }
 
-  /** Saves a znode's data, unless it no longer is what the editor showed. */
+  /** Saves a znode's data, unless the stored data has changed from what the editor showed. */
   save(after: Uint8Array, znode: SelectedZnode): Promise<boolean> {
     const { path } = znode;
     const written: Edit[] = [];
@@ -83,9 +88,9 @@ export class TreeEdits {
       try {
         await this.#record({ kind: 'save', root: path }, written, 'setData', write);
       } catch (error) {
-        // Beside the error, its notice would read as a success.
+        // Next to the error, the Undo notice would suggest that the save had succeeded.
         this.offeredUndo = null;
-        // The editor then shows the other value.
+        // After a conflict, read the znode again, so that the editor shows the conflicting value.
         if (isConflict(error)) await this.tree.readSelected();
         throw error;
       }
@@ -93,7 +98,10 @@ export class TreeEdits {
     });
   }
 
-  /** Deletes what the preview has shown, or without one whatever is there. */
+  /**
+   * Deletes the znodes that the preview showed. Without a preview, deletes whatever the subtree
+   * contains.
+   */
   async remove(deletion: Deletion, preview: Preview | null, work: LongWork): Promise<void> {
     const { root, written } = deletion;
     // A subtree takes several writes, of which some may have been committed.
@@ -150,12 +158,15 @@ export class TreeEdits {
     });
   }
 
-  /** Replaces "may or may not have been applied". */
+  /** Reports that a write was dropped, replacing the message "may or may not have been applied". */
   showDropped(path: string): void {
     this.tree.problems.ofAction = this.#droppedText = describeDroppedWrite(path);
   }
 
-  /** Call when the connection is lost, since these notices would seem to be about that outage. */
+  /**
+   * Hides the notices about dropped writes. Call when the connection is lost, since they would seem
+   * to be about the new outage.
+   */
   hideDropped(): void {
     if (this.tree.problems.ofAction === this.#droppedText) this.tree.problems.ofAction = null;
     this.creations = this.creations.filter(({ outcome }) => outcome.kind !== 'dropped');
@@ -177,13 +188,19 @@ export class TreeEdits {
     ondropped?.(write.path);
   }
 
-  /** A notice belongs to one write. Beside the next one, it would read as that one's result. */
+  /**
+   * Clears the notices of earlier writes, which would otherwise be mistaken for the result of the
+   * new write.
+   */
   #startWrite(): void {
     this.tree.problems.ofAction = this.offeredUndo = null;
     this.creations = this.creations.filter(({ isSettled }) => !isSettled);
   }
 
-  /** Runs `write`, and offers to undo what it has added to `written`, even if it fails. `op` names its only request. */
+  /**
+   * Runs `write`, and offers to undo the edits that it added to `written`, even if it fails. If the
+   * write is a single request, `op` names that request.
+   */
   async #record(
     action: Action,
     written: Change,

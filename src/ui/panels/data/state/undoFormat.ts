@@ -22,7 +22,7 @@ import type { Undo } from './undo.ts';
 
 const bytes: Field<Uint8Array> = {
   ...primitive('bytes', (value) => value instanceof Uint8Array),
-  // The browser would store the whole buffer behind a view.
+  // Copy a partial view, because the browser would store the whole underlying buffer.
   write: (value) => (value.length === value.buffer.byteLength ? value : value.slice()),
 };
 const data = nullable(bytes);

@@ -1,4 +1,4 @@
-/** The actions that the user can take back, and their copy for after a reload. */
+/** The actions that the user can undo, and the stored copy of that list that survives a reload. */
 
 import { SvelteSet } from 'svelte/reactivity';
 import { errorMessage } from '../../../../core/base/errors.ts';
@@ -9,7 +9,10 @@ import type { UndoStore } from './undoStore.ts';
 export class UndoList {
   /** Newest first. */
   all: readonly Undo[] = $state.raw([]);
-  /** Why the stored copy is incomplete. The change is made all the same, since it may be what frees the space. */
+  /**
+   * Why the stored copy is incomplete. A failure to store does not block the user's change, since
+   * that change may be what frees the space.
+   */
   problem: string | null = $state(null);
   #store: UndoStore | null = null;
   /** The store is used by one task at a time. */
@@ -38,7 +41,10 @@ export class UndoList {
     await this.#write((store) => store.append(part));
   }
 
-  /** Replaces what the action has announced by what it has written. Null if there is nothing to take back. */
+  /**
+   * Replaces the edits that the action announced with those that it actually wrote. Resolves with
+   * null if there is nothing to undo.
+   */
   async finish(action: Action, written: Change, isComplete: boolean): Promise<Undo | null> {
     await this.#queue;
     const id = this.#idOf(action);
@@ -53,7 +59,7 @@ export class UndoList {
     return this.all.find(({ id }) => id === this.#ids.get(action));
   }
 
-  /** Leaves only `change` of an Undo, and removes it if that is empty. */
+  /** Reduces an Undo to `change`. Removes the Undo if `change` is empty. */
   replace(undo: Undo, change: Change): Promise<void> {
     const left = change.length === 0 ? [] : [{ ...undo, change }];
     this.all = this.all.flatMap((each) => (each === undo ? left : each));

@@ -1,7 +1,7 @@
 /**
- * Keeps one seat's Undo list in IndexedDB, since an Undo may hold the only copy of a subtree. A record's key is
- * `[sid, id, part]`. A finished action has one part. A running one adds a part before it writes, so that its Undo is
- * complete wherever a reload interrupts it.
+ * Keeps one seat's Undo list in IndexedDB, since an Undo may hold the only copy of a subtree. A
+ * record's key is `[sid, id, part]`. A finished action has one part. A running action adds a part
+ * before each write, so that its Undo is complete wherever a reload interrupts the action.
  */
 
 import { promisifyRequest } from 'idb-keyval';
@@ -17,7 +17,7 @@ import { MAX_STORED_UNDO_BYTES, type Undo } from './undo.ts';
 import { undoField } from './undoFormat.ts';
 
 interface Stored {
-  /** Null if it is in several parts, or its action is running. */
+  /** Null if the Undo is stored in several parts, or its action is still running. */
   readonly undo: Undo | null;
   readonly partCount: number;
   readonly sizeBytes: number;
@@ -36,7 +36,7 @@ export class UndoStore {
     this.#maxBytes = maxBytes;
   }
 
-  /** Newest first. Call it before the other methods. */
+  /** Loads the stored list, newest first. Call this before the other methods. */
   async load(): Promise<readonly Undo[]> {
     const [keys, values] = await this.#use('readonly', (records) => {
       const range = keysFrom(this.#sid);
@@ -54,7 +54,7 @@ export class UndoStore {
     for (const [id, parts] of partsById) {
       const joined = joinParts(parts.filter((part) => part !== null));
       if (joined !== null) undos.unshift(joined);
-      // The next `keep` rewrites those with several parts, and deletes damaged ones.
+      // The next `keep` rewrites an Undo that has several parts, and deletes a damaged Undo.
       const undo = parts.length === 1 ? joined : null;
       this.#stored.set(id, {
         undo,
@@ -65,7 +65,7 @@ export class UndoStore {
     return undos;
   }
 
-  /** Adds to the Undo of a running action, unless that gets too large. */
+  /** Appends a part to the Undo of a running action, unless the Undo would become too large. */
   async append(part: Undo): Promise<void> {
     const { partCount = 0, sizeBytes: earlierBytes = 0 } = this.#stored.get(part.id) ?? {};
     const sizeBytes = earlierBytes + this.#sizeOf(part);
@@ -101,7 +101,7 @@ export class UndoStore {
       for (const undo of added) records.put(undoField.write(undo), [this.#sid, undo.id, 0]);
       return completed(records.transaction);
     }).catch((error: unknown) => {
-      // The transaction has changed nothing, so the next call must try all of it again.
+      // The failed transaction changed nothing, so the next call must retry all of its writes.
       for (const id of [...outdated, ...added.map((undo) => undo.id)])
         this.#stored.set(id, { undo: null, partCount: 1, sizeBytes: 0 });
       throw error;
@@ -121,7 +121,8 @@ export class UndoStore {
   ): Promise<Result> {
     return createDurableStore(this.#databaseName)(mode, (records) => {
       records.transaction.db.close();
-      // A plain error, or the page would report an unreadable Undo as damage to the server's disk.
+      // Rethrow as a plain `Error`. Otherwise the page would report an unreadable Undo as damage to
+      // the server's disk.
       return use(records).catch((cause: unknown) => {
         throw new Error(errorMessage(cause), { cause });
       });
@@ -132,7 +133,10 @@ export class UndoStore {
 /** All keys that start with `prefix`. Numbers sort before arrays. */
 const keysFrom = (...prefix: number[]): IDBKeyRange => IDBKeyRange.bound(prefix, [...prefix, []]);
 
-/** Takes the parts newest first. Delete anyway can announce a znode more than once, and its newest content counts. */
+/**
+ * Joins the parts of an Undo, given newest first. "Delete anyway" can announce a znode more than
+ * once, in which case its newest content is used.
+ */
 function joinParts([newest, ...older]: readonly Undo[]): Undo | null {
   if (newest === undefined) return null;
   const seen = new Set<string>();

@@ -8,7 +8,10 @@ import { eachOf, type LongWork, withoutProgress } from '../../../base/scheduling
 import { isNoAuth } from '../../../views/znodes/problemText.ts';
 import { listNextLevel, nullIfMissing } from './subtree.ts';
 
-/** An existing znode. A part is null if its ACL hides that from this tab. Each version comes from the reply with its value. */
+/**
+ * An existing znode. `value` or `access` is null if the ACL hides it from this tab. Each version
+ * comes from the same reply as the value that it describes.
+ */
 export interface Found {
   readonly value: { data: Uint8Array | null; stat: { version: number; mzxid?: bigint } } | null;
   readonly access: Access | null;
@@ -19,14 +22,17 @@ interface Access {
   readonly aversion: number;
   readonly ephemeral: boolean;
   readonly childCount: number;
-  /** The number of its next sequential child. */
+  /** The sequence number that the znode's next sequential child will get. */
   readonly nextNumber: number;
-  /** These two are missing if the znode is only planned. */
+  /** `czxid` and `ephemeralOwner` are missing if the znode is only planned. */
   readonly czxid?: bigint;
   readonly ephemeralOwner?: bigint;
 }
 
-/** By path, parents first. A path that is not in it does not exist, or was not asked for. */
+/**
+ * Znodes by path, parents first. A path that is missing from the map does not exist, or was not
+ * requested.
+ */
 export type Znodes = ReadonlyMap<string, Found>;
 
 export const NO_ZNODES: Znodes = new Map();
@@ -101,7 +107,7 @@ export async function readTree(
       if (replies === null) return;
       const [value, access] = replies;
       znodes.set(path, { value, access: accessOf(access) });
-      // Most znodes are leaves, which saves the requests for their children.
+      // Skip the child lists of leaves. Most znodes are leaves, so this saves many requests.
       if (access.stat.numChildren > 0) parents.push(path);
     });
     level = await listNextLevel(client, root, parents, work);
@@ -123,7 +129,10 @@ export interface Content {
   readonly ephemeral: boolean;
 }
 
-/** Hidden parts are empty. A change that depends on them is refused. */
+/**
+ * The znode's content, with empty values for the parts that its ACL hides. A change that depends on
+ * hidden parts is refused.
+ */
 export const contentOf = ({ value, access }: Found): Content => ({
   data: value?.data ?? null,
   acl: access?.acl ?? [],

@@ -20,19 +20,25 @@ export interface SubtreeZnode {
   readonly acl: readonly ACL[];
   /** Ephemeral znodes belong to a session, so they are neither restored nor imported. */
   readonly ephemeral: boolean;
-  /** What another program's export lacks. An import leaves that unchanged on an existing znode. */
+  /**
+   * The fields that another program's export does not contain. An import leaves them unchanged on
+   * an existing znode.
+   */
   readonly unspecified?: 'acl' | 'all';
 }
 
 export interface Subtree {
-  /** The path in the tree from which it was read. */
+  /** The path in the tree from which the subtree was read. */
   readonly root: string;
   /** Parents before their children. */
   readonly znodes: readonly SubtreeZnode[];
 }
 
 const FORMAT = 'tabkeeper-subtree-1';
-/** The paths of a file's missing parents may have this many characters, and this multiple of its own paths. */
+/**
+ * Limit the total length of the parent paths that are added to a file: this many characters, plus
+ * `MAX_PARENTS_FACTOR` times the length of the file's own paths.
+ */
 const FREE_PARENTS_LENGTH = 4 * 1024 * 1024;
 const MAX_PARENTS_FACTOR = 16;
 

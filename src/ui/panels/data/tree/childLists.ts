@@ -21,7 +21,7 @@ export class ChildListWatches {
     this.#onchange = onchange;
   }
 
-  /** Adds the watch only once, since the client restores it on every reconnect. */
+  /** Adds the watch only once, since the client restores watches on every reconnect. */
   async watch(parent: string): Promise<void> {
     if (this.#missedCounts.has(parent)) return;
     this.#missedCounts.set(parent, 0);

@@ -28,7 +28,7 @@ export interface LiveTreeListener {
 /** What the tree last showed. A new session displays it until it has read the tree itself. */
 export interface KnownTree {
   readonly expanded: readonly string[];
-  /** Those of `expanded` that opened by themselves. */
+  /** The paths in `expanded` that were expanded automatically, not by the user. */
   readonly unfolded: readonly string[];
   /** Collapsed by the user. */
   readonly collapsed: readonly string[];
@@ -232,7 +232,10 @@ export class LiveTree {
     if (this.#grown.size < SMALL_TREE_COUNT) this.#grown.set(parent, path);
   }
 
-  /** No event reports a znode that was created while this tab was cut off, but its parent's stat does. */
+  /**
+   * No event reports a znode that was created while this tab was cut off, so detect such znodes
+   * from the parent's stat.
+   */
   #noteUnseenChildren(path: string, { pzxid, cversion, numChildren }: Stat): void {
     // A delete also advances `pzxid`, and leaves `cversion` above the number of children.
     const hasGrown =
@@ -260,7 +263,7 @@ export class LiveTree {
       .filter((path) => !this.#expanded.has(path));
     if (folded.length > 0 && !(await isSmallTree(this.#client))) return;
     for (const path of folded) {
-      // The user may have collapsed it in the meantime.
+      // The user may have collapsed the znode in the meantime.
       if (this.#expanded.has(path) || !this.#mayUnfold(path)) continue;
       await this.#unfold(path);
     }
@@ -300,7 +303,7 @@ export class LiveTree {
 
   async #readChildrenIfAllowed(path: string): Promise<void> {
     await this.#readChildren(path).catch((error: unknown) => {
-      // It is collapsed now, and its row says "no access".
+      // The znode is collapsed by now, and its row says "no access", so `NoAuth` needs no report.
       if (!isNoAuth(error)) throw error;
     });
   }

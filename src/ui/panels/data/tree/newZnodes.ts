@@ -7,7 +7,10 @@ import { DEMO_MARK } from '../../../../room/demo/layout.ts';
 import { isNoAuth } from '../../../views/znodes/problemText.ts';
 import type { Preview } from './previews.ts';
 
-/** A tree with more znodes has a program writing, and its rows would never keep still. */
+/**
+ * In a larger tree a program is probably writing, and revealing each new znode would keep the rows
+ * moving.
+ */
 export const SMALL_TREE_COUNT = 60;
 
 /** Counts the collapsed znodes too. The server answers for the root without a scan. */
@@ -20,7 +23,10 @@ export async function isSmallTree(client: ZooKeeper): Promise<boolean> {
   }
 }
 
-/** Whether ZooKeeper, the polls or the demo write below this znode. Only its data tells the demo from a user's own `/demo`. */
+/**
+ * Whether ZooKeeper, the polls or the demo write below this znode. The demo's `/demo` differs from
+ * a user's own `/demo` only in its data.
+ */
 export const isBookkeeping = (path: string, preview: Preview | undefined): boolean =>
   path === PROC_ZOOKEEPER ||
   path === AUDIENCE_PATH ||
