@@ -1,6 +1,7 @@
 <!--
-  The messages of a live cluster, slowed down so that they can be seen. The browser animates them without help from the
-  page. On a busy machine there are fewer, and they move only when the page draws anyway.
+  The messages of a live cluster, slowed down so that they can be seen. The browser animates them
+  without running the page's scripts. On a busy machine fewer messages are shown, and they move only
+  when the page is redrawn anyway.
 -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
@@ -126,7 +127,8 @@
       ...findMessageCourse(row, links),
       labels: hasLabel ? pillLabels(row) : [],
     };
-    // Without smooth motion a pill is not where its plan says, so it must not share a link with another label.
+    // Without smooth motion, a pill is not at its planned position, so it must not share a link
+    // with another label.
     const isSmooth = stepMs === null && !prefersReducedMotion.current;
     const others = isSmooth
       ? labelled
@@ -163,7 +165,7 @@
       });
 
   $effect(() => {
-    // A report changes the cards without any event, and can outdate a pill.
+    // A report can change the cards without any event, which can make a pill outdated.
     void cluster.servers;
     if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });

@@ -1,4 +1,7 @@
-<!-- Asks which servers to cut off from the others. It does by keyboard what dragging a line does. -->
+<!--
+  Asks which servers to cut off from the others. This dialog is the keyboard alternative to dragging
+  a line.
+-->
 <script lang="ts">
   import type { Fault } from '../../../core/ports/command.ts';
   import Dialog from '../../base/design/Dialog.svelte';

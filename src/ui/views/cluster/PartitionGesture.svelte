@@ -52,7 +52,8 @@
     };
     const press = (event: PointerEvent): void => {
       hasDragged = false;
-      // A drag from a card is an attempt to move it or to select its text. One from a menu leads to an entry.
+      // Ignore a drag that starts on a card, which is an attempt to move the card or select its
+      // text. A drag that starts on a menu is heading for a menu entry.
       const isOnCard =
         event.target instanceof Element && event.target.closest('li, .menu') !== null;
       start = event.isPrimary && event.button === 0 && !isOnCard ? pointOf(event) : null;

@@ -79,7 +79,8 @@
     return { peer, client };
   });
 
-  // Otherwise they would pile up, and fly when the view is live again.
+  // Discard new messages while paused. Otherwise they would pile up, and all be animated when the
+  // view is live again.
   $effect(() => {
     if (cluster.version >= 0) cluster.takeFresh();
   });

@@ -21,7 +21,7 @@
   interface Props {
     cluster: ClusterState;
     server: Admin;
-    /** The present, also while the diagram shows the past. */
+    /** The room's present state, even while the diagram shows the past. */
     room: RoomFacts;
     sessions: SessionSource;
     /** The demo's workers, by session id. */
@@ -68,7 +68,7 @@
       clientsOf: (sid) => admin.sessionsAt(sid),
     };
   });
-  // A session gets only its first pill, which says the most about it.
+  // If a session has several pills, only the first is kept, because it is the most informative.
   const clients = $derived(
     [
       ...workers,

@@ -20,12 +20,14 @@
     box: ServerBox;
     /** The page's own state lines, which replace the default one. */
     lines: readonly string[];
-    /** The voters of its ballot box. Null if there is no room for one. */
+    /** The voters to show in the card's ballot box. Null if there is no room for a ballot box. */
     ballotVoters: readonly number[] | null;
     action: SeatAction | null;
     /** Says where the server runs, if not in this tab. */
     tag: string | null;
-    /** Set while it waits for a silent leader, or as a new leader for its followers. */
+    /**
+     * Set while the server waits for a silent leader, or waits for its followers as a new leader.
+     */
     timeout: Timeout | undefined;
     now: () => number;
     isHighlighted: boolean;
@@ -66,7 +68,7 @@
   const isActionWide = $derived(
     action !== null && (action.label.length > MAX_SHORT_LABEL_LENGTH || label.length > 9),
   );
-  /** A card that has no room for the button beside its badge gives it the line below. */
+  /** If a card has no room for the button beside its badge, the button moves to the line below. */
   const isActionBelow = $derived(
     action?.keepsBadge === true && (box.shape === 'tile' || label.length > 8),
   );
@@ -79,7 +81,10 @@
     epochText !== '' && !shownLines.some((line) => line.includes(epochText)),
   );
   const isTagLong = $derived((shownTag?.length ?? 0) > MAX_SHORT_TAG_LENGTH);
-  /** A slim card, or one with a long tag, has room for it only while its line has nothing unusual to say. */
+  /**
+   * A slim card, or a card with a long tag, has room for the tag only while its state line has
+   * nothing unusual to report.
+   */
   const hasChipTag = $derived(
     box.place !== undefined &&
       shownTag !== null &&
@@ -412,7 +417,10 @@
     font-size: var(--text-sm);
   }
 
-  /* It may reach into the empty edge of the menu's button, since text is a little wider on some systems. */
+  /*
+   * A long label may overlap the empty edge of the menu's button, since text is a little wider on
+   * some systems.
+   */
   .as-tile .long {
     margin-right: -0.4375rem;
     font-size: 0.625rem;

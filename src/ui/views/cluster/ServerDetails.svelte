@@ -55,7 +55,8 @@
   const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
   let openQuestion: string | null = $state(null);
   let lastAnswers: readonly StateAnswer[] = [];
-  // They change only with the summary, and not while the user is reading one.
+  // The answers are updated only when the summary changes, and not while the user is reading an
+  // answer.
   const answers = $derived.by(() => {
     if (openQuestion === null) lastAnswers = summary === '' ? [] : untrack(currentAnswers);
     return lastAnswers;
@@ -69,9 +70,12 @@
     ),
   );
 
-  /** A process can die without an event, so only its departure is certain to hold for a server that is not running. */
+  /**
+   * For a server that is not running, keeps only the answers about its departure. A process can die
+   * without an event, so the other answers may no longer be true.
+   */
   function currentAnswers(): readonly StateAnswer[] {
-    // Not only the latest events, because a server may have had its role for hours.
+    // Search all events, not only the latest, because a server may have had its role for hours.
     const all = cluster.version < 0 ? [] : cluster.timeline.reasonsUntil(cluster.playhead.viewMs);
     return explainServerState(all, sid).filter(
       ({ why }) => isRunning || ['presence', 'stopped'].includes(why.record.event.type),

@@ -32,7 +32,7 @@
   /** From this many servers on, only the messages that the headline talks about have labels. */
   const CROWDED_COUNT = 5;
 
-  /** The timeline runs ahead of the cards, so it is read only when they change. */
+  /** The timeline is ahead of the cards, so read the timeline only when the cards change. */
   const moment = $derived({
     snapshot: cluster.snapshot,
     found: findSlowFlights(cluster.timeline.rows, cluster.nowMs, cluster.playhead.atMs),
@@ -68,7 +68,9 @@
     });
   });
 
-  /** It starts when the message was sent, so it may be attached again at any time. */
+  /**
+   * The animation is timed from when the message was sent, so it can be attached again at any time.
+   */
   const animate =
     ({ path, startMs }: MovingPill, delayMs: number): Attachment<HTMLElement> =>
     (element) => {
@@ -85,7 +87,7 @@
         { duration },
       );
       animation.currentTime = Math.max(0, cluster.nowMs - startMs);
-      // In the past, the playhead moves it.
+      // At a past moment, the playhead moves the pill instead of the animation.
       if (!cluster.playhead.isLive) animation.pause();
       return () => animation.cancel();
     };

@@ -1,4 +1,7 @@
-<!-- The open election and quorum connections. A dot marks the server that opened each, since an arrow would suggest one-way traffic. -->
+<!--
+  The open election and quorum connections. A dot marks the server that opened each connection,
+  since an arrow would suggest one-way traffic.
+-->
 <script lang="ts">
   import { angleOf, boxAt, boxStyle, distance, pointAt } from './geometry.ts';
   import type { Strand, StrandLabel } from './strands.ts';
@@ -60,7 +63,9 @@
     transition: none;
   }
 
-  /* Faded, so that in dark mode it does not take on the brightness of the election's colour. */
+  /*
+   * Faded, so that in dark mode the quorum strand does not look as bright as the election strand.
+   */
   i.quorum {
     opacity: 0.6;
   }
@@ -71,7 +76,7 @@
     color: var(--text-muted);
   }
 
-  /* Still open, but the link's fault matters more. */
+  /* The connection is still open, but is faded because the link's fault matters more. */
   i.faulty {
     opacity: 0.25;
   }

@@ -30,7 +30,10 @@ export type ClientShape = 'wide' | 'stacked' | 'name';
 
 export interface ClientLayout {
   readonly shape: ClientShape;
-  /** By client id. A box has room for any status, so that clients stay in place when theirs changes. */
+  /**
+   * The boxes by client id. A box has room for any status, so that a client stays in place when its
+   * status changes.
+   */
   readonly boxes: ReadonlyMap<string, Box>;
   /** False if there was no clear place for some client. */
   readonly isComplete: boolean;

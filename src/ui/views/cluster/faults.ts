@@ -10,7 +10,10 @@ export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
   readonly text: string;
 }
 
-/** A fault from the page lasts for an hour, and nobody waits for that. */
+/**
+ * Faults that last longer get no countdown. A fault injected from the page lasts an hour, and
+ * nobody waits for it to expire.
+ */
 const MAX_COUNTDOWN_MS = 120_000;
 const LIST = new Intl.ListFormat('en-GB');
 
@@ -103,7 +106,10 @@ function describe(fault: ShownFault, all: readonly ShownFault[], nameOf?: Client
     : `Messages from server ${peer} to server ${server} are delayed`;
 }
 
-/** Each server of a room reports the end of one command by its own clock. */
+/**
+ * End times this close together count as equal, because each server reports the end of the same
+ * command by its own clock.
+ */
 const SAME_END_MS = 1_000;
 
 const isCrash = ({ active }: ShownFault): boolean =>
@@ -143,7 +149,10 @@ function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): reado
   });
 }
 
-/** A line that is drawn between the cards leaves the watchers with the side that has the most voters. */
+/**
+ * Adds the watchers to a partition that was drawn between the cards. They join the side with the
+ * most voters.
+ */
 export function addWatchers(
   groups: readonly (readonly number[])[],
   servers: readonly ServerView[],

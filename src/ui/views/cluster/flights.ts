@@ -16,7 +16,10 @@ export interface Flight {
   readonly row: MessageRow;
   /** Messages of one batch start in the order in which they were sent. */
   readonly startMs: number;
-  /** On a busy machine, how long it stays at each of a few positions. Null if the browser animates it. */
+  /**
+   * On a busy machine, how long the message stays at each of a few positions. Null if the browser
+   * animates the message.
+   */
   readonly stepMs: number | null;
 }
 
@@ -36,7 +39,10 @@ const ORDER: Readonly<Partial<Record<MessageKind, number>>> = {
 /** Votes and synchronization are few and matter most, so they have their own limit. */
 const isRare = ({ kind }: MessageRow): boolean => kind === 'vote' || kind === 'sync';
 
-/** All rows if they fit. Otherwise at most `share` of them, evenly spread, so that they do not move as one clump. */
+/**
+ * Returns all rows if they fit. Otherwise returns at most `share` rows, evenly spread so that they
+ * do not move as one clump.
+ */
 function sample(
   rows: readonly MessageRow[],
   freeCount: number,
@@ -54,7 +60,10 @@ const zxidOf = ({ sent, received }: MessageRow): bigint | null => {
   return event?.topic === 'packet' ? event.zxid : null;
 };
 
-/** Whether both belong to the same exchange, and the sender of `row` had received `cause` first, as far as is known. */
+/**
+ * Whether `cause` and `row` belong to the same exchange and, as far as is known, the sender of
+ * `row` had received `cause` before sending.
+ */
 function isCause(cause: MessageRow, row: MessageRow): boolean {
   if (cause.to !== row.from || cause.atMs >= row.atMs) return false;
   const { receivedMs } = cause;

@@ -84,7 +84,10 @@ export function distanceToSegment(point: Point, segment: Segment): number {
 
 export const boxAt = ({ x, y }: Point, { width, height }: Size): Box => ({ x, y, width, height });
 
-/** A box of another size touches `box` exactly when its centre is inside the result. */
+/**
+ * Enlarges `box` by a size. A box of that size touches `box` exactly when its centre is inside the
+ * result.
+ */
 export const inflate = (box: Box, { width, height }: Size): Box =>
   boxAt(box, { width: box.width + width, height: box.height + height });
 

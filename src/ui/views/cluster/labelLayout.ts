@@ -33,9 +33,9 @@ export interface Route {
   readonly labels: readonly string[];
   /** On a link that is cut, a flight ends before the middle. */
   readonly isCut?: boolean;
-  /** How far its strand is to the right of the link's middle. */
+  /** How far the message's strand is to the right of the link's middle. */
   readonly aside?: number;
-  /** The course of its link, if that does not run straight between the centres. */
+  /** The course of the message's link, if the link does not run straight between the centres. */
   readonly line?: Path | undefined;
 }
 
@@ -64,7 +64,7 @@ const LABEL_EXTRA_WIDTH = 1.75;
 const LABEL_HEIGHT = 1.3;
 const DOT: Size = { width: 0.65, height: 0.65 };
 const GAP = 0.1;
-/** A pill that stands still leaves this much of a strand's ends uncovered. */
+/** A stationary pill leaves this much of a strand's ends uncovered. */
 const STRAND_END = 0.8;
 const CUT_FRACTION = 0.35;
 /** A label needs this much travel to be seen moving. */
@@ -89,7 +89,10 @@ export const sizeOfPill = (label: string | null): Size =>
     ? DOT
     : { width: textWidth(label, FONT_SIZE) + LABEL_EXTRA_WIDTH, height: LABEL_HEIGHT };
 
-/** Where a pill can travel without touching an end. On a line that passes other cards, a label also avoids those of `space`. */
+/**
+ * The path along which a pill can travel without touching either end. On a line that passes other
+ * cards, a label also avoids the obstacles in `space`.
+ */
 function pathOf(
   { from, to, aside, line }: Route,
   label: string | null,
@@ -142,7 +145,10 @@ export function placePill(route: Route, fraction: number, { area, obstacles }: S
   return null;
 }
 
-/** Plans a whole flight. It gets a label only if that touches neither an obstacle nor a label in `others` on its way. */
+/**
+ * Plans a whole flight. The pill gets a label only if the label would touch neither an obstacle nor
+ * a label in `others` along the way.
+ */
 export function planFlight(
   route: Route,
   startMs: number,
@@ -167,8 +173,8 @@ export function planFlight(
 }
 
 /**
- * For a link that is too short for a label: a flight past its middle, as close beside it as there is room. Returns null
- * if there is none.
+ * Plans a flight for a link that is too short for a label. The flight passes the link's middle, as
+ * close beside the link as there is room. Returns null if there is no room.
  */
 export function planFlightBeside(
   { from, to, labels, isCut, line }: Route,

@@ -53,7 +53,7 @@ export interface LayoutInput {
 }
 
 interface ServerLayout {
-  /** The factor by which the drawing is enlarged. All other values are from before that. */
+  /** The factor by which the drawing is enlarged. All other values are unscaled. */
   readonly scale: number;
   readonly area: Size;
   readonly corner: Box;
@@ -81,7 +81,10 @@ const MAX_POLYGON_COUNT = 9;
 const MAX_ROW_CHIP_COUNT = 8;
 /** The minimum distance between two servers on the polygon. */
 const GAPS: Readonly<Record<Shape, number>> = { card: 1, tile: 0.5, chip: 0.5, dot: 0.25 };
-/** Few cards are at least this far apart in one direction, which leaves room for a message. */
+/**
+ * When there are few cards, they are at least this far apart in one direction, which leaves room
+ * for a message.
+ */
 const LINK_GAP: Size = { width: 6, height: 3 };
 /** In a narrower area, cards would leave no room for messages. */
 const MIN_CARD_AREA_WIDTH = 32;
@@ -96,10 +99,13 @@ const EMERGENCY_SCALES = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
 export const isCardShaped = ({ shape }: ServerBox): boolean => shape === 'card' || shape === 'tile';
 
-/** Narrower than its shape usually is, to fit a phone. It has no icon. */
+/** Whether the box is narrower than usual for its shape, to fit a phone. A slim box has no icon. */
 export const isSlim = ({ shape, width }: ServerBox): boolean => width < sizeOf(shape, 1).width;
 
-/** Whether both ends of a message are drawn. Watchers are not, and their messages must not crowd out the others. */
+/**
+ * Whether both ends of a message are drawn. Watchers are not drawn, and their messages must not
+ * crowd out the others.
+ */
 export const isBetween = (
   { from, to }: { readonly from: number; readonly to: number },
   servers: readonly ServerBox[],
@@ -114,14 +120,15 @@ export function sizeOf(shape: Shape, lineCount: number): Size {
 /** The least space that a polygon leaves above and below itself. */
 const findVerticalMargin = (height: number): number => MIN_MARGIN + 0.1 * Math.max(0, height - 17);
 
-/** How much of an area's bottom no polygon uses, whatever its scale. */
+/** The height at the bottom of an area that no polygon uses, whatever its scale. */
 export const findSpareHeight = (height: number): number =>
   findVerticalMargin(Math.min(height, NATURAL_AREA.height)) - 0.3;
 
 export function layOut(input: LayoutInput): Layout {
   let fallback: Layout | null = null;
   for (const plan of plansFor(input)) {
-    // Clients are a reason to shrink cards, but not to dots. Only those without any place are worth a state line.
+    // Cards may shrink to make room for clients, but not down to dots. A state line is given up
+    // only for clients that would otherwise have no place at all.
     if (fallback !== null && plan.shape === 'dot') break;
     const servers = firstFit(input, plan);
     if (servers === null) continue;
@@ -139,7 +146,8 @@ export function layOut(input: LayoutInput): Layout {
 }
 
 function plansFor({ area, voters, observers, corner, wantsBallots }: LayoutInput): readonly Plan[] {
-  // Below a banner, cards fit only just, so they would come and go with every line of its text.
+  // Below a banner, cards only just fit, so they would appear and disappear whenever the banner
+  // gains or loses a line.
   const hasBanner = corner.height > 0 && corner.width > area.width - MIN_MARGIN;
   const count = voters.length + observers.length;
   const growth = Math.min(area.width / NATURAL_AREA.width, area.height / NATURAL_AREA.height);
@@ -213,7 +221,8 @@ function arrange(
     const { x, y } = vertex(index, sids.length, hasEvenRows, hasFreeCorners);
     // The base of a low pentagon fits between its sides.
     const isLowBase = sids.length === 5 && y > 0.25 && spanY < 2.5 * size.height;
-    // Its links to the sides get their full length, unless that leaves the base itself a shorter one.
+    // The links from the base to the sides get their full length, unless the link within the base
+    // would then be shorter.
     const maxOffset = isLowBase
       ? Math.max(spanX / 2 - size.width - LINK_GAP.width, spanX / 6)
       : Infinity;

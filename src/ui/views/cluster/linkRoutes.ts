@@ -24,7 +24,7 @@ interface Surroundings {
   readonly area: Size;
   /** What the line must not pass behind. */
   readonly obstacles: readonly Box[];
-  /** Other lines, which it crosses only if that saves a detour. */
+  /** Other lines. The route crosses them only if that saves a detour. */
   readonly lines: readonly Segment[];
 }
 
@@ -43,7 +43,10 @@ interface Way {
 }
 
 const MAX_BEND_COUNT = 3;
-/** How far a line stays from an obstacle, and from one that is next to an end. */
+/**
+ * How far a line stays from an obstacle. `near` applies to an obstacle next to one of the line's
+ * ends.
+ */
 const CLEARANCE = { far: 0.3, near: 0.1 };
 /** How far from an obstacle's corner a line may bend. */
 const BEND_DISTANCES = [0.6, 0.125];
@@ -82,9 +85,12 @@ function routeLine(from: Box, to: Box, { area, obstacles, lines }: Surroundings)
   const direct = pathBetween(from, to);
   if (direct !== null && !padded.some((wall) => crosses(direct, wall))) return direct;
 
-  // A line starts on the edge of an end, and must not run through it.
+  // A line starts on the edge of each of its two cards, and must not run through them.
   const walls = [...padded, grow(from, -0.01), grow(to, -0.01)];
-  /** The cheapest of the ways that can continue to `next`, with the cost of that. */
+  /**
+   * Returns the cheapest of the ways that can continue to `next`, with the cost of that
+   * continuation.
+   */
   function extend(
     ways: readonly Way[],
     next: Point,
@@ -135,7 +141,10 @@ function routeLine(from: Box, to: Box, { area, obstacles, lines }: Surroundings)
   return null;
 }
 
-/** Links are chosen again after every write, but the cards rarely move. */
+/**
+ * Caches the lines for each layout. Links are chosen again after every write, but the cards rarely
+ * move.
+ */
 const knownLines = new WeakMap<Layout, Map<string, Path | null>>();
 
 /** The line between two servers of a room. Null if every route is blocked. */

@@ -37,7 +37,10 @@ const DOT_SIZES: readonly Size[] = [
 const EDGE_GAP = 0.25;
 /** Keeps observers this far from the voters' links, where labels travel. */
 const LINK_CLEARANCE: Size = { width: 1, height: 1 };
-/** The least distance between boxes, and that between the spots which are tried. The smallest dots are packed tightly. */
+/**
+ * `gap` is the minimum distance between boxes, and `step` is the distance between candidate spots.
+ * The smallest dots are packed tightly.
+ */
 const findSpacing = ({ height }: Size) =>
   height < 1.5 ? { gap: 0.125, step: 0.25 } : { gap: 0.375, step: 0.375 };
 /** Top right, top left, bottom right, bottom left. A change of voters needs the top left for its quorums. */
@@ -48,7 +51,10 @@ const CORNERS = [
   { x: -1, y: 1 },
 ] as const;
 
-/** The places for cards. They depend only on the voters, so that no observer moves another. */
+/**
+ * The places for observers' cards. The places depend only on the voters, so that one observer never
+ * displaces another.
+ */
 export function listCardPlaces(voters: Layout): readonly Place[] {
   const list = (size: Size): readonly Place[] =>
     pack(listSpots(size, voters, true), 'chip', MAX_OBSERVER_CARD_COUNT, []);
@@ -76,7 +82,10 @@ export function listDotPlaces(
   return null;
 }
 
-/** Gives each observer its former place, or else another one in that corner, or else the first that is free. */
+/**
+ * Gives each observer its former place. If that is not available, uses another place in the same
+ * corner, or else the first free place.
+ */
 export function assignPlaces(
   sids: readonly number[],
   places: readonly Place[],
@@ -105,9 +114,13 @@ export function assignPlaces(
   }));
 }
 
-/** Adds the places of a layout. An absent observer keeps its place until another takes it, so looking at the past moves nothing. */
+/**
+ * Remembers the observers' places in a layout. An absent observer keeps its place until another
+ * observer takes it, so that viewing the past moves nothing.
+ */
 export function keepPlaces(kept: KeptPlaces, { servers, corner }: Layout): KeptPlaces {
-  // The quorums of a change of voters displace observers only for a moment.
+  // During a change of voters, the two quorums displace observers only briefly, so those places are
+  // not remembered.
   if (corner.width > 0) return kept;
   const placed = servers.flatMap(({ sid, place }) => (place ? [[sid, place] as const] : []));
   const vacant = [...kept].filter(([, id]) => !placed.some(([, place]) => isSamePlace(place, id)));
@@ -137,7 +150,8 @@ function listSpots(size: Size, layout: Layout, isOutside: boolean): readonly (re
   function listCentres(axis: 'x' | 'y', side: keyof Size, way: number) {
     const half = area[side] / 2;
     const outermost = half - EDGE_GAP - size[side] / 2;
-    // In line with the voters' outer edge. One or two voters span no corner.
+    // Align with the voters' outer edge. With only one or two voters, there is no such corner to
+    // align with.
     const edge = Math.max(...voters.map((box) => way * (box[axis] - half) + box[side] / 2));
     const best = Math.min(
       outermost,

@@ -1,4 +1,7 @@
-/** Live messages are drawn far slower than they travel. This finds those that the cards have overtaken. Pure. */
+/**
+ * Finds the live messages that are outdated by what the cards already show. This happens because
+ * messages are drawn far slower than they travel. Pure.
+ */
 
 import { findMessageEvent } from '../../../events/narration/index.ts';
 import type { MessageRow, ServerView } from '../../../events/model/index.ts';

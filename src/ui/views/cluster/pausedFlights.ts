@@ -12,14 +12,20 @@ export interface PausedFlight {
   readonly row: MessageRow;
   /** From 0 at the sender to 1 at the receiver. */
   readonly fraction: number;
-  /** On a link that is cut, the first message stands for all that wait there, and this is their number. Otherwise 0. */
+  /**
+   * On a cut link, the first message represents all messages queued there, and this is their
+   * number. Otherwise 0.
+   */
   readonly queuedCount: number;
 }
 
 /** On a link that is cut, messages queue up near their sender. */
 const QUEUE_FRACTION = 0.05;
 
-/** `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best place. `kinds` leaves out all others. */
+/**
+ * `picture` must be the state at `atMs`. The selected message comes first, so that it gets the best
+ * place. If `kinds` is given, only messages of those kinds are returned.
+ */
 export function pausedFlights(
   timeline: Timeline,
   picture: EnsemblePicture,

@@ -14,7 +14,7 @@ export function markClientCounts(
   isLastKnown: (sid: number) => boolean = () => false,
 ): readonly ClientMark[] {
   return members.filter(hasClients).flatMap(({ sid, sessions, clientCount }) => {
-    // Until its sessions have been reported, only its links are known.
+    // Until a server has reported its sessions, only its number of client links is known.
     const count = sessions?.count ?? clientCount;
     if (count === 0) return [];
     return {
@@ -35,7 +35,7 @@ export function markDisconnectedClients(
   members: readonly Member[],
   sessions: Pick<SessionSource, 'owners' | 'holderOf'>,
 ): readonly ClientMark[] {
-  // The leader's order changes with every ping, and would move the pills.
+  // Sort the ids, because the leader's order changes with every ping and would move the pills.
   const ids = cluster.picture.timeouts.sessionIds.toSorted((one, other) => Number(one - other));
   return ids.flatMap((id) => {
     const server = sessions.owners.findLostServer(id, members, sessions.holderOf(id));

@@ -63,7 +63,10 @@ export function layOutRoom(input: RoomLayoutInput, hasWatchers: boolean, kept = 
   return { ...layout, watchers, clients: placeClients(input.clients, { ...layout, watchers }) };
 }
 
-/** As many as possible get a card, and always this tab's own. Null if not even that fits. */
+/**
+ * Places the observers. As many as possible get a card, and this tab's own server always does. Null
+ * if not even that card fits.
+ */
 function addObservers(
   alone: Layout,
   { observers, self, area }: RoomLayoutInput,
@@ -82,7 +85,8 @@ function addObservers(
     const usable = count === sids.length ? places : places.slice(0, count);
     const cards = assignPlaces(sids.slice(0, count), usable, kept);
     const servers = [...voters.servers, ...cards];
-    // The button's place stays free without watchers too, so that the first watcher moves nothing. It never costs a card, though.
+    // Keep the place of the watchers' button free even without watchers, so that the first watcher
+    // moves nothing. But do not give up an observer's card for an unused place.
     const watchers = placeWatchers({ ...voters, servers });
     if (hasWatchers && count > minCount && servers.some((box) => overlaps(box, watchers))) continue;
     const dots = listDotPlaces(sids.length - count, voters, [...cards, watchers]);
@@ -96,7 +100,10 @@ function addObservers(
   return null;
 }
 
-/** In the top right corner if that is free. In a full diagram it covers a line rather than a card. */
+/**
+ * Places the watchers' button in the top right corner if that is free. In a full diagram, the
+ * button covers a line rather than a card.
+ */
 function placeWatchers(layout: Layout): Box {
   const { area } = layout;
   const places = listPlaces(WATCHERS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));

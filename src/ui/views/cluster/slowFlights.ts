@@ -21,13 +21,15 @@ import {
 } from './labelLayout.ts';
 import type { ServerBox } from './layout.ts';
 
-/** A pill waits this long at its receiver for the news that it has arrived, and then fades. */
+/**
+ * A pill waits this long at its receiver for the event that reports its arrival, and then fades.
+ */
 export const LINGER_MS = 500;
 /** Messages that are sent within this time share a pill, as DIFF and NEWLEADER do. */
 const TOGETHER_MS = 250;
 
 export interface SlowFlight {
-  /** The first of its messages. */
+  /** The first of the messages that share this pill. */
   readonly row: MessageRow;
   readonly sentMs: number;
   /** Longest first. */
@@ -100,7 +102,10 @@ export function findSlowFlights(
   });
 }
 
-/** Votes cross on their way, so each keeps to the right of its strand if there is room. */
+/**
+ * Plans a slowed flight. Votes cross each other in flight, so each pill keeps to the right of its
+ * strand if there is room.
+ */
 export function planSlowFlight(
   { row, sentMs, labels }: SlowFlight,
   route: Omit<Route, 'labels'> & { readonly aside: number },
@@ -123,7 +128,10 @@ export function planSlowFlight(
   return pill?.label ? pill : plan(route.aside);
 }
 
-/** For a link that is too short for a label. If the only room is nearer to another link, the label names its servers. */
+/**
+ * Plans a slowed flight for a link that is too short for a label. If the only free space is nearer
+ * to another link, the label names the message's servers.
+ */
 export function planSlowFlightBeside(
   route: Route & { readonly from: ServerBox; readonly to: ServerBox },
   sentMs: number,

@@ -46,7 +46,10 @@ export interface ClientMark {
   /** A demo worker's setting, as a CSS colour. */
   readonly colour?: string;
   readonly hasLock?: boolean;
-  /** Set while its session is running out. `endsAtMs` is by the clock of `ClusterState.nowMs`. */
+  /**
+   * Set while the client's session is about to expire. `endsAtMs` is by the clock of
+   * `ClusterState.nowMs`.
+   */
   readonly timeout?: Timeout | undefined;
   readonly messages: readonly ClientMessageMark[];
 }
@@ -54,7 +57,7 @@ export interface ClientMark {
 /** Returns the name of a session's client, if it has one. */
 export type ClientNameOf = (session: string) => string | undefined;
 
-/** An active fault. Only those of a room have an author and an end. */
+/** An active fault. Only a room's faults have an author and an end time. */
 export type ShownFault = Pick<RoomFault, 'server' | 'part' | 'state' | 'text' | 'active'> &
   Partial<Pick<RoomFault, 'by' | 'endsAtMs'>>;
 

@@ -32,7 +32,10 @@
     ...summaryProps
   }: Props = $props();
 
-  /** A new leader, a departure, a fault or a change of the voters. Each server's reactions to them are not. */
+  /**
+   * Whether the event is a new leader, a departure, a fault or a change of the voters. The servers'
+   * reactions to these are not turning points.
+   */
   const isTurningPoint = $derived.by(() => {
     if (reason === null) return false;
     const { event } = reason.record;

@@ -1,4 +1,7 @@
-<!-- One thing that happened in a room. It expands to its events, and to the evidence for the deciding one. -->
+<!--
+  One thing that happened in a room. The row expands to the group's events, and to the evidence for
+  the deciding event.
+-->
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
   import type {
@@ -17,7 +20,10 @@
 
   const { group, onreplay, onmessages, ...row }: Props = $props();
 
-  /** A busy run replaces its lines, which must not happen under the pointer or the focus. */
+  /**
+   * A busy run keeps replacing the group's lines. They are held while the row has the pointer or
+   * the focus.
+   */
   let heldLines: readonly EventLine[] | null = $state.raw(null);
   const hold = (): void => void (heldLines ??= group.lines);
   const release = (): void => void (heldLines = null);
@@ -37,7 +43,10 @@
 <EventRow {...row} reason={group.deciding}>
   {#snippet heading()}
     <span class={['heading', group.kind]}>
-      <!-- The buttons lie over this space, because a summary must not contain any. -->
+      <!--
+        Reserves space for the buttons, which are drawn over it because a `summary` must not contain
+        buttons.
+      -->
       <i class={{ replay: group.replay, messages: group.messages }}></i>
       <b translate={group.kind === 'write' ? 'no' : undefined}>{group.text}</b>
       <span class="detail muted">{group.detail}</span>

@@ -1,4 +1,7 @@
-/** Leaves the past out of Events while it is loading. A tab has only fragments of it until then, which can mislead. Pure. */
+/**
+ * Hides the past from the Events tab while it is loading. Until then a tab has only fragments of
+ * the past, which can mislead. Pure.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Timeline } from '../../../events/model/index.ts';
@@ -11,7 +14,10 @@ export const isOfLoadingPast = (
   loadingUntilMs: number | null,
 ): boolean => loadingUntilMs !== null && record.timeMs + clocks.offsetMsOf(record) < loadingUntilMs;
 
-/** Such an election is known only from a server that has caught up, which may have been long after it. */
+/**
+ * Whether an election is known only from a server that caught up with its leader, which may have
+ * been long after the election.
+ */
 const isUndated = ({ kind, record }: EventGroup): boolean =>
   kind === 'election' && record.event.type === 'upToDate';
 

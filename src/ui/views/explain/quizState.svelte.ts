@@ -143,7 +143,7 @@ export class QuizState {
     };
   }
 
-  /** Whether the question may be shown now. Records the time if it is new. */
+  /** Whether the question may be shown now. For a new question, also records when it appeared. */
   #admit(question: QuizQuestion): boolean {
     if (this.answer !== null && this.#isSame(question, this.answer.question)) return false;
     const last = this.#lastAsked[question.kind];

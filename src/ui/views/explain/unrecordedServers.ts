@@ -1,8 +1,14 @@
-/** Finds the servers whose earlier events a tab lacks. That happens if no older tab could pass them on. Pure. */
+/**
+ * Finds the servers whose earlier events a tab lacks, because no older tab could pass the events
+ * on. Pure.
+ */
 
 import type { EnsemblePicture, Timeline } from '../../../events/model/index.ts';
 
-/** Those that already had data at their first recorded start, and those with data that this tab has never met. */
+/**
+ * Lists the servers that already had data at their first recorded start, and the servers with data
+ * that this tab has never met.
+ */
 export function findUnrecordedServers(
   timeline: Timeline,
   { seats }: EnsemblePicture,

@@ -20,7 +20,7 @@
     menuItems?: readonly MenuItem[];
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
     why?: Snippet | undefined;
-    /** Smaller type. Narrow panels get this without asking. */
+    /** Uses smaller type. Narrow panels use it automatically. */
     isCompact?: boolean;
     /** Shows only the first sentence of the description, on one line. */
     isBrief?: boolean;
@@ -159,7 +159,10 @@
     font-size: 1.0625rem;
   }
 
-  /* Not a margin of the button, which would indent it at the start of a line. */
+  /*
+   * The gap is a margin of the text. A margin on the button would indent the button at the start of
+   * a line.
+   */
   span {
     margin-right: var(--space-1);
   }

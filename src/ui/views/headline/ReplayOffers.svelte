@@ -44,7 +44,10 @@
 {/if}
 
 <style>
-  /* Shortens only the headline's first line, so that the diagram does not move when it appears. */
+  /*
+   * The offers shorten only the headline's first line, so that the diagram does not move when they
+   * appear.
+   */
   .offers {
     --control-height: 1.625rem;
 

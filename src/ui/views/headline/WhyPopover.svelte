@@ -9,7 +9,10 @@
 
   interface Props {
     isOpen: boolean;
-    /** The caption whose details the user has opened. It stays, whatever happens to the cluster. */
+    /**
+     * The caption whose details the user has opened. It stays on screen whatever happens to the
+     * cluster.
+     */
     held: Caption | null;
     anchor: HTMLElement | null;
     caption: Caption;

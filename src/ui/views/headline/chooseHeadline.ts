@@ -35,14 +35,14 @@ export function chooseHeadline(snapshot: PageSnapshot, options: HeadlineOptions 
     : { ...caption, why: joinSentences(emptyDisks, caption.why) };
 }
 
-/** The first of these that applies. */
+/** Returns the first caption below that applies. */
 function chooseCaption(snapshot: PageSnapshot, options: HeadlineOptions): Caption {
   const remedy = describeRemedy(snapshot);
   return (
     fromPage(options.message) ??
     describeUnknown(snapshot) ??
     describeTrouble(snapshot) ??
-    // A step that needs the user's help is not one to watch.
+    // Do not narrate a slow-motion step while the room needs the user's help.
     (remedy === null ? describeSlowStep(snapshot) : null) ??
     describeAction(snapshot) ??
     describeTransfer(snapshot) ??

@@ -68,7 +68,7 @@ export function describeAdvice(snapshot: PageSnapshot): Advice | null {
     const detail = 'It cannot tell whether they have a quorum.';
     return { ...message, topic: 'offline', tone: undefined, title, detail };
   }
-  // Its card says Leader until it notices.
+  // The isolated leader's card still says Leader until the server notices the lost quorum.
   const title =
     situation.kind === 'isolated'
       ? `Server ${situation.leader.sid} has lost its quorum.`
@@ -90,13 +90,16 @@ export function describeTrouble(snapshot: PageSnapshot): Advice | null {
   return advice?.trouble === undefined ? null : advice;
 }
 
-/** A halted server's tab tells the others' election like any tab, and afterwards keeps its outcome. */
+/**
+ * A halted server's tab reports the other servers' election like any tab, and afterwards keeps
+ * showing the outcome.
+ */
 export function describeOwnHalt(snapshot: PageSnapshot): Caption | null {
   const { phase, picture } = snapshot;
   const advice = phase.kind === 'settled' ? describeAdvice(snapshot) : null;
   const outcome = advice && picture.news?.kind === 'election' ? describeOutcome(snapshot) : null;
   if (advice === null || outcome === null) return advice;
-  // There is room for the reason only where it is the surprise.
+  // Space is short, so give the reason only if the result is surprising: a lower id has won.
   const hasLowerId = snapshot.leader !== null && hasBeatenHigherId(snapshot.leader);
   const detail = joinSentences(outcome.title, hasLowerId ? WINNING_REASONS.zxid : null);
   return { ...outcome, ...advice, detail };

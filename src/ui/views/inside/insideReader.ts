@@ -1,3 +1,5 @@
+// The interface through which a server's dialog reads that server's internal queues.
+
 import type { ServerInside } from '../../../core/ports/inside.ts';
 
 /** Reads the queues of servers while a server's dialog is open. */
