@@ -127,8 +127,9 @@ export class TreeEdits {
   }
 
   /**
-   * Runs an Undo, or its {@link PartialUndo.rest}. What is not undone stays in the menu, since it may be the only copy,
-   * except for a save that someone else has overwritten.
+   * Runs an Undo, or its {@link PartialUndo.rest}. Edits that are not undone stay in the menu,
+   * since they may hold the only copy of the data. The exception is a save that another client has
+   * overwritten.
    */
   runUndo(undo: Undo, change = undo.change): Promise<boolean> {
     const { client, problems } = this.tree;
