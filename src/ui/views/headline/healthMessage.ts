@@ -154,7 +154,8 @@ function describeStoppedServer(
 ): HealthMessage | null {
   const { halt, quorum, isDiskFull } = health;
   const advice = quorum === undefined ? null : describeProblem(quorum, status, viewer);
-  // The others take a while to notice these two, and the cluster's own headline follows that.
+  // The other servers take a while to notice a frozen or powered-off server, and the cluster's own
+  // headline reports that wait.
   if (halt === 'frozen' || halt === 'poweredOff') return advice;
   const stop = { title: 'This server has stopped.', tone: 'danger' } as const;
   if (advice !== null) return { ...advice, ...stop, detail: `${advice.title} ${advice.detail}` };
@@ -254,7 +255,8 @@ function describeMissingQuorum(
         const detail = `${describeShortage(health, status)} ${open(serverList(remedy.sids))} to reach ${goal}.`;
         return { title: 'No quorum.', detail, why: whyNewTab };
       }
-      // A server that has never had a leader has lost nothing, so it greets the user.
+      // A server that has never had a leader has not lost a quorum, so the headline greets the user
+      // instead.
       return epoch === 0n
         ? {
             title: `This tab is server ${sid}.`,

@@ -4,7 +4,7 @@ import { sizeText } from '../../../core/base/sizeText.ts';
 import { type Caption, serverList } from '../../../events/narration/index.ts';
 import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 
-/** A smaller transfer is over before anybody could read about it. */
+/** A smaller transfer finishes before anybody could read a caption about it. */
 const MIN_TRANSFER_BYTES = 64 * 1024;
 
 /** Says that this tab does not know the room, since any description of it would be a guess. */

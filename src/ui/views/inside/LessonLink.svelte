@@ -1,4 +1,7 @@
-<!-- Links to a lesson of the chapter "Inside ZAB". It opens a new tab, because leaving a room would stop this tab's server. -->
+<!--
+  Links to a lesson of the chapter "Inside ZAB". The link opens a new tab, because leaving a room
+  would stop this tab's server.
+-->
 <script lang="ts">
   import { learnUrl, lessonFragment } from '../../base/util/learnLinks.ts';
   import { INSIDE_LESSONS, type InsideLesson } from './insideLessons.ts';

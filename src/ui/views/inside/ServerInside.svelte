@@ -1,4 +1,7 @@
-<!-- A server's request processors and election queues. They are read only while this is mounted. -->
+<!--
+  A server's request processors and election queues. The queues are read only while this component
+  is mounted.
+-->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { errorMessage } from '../../../core/base/errors.ts';
@@ -12,7 +15,10 @@
 
   interface Props {
     sid: number;
-    /** Undefined if this page cannot read the server's queues. Its chain is then drawn from `mode`. */
+    /**
+     * Undefined if this page cannot read the server's queues. The processor chain is then drawn
+     * from `mode`.
+     */
     reader: InsideReader | undefined;
     mode: ServerMode | null;
     /** The servers that exist. A room's configuration also lists its unused observer seats. */

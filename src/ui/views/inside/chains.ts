@@ -8,13 +8,16 @@ export interface Stage {
   readonly suffix: string;
   readonly text: string;
   readonly queue?: Exclude<keyof ProcessorQueues, 'mode'>;
-  /** Tabkeeper has no separate stage for it. */
+  /** True if only Apache ZooKeeper has this processor as a separate stage. */
   readonly isApacheOnly?: true;
 }
 
 export interface Chain {
   readonly main: readonly Stage[];
-  /** The second chain, which logs. `from` is the stage that feeds it, unless the leader's packets do. */
+  /**
+   * The second chain, which writes the transaction log. `from` is the stage that feeds this chain,
+   * and is missing if the leader's packets feed it.
+   */
   readonly log?: {
     readonly stages: readonly Stage[];
     readonly from?: Stage;

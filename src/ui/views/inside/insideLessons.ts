@@ -1,4 +1,7 @@
-/** The lessons of the chapter "Inside ZAB" that other pages link to. It must not import the course. Pure. */
+/**
+ * The lessons of the chapter "Inside ZAB" that other pages link to. This file must not import the
+ * course. Pure.
+ */
 
 import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
 import { votesForNobody } from '../../../events/model/index.ts';

@@ -4,13 +4,16 @@ import { epochOf } from '../../../core/wire/ids.ts';
 import { type LogColumn, rangeOf } from '../../../events/model/index.ts';
 
 export interface EpochGroup {
-  /** Null if it gets no bracket: its column covers several epochs, or it shows no transaction. */
+  /**
+   * Null if the group gets no bracket, because its column covers several epochs or it shows no
+   * transaction.
+   */
   readonly epoch: bigint | null;
   readonly columnCount: number;
-  /** The index of its last column. */
+  /** The index of the group's last column. */
   readonly lastIndex: number;
   readonly width: number;
-  /** What its columns lack of the width of its bracket. */
+  /** How much narrower the group's columns are than its bracket. */
   readonly padding: number;
 }
 
@@ -18,7 +21,7 @@ export interface GroupOptions {
   readonly widthOf: (column: LogColumn) => number;
   /** The least width of a bracket. */
   readonly labelWidth: number;
-  /** It has a bracket even if its writes are all collapsed. */
+  /** The current epoch gets a bracket even if all its writes are collapsed. */
   readonly currentEpoch?: bigint;
 }
 
@@ -43,7 +46,7 @@ export function groupByEpoch(
   return groups;
 }
 
-/** Null if it covers several. */
+/** The column's epoch. Null if the column covers several epochs. */
 function findEpoch(column: LogColumn): bigint | null {
   const [first, last] = rangeOf(column);
   return epochOf(first) === epochOf(last) ? epochOf(last) : null;

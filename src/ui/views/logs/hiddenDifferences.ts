@@ -1,4 +1,7 @@
-/** Finds the hidden transactions without which rows with different last zxids would look the same. Pure. */
+/**
+ * Finds the hidden transactions that must be shown, because rows with different last zxids would
+ * otherwise look the same. Pure.
+ */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
 import {
@@ -19,8 +22,9 @@ export interface ComparedLog {
 }
 
 /**
- * Returns the hidden transactions that only some logs have, unless visible ones tell all those logs from the others. Servers that
- * are in sync report at different times, so among them only transactions up to `due` count.
+ * Returns the hidden transactions that only some logs have, unless visible transactions already
+ * distinguish those logs from the others. Servers that are in sync report at different times, so
+ * among them only transactions up to `due` count.
  */
 export function findHiddenDifferences(
   rows: readonly ComparedLog[],

@@ -1,4 +1,4 @@
-/** Cuts the rows of a live room's logs where `trackEarlyWrites` says. Pure. */
+/** Ends the rows of a live room's logs at the zxid that `trackEarlyWrites` has chosen. Pure. */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { lastZxid, sliceRuns } from '../../../events/model/index.ts';

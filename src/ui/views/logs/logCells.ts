@@ -1,4 +1,7 @@
-/** Describes the cells of the transaction log view: the state on one disk, which is drawn, and the write's fate, which is worded. Pure. */
+/**
+ * Describes the cells of the transaction log view. A cell's appearance shows the transaction's
+ * state on one disk, and its tooltip says what happened to the write. Pure.
+ */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
 import {
@@ -28,9 +31,9 @@ import type { TxnKinds } from './txnKinds.ts';
 
 export interface ShownCell {
   readonly state: CellState;
-  /** How it is drawn. */
+  /** How the cell is drawn. */
   readonly mark: CellState | 'lost' | 'unconfirmed';
-  /** It has a cross. */
+  /** True if the write failed. The cell then shows a cross. */
   readonly isFailed: boolean;
   readonly text: string;
   readonly title: string;
@@ -38,7 +41,7 @@ export interface ShownCell {
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
 
-/** What the fate leaves unsaid about one server. */
+/** Sentences about the state on one server's disk, which the write's fate does not cover. */
 const DISK_SENTENCES: Readonly<Partial<Record<ShownCell['mark'], string>>> = {
   logged: 'It is on this server’s disk',
   earlier: 'It is on this server’s disk from earlier',
@@ -57,7 +60,7 @@ export function describeCells(
 ): readonly (readonly (ShownCell | null)[])[] {
   const { nameWrite } = kinds.names;
   const logs = listLogs(rows);
-  /** A shortened name must not be mistaken for one of these. */
+  /** The paths of all columns. A shortened name must not be mistaken for any of them. */
   const paths = columns.flatMap(({ column }) =>
     column.kind === 'txn' ? (kinds.labelOf(column.zxid)?.path ?? []) : [],
   );
@@ -102,7 +105,10 @@ export function describeCells(
   });
 }
 
-/** A snapshot is news only until the next write. Afterwards it would hatch every old cell of that server for good. */
+/**
+ * A snapshot is marked only until the next write. Otherwise every old cell of that server would
+ * stay hatched forever.
+ */
 const hasWriteSinceSnapshot = ({ runs, snapshot }: ServerLog, kinds: TxnKinds): boolean =>
   snapshot !== NO_ZXID &&
   findLast(
@@ -142,7 +148,10 @@ function describeWrite(
     .join('. ');
 }
 
-/** The unusual marks among the cells, for the legend. Every write is dashed for a moment, so that needs `explainsDashed`. */
+/**
+ * The unusual marks among the cells, for the legend. Every write is dashed for a moment, so the
+ * dashed mark is listed only if `explainsDashed` is set.
+ */
 export function listMarks(
   cells: readonly (ShownCell | null)[],
   explainsDashed: boolean,

@@ -9,7 +9,10 @@ import type { TxnKinds } from './txnKinds.ts';
 /** Column widths, each including the gap after it. */
 const ELLIPSIS_REM = 1.375;
 const COLUMN_REM = { collapsed: 5.25, extraSessions: 6.25, unlabelled: 5.25 } as const;
-/** The least widths of a transaction. A narrow panel needs the narrow column to show two writes. */
+/**
+ * The minimum widths of a transaction's column. A narrow panel needs the narrow column to show two
+ * writes.
+ */
 const TXN_COLUMN = { narrow: { rem: 6.25, labelEm: 7.7 }, wide: { rem: 7.125, labelEm: 9 } };
 const LABEL_FONT_REM = 0.75;
 /** In a narrower row, the last zxid gives way to the newest write. */
@@ -37,7 +40,7 @@ export interface LayoutOptions {
 export interface PlacedColumn {
   readonly column: LogColumn;
   readonly widthRem: number;
-  /** The room for its label, in multiples of the font size. */
+  /** The space for the column's label, in multiples of the font size. */
   readonly labelEm: number;
 }
 
@@ -50,7 +53,7 @@ interface Bracket {
 
 export interface LogLayout {
   readonly columns: readonly PlacedColumn[];
-  /** These also cover the gap after the last column. */
+  /** The brackets also cover the gap after the last column. */
   readonly brackets: readonly Bracket[];
   /** Whether the last zxids fit. */
   readonly hasEnds: boolean;

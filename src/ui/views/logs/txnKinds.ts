@@ -55,7 +55,7 @@ export class TxnKinds {
 
   of(zxid: Zxid): TxnKind {
     if (!this.differences.has(zxid)) return this.#findUsualKind(zxid);
-    // A program's minor write is no session, so it gets its own column.
+    // A program's minor write is not a session transaction, so it gets its own column.
     return this.names.labels.isSession(zxid) ? 'extraSessions' : 'write';
   }
 
@@ -63,7 +63,8 @@ export class TxnKinds {
     const { labels, nameWrite } = this.names;
     const label = this.labelOf(zxid);
     if (label === null) {
-      // The labels of the newest transactions may still arrive, so these keep their columns.
+      // The labels of the newest transactions may still arrive, so those transactions keep their
+      // columns.
       const isOld = epochOf(zxid) < this.#newestEpoch || zxid < labels.reportedZxid;
       return isOld ? 'unlabelled' : 'write';
     }

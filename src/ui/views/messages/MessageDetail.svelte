@@ -41,7 +41,7 @@
   }
 </script>
 
-<!-- It scrolls, so the keyboard must be able to reach it. -->
+<!-- The section scrolls, so the keyboard must be able to reach it. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <section aria-label="Selected message" tabindex="0" data-testid="message-detail">
   <header>

@@ -1,4 +1,7 @@
-/** The rows of a test's film that its chart of clients shows: their steps, among the faults and elections. Pure. */
+/**
+ * Selects the rows of a test's film for the chart of clients: the clients' steps, with the faults
+ * and elections between them. Pure.
+ */
 
 import type { ClientNote } from '../../../core/ports/probe.ts';
 import { sessionIdToString } from '../../../core/wire/ids.ts';
@@ -6,7 +9,7 @@ import type { MarkRow, TimelineRow } from '../../../events/model/index.ts';
 
 /** How a film's player counts time. */
 export interface TestClock {
-  /** Earlier rows are those of other tests in a shared room. */
+  /** Rows before this time belong to other tests in a shared room. */
   readonly startMs: number;
   readonly timeText: (atMs: number) => string;
 }
@@ -14,14 +17,17 @@ export interface TestClock {
 export const findClientNote = (row: TimelineRow): ClientNote | undefined =>
   row.type === 'mark' && row.record.event.type === 'note' ? row.record.event.client : undefined;
 
-/** An expiry is a step of its client, so that those of closed tabs' own sessions are left out. */
+/**
+ * Lists the rows of the chart. A session's expiry is shown as a step of its client, which leaves
+ * out the expiries of closed tabs' own sessions.
+ */
 export function listClientRows(rows: readonly TimelineRow[], startMs: number): readonly MarkRow[] {
   const departed = new Set<bigint>();
   return rows.filter((row): row is MarkRow => {
     if (row.type !== 'mark' || row.atMs < startMs) return false;
     const { event } = row.record;
     if (event.type !== 'presence') return ['note', 'deed', 'established'].includes(event.type);
-    // A server's first start is no news.
+    // A server's first start is not shown, only its return after a departure.
     if (event.state === 'here') return departed.delete(event.peer);
     departed.add(event.peer);
     return true;
@@ -57,7 +63,10 @@ export function filterClientRows(
   });
 }
 
-/** Without a sign of the steps that are left out, a correct lock whose delete is among them would read as an orphan. */
+/**
+ * Marks where steps were left out. Otherwise a lock whose delete is among the hidden steps would
+ * look like an orphan.
+ */
 function withGaps(rows: readonly MarkRow[]): readonly MarkRow[] {
   let hiddenCount = 0;
   return rows.flatMap((row, at) => {

@@ -78,14 +78,14 @@ function packetContent(event: Extract<MessageEvent, { topic: 'packet' }>): Messa
   const { packetType, zxid, data, dataBytes } = event;
   const whole = encodeQuorumPacket({ type: packetType, zxid, data, authinfo: null });
   const bytes = whole.subarray(0, whole.length - NULL_IDS_BYTES);
-  // The known payload may be cut, but this field contains the original length.
+  // The recorded payload may be truncated, but the length field must contain the original length.
   if (data !== null) new DataView(bytes.buffer, bytes.byteOffset).setInt32(12, dataBytes);
   const fields = new Fields();
   fields.add('type', packetTypeName(packetType), 4);
   fields.add('zxid', zxidToString(zxid), 8);
   fields.add('payload length', data === null ? 'none' : String(dataBytes), 4);
   const cut = data !== null && dataBytes > data.length;
-  // The decoder takes the end of a payload that was cut for damage.
+  // The decoder mistakes the end of a truncated payload for damage, so relabel that field.
   const payload = (data === null ? [] : payloadFields(packetType, data)).map((field) =>
     cut && field.name === 'unreadable'
       ? { ...field, name: 'left out', text: 'not recorded' }

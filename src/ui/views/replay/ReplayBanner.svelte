@@ -1,4 +1,4 @@
-<!-- Marks the cluster view as a replay, and leads out of it. -->
+<!-- Marks the cluster view as a replay, and offers the way back out of the replay. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { ReplayPlayer } from './replayPlayer.svelte.ts';

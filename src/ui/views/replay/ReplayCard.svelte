@@ -16,7 +16,7 @@
     isSelf: boolean;
     isActing: boolean;
     isCompact: boolean;
-    /** The servers from which a fault of the network separates it. */
+    /** The servers that a network fault separates from this server. */
     cutOffFrom: readonly number[];
     /** Replaces the state line. */
     timeout: Snippet | undefined;
@@ -196,7 +196,10 @@
     --text-sm: 0.6875rem;
   }
 
-  /* The longest lines belong to servers without a ballot box, so the epoch can take its place. */
+  /*
+   * The longest lines belong to servers without a ballot box, so the epoch can use the ballot box's
+   * space.
+   */
   .compact .role:last-child {
     display: grid;
   }

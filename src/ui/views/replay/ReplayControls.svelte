@@ -10,7 +10,9 @@
 
   interface Props {
     player: ReplayPlayer;
-    /** Without that list, the step's number and time are shown here. */
+    /**
+     * Whether the page shows the list of steps. If not, the step's number and time are shown here.
+     */
     hasStepList?: boolean;
     /** Shown after the buttons. */
     children?: Snippet;
@@ -35,7 +37,10 @@
 
   let playButton: HTMLElement;
 
-  /** Escape belongs to a menu, a dialog or a field, but not to the tabs and lists that use the other keys. */
+  /**
+   * Whether the replay may handle Escape. Menus, dialogs and fields keep Escape for themselves.
+   * Tabs and lists do not, although they use the other keys.
+   */
   const isEscapeFree = ({ target, defaultPrevented }: KeyboardEvent): boolean =>
     !defaultPrevented &&
     target instanceof Element &&
@@ -53,7 +58,8 @@
 
   onMount(() => {
     if (player.isFollowing) return;
-    // The button that opened the replay is gone. A replay that opens by itself takes the keys, unless a field has them.
+    // The button that opened the replay is gone, so focus the play button. A replay that opened
+    // automatically does not take the focus from a text field.
     if (!player.request.isAutomatic || !document.activeElement?.matches('input, textarea'))
       playButton.focus({ preventScroll: true });
   });

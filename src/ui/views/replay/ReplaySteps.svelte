@@ -1,4 +1,7 @@
-<!-- The list of a replay's steps with their real times. Past steps keep their explanation; the headline has the current one’s. -->
+<!--
+  The list of a replay's steps with their real times. Past steps keep their explanation; the current
+  step's explanation is in the headline.
+-->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import { findProcessors } from '../../../events/narration/index.ts';

@@ -12,7 +12,7 @@ import {
 import { vertex } from '../cluster/layout.ts';
 
 export interface ReplayLayout {
-  /** The factor by which the drawing is enlarged. All other values are from before that. */
+  /** The factor by which the drawing is enlarged. All other values are unscaled. */
   readonly scale: number;
   readonly area: Size;
   /** A compact card has its role in the title bar. */
@@ -54,7 +54,8 @@ export function layOutReplay(space: Size, count: number, voterCount: number): Re
   }
 
   function fits({ boxes, isCompact, scale }: ReplayLayout): boolean {
-    // Room for a labelled message between the cards is worth more than larger cards, but not more than legible ones.
+    // Prefer room for a labelled message to larger cards, but give that room up to keep the cards
+    // legible.
     const gap = !isCompact || scale > 1 ? MESSAGE : TIGHT;
     return pairsOf(boxes).every(
       (pair) =>

@@ -16,7 +16,10 @@ import { eachFrame } from '../../base/util/eachFrame.ts';
 
 /** A hidden tab has no frames, and playback continues where it stopped. */
 const MAX_FRAME_MS = 1_000;
-/** A replay that is opened at once is built again after this time, with the reports that were still on their way. */
+/**
+ * A replay that is opened right after its events is rebuilt after this time, to include the reports
+ * that were still in flight.
+ */
 const LATE_REPORTS_MS = 1_000;
 /** A press of Next this soon after playback has moved on was meant for the step before. */
 const REACTION_MS = 2_000;
@@ -86,7 +89,7 @@ export class ReplayPlayer {
       untrack(() => this.#seek(atMs));
       return () => (replays.narration = null);
     });
-    // Whoever else moves through time takes over from the replay.
+    // Close the replay if anything else moves the playhead.
     $effect(() => {
       if (playhead.momentMs !== this.#shownMs || playhead.isPlaying) replays.request = null;
     });
@@ -116,7 +119,7 @@ export class ReplayPlayer {
     return durationText(atMs - (this.replay.steps[0]?.atMs ?? atMs));
   }
 
-  /** Pauses at that step. */
+  /** Pauses at the step with this index. */
   show(index: number): void {
     this.isPlaying = false;
     this.#advancedMs = -Infinity;
@@ -134,7 +137,10 @@ export class ReplayPlayer {
     this.isPlaying = !this.isPlaying;
   }
 
-  /** Returns to where the page was. A simulation that opened the replay by itself continues after it. */
+  /**
+   * Returns to the moment that the page showed before the replay. A simulation that opened the
+   * replay automatically continues playing.
+   */
   close(): void {
     const { playhead, replays } = this.cluster;
     const { momentMs, isPlaying } = this.#origin;

@@ -45,7 +45,10 @@
     timeText = virtualTimeText,
   }: Props = $props();
 
-  /** Whether the page was live when a drag started. The layout stays until it ends, so that the track keeps its width. */
+  /**
+   * Whether the page was live when a drag started. The layout does not change until the drag ends,
+   * so that the track keeps its width.
+   */
   let wasLive: boolean | null = $state(null);
 
   const playhead = $derived(cluster.playhead);
@@ -286,7 +289,10 @@
       padding-inline: var(--space-2);
     }
 
-    /* Away from live, the track gets a row of its own. It is the upper one, so that the buttons keep their place. */
+    /*
+     * When the page is not live, the track gets its own row. That row is on top, so that the
+     * buttons keep their place.
+     */
     .bar:not(.live):has(.buttons) {
       display: grid;
       grid-template-columns: auto minmax(0, 1fr);

@@ -65,7 +65,8 @@
     untrack(() => {
       const isRecent = playhead.isLive && toMs - (track?.toMs ?? -Infinity) < IDLE_PAUSE_MS;
       if (isRecent && marksKey() === builtKey) return;
-      // A shorter range cannot wait, because the old track would reveal what comes later.
+      // Rebuild immediately if the range has shrunk, because the old track would reveal later
+      // events.
       if (track === null || toMs < track.toMs) rebuild.run();
       else if (playhead.hasPresent) rebuild.request(LIVE_PAUSE_MS);
       else rebuild.request(playhead.isPlayingFast ? FAST_PAUSE_MS : 0);

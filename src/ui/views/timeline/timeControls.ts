@@ -42,7 +42,7 @@ export class LiveControls implements TimeControls {
     return version >= 0 ? Math.max(timeline.span?.toMs ?? 0, liveMs) : 0;
   }
 
-  /** A slowed election or rejoin already has a pace that one can follow. */
+  /** A slowed election or rejoin is already slow enough to follow. */
   get isSlowed(): boolean {
     const { snapshot } = this.#cluster;
     return (
@@ -90,7 +90,10 @@ export class LiveControls implements TimeControls {
   }
 }
 
-/** Keeps other controls within a range. Playback stops at its end, and Play then restarts from its beginning. */
+/**
+ * Keeps other controls within a range. Playback stops at the end of the range, and Play then
+ * restarts from its beginning.
+ */
 export class RangeControls implements TimeControls {
   readonly #playhead: Playhead;
   readonly #inner: Pick<TimeControls, 'show' | 'frame'>;

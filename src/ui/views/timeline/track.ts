@@ -105,7 +105,8 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
         ({ atMs }) => atMs,
       ),
     ),
-    // In a room, a fault can end with its tab, which has no explanation.
+    // In a room, a fault can end because its tab closes. That event has no explanation, so search
+    // all entries.
     faultSpans: spaceOut(
       findFaultSpans(self === 0 ? explained : timeline.entries, timeline.sids, toMs).filter(
         ({ fromMs }) => fromMs >= startMs,

@@ -29,7 +29,10 @@
 <style>
   .parts {
     display: grid;
-    /* It gives way first. A fraction of a pixel less would already give its neighbour an ellipsis. */
+    /*
+     * This part shrinks first. If its neighbour lost even a fraction of a pixel, the neighbour
+     * would get an ellipsis.
+     */
     flex-shrink: 1000000;
   }
 

@@ -11,7 +11,8 @@ interface Span {
 }
 
 /**
- * For each token in `now`, its index in `before`, or null if it is new. A replacement gets the index it replaced.
+ * For each token in `now`, returns its index in `before`, or null if the token is new. A token that
+ * replaces another gets the index of the replaced token.
  */
 export function alignTokens(
   before: readonly string[],

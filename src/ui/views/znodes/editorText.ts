@@ -28,7 +28,7 @@ export function fromEditorText(typed: string, source: string): string {
   for (const [at, line] of now.words.entries()) {
     text += line;
     if (at === now.words.length - 1) break;
-    // A new line gets the line end of the one before it.
+    // A new line gets the line ending of the previous line.
     lineEnd = gapAfter(old, indexes[at]) || gapBefore(old, indexes[at + 1]) || lineEnd;
     // After a bare \r, a \n would make both a single line end.
     if (line === '' && lineEnd === '\n' && text.endsWith('\r')) lineEnd = '\r';
@@ -112,7 +112,10 @@ export function prettyPrint(json: string): string {
   return start + text + json.slice(json.trimEnd().length);
 }
 
-/** The first spacing that `json` has between two kinds of tokens. Null for two that cannot follow each other. */
+/**
+ * Returns a lookup for the first spacing that `json` has between two kinds of tokens. The lookup
+ * returns null for tokens that cannot follow each other.
+ */
 function spacingOf(json: Pieces): (before?: string, after?: string) => string | null {
   const { words, gaps } = json;
   const spaces = new Map<string, string>();

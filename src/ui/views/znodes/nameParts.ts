@@ -12,7 +12,10 @@ const DIFFERENCE_LENGTH = 3;
 /** An ellipsis saves no space in a shorter part. */
 const MIN_SHORTENED_LENGTH = 6;
 
-/** Keeps the end of `name`, and where it first differs from each of `others` that has the same end. */
+/**
+ * Splits `name` so that shortening keeps its end, and the place where it first differs from each
+ * name in `others` with the same end.
+ */
 export function splitName(name: string, others: readonly string[] = []): readonly NamePart[] {
   const endAt = Math.max(0, name.length - END_LENGTH);
   const end = name.slice(endAt);

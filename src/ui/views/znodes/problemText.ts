@@ -17,7 +17,10 @@ export async function problemOf(task: () => Promise<void>): Promise<string | nul
   }
 }
 
-/** Like {@link problemOf}, for reads that are repeated after each reconnect. For those, a lost connection is no error. */
+/**
+ * Like {@link problemOf}, for reads that are repeated after each reconnect. For such reads, a lost
+ * connection is not an error.
+ */
 export const readProblemOf = (task: () => Promise<void>): Promise<string | null> =>
   problemOf(() =>
     task().catch((error: unknown) => {

@@ -46,7 +46,10 @@ export interface ShownTree {
   summaryOf?(path: string): RowSummary | null;
   /** Called once scrolling has settled, so that the tree reads only what is rendered. */
   setVisibleRows?(rows: readonly TreeRow[]): void;
-  /** Returns whether the row opened by itself. From then on, it counts as opened by the user. */
+  /**
+   * Returns whether the row was expanded automatically. From then on, the row counts as expanded by
+   * the user.
+   */
   keepOpen?(path: string): boolean;
   select(path: string): Promise<void>;
   toggle(path: string): Promise<void>;
@@ -59,7 +62,7 @@ interface ExpandedZnode {
   readonly names: readonly string[];
   /** Its expanded children, in order. */
   readonly expandedChildren: readonly { readonly at: number; readonly znode: ExpandedZnode }[];
-  /** Rows below it. */
+  /** The number of rows below this znode. */
   readonly rowCount: number;
 }
 

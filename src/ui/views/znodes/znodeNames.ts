@@ -24,8 +24,8 @@ export function lowerBound(names: readonly string[], name: string): number {
 const BUCKET_SIZE = 1_000;
 
 /**
- * Returns the order of `sort()`, which would block the page for hundreds of thousands of names. A sample of the names
- * divides all of them into buckets, which are sorted one by one.
+ * Sorts in the same order as `sort()`, which would block the page for hundreds of thousands of
+ * names. A sample of the names divides all names into buckets, which are sorted one by one.
  */
 export async function sortedInSlices(
   names: readonly string[],
