@@ -22,7 +22,7 @@
     members: readonly Member[];
     /** The user of this page has asked for polls. */
     isInviting: boolean;
-    /** The demo's lock holder, if closing the leader's tab would end it too. */
+    /** The demo's lock holder, if closing the leader's tab would also end that holder. */
     holderWithLeader: string | null;
   }
 
@@ -119,7 +119,10 @@
         'The question appears on every audience page, and the answers appear here.'}
     </EmptyState>
   {/if}
-  <!-- Also below the form, so that the user sees what the new question would replace. -->
+  <!--
+    The current question also stays visible below the form, so that the user sees what the new
+    question would replace.
+  -->
   {#if question !== null}
     <h2>{escapeControls(question.text)}</h2>
     {#if question.isRepeated === true && outcome === null}

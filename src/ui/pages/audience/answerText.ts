@@ -1,4 +1,7 @@
-/** What a phone says about its own answer. It counts as given only once it is stored. Pure. */
+/**
+ * What a phone says about its own answer. An answer counts as given only once a server has stored
+ * it. Pure.
+ */
 
 import type { AnswerState, OwnAnswer } from '../../../room/audience/answerer.ts';
 

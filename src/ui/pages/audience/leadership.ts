@@ -6,7 +6,7 @@ export interface Leadership {
   readonly leader: number;
   /** NaN if the server's build reports none. */
   readonly epoch: number;
-  /** Null if the leader succeeded itself, or if another one may have led while the phone slept. */
+  /** Null if the leader was re-elected, or if another server may have led while the phone slept. */
   readonly formerLeader: number | null;
 }
 

@@ -17,7 +17,10 @@ export class ScreenLock {
     if (this.#isWanted) void this.#request();
   }
 
-  /** Safari refuses a page until it has asked during a tap. So the first tap asks, even if the lock is not wanted yet. */
+  /**
+   * Safari refuses the lock until the page has requested it during a tap. So the first tap requests
+   * the lock, even if it is not wanted yet.
+   */
   tapped(): void {
     if (this.#isWanted || !this.#wasGranted) void this.#request();
   }

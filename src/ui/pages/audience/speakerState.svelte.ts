@@ -70,7 +70,7 @@ export class SpeakerState {
     return this.#request((asker) => asker.open());
   }
 
-  /** Closes the form once the question is committed, unless the user has typed on. */
+  /** Closes the form once the question is committed, unless the user has edited the form since. */
   async ask(draft: QuestionDraft): Promise<void> {
     const { unasked } = this;
     this.isAsking = true;
@@ -105,7 +105,10 @@ export class SpeakerState {
     void this.#zk?.close();
   }
 
-  /** A session can expire unnoticed, as during a long outage. A request that fails for that reason had no effect, so the next session repeats it. */
+  /**
+   * A session can expire unnoticed, for example during a long outage. A request that fails for that
+   * reason had no effect, so it is repeated in the next session.
+   */
   async #request<Result>(send: (asker: Asker) => Promise<Result>): Promise<Result> {
     const asker = this.#openAsker();
     try {

@@ -1,4 +1,7 @@
-/** The question that the speaker is writing. The tab keeps it until it has been asked or cancelled. */
+/**
+ * The question that the speaker is writing. The tab stores the question until it is asked or
+ * cancelled.
+ */
 
 import { anyText, shape } from '../../../core/wire/fieldCodec.ts';
 import type { StoredValue } from '../../base/util/siteData.ts';

@@ -1,4 +1,7 @@
-<!-- A room's saved past, for a reader who was not there. It opens at the end, with all that has happened, and says what it lacks. -->
+<!--
+  Plays a room's saved past for a reader who was not there. The player opens at the end, so that all
+  events are listed, and says what the recording lacks.
+-->
 <script lang="ts">
   import Popover from '../../base/design/Popover.svelte';
   import { dateAndTime } from '../../base/util/timeText.ts';

@@ -16,7 +16,7 @@ export async function isFilm(files: readonly FoundFile[]): Promise<boolean> {
   try {
     return FILM_START.test(await beginningOf(found.file, 1));
   } catch {
-    // The view that reads the whole file reports the error.
+    // Ignore the error here: the view that reads the whole file reports it.
     return false;
   }
 }

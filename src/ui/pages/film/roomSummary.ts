@@ -3,7 +3,10 @@
 import { counted, type EventGroup, type HeadlineMessage } from '../../../events/narration/index.ts';
 import { roughDurationText } from '../../base/util/timeText.ts';
 
-/** What somebody did to the room. The rows of its effects, such as an expiry, have the same kind. */
+/**
+ * Whether a group is a fault that somebody caused. `kind` is not enough, because the fault's
+ * effects, such as an expiry, have the same kind.
+ */
 const isFault = ({ kind, subject }: EventGroup): boolean =>
   kind === 'fault' &&
   (subject.kind === 'departure' || (subject.kind === 'command' && subject.command !== null));

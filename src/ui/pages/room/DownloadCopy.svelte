@@ -29,7 +29,8 @@
       ]);
       storage ??= new state.StorageState(server, makeStorageWorker);
       await storage.download();
-      // The next step may discard this copy, so the user must learn if the zip is no backup of it.
+      // The next step may discard this copy of the data, so the user must be told if the zip is not
+      // a usable backup.
       onerror(storage.error ?? storage.refusal);
     } catch (caught) {
       onerror(errorMessage(caught));

@@ -1,4 +1,7 @@
-<!-- A guest's side of **Show to guests**. It opens the host's replay, or offers it in a notice. It is mounted for one show. -->
+<!--
+  A guest's side of **Show to guests**. Opens the host's replay, or offers it in a notice. The
+  component is mounted for one show.
+-->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import { buildReferencedReplay, findReferencedStep } from '../../../events/narration/index.ts';
@@ -33,7 +36,7 @@
   const lacksEvents = $derived(built === null);
   const isLoading = $derived(cluster.loadingUntilMs !== null);
 
-  /** An empty field counts too, because the replay may cover it. */
+  /** A focused field counts as busy even if it is empty, because the replay may cover the field. */
   const isBusy = (): boolean =>
     isUserBusy() ||
     document.activeElement?.matches(
@@ -58,7 +61,8 @@
     const wasFollowing = isFollowing;
     // A replay that was open and is now closed has been left by the guest.
     if (step !== null && !wasFollowing) wantsToFollow = false;
-    // Built for each step, because more of its events may have arrived. Without the past, it would have gaps.
+    // Rebuild the replay for each step, because more of its events may have arrived. While the past
+    // is loading, the replay would have gaps, so it is not built.
     const latest = isLoading ? null : buildReferencedReplay(cluster.timeline, reference);
     built = latest ?? (isNew ? null : built);
     builtKey = subjectKey;

@@ -43,7 +43,10 @@
     (cause === 'noRoomServer' ? describeBlockedWebSocket(room.roomServerProblem) : null) ??
       endedTunnelText,
   );
-  /** The other causes begin their text with what is wrong, and waiting alone would not help. */
+  /**
+   * Only for servers that are away. The texts of the other causes begin with what is wrong, and
+   * waiting alone would not help.
+   */
   const awaited = $derived(
     room.health.kind === 'lostData' &&
       cause === 'away' &&

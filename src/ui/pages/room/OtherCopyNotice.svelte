@@ -1,4 +1,7 @@
-<!-- Shown when two copies of a room's data meet. Offers to download this browser's copy, or to give it up for the other. -->
+<!--
+  Shown when two different copies of a room's data meet. Offers to download this browser's copy, or
+  to discard it in favour of the other copy.
+-->
 <script lang="ts">
   import { errorMessage } from '../../../core/base/errors.ts';
   import type { Sid } from '../../../core/wire/ids.ts';

@@ -1,4 +1,6 @@
-<!-- Labels the diagram as an earlier moment. It lies over a corner, so that no card moves. -->
+<!--
+  Labels the diagram as an earlier moment. The label overlays a corner, so that no card moves.
+-->
 <script lang="ts">
   import History from '@lucide/svelte/icons/history';
 </script>

@@ -10,7 +10,10 @@
   interface Props {
     message: HeadlineMessage;
     voterCount: number;
-    /** What the servers report. Set only if the views have failed to load, since those would draw it differently. */
+    /**
+     * What the servers report. Set only if the views have failed to load, since the views would
+     * draw the members differently.
+     */
     members?: readonly Member[] | undefined;
     /** Set with `members`. */
     standing?: RoomHealth['kind'] | undefined;

@@ -57,7 +57,8 @@
     refusal = null;
     room.voterChangeProblem = null;
     const result = await room.server.roomControl.fault(formatMembershipCommand(command));
-    // `onclose` would close whichever change the user has opened since.
+    // If this dialog is already closed, do not call `onclose`: it would close whichever dialog the
+    // user has opened since.
     if (isClosed) room.voterChangeProblem ??= result;
     else if (result === null) onclose();
     else [refusal, confirmed] = [result, null];

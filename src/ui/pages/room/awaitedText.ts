@@ -12,7 +12,7 @@ export function describeAwaited(
   voterCount: number,
 ): string {
   const count = majorityOf(voterCount) - upCount;
-  // While the voters change, it matters which of them return.
+  // During a change of voters, it matters which servers return, so name them all.
   if (nextVoters !== undefined || count < 1 || count >= sids.length)
     return `Waiting for ${serverList(sids)}.`;
   return count === 1

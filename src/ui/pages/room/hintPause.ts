@@ -3,7 +3,10 @@
 import type { HintPause } from '../../panels/guide/hintSteps.ts';
 import type { RoomState } from './roomState.svelte.ts';
 
-/** The guide gives way to the past, to the faults of a staged scene, to the two quorums of a change, and to advice. */
+/**
+ * The guide pauses while the past is shown, while a scene is staged, while a change of voters needs
+ * two quorums, and while the headline gives advice.
+ */
 export function findHintPause(room: RoomState, isStaging: boolean): HintPause | null {
   if (room.isPastShown) return 'past';
   if (isStaging) return 'scene';

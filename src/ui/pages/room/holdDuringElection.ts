@@ -1,6 +1,7 @@
 /**
- * A follower's data channel to its new leader is opened by the main threads of both tabs, and the page's clients reconnect
- * there too. So when this tab's server loses its leader, the whole screen waits until they have resumed.
+ * Holds back drawing during a quick election. A follower's data channel to its new leader is opened
+ * on the main threads of both tabs, and the page's clients reconnect on the main thread too. So
+ * when this tab's server loses its leader, nothing is drawn until the clients have resumed.
  */
 
 import type { Clock, Timer } from '../../../core/ports/clock.ts';
@@ -14,15 +15,18 @@ const MAX_HOLD_MS = 400;
 const REQUESTS_MS = 50;
 
 interface Page {
-  /** False if no election can succeed, or it runs in slow motion. There is then nothing to wait for. */
+  /**
+   * False if no election can succeed, or if the election runs in slow motion. There is then nothing
+   * to wait for.
+   */
   isQuick(): boolean;
   /** Settles when the page's client has reconnected, or has lost its session. */
   resumed(): Promise<unknown>;
 }
 
 /**
- * Returns a function that stops it. `clock` must run in the Worker, since a hidden page's own timers would keep the
- * old role in the tab's title for a second.
+ * Returns a function that stops holding. `clock` must run in the Worker, since a hidden page's own
+ * timers would keep the old role in the tab's title for a second.
  */
 export function holdDuringElection(
   server: Pick<Admin, 'status' | 'onChange' | 'onEvents'>,
@@ -58,7 +62,8 @@ export function holdDuringElection(
     event.type === 'link' && event.state === 'down' && event.peer === server.status().leader;
 
   const stops = [
-    // The page knows this before its server does. A frame drawn in between would delay the news of the loss.
+    // The page learns that the leader's link is lost before its server does. A frame drawn in
+    // between would delay the server's notification.
     server.onEvents((records) => {
       if (isListening && wasServing && records.some(isLeaderLinkLost)) hold();
     }),

@@ -1,15 +1,22 @@
 /**
- * Keeps a browser from stopping a hidden tab's server. Safari on macOS suspends a hidden tab with its Worker after a few
- * minutes, and Chrome's Memory Saver discards it. Both spare a page that changes its title by itself.
+ * Keeps a browser from stopping a hidden tab's server. Safari on macOS suspends a hidden tab with
+ * its Worker after a few minutes, and Chrome's Memory Saver discards the tab. Both browsers exempt
+ * a page that changes its own title.
  */
 
-/** Safari ignores a change within 5 s of the load or the last click, and both precede this delay. */
+/**
+ * Safari ignores a title change within 5 s of the load or the last click. Both happen before this
+ * delay starts.
+ */
 const MARK_AFTER_MS = 6_000;
 const MARK_FOR_MS = 1_000;
-/** At the title's end, which a tab strip usually cuts off. */
+/** Appended to the title, where a tab strip usually cuts it off. */
 const MARK = '.';
 
-/** Only the main frame's title counts, and it covers the servers in frames. Returns a function that stops. */
+/**
+ * Only the main frame's title counts, and changing it also protects the servers in frames. Returns
+ * a function that stops the title changes.
+ */
 export function keepHiddenTabRunning(): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let unmarked: string | null = null;

@@ -15,16 +15,16 @@ const PATH_COUNT = 3;
 /** A program may create thousands of top-level znodes, and each read lists them all. */
 const READ_INTERVAL_MS = 2_000;
 
-/** Many rooms have these, so they are named last. */
+/** Many rooms have these znodes, so the summary lists them last. */
 const isCommon = (path: string): boolean => path === DEMO_PATH || path === AUDIENCE_PATH;
 
 interface Reading {
   readonly summary: RoomSummary;
-  /** Whether nothing suggests that the top level differs by now. */
+  /** True unless there is a sign that the top-level znodes have changed since this reading. */
   isCurrent(): boolean;
 }
 
-/** Returns a function that stops it. */
+/** Returns a function that stops updating the summary. */
 export function keepSummaryStored(server: TabServer): () => void {
   const mark = outdatedSummaryMark(server.room);
   let client: ZooKeeper | null = null;
@@ -71,7 +71,7 @@ export function keepSummaryStored(server: TabServer): () => void {
   };
   const update = (): void => {
     const [{ pageClient }, { zxid }] = [server.clients, server.status()];
-    // No watch reports what the server receives while the client is away.
+    // While the client is disconnected, no watch reports the writes that the server receives.
     if (pageClient !== client || (zxid !== lastZxid && pageClient.state !== 'connected'))
       markOutdated();
     if (pageClient !== client) follow((client = pageClient));

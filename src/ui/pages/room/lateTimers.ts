@@ -4,7 +4,10 @@ import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 
 const INTERVAL_MS = 1_000;
 const LATE_MS = 2_000;
-/** A timer that is this late has slept with its computer. Sleep fires no event, and may not even hide the page. */
+/**
+ * A timer that is this late means that the computer was asleep. Sleep fires no event, and may not
+ * even hide the page.
+ */
 const ASLEEP_MS = 30_000;
 /** One late timer means nothing: a dialog, a debugger or a short sleep causes that too. */
 const TOO_MANY_COUNT = 3;
@@ -15,7 +18,10 @@ const INTERRUPTIONS = ['visibilitychange', 'freeze', 'resume'];
 
 type Page = Pick<Document, 'visibilityState' | 'addEventListener'>;
 
-/** Calls `report` with the verdict, about once a second while the page is visible. Returns a function that stops. */
+/**
+ * Calls `report` about once a second while the page is visible, with whether the timers are late.
+ * Returns a function that stops watching.
+ */
 export function watchLateTimers(page: Page, report: (areLate: boolean) => void): () => void {
   const controller = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;

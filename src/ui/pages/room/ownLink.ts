@@ -1,4 +1,7 @@
-/** Finds the link for which this tab's address stands, and keeps its secret stored. */
+/**
+ * Finds the full invite link that this tab's address stands for, and keeps the link's secret
+ * stored.
+ */
 
 import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import { ControlKey } from '../../../room/membership/invites/control.ts';
@@ -26,7 +29,10 @@ export async function readOwnLink(url: string): Promise<ParsedLink> {
   return parseRoomLink(url, given ?? findOwnSecret(visit, observer, readAddressState().right));
 }
 
-/** Stores the link's secret before the tab has a seat, so that it can leave the address at once. */
+/**
+ * Stores the link's secret before the tab has a seat, so that the secret can be removed from the
+ * address immediately.
+ */
 export function storeSecret(link: RoomLink, isNewRoom: boolean): void {
   const { room, secret } = link;
   if (secret === null) return;
@@ -41,13 +47,15 @@ export function keepLinkStored(link: RoomLink, server: TabServer): void {
   let isDeleted = false;
   const list = (): void => {
     isListed = rememberVisit(toVisit(link, true));
-    // The secret would be lost with this tab, so it returns to the address, unless the tab is on its way elsewhere.
+    // If the link could not be stored, the secret would be lost with this tab. Put it back into the
+    // address, unless the tab is navigating elsewhere.
     if (!isListed && location.hash.includes(link.room)) showAddress(link);
   };
   const copy = (): void => void copyVisit(toVisit(link, true)).catch(reportError);
   const check = (): void => {
     if (isListed && findVisit(link.room) === null) list();
-    // Not earlier, because Chromium may never answer a request made during the deletion.
+    // Copy the link only after the deletion, because Chromium may never answer a request made
+    // during the deletion.
     if (isDeleted !== server.directory.isDeleted) copy();
     ({ isDeleted } = server.directory);
   };

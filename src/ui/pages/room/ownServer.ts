@@ -10,7 +10,7 @@ export type OwnFacts = Pick<RoomFacts, 'status' | 'faults'>;
 
 export interface OwnServer {
   readonly status: OwnFacts['status'];
-  /** Null if it does not run. */
+  /** Null if the server is not running. */
   readonly role: ServerState | null;
   readonly halt: Halt | null;
 }

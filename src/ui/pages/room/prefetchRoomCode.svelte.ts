@@ -13,14 +13,16 @@ export function prefetchRoomCode(readConnection: () => unknown): void {
     void connection;
     if (hasStarted || import.meta.env.DEV) return;
     hasStarted = true;
-    // Nothing is missing yet. A part that fails to load later says so itself.
+    // Ignore a failure, since nothing needs the code yet. A part that fails to load later reports
+    // that itself.
     setTimeout(() => void fetchOnce().catch(() => (hasStarted = false)), DELAY_MS);
   });
 }
 
 /**
- * A browser's tabs share its cache, so one fetches while the others wait. Each then holds a lock that says so until it
- * closes. A stored mark could outlive the cached files.
+ * A browser's tabs share its cache, so one tab fetches while the others wait. Each tab then holds a
+ * lock until it closes, which marks the code as fetched. A mark in storage would not do, because it
+ * could outlive the cached files.
  */
 async function fetchOnce(): Promise<void> {
   // Pages on plain HTTP have no Web Locks.
@@ -43,7 +45,8 @@ async function fetchAll(): Promise<void> {
   const files: unknown = await (await get(LIST)).json();
   if (!Array.isArray(files)) throw new TypeError(`${LIST} is not a list`);
   for (const file of files) {
-    // Safari has no `requestIdleCallback`, and a hidden tab would wait a second for each.
+    // Safari has no `requestIdleCallback`, and a hidden tab would wait a second for each idle
+    // callback.
     if ('requestIdleCallback' in globalThis && !document.hidden)
       await new Promise((resolve) => requestIdleCallback(resolve, { timeout: 100 }));
     // Only a response that was read to its end is cached.

@@ -1,6 +1,7 @@
 /**
- * The links with which the page opens a free seat in a new tab. A typed `&sid=` takes a seat over and may start a second
- * history, so these carry a mark that makes it a mere preference, and the new tab removes both from its address. Pure.
+ * The links with which the page opens a free seat in a new tab. A typed `&sid=` takes a seat over
+ * and may start a second history. These links therefore carry a mark that makes the sid only a
+ * preference, and the new tab removes both from its address. Pure.
  */
 
 const MARK = 'ifFree';

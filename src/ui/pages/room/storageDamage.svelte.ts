@@ -10,9 +10,12 @@ export type Damage =
   | { readonly kind: 'deleted'; readonly link: RoomLink };
 
 class StorageDamage {
-  /** Null if there is none, or the user has dismissed it. */
+  /** Null if there is no damage, or the user has dismissed the notice. */
   found: Damage | null = $state.raw(null);
-  /** Also after it was dismissed. Another address is then not the reason for missing data. */
+  /**
+   * Stays true after the notice is dismissed, so that the page does not blame missing data on
+   * another address.
+   */
   wasFound = $state(false);
 
   async check(link: RoomLink): Promise<void> {

@@ -9,7 +9,7 @@ import { findSuccessor } from './voterChanges.ts';
 
 export interface VoterChangeAdvice {
   readonly text: string;
-  /** This browser could no longer keep the room going alone. */
+  /** True if, after the change, this browser could no longer keep the room going alone. */
   readonly isWarning?: boolean;
   /** A better change, which the dialog offers instead. */
   readonly alternative?: { readonly label: string; readonly command: MembershipCommand };
@@ -20,7 +20,7 @@ type Adviser = (
   seats: readonly OwnedSeat[],
 ) => VoterChangeAdvice | null;
 
-/** Returns the first that applies, or null if there is nothing to say. */
+/** Returns the first advice that applies, or null if there is none. */
 export const adviseVoterChange: Adviser = (preview, seats) => {
   const risk = describeRisk(preview);
   const warning = warnOfLostMajority(preview, seats);

@@ -7,7 +7,7 @@ import { awaitsLeadersLinks, listAbsentGuests, type OwnedSeat } from '../../snap
 /** Takes back the vote of a guest who has left. */
 export interface Reclaim {
   readonly sid: number;
-  /** Of the button on that voter's card. */
+  /** The label of the button on that voter's card. */
   readonly label: string;
   readonly command: MembershipCommand;
 }
@@ -18,7 +18,9 @@ export function findSuccessor(seats: readonly OwnedSeat[]): OwnedSeat | undefine
   return own.find(({ isSelf }) => isSelf) ?? own[0];
 }
 
-/** Empty while no change could commit, or if this tab is the one that has lost the others. */
+/**
+ * Empty while no change could commit, or if it is this tab that has lost contact with the others.
+ */
 export function listReclaims({
   room,
   hasQuorum,
