@@ -15,7 +15,10 @@
   const { title, text, testid, onclose, children }: Props = $props();
 
   let copying = $derived(copyText(text));
-  /** Safari refuses if the text was not ready during the click. The button then stays, and so keeps the focus. */
+  /**
+   * Safari refuses to copy if the text was not ready during the click. The Copy button then stays,
+   * so that it keeps the focus.
+   */
   let hasButton = $state(false);
 
   $effect(() => void copying.catch(() => (hasButton = true)));

@@ -13,7 +13,10 @@
     /** Ignores clicks outside, so that a stray click cannot discard input or cancel work. */
     isSticky?: boolean;
     isWide?: boolean;
-    /** Keeps its top in place when its height changes, so that no control moves under the pointer. */
+    /**
+     * Keeps the dialog's top in place when its height changes, so that no control moves under the
+     * pointer.
+     */
     growsDown?: boolean;
     testid?: string;
     children: Snippet;
@@ -34,7 +37,10 @@
 
   let content: HTMLElement | null = $state(null);
 
-  /** Otherwise a second Enter, meant for the button that opened the dialog, would delete something or inject a fault. */
+  /**
+   * Does not focus a destructive button. A second Enter, meant for the button that opened the
+   * dialog, would otherwise delete something or inject a fault.
+   */
   function onOpenAutoFocus(event: Event): void {
     const first = content === null ? undefined : findFirstTabStop(content);
     if (first === undefined || !isDestructive(first)) return;
@@ -45,7 +51,10 @@
 
 <Dialog.Root bind:open={() => true, onclose}>
   <Dialog.Portal>
-    <!-- The library closes on `pointerdown`, which cannot be told from the second half of a double click. -->
+    <!--
+      Closes on `click`. The library would close on `pointerdown`, which cannot be distinguished
+      from the second half of a double click.
+    -->
     <Dialog.Overlay onclick={isSticky ? undefined : onclose}>
       {#snippet child({ props })}<div {...props} class="overlay"></div>{/snippet}
     </Dialog.Overlay>
@@ -55,7 +64,7 @@
           <Dialog.Title level={2} class="title">{title}</Dialog.Title>
           <div class="body stack">{@render children()}</div>
           {#if footer !== undefined}<div class="footer row">{@render footer()}</div>{/if}
-          <!-- Last, so that the focus starts on the content. -->
+          <!-- The close button comes last, so that the focus starts on the content. -->
           <span class="close"><IconButton icon={X} label="Close" onclick={onclose} /></span>
         </div>
       {/snippet}

@@ -5,7 +5,7 @@
 
   interface Props {
     testid?: string;
-    /** Whether screen readers announce it as soon as it appears. */
+    /** Whether screen readers announce the error as soon as it appears. */
     alert?: boolean;
     ondismiss?: () => void;
     children: Snippet;

@@ -5,7 +5,7 @@
 
   interface Props {
     facts: readonly (readonly [name: string, value: string])[];
-    /** The list's test id. A value's is this with `-` and its name. */
+    /** The list's test id. Each value gets the test id `<testId>-<name>`. */
     testId?: string | null;
   }
 

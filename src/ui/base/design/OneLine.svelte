@@ -16,7 +16,8 @@
   let isCut = $state(false);
 
   function watchOverflow(text: HTMLElement): () => void {
-    // A new observation measures after the next layout, instead of forcing one. The button changes the width, so it waits a frame.
+    // Observing again measures after the next layout, instead of forcing a layout. Showing the
+    // button changes the width, so the update waits a frame.
     const sizes = new ResizeObserver(() => {
       const overflows = text.scrollWidth > line.clientWidth;
       requestAnimationFrame(() => (isCut = overflows));

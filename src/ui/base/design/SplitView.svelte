@@ -12,7 +12,10 @@
     direction?: 'horizontal' | 'vertical';
     /** The divider's name for screen readers. */
     label?: string;
-    /** Gives the first pane the height of its content, and scrolls to the second, which is `--second-height` high. There is no divider then. */
+    /**
+     * Gives the first pane the height of its content, and lets the view scroll to the second pane,
+     * which is `--second-height` high. There is no divider then.
+     */
     isScrolling?: boolean;
   }
 

@@ -1,4 +1,7 @@
-<!-- A timeout as a ring that drains, with what it leads to and the seconds that are left. -->
+<!--
+  A timeout as a ring that drains, with a caption that says what will happen and the seconds that
+  are left.
+-->
 <script lang="ts">
   interface Props {
     endsAtMs: number;
@@ -14,7 +17,10 @@
   const { endsAtMs, timeoutMs, now, label, caption }: Props = $props();
 
   const POLL_MS = 200;
-  /** A healthy cluster also waits, so the ring turns red only for this last part of its time. */
+  /**
+   * A healthy cluster also waits for timeouts, so the ring turns red only for this last share of
+   * the timeout.
+   */
   const URGENT_SHARE = 1 / 3;
 
   let nowMs = $derived(now());

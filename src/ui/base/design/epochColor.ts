@@ -1,3 +1,5 @@
+// Maps each epoch to a colour, so that all views draw an epoch in the same colour.
+
 const EPOCH_COLOR_COUNT = 4;
 
 /** The CSS colour of an epoch. Consecutive epochs differ, but a standalone server's epoch 0 looks like the first. */

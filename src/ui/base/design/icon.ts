@@ -1,3 +1,5 @@
+// The type of the icons that components take as props.
+
 import type { LucideProps } from '@lucide/svelte';
 import type { Component } from 'svelte';
 

@@ -23,7 +23,10 @@ export const ROLES: Readonly<Record<ServerState, Role>> = {
   LOOKING: { label: 'Looking', icon: Search, color: '--looking' },
 };
 
-/** A follower's green tick says that all is well, so one that does not serve yet keeps the colour of its election. */
+/**
+ * A follower's green tick says that all is well, so a follower that is not serving yet keeps the
+ * election's colour.
+ */
 export const findRole = (state: ServerState, isJoining = false): Role =>
   state === 'FOLLOWING' && isJoining
     ? { ...ROLES.FOLLOWING, icon: Hourglass, color: ROLES.LOOKING.color }

@@ -1,3 +1,5 @@
+// The type that describes a tab and its content to `TabStrip`.
+
 import type { Snippet } from 'svelte';
 
 /** One tab of a `TabStrip`. */
@@ -5,6 +7,9 @@ export interface Tab {
   /** The tab's button gets the test id `tab-<id>`. */
   readonly id: string;
   readonly label: string;
-  /** Rendered in a flex column that fills the panel. While `isActive` is false it is hidden, and need not be current. */
+  /**
+   * Rendered in a flex column that fills the panel. While `isActive` is false, the content is
+   * hidden and need not be kept up to date.
+   */
   readonly content: Snippet<[isActive: boolean]>;
 }

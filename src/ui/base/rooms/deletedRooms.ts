@@ -1,6 +1,6 @@
 /**
- * Remembers the rooms whose data the browser has deleted as damaged. Only the first page that opens a database is told,
- * which may be the front page or another room's.
+ * Remembers the rooms whose data the browser has deleted as damaged. The browser notifies only the
+ * first page that opens a database, which may be the front page or another room's page.
  */
 
 import { findVisit, listRecentRooms } from './recentRooms.ts';

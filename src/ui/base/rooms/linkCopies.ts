@@ -41,8 +41,8 @@ export interface ListedRoom extends RoomSummary {
 }
 
 /**
- * Set while the room's top level may differ from its summary. It is in `localStorage`, because a page that is being left
- * cannot finish a write to IndexedDB.
+ * Set while the room's top-level znodes may differ from the stored summary. The mark is in
+ * `localStorage`, because a page that is unloading cannot finish a write to IndexedDB.
  */
 export const outdatedSummaryMark = (room: string): StoredValue<string> =>
   storedText(`tabkeeper/${room}/outdated.1`);

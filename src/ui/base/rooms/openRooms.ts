@@ -1,4 +1,7 @@
-/** A lock for each room. The pages that run it share the lock, and a page that deletes it holds the lock alone. */
+/**
+ * A lock for each room. Pages that run the room share the lock, and a page that deletes the room
+ * holds the lock exclusively.
+ */
 
 import {
   ifDatabaseLockFree,
@@ -10,7 +13,10 @@ const nameOf = (room: string): string => `tabkeeper/open/${room}`;
 /** Web Locks exist only on HTTPS and localhost. */
 const findLocks = (): LockManager | undefined => navigator.locks;
 
-/** Waits for a deletion to end. The room then counts as open until this page is left, or calls the returned function. */
+/**
+ * Waits for any deletion to end. The room then counts as open until this page is left or the
+ * returned function is called.
+ */
 export async function markRoomOpen(room: string): Promise<() => void> {
   const closed = new AbortController();
   const markClosed = (): void => closed.abort();
@@ -22,7 +28,10 @@ export async function markRoomOpen(room: string): Promise<() => void> {
   return markClosed;
 }
 
-/** Runs `work` only if no page of this browser has the room open. None can open it meanwhile. */
+/**
+ * Runs `work` only if no page of this browser has the room open. No page can open the room while
+ * `work` runs.
+ */
 export function ifRoomClosed(room: string, work: () => Promise<void>): Promise<LockState> {
   const locks = findLocks();
   // No room runs without IndexedDB, but its link may be listed.

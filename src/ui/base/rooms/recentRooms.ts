@@ -1,4 +1,7 @@
-/** The rooms whose links this browser has. Addresses contain no secrets, so an entry goes only when its room is deleted. */
+/**
+ * The rooms whose links this browser has. Addresses contain no secrets, so an entry is removed only
+ * when its room is deleted.
+ */
 
 import { tryParseJson } from '../../../core/base/json.ts';
 import { removeSecret } from '../../../room/membership/invites/roomLink.ts';
@@ -10,7 +13,10 @@ import {
 } from '../../../room/membership/invites/visits.ts';
 import { listStoredKeys, storedText } from '../util/siteData.ts';
 
-/** Each room has its own item, so that two tabs cannot overwrite each other's. The number is the format's version. */
+/**
+ * Each room has its own storage item, so that two tabs cannot overwrite each other's entries. The
+ * number is the format's version.
+ */
 const ROOM_KEY = /^tabkeeper\/[\w-]+\/link\.1$/;
 /** Up to 1.12.0, the last eight rooms were in this item. */
 const OLD_KEY = 'tabkeeper.rooms';
@@ -18,7 +24,7 @@ const NAME_LENGTH = 6;
 
 export interface RecentRoom {
   readonly room: string;
-  /** Has no secret. */
+  /** The room's URL without its secret. */
   readonly url: string;
   readonly lastVisitedMs: number;
 }
@@ -50,7 +56,7 @@ export function findVisit(room: string): Visit | null {
   return readVisit(room) ?? readOldVisits().find((visit) => roomOf(visit) === room) ?? null;
 }
 
-/** Returns false if storage refuses it. */
+/** Returns false if the browser refuses to store the visit. */
 export function rememberVisit(visit: Visit): boolean {
   return writeVisit(mergeVisits(findVisit(roomOf(visit)), visit));
 }
@@ -74,7 +80,10 @@ function readVisit(room: string): Visit | null {
   return isVisit(item) ? item : null;
 }
 
-/** Those that do not fit stay where they are. */
+/**
+ * Moves visits from the old storage item to one item per room. Visits that do not fit stay in the
+ * old item.
+ */
 function moveOldVisits(): void {
   const visits = readOldVisits();
   if (visits.length === 0) return;

@@ -18,13 +18,16 @@ import { findVisit } from './recentRooms.ts';
 export interface AddressState {
   /** The right of the link that the tab was opened with. */
   readonly right?: RoomSecret['right'] | undefined;
-  /** Set until a new room is stored. Without it, a reload would wait for a room that never started. */
+  /**
+   * Set until a new room is stored. Without this flag, a reload would wait for a room that never
+   * started.
+   */
   readonly isCreating?: boolean;
 }
 
 export const readAddressState = (): AddressState => Object(history.state);
 
-/** Puts the link into the address bar, without its secret if this browser has stored that. */
+/** Puts the link into the address bar. The secret is left out if this browser has stored it. */
 export function showAddress(link: RoomLink, query = location.search): void {
   const url = location.origin + location.pathname + query + formatRoomLink(link);
   const state: AddressState = { ...readAddressState(), right: link.secret?.right };

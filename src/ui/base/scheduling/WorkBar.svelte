@@ -8,7 +8,10 @@
     countText?: (count: number) => string;
     /** The counts are percentages. */
     percent?: boolean;
-    /** The button was pressed. It disappears with the task, so something else needs the focus. */
+    /**
+     * Called when Cancel is pressed. The button disappears with the task, so the caller must move
+     * the focus.
+     */
     oncancel?: () => void;
   }
 

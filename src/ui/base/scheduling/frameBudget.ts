@@ -1,7 +1,8 @@
 /**
- * Limits the time that live views spend drawing. They update together, a few times a second, because every changed
- * frame costs a layout and a paint. When frames are late they draw less and less often, since the server in the same tab
- * has priority. All views share one budget, so that one cannot use up what another saves.
+ * Limits the time that live views spend drawing. The views update together, a few times a second,
+ * because every changed frame costs a layout and a paint. When frames are late, the views draw less
+ * and less often, since the server in the same tab has priority. All views share one budget, so
+ * that one view cannot use up the time that another saves.
  */
 
 import { browserFrames, type Frames } from './browserFrames.ts';
@@ -27,21 +28,33 @@ const LEVELS: readonly [Allowance, ...Allowance[]] = [
   { beatMs: 400, flightCount: 5, flightStepMs: 400, eventsPerSecondCount: 200 },
 ];
 
-/** A wait for a frame above this is late. It normally takes at most 17 ms at 60 frames a second, and 34 ms at 30. */
+/**
+ * A frame is late if the wait for it exceeds this. The wait is normally at most 17 ms at 60 frames
+ * a second, and 34 ms at 30.
+ */
 const LATE_MS = 40;
 /**
- * Drawing a frame for longer than this is too long. A free processor needs less. A busy one may still reach 30 frames a
- * second while each of them delays the server.
+ * A frame that takes longer than this to draw counts as too long. An idle processor needs less. A
+ * busy processor may still reach 30 frames a second, while each frame delays the server.
  */
 const LONG_MS = 20;
 /** The views draw less when this many of the last frames were late. A single late frame means nothing. */
 const WINDOW_COUNT = 8;
 const TOO_MANY_COUNT = 3;
-/** A frame that is this slow lowers the allowance by itself, because waiting for more would take seconds. */
+/**
+ * A single frame that is this slow lowers the allowance, because waiting for more late frames would
+ * take seconds.
+ */
 const STALLED_MS = 120;
-/** A pause without drawings that shows that the load has passed. An idle room draws too few frames to count them. */
+/**
+ * A pause this long without drawing shows that the load has passed. Counting on-time frames would
+ * not work, because an idle room draws too few.
+ */
 const REST_MS = 700;
-/** Number of on-time frames before the allowance rises. It doubles whenever a rise has to be undone. */
+/**
+ * The number of on-time frames before the allowance rises. The number doubles whenever a rise has
+ * to be undone.
+ */
 const CALM_COUNT = 40;
 const MAX_CALM_COUNT = 640;
 
@@ -61,7 +74,7 @@ export class Lateness {
   #late: boolean[] = [];
   #calmCount = 0;
   #neededCount = CALM_COUNT;
-  /** The last change was a step up, so a step down now means that it was too much. */
+  /** The last change raised the allowance, so a step down now means that the rise was too much. */
   #wasRaised = false;
 
   get allowance(): Allowance {
@@ -147,7 +160,10 @@ export class FrameBudget {
     return this.#lateness.isShort;
   }
 
-  /** Calls `listener` with the allowance now and after each change. Returns a function that stops it. */
+  /**
+   * Calls `listener` with the allowance now and after each change. Returns a function that
+   * unsubscribes.
+   */
   onChange(listener: (allowance: Allowance) => void): () => void {
     listener(this.allowance);
     this.#changed.add(listener);
@@ -155,7 +171,8 @@ export class FrameBudget {
   }
 
   /**
-   * Runs `drawing` at the next beat, which is the next frame if the last beat is long ago. Runs it once if asked twice.
+   * Runs `drawing` at the next beat, which is the next frame if the last beat was long ago. A
+   * drawing that is requested twice runs once.
    */
   draw(drawing: () => void): void {
     this.#drawings.add(drawing);

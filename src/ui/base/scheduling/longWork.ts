@@ -6,7 +6,10 @@ export interface LongWork {
   readonly signal: AbortSignal;
 }
 
-/** Requests sent at a time: enough to hide the server's latency, and too few to delay those of others. */
+/**
+ * Requests sent at a time: enough to hide the server's latency, but few enough not to delay other
+ * clients' requests.
+ */
 const REQUESTS_AT_A_TIME = 64;
 
 /** For tasks without a progress display, which nobody can cancel. */

@@ -1,4 +1,7 @@
-/** Runs one task in a Worker of its own. Ending the Worker cancels the task, even one that never checks for that. */
+/**
+ * Runs one task in its own Worker. Ending the Worker cancels the task, even if the task never
+ * checks for cancellation.
+ */
 
 import { type Endpoint, releaseProxy, type Remote, wrap } from 'comlink';
 
@@ -18,7 +21,10 @@ export class OwnWorker<T> {
     this.remote = wrap<T>(this.#worker);
   }
 
-  /** Resolves with the Worker's answer. Rejects if the Worker ends before, or if `signal` ends it. */
+  /**
+   * Resolves with the Worker's answer. Rejects if the Worker ends first, or if `signal` ends the
+   * Worker.
+   */
   async answer<R>(asked: Promise<R>, signal?: AbortSignal): Promise<R> {
     const ends = [this.#ended.signal, ...(signal === undefined ? [] : [signal])];
     let ended: () => void = () => {};

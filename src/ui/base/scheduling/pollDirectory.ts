@@ -1,12 +1,18 @@
 /** Reads a directory repeatedly, with pauses that keep the delay for its server small. */
 
-/** The pause after each read, as a multiple of its duration. The server's writes wait during a read. */
+/**
+ * The pause after each read, as a multiple of the read's duration. The server's writes wait during
+ * a read.
+ */
 const PAUSE_FACTOR = 50;
 const MIN_PAUSE_MS = 1_000;
 /** On a busy machine a read can take long without delaying any write. */
 const MAX_PAUSE_MS = 10_000;
 
-/** Reads at once, or after a first pause if `isDelayed`. Returns a function that stops it. `read` must not reject. */
+/**
+ * Reads immediately, or after a first pause if `isDelayed`. Returns a function that stops polling.
+ * `read` must not reject.
+ */
 export function pollDirectory(read: () => Promise<void>, isDelayed = false): () => void {
   let timer = 0;
   let isPolling = true;

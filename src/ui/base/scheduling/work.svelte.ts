@@ -1,4 +1,7 @@
-/** The state of a page's long task: its name, its progress and its cancellation. There is one at a time. */
+/**
+ * The state of a page's long task: its name, its progress and its cancellation. Only one task runs
+ * at a time.
+ */
 
 import type { LongWork } from './longWork.ts';
 
@@ -13,7 +16,7 @@ export class WorkState {
   running: RunningWork | null = $state.raw(null);
   #abort: AbortController | null = null;
 
-  /** Runs `task` and cancels the one before. Rejects with the task's own error. */
+  /** Runs `task` and cancels the previous task. Rejects with the task's own error. */
   async run<T>(
     label: string,
     totalCount: number | null,

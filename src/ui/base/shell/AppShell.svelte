@@ -77,7 +77,10 @@
     return (await readRoomLock(room)) !== 'free';
   }
 
-  /** A room's link would start one more server, or revive the one that a presenter has just closed. */
+  /**
+   * Does not open a room that is already open in another tab. Following its link would start one
+   * more server, or restart the server that a presenter has just closed.
+   */
   async function goToRoom(): Promise<void> {
     const [latest] = listRecentRooms();
     isRoomElsewhere = latest !== undefined && (await isOpen(latest.room));
@@ -95,7 +98,10 @@
 <div class={['shell', { fillsWindow }]}>
   {#if !isEmbedded}
     <header class={{ narrow: pageSize.isNarrow, tight: pageSize.isTight, short: pageSize.isShort }}>
-      <!-- Not anchors, because the fragment of the URL holds the room or the run. -->
+      <!--
+        The skip links are buttons, not anchors, because the fragment of the URL holds the room or
+        the run.
+      -->
       {#each listSkipTargets() as { label, element } (element)}
         <button class="skip visually-hidden" role="link" onclick={() => element.focus()}>
           {label}

@@ -10,13 +10,16 @@ interface Posted {
   readonly transfer: Transferable[];
 }
 
-/** Stands in for whichever attempt loads. */
+/** A proxy for the Worker of whichever attempt succeeds in loading. */
 class RetryingWorker extends EventTarget implements Worker {
   onmessage: Worker['onmessage'] = null;
   onmessageerror: Worker['onmessageerror'] = null;
   onerror: ((event: ErrorEvent) => void) | null = null;
   #worker: Worker;
-  /** Null once loaded or terminated. A Worker that fails to load would take the transferred ports with it. */
+  /**
+   * Messages are queued until the Worker has loaded, because a Worker that fails to load would take
+   * the transferred ports with it. Null once loaded or terminated.
+   */
   #queue: Posted[] | null = [];
   #stopLoading = (): void => {};
 

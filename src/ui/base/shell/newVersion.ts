@@ -1,6 +1,6 @@
 /**
- * Offers a reload when code fails to load because a new version was deployed, which replaces the hashed files of the
- * old one. Workers are built as single files, so they import nothing once they run.
+ * Offers a reload when code fails to load because a deployment has replaced the hashed files of
+ * this version. Workers are built as single files, so they import nothing once they run.
  */
 
 import { checkHost } from '../util/host.ts';

@@ -9,7 +9,7 @@ export interface ReplacedRun {
   readonly next: Node | null;
 }
 
-/** `records` are all those of `parent` since some moment, in order. */
+/** `records` must be all mutation records of `parent` since some moment, in order. */
 export function findReplacedRuns(parent: Node, records: readonly MutationRecord[]): ReplacedRun[] {
   const children = { before: Array.from<Node>(parent.childNodes), after: parent.childNodes };
   const touched = new Set<Node>();

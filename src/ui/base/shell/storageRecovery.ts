@@ -19,7 +19,7 @@ const MIN_RELOAD_INTERVAL_MS = 60_000;
 export function watchStorage(): void {
   let latest: StorageHealth = 'answering';
   const recover = async (health: StorageHealth): Promise<void> => {
-    // Without its host, a reload would lose the page and every server in it.
+    // If the host is unreachable, a reload would lose the page and every server in it.
     const canReload = (await checkHost()) !== 'unreachable';
     if (health !== latest) return;
     if (health === 'lost') {
@@ -50,6 +50,6 @@ function reloadOnce(): void {
   const key = window === parent ? RELOADED_AT_KEY : `${RELOADED_AT_KEY}/frame`;
   const reloadedAt = storedText(key, 'sessionStorage');
   if (Date.now() - Number(reloadedAt.read()) < MIN_RELOAD_INTERVAL_MS) return;
-  // Without that note, the page would reload for ever.
+  // Reload only if the time was stored. Otherwise the page would reload forever.
   if (reloadedAt.write(String(Date.now()))) location.reload();
 }

@@ -66,7 +66,7 @@ function findTranslatedRuns(records: readonly MutationRecord[]): ReplacedRun[] {
   return [...translated, ...enclosing];
 }
 
-/** Returns a function that stops it. */
+/** Returns a function that stops observing. */
 export function keepTranslatedTextLive(root: Node): () => void {
   /** Keyed by each original and each replacement. */
   const translations = new WeakMap<Node, Translation>();
@@ -119,7 +119,8 @@ export function keepTranslatedTextLive(root: Node): () => void {
       .filter((node) => !adopted.has(node));
     for (const node of [...changed, ...removed]) {
       const translation = translations.get(node);
-      // A plain text that disappears by itself was the page's own, so the text before it must not return.
+      // If a plain text node disappears by itself, it was the page's own text, so the earlier text
+      // must not be restored.
       if (translation?.originals.has(node) === true || (translation !== undefined && isFont(node)))
         discard(translation);
     }

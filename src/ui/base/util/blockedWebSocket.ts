@@ -15,8 +15,9 @@ export function mayUsePrivateRelay(): boolean {
 }
 
 /**
- * Null unless this page is the room server's, and no WebSocket to it has opened. The page may have come from the cache,
- * so it does not prove that the room server runs. `problem` is the clause that says why that cannot be used. Reactive.
+ * Null unless the room server served this page, and no WebSocket to that server has opened. The
+ * page may have come from the cache, so having loaded does not prove that the room server is
+ * running. `problem` is the clause that says why the room server cannot be used. Reactive.
  */
 export function describeBlockedWebSocket(problem: string | null): string | null {
   subscribe();

@@ -1,4 +1,4 @@
-/** The URLs of the Code page. Other pages import this, so it must not import the editor. */
+/** The URLs of the Code page. Other pages import this file, so it must not import the editor. */
 
 import { IS_ONE_FILE, pageUrl } from './pageUrl.ts';
 

@@ -1,8 +1,14 @@
-/** Keeps the keys of an input method (IME) that is composing text from every key handler, including those of libraries. */
+/**
+ * While an input method (IME) is composing text, hides its key events from every key handler,
+ * including those of libraries.
+ */
 
 const IME_KEY_CODE = 229;
 
-/** Call it before any other key listener is added to the window. Returns a function that undoes it. */
+/**
+ * Call this before any other key listener is added to the window. Returns a function that removes
+ * the listener.
+ */
 export function ignoreComposingKeys(): () => void {
   addEventListener('keydown', stopIfComposing, { capture: true });
   return () => removeEventListener('keydown', stopIfComposing, { capture: true });

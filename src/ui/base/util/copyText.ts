@@ -3,7 +3,8 @@
 /** Call it in response to a click. Rejects if the browser refuses. */
 export async function copyText(text: string): Promise<void> {
   if (!('clipboard' in navigator)) return copyWithCommand(text);
-  // Chromium refuses this in another origin's frame, where it still allows the command.
+  // Chromium refuses the Clipboard API in another origin's frame, but still allows the `copy`
+  // command there.
   return navigator.clipboard.writeText(text).catch(() => copyWithCommand(text));
 }
 

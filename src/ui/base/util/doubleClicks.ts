@@ -22,7 +22,10 @@ function describeClick({ target }: MouseEvent): Click {
 const actsOnce = (control: Element | null): boolean =>
   control?.matches('a[target="_blank"], [data-single-click]') === true;
 
-/** Call it before any other click listener is added to the window. Returns a function that undoes it. */
+/**
+ * Call this before any other click listener is added to the window. Returns a function that stops
+ * the filtering.
+ */
 export function ignoreStrayDoubleClicks(): () => void {
   let first: Click = { control: null, label: null };
   function check(event: MouseEvent): void {

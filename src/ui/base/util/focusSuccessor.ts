@@ -1,16 +1,22 @@
-/** Finds the control that should get the focus of one that has disappeared or been disabled. See `keepFocus.ts`. */
+/**
+ * Finds the control that should get the focus when the focused control disappears or is disabled.
+ * See `keepFocus.ts`.
+ */
 
 const CONTROLS = 'a[href], button, input, select, textarea, summary, [tabindex], [contenteditable]';
-/** The next key press may have been meant for the control that is gone. */
+/**
+ * These controls never inherit the focus, because the next key press may have been meant for the
+ * control that is gone.
+ */
 const DESTRUCTIVE = '.danger, [data-destructive]';
 const LAYERS = '[role="dialog"], [role="menu"]';
 
 /** A control and its surroundings, noted while it had the focus. */
 export interface Place {
   readonly control: HTMLElement;
-  /** The dialog or menu that it is in, or else the body. */
+  /** The dialog or menu that contains the control, or else the body. */
   readonly layer: Element;
-  /** From its parent up to the layer. */
+  /** The control's ancestors, from its parent up to the layer. */
   readonly ancestors: readonly Element[];
   /** All controls of the layer, in document order. */
   readonly controls: readonly Element[];
@@ -19,7 +25,10 @@ export interface Place {
 
 export interface Successor {
   readonly element: HTMLElement;
-  /** False for a mere neighbour, which gives way if the control or its replacement appears. */
+  /**
+   * False if the successor is only a neighbour. A neighbour gives the focus back if the control or
+   * its replacement appears.
+   */
   readonly isReplacement: boolean;
 }
 
@@ -85,10 +94,13 @@ function findReplacement({
 const preferPrimary = (controls: readonly HTMLElement[]): HTMLElement | undefined =>
   controls.find((each) => each.matches('.primary')) ?? controls[0];
 
-/** In the smallest part of the page that has any control left: a new one, or else the nearest. */
+/**
+ * Searches the innermost ancestor that still has any control. Prefers a newly added control, and
+ * otherwise takes the nearest.
+ */
 function findNeighbour({ control, ancestors, controls }: Place): HTMLElement | undefined {
   const indexes = new Map(controls.map((each, index) => [each, index]));
-  // Of two that are equally near, the later one wins.
+  // The offset breaks ties: of two equally near controls, the later one wins.
   const from = (indexes.get(control) ?? 0) + 0.25;
   const distanceTo = (other: Element): number => Math.abs((indexes.get(other) ?? from) - from);
   for (const ancestor of ancestors) {
@@ -107,8 +119,8 @@ const findRegion = ({ ancestors }: Place): HTMLElement | undefined =>
   ancestors.find((each): each is HTMLElement => each.matches('[tabindex="-1"]') && isUsable(each));
 
 /**
- * After a click, the focus goes to no other control. A presenter's next Space is meant to pause, and a field would open
- * a phone's keyboard.
+ * After a click, the focus does not move to a different control: a presenter's next Space is meant
+ * to pause, and a focused field would open a phone's keyboard.
  */
 export function findSuccessor(place: Place, isByPointer: boolean): Successor | null {
   const replacement = findReplacement(place);

@@ -6,7 +6,8 @@ export type HostState = 'unchanged' | 'replaced' | 'unreachable';
 const TIMEOUT_MS = 10_000;
 
 export async function checkHost(): Promise<HostState> {
-  // The entry script's hash covers everything it loads, so a deployment that removes any of that removes it too.
+  // The entry script's hash covers everything that the script loads, so a deployment that removes
+  // any of those files also removes the entry script.
   const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
   // `tabkeeper.html` contains all its code.
   if (entry === null) return 'unchanged';

@@ -4,7 +4,10 @@ import { checkHost, type HostState } from './host.ts';
 
 const CHECK_AGAIN_MS = 3_000;
 
-/** `state` is null until the host has answered or failed to. It is checked repeatedly while `isNeeded` is true. */
+/**
+ * `state` is null until the host has answered or failed to answer. The host is checked repeatedly
+ * while `isNeeded` is true.
+ */
 export function watchHost(isNeeded = (): boolean => true): { readonly state: HostState | null } {
   const host = $state<{ state: HostState | null }>({ state: null });
   const needed = $derived(isNeeded());

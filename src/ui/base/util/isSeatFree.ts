@@ -1,3 +1,5 @@
+// Predicates that tell which of a room's seats a new tab or browser could take.
+
 import type { Member } from '../../../room/membership/admin.ts';
 
 /** Whether a new tab or frame of this browser can take the seat without replacing another browser's data. */

@@ -1,11 +1,15 @@
 /**
- * Keeps the keyboard focus when its control disappears or is disabled. A browser would drop it to the body, where a
- * screen reader loses its place and Space pauses the view. `focusSuccessor.ts` chooses where it goes.
+ * Keeps the keyboard focus when the focused control disappears or is disabled. A browser would move
+ * the focus to the body, where a screen reader loses its place and Space pauses the view.
+ * `focusSuccessor.ts` chooses the control that gets the focus.
  */
 
 import { describePlace, findSuccessor, isUsable, type Place } from './focusSuccessor.ts';
 
-/** A replacement can appear late, as when the next lesson has to load. Later than this, it would startle the user. */
+/**
+ * How long to wait for a replacement, which can appear late, for example while the next lesson
+ * loads. Moving the focus later than this would startle the user.
+ */
 const REPLACEMENT_WAIT_MS = 3_000;
 const WATCHED_CHANGES = {
   childList: true,
@@ -28,8 +32,9 @@ const hasNoFocus = (): boolean =>
   !isUsable(document.activeElement);
 
 /**
- * For a view that opens in place of others, such as a replay. Call it before the view is drawn, and its result just before
- * the view closes. If that loses the focus, it returns to where it was.
+ * For a view that opens in place of others, such as a replay. Call this before the view is drawn,
+ * and call the returned function just before the view closes. If closing loses the focus, the focus
+ * returns to where it was before.
  */
 export function rememberFocus(): () => void {
   const place = places.find(({ layer }) => layer === document.body) ?? null;
@@ -45,11 +50,13 @@ export function keepFocus(): void {
   const ancestorChanges = new MutationObserver((records) => {
     const { control } = places.at(-1) ?? {};
     if (control === undefined) return;
-    // A list that is reordered takes its item out for a moment, and it is usable again by now.
+    // Reordering a list removes an item for a moment. The control has then lost the focus, although
+    // it is usable again by now.
     const wasRemoved = records.some(({ removedNodes }) =>
       [...removedNodes].some((node) => node.contains(control)),
     );
-    // Measuring forces a layout, so children that come and go beside it are ignored.
+    // Measuring forces a layout, so changes that only add or remove the control's siblings are
+    // ignored.
     const isLost =
       wasRemoved || (records.some(({ type }) => type === 'attributes') && !isUsable(control));
     if (isLost && hasNoFocus()) recover();
@@ -71,7 +78,7 @@ export function keepFocus(): void {
   ): void {
     if (lost === undefined) return;
     const untilMs = awaited?.untilMs ?? performance.now() + REPLACEMENT_WAIT_MS;
-    // A stand-in that is lost in turn does not end the wait for the first control.
+    // If a stand-in is lost too, keep waiting for the replacement of the original control.
     const place = awaited?.place.layer.isConnected === true ? awaited.place : lost;
     const successor = findSuccessor(place, isByPointer);
     successor?.element.focus({ preventScroll: true });
@@ -94,7 +101,10 @@ export function keepFocus(): void {
       ancestorChanges.observe(each, WATCHED_CHANGES);
   }
 
-  /** A style can hide the control too. If it is still usable, the user or the page has let go of the focus on purpose. */
+  /**
+   * A style can hide the control too. If the control is still usable, the user or the page has
+   * removed the focus on purpose.
+   */
   function checkBlur(): void {
     requestAnimationFrame(() => {
       const { control } = places.at(-1) ?? {};

@@ -1,4 +1,4 @@
-/** The URLs of the Learn page. Other pages import this, so it must not import the course. */
+/** The URLs of the Learn page. Other pages import this file, so it must not import the course. */
 
 import { IS_ONE_FILE, pageUrl } from './pageUrl.ts';
 

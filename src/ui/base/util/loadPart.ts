@@ -9,14 +9,20 @@ export class DownloadError extends Error {
   override readonly name = 'DownloadError';
 }
 
-/** Only its message tells a failed download from a module that threw. These are the browsers' and Vite's. */
+/**
+ * Only the error message distinguishes a failed download from a module that threw. These are the
+ * messages of the browsers and of Vite.
+ */
 const FAILED_IMPORT = /dynamically imported module|module script|MIME type|Unable to preload CSS/;
 
 const isDownloadError = (error: unknown): boolean =>
   error instanceof DownloadError || (error instanceof Error && FAILED_IMPORT.test(error.message));
 
 interface LoadOptions {
-  /** Called after each failed download, in place of the watchdog's notice. It can throw to give up. */
+  /**
+   * Called after each failed download, in place of the watchdog's notice. The callback can throw to
+   * stop retrying.
+   */
   readonly onfailure?: (failureCount: number) => void;
 }
 
@@ -51,8 +57,8 @@ export async function loadPart<Part>(
 }
 
 /**
- * For the code behind a button. It gives up soon, because the action must not happen long after the press. A slow
- * download continues, and the next press joins it.
+ * Loads the code behind a button. Gives up soon, because the action must not happen long after the
+ * press. A slow download continues, and the next press waits for the same download.
  */
 export async function loadForAction<Part>(name: string, load: () => Promise<Part>): Promise<Part> {
   const createError = (): Error =>

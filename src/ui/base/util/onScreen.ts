@@ -1,4 +1,4 @@
-/** Whether an element is on the screen. One that is not visible is drawn rarely. */
+/** Tracks whether an element is on screen. An element that is not visible is drawn rarely. */
 
 import type { Attachment } from 'svelte/attachments';
 

@@ -1,4 +1,7 @@
-/** Reads the text of a file that may be compressed with gzip, up to a limit, and without holding the rest. */
+/**
+ * Reads the text of a file that may be gzipped, up to a limit, without holding the rest of the file
+ * in memory.
+ */
 
 import { GzipError, isGzip } from '../../../inspect/gunzip.ts';
 import { readHead, streamContent } from '../../../inspect/inputFile.ts';

@@ -1,4 +1,7 @@
-/** A text that the user edits, possibly in several tabs. Whatever is overwritten unseen, or by a button, is kept in a list. */
+/**
+ * A text that the user edits, possibly in several tabs. A text that is overwritten unseen, or by a
+ * button, is kept in a list of earlier drafts.
+ */
 
 import { anyText, listOf, number, shape } from '../../../core/wire/fieldCodec.ts';
 import { storedText, type StoredValue } from './siteData.ts';
@@ -34,8 +37,9 @@ export class StoredDraft {
   }
 
   /**
-   * Stores `next`, or removes the draft if that is null. `base` is the text that `next` is an edit of, if any. Another
-   * stored text first moves to the list. Returns false, and leaves the draft as it is, if the browser refuses.
+   * Stores `next`, or removes the draft if `next` is null. `base` is the text that `next` is an
+   * edit of, if any. A stored text that differs from both is first moved to the list of earlier
+   * drafts. Returns false, and leaves the draft unchanged, if the browser refuses to store it.
    */
   replace(base: string | null, next: string | null): boolean {
     const text = this.read();

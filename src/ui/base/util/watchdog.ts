@@ -1,6 +1,7 @@
 /**
- * Says what a page is waiting for when a download stalls or fails. `scripts/vite/loadingLine.ts` copies this function
- * into each HTML file, so that it works when no other file arrives. It can therefore use nothing outside itself.
+ * Says what a page is waiting for when a download stalls or fails. `scripts/vite/loadingLine.ts`
+ * copies this function into each HTML file, so that it works even if no other file arrives. The
+ * function therefore cannot use anything outside itself.
  */
 
 export interface Wait {
@@ -109,8 +110,9 @@ export function startWatchdog(fileAdvice: string): void {
     ({ target }) => {
       if (isTooOld()) return;
       if (target instanceof HTMLScriptElement && target.type === 'module') retryEntry(target);
-      // WebKit answers every later import from a failed preload, even after a reload (bug 270357). Another kind of
-      // request for the file evicts it, whatever its outcome.
+      // After a failed preload, WebKit answers every later import of the file with that failure,
+      // even after a reload (bug 270357). Another kind of request for the file evicts the failure,
+      // whatever the request's outcome.
       if (target instanceof HTMLLinkElement && target.rel.endsWith('preload'))
         void Promise.allSettled([fetch(target.href, { method: 'HEAD', cache: 'reload' })]);
     },
@@ -118,7 +120,7 @@ export function startWatchdog(fileAdvice: string): void {
   );
 
   new PerformanceObserver((list) => {
-    // Polling the room server is no progress, and neither is a failed request.
+    // Polling the room server does not count as progress, and neither does a failed request.
     const isDownload = (each: PerformanceEntry): boolean =>
       each instanceof PerformanceResourceTiming &&
       each.initiatorType !== 'fetch' &&
