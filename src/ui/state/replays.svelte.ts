@@ -27,8 +27,8 @@ export interface HostsStep {
 export interface ReplayRequest {
   readonly subject: ReplaySubject;
   /**
-   * True if the page opened the replay, not the user. Such a replay does not take the focus, and
-   * closes when it ends.
+   * True if the page opened the replay, not the user. Such a replay closes when it ends, and does
+   * not take the focus from a text field.
    */
   readonly isAutomatic: boolean;
   /** Set if the replay follows the host. Reactive. */

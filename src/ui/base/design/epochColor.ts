@@ -1,4 +1,4 @@
-// Maps each epoch to a colour, so that all views draw an epoch in the same colour.
+/** Maps each epoch to a colour, so that all views draw an epoch in the same colour. */
 
 const EPOCH_COLOR_COUNT = 4;
 

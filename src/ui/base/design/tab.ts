@@ -1,4 +1,4 @@
-// The type that describes a tab and its content to `TabStrip`.
+/** The type that describes a tab and its content to `TabStrip`. */
 
 import type { Snippet } from 'svelte';
 

@@ -119,8 +119,8 @@ const findRegion = ({ ancestors }: Place): HTMLElement | undefined =>
   ancestors.find((each): each is HTMLElement => each.matches('[tabindex="-1"]') && isUsable(each));
 
 /**
- * After a click, the focus does not move to a different control: a presenter's next Space is meant
- * to pause, and a focused field would open a phone's keyboard.
+ * After a click outside a dialog or menu, the focus does not move to a different control: a
+ * presenter's next Space is meant to pause, and a focused field would open a phone's keyboard.
  */
 export function findSuccessor(place: Place, isByPointer: boolean): Successor | null {
   const replacement = findReplacement(place);

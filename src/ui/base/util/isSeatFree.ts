@@ -1,4 +1,4 @@
-// Predicates that tell which of a room's seats a new tab or browser could take.
+/** Predicates that tell which of a room's seats a new tab or browser could take. */
 
 import type { Member } from '../../../room/membership/admin.ts';
 

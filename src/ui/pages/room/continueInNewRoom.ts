@@ -30,7 +30,7 @@ export const openStrandedDisks = (
 
 /**
  * Opens the newest usable disk as a new room, and returns null. If that would skip a damaged disk, it opens nothing and
- * returns a warning, unless the user has already seen the same one as `shownWarning`.
+ * returns a warning, unless the user has already seen the same warning as `shownWarning`.
  * @throws Error with a message for the user
  */
 async function openNewest(

@@ -1,4 +1,4 @@
-// The interface through which a server's dialog reads that server's internal queues.
+/** The interface through which a server's dialog reads that server's internal queues. */
 
 import type { ServerInside } from '../../../core/ports/inside.ts';
 

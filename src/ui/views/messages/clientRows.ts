@@ -18,8 +18,8 @@ export const findClientNote = (row: TimelineRow): ClientNote | undefined =>
   row.type === 'mark' && row.record.event.type === 'note' ? row.record.event.client : undefined;
 
 /**
- * Lists the rows of the chart. A session's expiry is shown as a step of its client, which leaves
- * out the expiries of closed tabs' own sessions.
+ * Lists the rows of the chart. The servers' expiry events are not listed, because a client's expiry
+ * is already one of its steps. This leaves out the expiries of closed tabs' own sessions.
  */
 export function listClientRows(rows: readonly TimelineRow[], startMs: number): readonly MarkRow[] {
   const departed = new Set<bigint>();
