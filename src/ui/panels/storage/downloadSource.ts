@@ -17,7 +17,7 @@ interface Server extends BrowserDisks {
 
 /**
  * Lists this server's disk, followed by this browser's other disks, which may have writes that this
- * server missed. The others are left out if this server is serving, or if its data differs from the
+ * server missed. The list is empty if this server is serving, or if its data differs from the
  * room's, because its own data is then the data to keep.
  */
 export function listDisksToCompare(server: Server): readonly number[] {
