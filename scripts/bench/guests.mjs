@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { compareCheckouts, parseCount } from './comparison.mjs';
 import {
-  inviteWatchers,
+  inviteSpectators,
   launchOptions,
   openTabs,
   splitByLeader,
@@ -92,7 +92,7 @@ async function inNewRoom(checkout, measure) {
     await first.waitForFunction(() => globalThis.tabkeeper?.status());
     const voters = [first, ...(await openTabs(context, first.url(), 2))];
     await waitUntilReady(voters);
-    const link = await inviteWatchers(first);
+    const link = await inviteSpectators(first);
     await first.keyboard.press('Escape');
     return await measure({ checkout, hostBrowser, guestBrowser, voters, link });
   } finally {

@@ -80,7 +80,7 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
 }
 
 /** Opens Invite, and returns the link for watch-only guests. */
-export async function inviteWatchers(host) {
+export async function inviteSpectators(host) {
   await host.getByTestId('share').click();
   await host.getByTestId('invite-watch').check();
   return host.getByTestId('room-link').inputValue();

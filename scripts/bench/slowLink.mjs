@@ -109,11 +109,11 @@ export async function measureLoading(appUrl) {
     return {
       'the front page shows text, ms': frontTextMs,
       'the front page is usable, ms': frontMs,
-      'a watcher sees text, ms': textMs,
-      'a watcher sees the diagram, ms': diagramMs,
-      'a watcher sees the tree, ms': treeMs,
-      'a watcher sees the diagram over plain HTTP, ms': plainDiagramMs,
-      'a watcher sees the tree over plain HTTP, ms': plainTreeMs,
+      'a spectator sees text, ms': textMs,
+      'a spectator sees the diagram, ms': diagramMs,
+      'a spectator sees the tree, ms': treeMs,
+      'a spectator sees the diagram over plain HTTP, ms': plainDiagramMs,
+      'a spectator sees the tree over plain HTTP, ms': plainTreeMs,
     };
   } finally {
     await close();

@@ -32,7 +32,7 @@ export class MemberList {
    */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
-  readonly #watcherSids = new Set<number>();
+  readonly #spectatorSids = new Set<number>();
 
   constructor(sid: number, session: RoomSession, right: RoomRight, devices: VoterDevices) {
     this.#devices = devices;
@@ -72,15 +72,15 @@ export class MemberList {
   }
 
   /**
-   * See {@link Member.isWatcher}. For an empty seat, returns the result for its last holder,
+   * See {@link Member.isSpectator}. For an empty seat, returns the result for its last holder,
    * because a guest's last events arrive after its goodbye.
    */
-  isWatcher(sid: number): boolean {
+  isSpectator(sid: number): boolean {
     const holder = this.#session.roster.holderOf(sid);
-    if (holder === null && sid !== this.#sid) return this.#watcherSids.has(sid);
-    if (this.#isWatcher(sid, holder)) this.#watcherSids.add(sid);
-    else this.#watcherSids.delete(sid);
-    return this.#watcherSids.has(sid);
+    if (holder === null && sid !== this.#sid) return this.#spectatorSids.has(sid);
+    if (this.#isSpectator(sid, holder)) this.#spectatorSids.add(sid);
+    else this.#spectatorSids.delete(sid);
+    return this.#spectatorSids.has(sid);
   }
 
   /**
@@ -134,7 +134,7 @@ export class MemberList {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
       isSelf: true,
-      ...(this.#isWatcher(this.#sid, null) && { isWatcher: true }),
+      ...(this.#isSpectator(this.#sid, null) && { isSpectator: true }),
       presence: 'here',
       disk: 'here',
       ...own,
@@ -165,7 +165,7 @@ export class MemberList {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
       isSelf: false,
-      ...(this.#isWatcher(sid, member) && { isWatcher: true }),
+      ...(this.#isSpectator(sid, member) && { isSpectator: true }),
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk,
       ...(device && { device }),
@@ -198,7 +198,7 @@ export class MemberList {
     return device;
   }
 
-  #isWatcher(sid: number, holder: RosterMember | null): boolean {
+  #isSpectator(sid: number, holder: RosterMember | null): boolean {
     const lacksProof =
       sid === this.#sid
         ? this.#right === 'watch'

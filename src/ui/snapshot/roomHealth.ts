@@ -222,7 +222,7 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
 export const listVotingGuests = (members: readonly Member[]): readonly Sid[] =>
   sidsOf(
     members.filter(
-      ({ presence, disk, isWatcher }) =>
-        presence === 'here' && disk !== 'here' && isWatcher !== true,
+      ({ presence, disk, isSpectator }) =>
+        presence === 'here' && disk !== 'here' && isSpectator !== true,
     ),
   );

@@ -31,7 +31,7 @@ export function listOwnedSeats(
   servers: readonly SnapshotServer[],
 ): readonly OwnedSeat[] {
   return members.map((member) => {
-    const { kind, serving, mayVote, isWatcher, isSelf, presence, device, withLeader } = member;
+    const { kind, serving, mayVote, isSpectator, isSelf, presence, device, withLeader } = member;
     const sid = Number(member.sid);
     const { condition } = servers.find((server) => server.sid === sid) ?? {};
     const hasLeft = presence === 'absent' || presence === 'closed' || presence === 'crashed';
@@ -45,7 +45,7 @@ export function listOwnedSeats(
         withLeader === undefined &&
         (condition === 'unreachable' || (hasLeft && condition !== 'unknown')),
       isServing: serving || withLeader === 'following',
-      isPromotable: kind === 'observer' && serving && mayVote !== false && isWatcher !== true,
+      isPromotable: kind === 'observer' && serving && mayVote !== false && isSpectator !== true,
       isSelf,
     };
   });
@@ -56,7 +56,7 @@ export const isThisBrowsers = ({ isSelf, disk }: Member): boolean => isSelf || d
 function findOwner(member: Member): OwnedSeat['owner'] {
   if (isThisBrowsers(member)) return 'thisBrowser';
   const { disk, presence } = member;
-  // A watch-only tab does not learn which disks the other watchers have.
+  // A watch-only tab does not learn which disks the other spectators have.
   return disk === 'elsewhere' || presence !== 'absent' ? 'guest' : 'nobody';
 }
 

@@ -13,7 +13,7 @@ export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boole
   // The room draws the urgent parts of its reports at once, including the state of its links.
   if (event.type === 'seat' || (event.type === 'link' && event.state === 'connecting')) return true;
   // Another watch-only guest is only a dot in the diagram.
-  if (seats.concernsWatcher({ record, atMs: Infinity })) return true;
+  if (seats.concernsSpectator({ record, atMs: Infinity })) return true;
   // An opened connection without a peer id can wait, because the packet that names the learner
   // follows.
   if (event.topic === 'connection') return event.type === 'opened' && (event.peer ?? 0n) < 0n;

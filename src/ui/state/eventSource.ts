@@ -13,7 +13,7 @@ export interface EventSource {
    * Requests the messages of other watch-only guests. By default, a watch-only guest's tab does not
    * receive them.
    */
-  showWatchers(isShown: boolean): void;
+  showSpectators(isShown: boolean): void;
 }
 
 /** Enough for every event of writes at a human pace, also on the leader of a large room. */

@@ -52,7 +52,7 @@ export async function showSequence(messageCount: number): Promise<number> {
       return () => undefined;
     };
     cluster.listen(
-      Promise.resolve({ listen, watch: () => undefined, showWatchers: () => undefined }),
+      Promise.resolve({ listen, watch: () => undefined, showSpectators: () => undefined }),
     );
   });
   await heard;

@@ -71,10 +71,10 @@ test('a guest whose WebSocket does not open is told the possible causes, the hos
   await expect(connectionOf(phone)).toContainText(/internet link.*Private Relay/);
   await saveScreenshot(phone, 'no-websocket-audience');
 
-  const watcher = await openTab(guests, invitationUrl(url, toObserverLink));
-  await expect(watcher.getByTestId('waiting')).toContainText(ADVICE);
-  await expect(watcher.getByTestId('waiting')).not.toContainText('are back');
-  await saveScreenshot(watcher, 'no-websocket-waiting');
+  const spectator = await openTab(guests, invitationUrl(url, toObserverLink));
+  await expect(spectator.getByTestId('waiting')).toContainText(ADVICE);
+  await expect(spectator.getByTestId('waiting')).not.toContainText('are back');
+  await saveScreenshot(spectator, 'no-websocket-waiting');
 });
 
 test('so is a guest who has been in the room before, without Private Relay on Android', async ({

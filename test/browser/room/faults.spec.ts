@@ -29,32 +29,32 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   await expect(opener.getByTestId('faults')).toContainText(oneWay);
 
   const edited = room.url.replace(/&control=[\w-]+/, '&observer');
-  const watcher = await openTab(context, edited);
-  expect(await seated(watcher)).toBe(4);
-  await room.showViews(watcher);
-  await expect(watcher.getByTestId('faults')).toContainText(oneWay);
-  await expect(watcher.getByTestId('server-menu')).toHaveCount(0);
-  await expect(watcher.getByTestId('heal')).toHaveCount(0);
-  await watcher.locator('[data-testid=link][data-ends="1-2"]').click();
-  await expect(watcher.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
+  const spectator = await openTab(context, edited);
+  expect(await seated(spectator)).toBe(4);
+  await room.showViews(spectator);
+  await expect(spectator.getByTestId('faults')).toContainText(oneWay);
+  await expect(spectator.getByTestId('server-menu')).toHaveCount(0);
+  await expect(spectator.getByTestId('heal')).toHaveCount(0);
+  await spectator.locator('[data-testid=link][data-ends="1-2"]').click();
+  await expect(spectator.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
     'Close',
   );
-  await watcher.keyboard.press('Escape');
-  const order = watcher.evaluate(() => globalThis.tabkeeper?.fault('heal'));
+  await spectator.keyboard.press('Escape');
+  const order = spectator.evaluate(() => globalThis.tabkeeper?.fault('heal'));
   await expect(order).rejects.toThrow('does not let it control the room');
 
   await room.heal();
-  await expect(watcher.getByTestId('faults')).toHaveCount(0);
+  await expect(spectator.getByTestId('faults')).toHaveCount(0);
 
   // All four servers report their part of it.
   await room.fault('partition 4 | 1 2 3');
-  await expect(watcher.getByTestId('faults').getByRole('listitem')).toHaveText([
+  await expect(spectator.getByTestId('faults').getByRole('listitem')).toHaveText([
     /^\s*Server 4 is cut off from servers 1, 2 and 3/,
   ]);
-  await watcher.getByTestId('heal-own').click();
-  await expect(watcher.getByTestId('heal-own')).toHaveCount(0);
+  await spectator.getByTestId('heal-own').click();
+  await expect(spectator.getByTestId('heal-own')).toHaveCount(0);
   await opener.getByTestId('heal').click();
-  await expect(watcher.getByTestId('faults')).toHaveCount(0);
+  await expect(spectator.getByTestId('faults')).toHaveCount(0);
 });
 
 test.describe('in a room of three', () => {

@@ -159,8 +159,8 @@ test('the console reconfigures with the control link, and not with a watch-only 
   const ensemble = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [first] = ensemble.tabs as [Page];
   await ensemble.addServer({ observer: true });
-  const watcher = await openTab(context, toWatchOnly(ensemble.url));
-  await serving(watcher);
+  const spectator = await openTab(context, toWatchOnly(ensemble.url));
+  await serving(spectator);
   const run = async (page: Page, line: string, output: string): Promise<void> => {
     await ensemble.showViews(page);
     await page.bringToFront();
@@ -170,11 +170,11 @@ test('the console reconfigures with the control link, and not with a watch-only 
     await expect(page.getByTestId('console-output')).toContainText(output);
   };
   const add = (sid: number): string => `reconfig -add server.${sid}=tab-${sid}:2888:3888;2181`;
-  await run(watcher, add(3), 'Insufficient permission');
+  await run(spectator, add(3), 'Insufficient permission');
   await run(first, add(3), 'watch-only link');
   await run(first, `${add(2)} -v 7`, 'version No is not valid');
   await run(first, add(2), 'Committed new configuration');
-  await run(watcher, 'config', 'server.2=tab-2:2888:3888:participant');
+  await run(spectator, 'config', 'server.2=tab-2:2888:3888:participant');
 });
 
 test('an observer’s link returns to a promoted seat, but `addServer` still adds a server', async ({

@@ -250,7 +250,7 @@ test.describe('away from loopback', () => {
     expect(await seated(await visit(context, link))).toBe(1);
   });
 
-  test('a former watcher that reloads before its click still takes a voter’s seat', async ({
+  test('a former spectator that reloads before its click still takes a voter’s seat', async ({
     context,
   }) => {
     const link = invitationUrl(HOSTED + newLink(1), withoutControl);

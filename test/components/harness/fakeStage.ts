@@ -17,7 +17,7 @@ export class FakeStage {
   /** On the events' clock. */
   nowMs = 0;
   /** Whether the views have asked for the messages of other watch-only guests. */
-  showsWatchers = false;
+  showsSpectators = false;
   readonly cluster: ClusterState;
   readonly #seats = new Seats(sid(1));
   #listener: ((batch: Batch) => void) | null = null;
@@ -35,7 +35,7 @@ export class FakeStage {
           return () => undefined;
         },
         watch: () => undefined,
-        showWatchers: (isShown) => (told.showsWatchers = isShown),
+        showSpectators: (isShown) => (told.showsSpectators = isShown),
       }),
     );
     await Promise.resolve();

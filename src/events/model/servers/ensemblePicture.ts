@@ -153,7 +153,7 @@ export class EnsemblePicture {
     this.#readOrigin(record);
     this.news = newsAfter(this, record, this.#witness);
     this.members.read(record);
-    if (why !== null && !this.#isWatchersTrouble(record)) this.facts.read(why, this.membership);
+    if (why !== null && !this.#isSpectatorsTrouble(record)) this.facts.read(why, this.membership);
     this.timeouts.read(record, (from, to) => this.links.cable(from, to) === 'open');
     switch (event.topic) {
       case 'peer':
@@ -240,10 +240,10 @@ export class EnsemblePicture {
   }
 
   /**
-   * Whether the event is another tab's watcher starting or losing contact. Such events explain nothing about the other
+   * Whether the event is another tab's spectator starting or losing contact. Such events explain nothing about the other
    * servers.
    */
-  #isWatchersTrouble({ sid, event }: ProbeRecord): boolean {
+  #isSpectatorsTrouble({ sid, event }: ProbeRecord): boolean {
     if (Number(sid) === this.#witness || this.seats.get(Number(sid))?.isWatcher !== true)
       return false;
     if (event.type === 'state') return event.cause.kind === 'started';

@@ -20,7 +20,7 @@ export interface ServerView {
   readonly kind: SeatView['kind'];
   readonly standing: Standing;
   /** A guest's observer that may only watch. The diagram has no card for it. */
-  readonly isWatcher: boolean;
+  readonly isSpectator: boolean;
   /** How the reconfiguration in flight changes this server's vote. */
   readonly change: 'gainsVote' | 'losesVote' | null;
   /** The membership as this server knows it, which may be outdated. */
@@ -114,7 +114,7 @@ function serverView(picture: EnsemblePicture, sid: number, isSelf: boolean): Ser
     isSelf,
     kind: isVoter ? 'participant' : 'observer',
     standing,
-    isWatcher: seat?.isWatcher === true && !isVoter && !willVote,
+    isSpectator: seat?.isWatcher === true && !isVoter && !willVote,
     change: willVote === isVoter ? null : willVote ? 'gainsVote' : 'losesVote',
     knownMembership: picture.members.knownTo(sid),
     presence,

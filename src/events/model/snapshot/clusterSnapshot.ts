@@ -124,12 +124,12 @@ export function buildSnapshot(
   const reaches: Reaches = (one, other) =>
     picture.links.cable(one, other) !== 'held' && picture.links.cable(other, one) !== 'held';
   const sources = { scene, picture, membership, reaches, reports, isBeforeJoining };
-  // Leave out watchers without a seat. Such a watcher has left, or this tab has not seen it yet.
+  // Leave out spectators without a seat. Such a spectator has left, or this tab has not seen it yet.
   const views = serverViews(picture, { self }).filter(
     ({ sid }) =>
       picture.seats.has(sid) ||
       membership.allVoters.includes(sid) ||
-      !timeline.seats.isWatcher(sid, atMs),
+      !timeline.seats.isSpectator(sid, atMs),
   );
   const servers = describeServers(views, sources);
   const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));

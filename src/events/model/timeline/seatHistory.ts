@@ -23,13 +23,13 @@ const findChange = (changes: readonly Change[], atMs: number): Change | undefine
   changes.findLast((change) => change.atMs <= atMs);
 
 export class SeatHistory {
-  hasHadWatchers = false;
+  hasHadSpectators = false;
   readonly #self: number;
   /**
-   * When each seat was held by a watcher. This can change, because another kind of observer can take the seat after a
-   * watcher leaves.
+   * When each seat was held by a spectator. This can change, because another kind of observer can take the seat after a
+   * spectator leaves.
    */
-  readonly #watching = new Map<number, readonly Change[]>();
+  readonly #spectating = new Map<number, readonly Change[]>();
   #slowMotion: readonly Change[] = [];
 
   constructor(self: number) {
@@ -41,10 +41,13 @@ export class SeatHistory {
     const witness = witnessOf(record, this.#self);
     if (event.type !== 'seat' || event.seat === null || Number(sid) !== witness) return;
     const atMs = timeMs + (originOf(record)?.offsetMs ?? 0);
-    const { isWatcher = false, isSlowed = false } = event.seat;
+    const { isWatcher: isSpectator = false, isSlowed = false } = event.seat;
     const peer = Number(event.peer);
-    this.hasHadWatchers ||= isWatcher;
-    this.#watching.set(peer, withChange(this.#watching.get(peer) ?? [], { atMs, isOn: isWatcher }));
+    this.hasHadSpectators ||= isSpectator;
+    this.#spectating.set(
+      peer,
+      withChange(this.#spectating.get(peer) ?? [], { atMs, isOn: isSpectator }),
+    );
     if (peer === witness) this.#slowMotion = withChange(this.#slowMotion, { atMs, isOn: isSlowed });
   }
 
@@ -53,28 +56,28 @@ export class SeatHistory {
   }
 
   /**
-   * Whether the seat was held by a watcher at `atMs`. A tab also receives events from before it first saw their server,
+   * Whether the seat was held by a spectator at `atMs`. A tab also receives events from before it first saw their server,
    * so a seat's first record applies to earlier times too.
    */
-  isWatcher(sid: number, atMs: number): boolean {
-    const changes = this.#watching.get(sid) ?? [];
+  isSpectator(sid: number, atMs: number): boolean {
+    const changes = this.#spectating.get(sid) ?? [];
     return (findChange(changes, atMs) ?? changes[0])?.isOn ?? false;
   }
 
   /**
-   * Whether the event comes from or is about a watcher other than `except`. Always false for a fault, whichever server
+   * Whether the event comes from or is about a spectator other than `except`. Always false for a fault, whichever server
    * it targets.
    */
-  concernsWatcher(
+  concernsSpectator(
     { record, atMs }: Pick<Entry, 'record' | 'atMs'>,
     except = witnessOf(record, this.#self),
   ): boolean {
     const { sid, event } = record;
-    if (!this.hasHadWatchers || event.type === 'deed') return false;
+    if (!this.hasHadSpectators || event.type === 'deed') return false;
     const isOther = (id: bigint | undefined): boolean =>
-      Number(id) !== except && this.isWatcher(Number(id), atMs);
-    // Keep a room event that a watcher merely reports. This page's view of the room is valid even if the page only
-    // watches, and a watcher can be the first to see a voter leave.
+      Number(id) !== except && this.isSpectator(Number(id), atMs);
+    // Keep a room event that a spectator merely reports. This page's view of the room is valid even if the page only
+    // watches, and a spectator can be the first to see a voter leave.
     const isOnlyWitness =
       event.topic === 'room' &&
       (Number(sid) === witnessOf(record, this.#self) || isDeparture(event));

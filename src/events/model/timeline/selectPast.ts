@@ -39,7 +39,7 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
     if (event.type === 'seat') return isNewRole(event.peer, event.seat);
     if (event.topic === 'packet' && isHeartbeat(event)) return false;
     // Leave out most events of watch-only guests. A large audience would otherwise use up the size limit.
-    return isOfVisit(entry) || !seats.concernsWatcher(entry);
+    return isOfVisit(entry) || !seats.concernsSpectator(entry);
   });
   const ofWrites = yield* filterInSlices(entries, isOfWrite);
   const changes = yield* filterInSlices(entries, ({ record }) => record.event.type === 'state');

@@ -199,11 +199,11 @@ export class Timeline {
     return this.#tracks.explained;
   }
 
-  /** The explained entries that matter to the whole room. Entries about watchers in other tabs are left out. */
+  /** The explained entries that matter to the whole room. Entries about spectators in other tabs are left out. */
   get notable(): readonly Entry[] {
-    if (!this.seats.hasHadWatchers) return this.explained;
+    if (!this.seats.hasHadSpectators) return this.explained;
     if (this.#notable?.version !== this.#version) {
-      const entries = this.explained.filter((entry) => !this.seats.concernsWatcher(entry));
+      const entries = this.explained.filter((entry) => !this.seats.concernsSpectator(entry));
       this.#notable = { version: this.#version, entries };
     }
     return this.#notable.entries;
@@ -387,7 +387,7 @@ export class Timeline {
   step(atMs: number, way: 'next' | 'back', by: keyof typeof STEP_STOPS): number | null {
     this.#orderPending();
     const shows = (entry: Entry): boolean =>
-      STEP_STOPS[by](entry) && !this.seats.concernsWatcher(entry);
+      STEP_STOPS[by](entry) && !this.seats.concernsSpectator(entry);
     const among = by === 'decision' ? this.#tracks.explained : this.#tracks.entries;
     const found =
       way === 'next'

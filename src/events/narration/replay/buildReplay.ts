@@ -25,7 +25,7 @@ const OPENING_STEP_COUNT = 4;
 export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs = Infinity): Replay {
   const seen = timeline.entries.slice(0, timeline.countAt(seenMs));
   const actor = findActor(seen, subject);
-  const entries = seen.filter((entry) => !timeline.seats.concernsWatcher(entry, actor));
+  const entries = seen.filter((entry) => !timeline.seats.concernsSpectator(entry, actor));
   const recording = { timeline, entries, outages: findOutages(entries) };
   const replay =
     subject.kind === 'write'
@@ -55,7 +55,7 @@ export function buildReplay(timeline: Timeline, subject: ReplaySubject, seenMs =
 
 /**
  * Returns the server that joins, or that received the write from its client, or 0 if there is none. That server is
- * drawn even if it is a watcher.
+ * drawn even if it is a spectator.
  */
 function findActor(entries: readonly Entry[], subject: ReplaySubject): number {
   if (subject.kind !== 'write') return subject.kind === 'join' ? subject.sid : 0;

@@ -150,16 +150,16 @@ function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): reado
 }
 
 /**
- * Adds the watchers to a partition that was drawn between the cards. They join the side with the
+ * Adds the spectators to a partition that was drawn between the cards. They join the side with the
  * most voters.
  */
-export function addWatchers(
+export function addSpectators(
   groups: readonly (readonly number[])[],
   servers: readonly ServerView[],
 ): readonly (readonly number[])[] {
   const countVoters = (group: readonly number[]): number =>
     servers.filter(({ sid, kind }) => kind === 'participant' && group.includes(sid)).length;
   const [largest] = groups.toSorted((one, other) => countVoters(other) - countVoters(one));
-  const watchers = servers.flatMap(({ sid, isWatcher }) => (isWatcher ? sid : []));
-  return groups.map((group) => (group === largest ? [...group, ...watchers] : group));
+  const spectators = servers.flatMap(({ sid, isSpectator }) => (isSpectator ? sid : []));
+  return groups.map((group) => (group === largest ? [...group, ...spectators] : group));
 }

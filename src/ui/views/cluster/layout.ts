@@ -64,8 +64,8 @@ interface ServerLayout {
 
 export interface Layout extends ServerLayout {
   readonly clients: ClientLayout;
-  /** The button of a room's watchers, if there are any. */
-  readonly watchers?: Box | undefined;
+  /** The button of a room's spectators, if there are any. */
+  readonly spectators?: Box | undefined;
 }
 
 interface Plan {
@@ -103,7 +103,7 @@ export const isCardShaped = ({ shape }: ServerBox): boolean => shape === 'card' 
 export const isSlim = ({ shape, width }: ServerBox): boolean => width < sizeOf(shape, 1).width;
 
 /**
- * Whether both ends of a message are drawn. Watchers are not drawn, and their messages must not
+ * Whether both ends of a message are drawn. Spectators are not drawn, and their messages must not
  * crowd out the others.
  */
 export const isBetween = (

@@ -1,5 +1,5 @@
 /**
- * Lays out a room's diagram around its voters. Observers and the watchers' button take only space that is free anyway.
+ * Lays out a room's diagram around its voters. Observers and the spectators' button take only space that is free anyway.
  * Lengths are in rem. Pure.
  */
 
@@ -21,30 +21,34 @@ export interface RoomLayoutInput extends LayoutInput {
 }
 
 /** Fits beside the top card on a phone. */
-const WATCHERS_SIZE: Size = { width: 6, height: 2.125 };
+const SPECTATORS_SIZE: Size = { width: 6, height: 2.125 };
 const GAP = 0.25;
 const STEP = 0.5;
 const SHRINK = 1.2;
 /** Keeps boxes this far from the voters' links, where labels travel. */
 const LINK_CLEARANCE: Size = { width: 1, height: 1 };
 
-/** The servers that get a place of their own: all but the watchers. */
+/** The servers that get a place of their own: all but the spectators. */
 export function listCardServers({
   servers,
   membership,
 }: PageSnapshot): Pick<RoomLayoutInput, 'voters' | 'observers' | 'self'> {
   const voters = membership.allVoters;
-  const observers = servers.filter(({ sid, isWatcher }) => !isWatcher && !voters.includes(sid));
+  const observers = servers.filter(({ sid, isSpectator }) => !isSpectator && !voters.includes(sid));
   const self = servers.find(({ isSelf }) => isSelf)?.sid;
   return { voters, observers: observers.map(({ sid }) => sid), self };
 }
 
-export function layOutRoom(input: RoomLayoutInput, hasWatchers: boolean, kept = NO_PLACES): Layout {
+export function layOutRoom(
+  input: RoomLayoutInput,
+  hasSpectators: boolean,
+  kept = NO_PLACES,
+): Layout {
   // Clients move during an election and are not drawn in the past, so in slow motion they must not resize the cards.
   const clients = input.wantsBallots === true ? [] : input.clients;
   const voters = layOut({ ...input, clients, observers: [], hasFreeCorners: true });
   const layout =
-    input.observers.length === 0 ? voters : addObservers(voters, input, hasWatchers, kept);
+    input.observers.length === 0 ? voters : addObservers(voters, input, hasSpectators, kept);
   if (layout === null) {
     // A tiny area, as below the quorums of a change of voters on a phone, shrinks the whole drawing.
     const enlarge = ({ width, height }: Size): Size => ({
@@ -55,12 +59,16 @@ export function layOutRoom(input: RoomLayoutInput, hasWatchers: boolean, kept = 
       width: Math.max(1, input.area.width),
       height: Math.max(1, input.area.height),
     });
-    const larger = layOutRoom({ ...input, area, corner: enlarge(input.corner) }, hasWatchers, kept);
+    const larger = layOutRoom(
+      { ...input, area, corner: enlarge(input.corner) },
+      hasSpectators,
+      kept,
+    );
     return { ...larger, scale: larger.scale / SHRINK };
   }
-  const watchers = hasWatchers ? (layout.watchers ?? placeWatchers(layout)) : undefined;
-  if (!hasWatchers && input.clients.length === 0) return { ...layout, watchers };
-  return { ...layout, watchers, clients: placeClients(input.clients, { ...layout, watchers }) };
+  const spectators = hasSpectators ? (layout.spectators ?? placeSpectators(layout)) : undefined;
+  if (!hasSpectators && input.clients.length === 0) return { ...layout, spectators };
+  return { ...layout, spectators, clients: placeClients(input.clients, { ...layout, spectators }) };
 }
 
 /**
@@ -70,7 +78,7 @@ export function layOutRoom(input: RoomLayoutInput, hasWatchers: boolean, kept = 
 function addObservers(
   alone: Layout,
   { observers, self, area }: RoomLayoutInput,
-  hasWatchers: boolean,
+  hasSpectators: boolean,
   kept: KeptPlaces,
 ): Layout | null {
   // The observers' row in the logs takes the empty margin below the voters.
@@ -85,15 +93,16 @@ function addObservers(
     const usable = count === sids.length ? places : places.slice(0, count);
     const cards = assignPlaces(sids.slice(0, count), usable, kept);
     const servers = [...voters.servers, ...cards];
-    // Keep the place of the watchers' button free even without watchers, so that the first watcher
+    // Keep the place of the spectators' button free even without spectators, so that the first spectator
     // moves nothing. But do not give up an observer's card for an unused place.
-    const watchers = placeWatchers({ ...voters, servers });
-    if (hasWatchers && count > minCount && servers.some((box) => overlaps(box, watchers))) continue;
-    const dots = listDotPlaces(sids.length - count, voters, [...cards, watchers]);
+    const spectators = placeSpectators({ ...voters, servers });
+    if (hasSpectators && count > minCount && servers.some((box) => overlaps(box, spectators)))
+      continue;
+    const dots = listDotPlaces(sids.length - count, voters, [...cards, spectators]);
     if (dots !== null)
       return {
         ...voters,
-        watchers,
+        spectators,
         servers: [...servers, ...assignPlaces(sids.slice(count), dots, kept)],
       };
   }
@@ -101,17 +110,17 @@ function addObservers(
 }
 
 /**
- * Places the watchers' button in the top right corner if that is free. In a full diagram, the
+ * Places the spectators' button in the top right corner if that is free. In a full diagram, the
  * button covers a line rather than a card.
  */
-function placeWatchers(layout: Layout): Box {
+function placeSpectators(layout: Layout): Box {
   const { area } = layout;
-  const places = listPlaces(WATCHERS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));
+  const places = listPlaces(SPECTATORS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));
   const links = pairsOf(layout.servers.filter(({ isOnPolygon }) => isOnPolygon));
   return (
     places.find((place) => !links.some((link) => crosses(link, inflate(place, LINK_CLEARANCE)))) ??
     places[0] ??
-    boxAt({ x: area.width / 2, y: area.height / 2 }, WATCHERS_SIZE)
+    boxAt({ x: area.width / 2, y: area.height / 2 }, SPECTATORS_SIZE)
   );
 }
 

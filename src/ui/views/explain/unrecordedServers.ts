@@ -15,7 +15,7 @@ export function findUnrecordedServers(
 ): readonly number[] {
   return [...seats].flatMap(([sid, { presence, disk }]) => {
     // A watch-only guest's events are not listed, so none are missing if it returns with its data.
-    if (timeline.seats.isWatcher(sid, -Infinity)) return [];
+    if (timeline.seats.isSpectator(sid, -Infinity)) return [];
     const first = timeline.explained.find(
       ({ record }) => record.event.type === 'loaded' && Number(record.sid) === sid,
     )?.record.event;

@@ -48,7 +48,7 @@
   const isCountingDown = $derived(
     cluster.servers.some(
       (server) =>
-        (server.isSelf || !server.isWatcher) && getLeaderTimeout(cluster, server) !== undefined,
+        (server.isSelf || !server.isSpectator) && getLeaderTimeout(cluster, server) !== undefined,
     ),
   );
   const isPaused = $derived(!cluster.playhead.isLive && !cluster.playhead.isPlaying);

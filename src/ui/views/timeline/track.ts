@@ -79,7 +79,7 @@ export function buildTrack(timeline: Timeline, toMs: number, startMs = -Infinity
 
   const gaps: { at: number; until: number }[] = [];
   const thinned = { fromMs: span.fromMs, atMs: thinnedUntilMs };
-  const missed = timeline.gaps.filter(({ sid, atMs }) => !timeline.seats.isWatcher(sid, atMs));
+  const missed = timeline.gaps.filter(({ sid, atMs }) => !timeline.seats.isSpectator(sid, atMs));
   for (const { fromMs, atMs } of [thinned, ...missed]) {
     const [at, until, last] = [scale.positionOf(fromMs), scale.positionOf(atMs), gaps.at(-1)];
     if (until <= at) continue;

@@ -31,9 +31,9 @@ const connect = (room: WatchedRoom, sid = 1) =>
     sessionTimeoutMs: 4_000,
   });
 
-test('a failover with four watchers is two rows, also in a reopened tab', async () => {
+test('a failover with four spectators is two rows, also in a reopened tab', async () => {
   const room = await open();
-  const guests = [1, 2, 3, 4].map(() => room.openWatcher());
+  const guests = [1, 2, 3, 4].map(() => room.openSpectator());
   await room.room.run(3_000);
   room.close(2);
   await room.room.run(3_000);

@@ -182,11 +182,11 @@ it('needs no answers for an observer, or for "Wipe and rejoin"', async () => {
 
 it('does not let a watch-only tab hide a wipe', async () => {
   const { room, third, give } = await controlledRoom();
-  const watcher = room.open(room.addBrowser(), { observer: true, secret: null });
+  const spectator = room.open(room.addBrowser(), { observer: true, secret: null });
   await room.run(5_000);
   await give('wipe 3');
   third.tab.close();
-  replaceNotices(watcher, [{ sid: 3, number: Number.MAX_SAFE_INTEGER, isWiped: false }]);
+  replaceNotices(spectator, [{ sid: 3, number: Number.MAX_SAFE_INTEGER, isWiped: false }]);
   await room.run(1_000);
   expect((await give('wipe 2')).answer).toContain(REFUSAL);
 });

@@ -4,16 +4,16 @@ import { scene } from '../scene.ts';
 
 async function openTwoTabs() {
   const { room, a, open, serve } = scene(3);
-  const [watcher, closing] = [await open(a), await open(a)];
-  await serve(watcher, closing);
-  return { room, watcher, closing };
+  const [staying, closing] = [await open(a), await open(a)];
+  await serve(staying, closing);
+  return { room, staying, closing };
 }
 
 test('a closing tab never seems cut off, even if the goodbye on its link is lost', async () => {
-  const { room, watcher, closing } = await openTwoTabs();
+  const { room, staying, closing } = await openTwoTabs();
   const lost = vi.spyOn(LinkPair.prototype, 'sayGoodbye').mockImplementation(() => {});
   onTestFinished(() => lost.mockRestore());
-  const { events } = watcher.seated.parts;
+  const { events } = staying.seated.parts;
   const before = events.records.length;
   closing.close();
   await room.run(1_000);
@@ -22,8 +22,8 @@ test('a closing tab never seems cut off, even if the goodbye on its link is lost
 });
 
 test('a closing tab signals nothing after its goodbye, which the others would have to answer', async () => {
-  const { room, watcher, closing } = await openTwoTabs();
-  const received = vi.spyOn(watcher.session.roster, 'received');
+  const { room, staying, closing } = await openTwoTabs();
+  const received = vi.spyOn(staying.session.roster, 'received');
   closing.close();
   await room.run(1_000);
   expect(received.mock.calls.map(([{ message }]) => message.type)).toEqual(['goodbye']);

@@ -119,9 +119,9 @@ describe('control of the room', () => {
     await room.clock.run(100);
     const recorded = lastOrder(guest);
     expect(recorded).toContain('stop');
-    const watcher = await seat(room, room.open(new TestBrowser(3), toObserverLink(room.link)));
+    const spectator = await seat(room, room.open(new TestBrowser(3), toObserverLink(room.link)));
     for (const { signalling } of [guest, opener]) {
-      watcher.roster.sendControl(signalling.tab, recorded);
+      spectator.roster.sendControl(signalling.tab, recorded);
     }
     await room.clock.run(100);
     expect(guest.carriedOut).toEqual(['stop 2']);

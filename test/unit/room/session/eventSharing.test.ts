@@ -10,7 +10,7 @@ import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
 /** Pages that share their events over links. The test can fill or cut those links. */
 class Pages {
   readonly pages: Page[] = [];
-  readonly watchers = new Set<number>();
+  readonly spectators = new Set<number>();
   nowMs = 0;
 
   add(number: number, parts: Partial<SharingParts> = {}): Page {
@@ -56,7 +56,7 @@ class Page {
         sendEvents: (to, text) => pages.deliver(this, to, text),
         closeEvents: (from) => this.closed.push(from),
       },
-      isWatcher: (seat) => pages.watchers.has(seat),
+      isSpectator: (seat) => pages.spectators.has(seat),
       watch: (topics, perSecondCount) => {
         this.watched = topics;
         this.perSecondCount = perSecondCount;
@@ -372,7 +372,7 @@ describe('a watch-only guest', () => {
 
   function openRoom() {
     const pages = new Pages();
-    pages.watchers.add(GUEST).add(OTHER);
+    pages.spectators.add(GUEST).add(OTHER);
     return { pages, voter: pages.add(1) };
   }
 
@@ -405,7 +405,7 @@ describe('a watch-only guest', () => {
   it('that comes later gets all stored events', () => {
     const { pages, voter } = openRoom();
     voter.happens(voteTo(OTHER), dropped);
-    pages.watchers.delete(OTHER);
+    pages.spectators.delete(OTHER);
     voter.happens(voteTo(OTHER));
     const guest = pages.add(GUEST);
     guest.sharing.linkUp(voter.tab, voter.sid);
@@ -413,7 +413,7 @@ describe('a watch-only guest', () => {
   });
 
   it.each([
-    ['while it shows the other guests', ({ sharing }: Page) => sharing.showWatchers(true)],
+    ['while it shows the other guests', ({ sharing }: Page) => sharing.showSpectators(true)],
     ['if it records a film', ({ sharing }: Page) => sharing.watchAlways(['packet'])],
   ])('gets everything at once %s', (_when, change) => {
     const { pages, voter } = openRoom();

@@ -269,9 +269,9 @@ describe('the choice of a server for a new client', () => {
   });
 
   it('falls on a watch-only guest’s server last, even after servers that the client has lost', () => {
-    const watcher: FoundServer = { ...server(4, 0), isWatcher: true };
-    expect(picks([watcher, server(1, 200)], ['1'])).toEqual(new Set([1]));
-    expect(picks([watcher, server(1, 300)])).toEqual(new Set([4]));
+    const spectator: FoundServer = { ...server(4, 0), isSpectator: true };
+    expect(picks([spectator, server(1, 200)], ['1'])).toEqual(new Set([1]));
+    expect(picks([spectator, server(1, 300)])).toEqual(new Set([4]));
   });
 
   it('avoids a server that the client lost before, unless it is the only one', () => {

@@ -11,7 +11,7 @@ import { buildSnapshot } from '../../../../src/events/model/snapshot/clusterSnap
 import type { PageSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
 import { findSlowMotionStep } from '../../../../src/events/model/snapshot/slowMotionStep.ts';
 import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
-import { addWatchers } from '../../../../src/ui/views/cluster/faults.ts';
+import { addSpectators } from '../../../../src/ui/views/cluster/faults.ts';
 import { drawnRoomLinks } from '../../../../src/ui/views/cluster/roomLinks.ts';
 import { layOutRoom, listCardServers } from '../../../../src/ui/views/cluster/roomLayout.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
@@ -43,7 +43,7 @@ function draw(snapshot: PageSnapshot) {
   const layouts = AREAS.map((area) =>
     layOutRoom(
       { ...input, area },
-      servers.some(({ isWatcher }) => isWatcher),
+      servers.some(({ isSpectator }) => isSpectator),
     ),
   );
   return {
@@ -71,7 +71,7 @@ function readMarks({ timeline, tab }: SimPage) {
 }
 
 /** Returns what the host sees. */
-async function giveTalk(watcherCount: number) {
+async function giveTalk(spectatorCount: number) {
   const room = await openRoom({ frameMs: 16 });
   const host = room.page(1);
   const story = recordStory(host);
@@ -89,12 +89,12 @@ async function giveTalk(watcherCount: number) {
   };
   const guests = [];
   for (let index = 0; index < 8; index++) {
-    if (index < watcherCount) guests.push(room.openWatcher());
+    if (index < spectatorCount) guests.push(room.openSpectator());
     await lookAfter(700);
   }
   await lookAfter(6_000);
-  expect(host.screen.snapshot.servers.filter(({ isWatcher }) => isWatcher)).toHaveLength(
-    watcherCount,
+  expect(host.screen.snapshot.servers.filter(({ isSpectator }) => isSpectator)).toHaveLength(
+    spectatorCount,
   );
   const [leaves, stalls, dropsOut, leavesDuringVote] = guests;
   leaves?.close();
@@ -122,7 +122,7 @@ async function giveTalk(watcherCount: number) {
   return { moments, replay, texts };
 }
 
-test('eight watchers who come, stall and go change nothing in the host’s talk', async () => {
+test('eight spectators who come, stall and go change nothing in the host’s talk', async () => {
   const alone = await giveTalk(0);
   expect(alone.texts).toContain('Server 1 now votes for server 3.');
   expect(await giveTalk(8)).toEqual(alone);
@@ -130,7 +130,7 @@ test('eight watchers who come, stall and go change nothing in the host’s talk'
 
 test('a slowed failover and rejoin look the same when paused, and when rewound after slow motion has ended', async () => {
   const room = await openRoom();
-  const guest = room.openWatcher();
+  const guest = room.openSpectator();
   await room.room.run(8_000);
   const pages = [room.page(1), room.page(3), new SimPage(guest)];
   await room.room.run(1_000);
@@ -183,7 +183,7 @@ test('after forty visits, Why? still compares the candidates, and a write is sti
   const { caption } = room.page(1).read();
   expect(caption.comparison?.candidates).toHaveLength(2);
   for (let count = 0; count < 40; count++) {
-    const guest = room.openWatcher();
+    const guest = room.openSpectator();
     expect(await room.room.until(() => guest.isServing, 10_000)).toBe(true);
     void new ZooKeeper(guest.seated.clientWorld, { addresses: [`tab-${guest.sid}`] });
     await room.room.run(200);
@@ -195,14 +195,14 @@ test('after forty visits, Why? still compares the candidates, and a write is sti
   expect(room.page(1).read().headline).toContain('/later');
 });
 
-test('a watcher’s own tab tells what happens to it, and the host sees only the fault that it gives it', async () => {
+test('a spectator’s own tab tells what happens to it, and the host sees only the fault that it gives it', async () => {
   const room = await openRoom({ isSlow: false });
-  const [guest] = [room.openWatcher(), await room.room.run(3_000), room.openWatcher()];
+  const [guest] = [room.openSpectator(), await room.room.run(3_000), room.openSpectator()];
   await room.room.run(3_000);
   const [own, host] = [new SimPage(guest), room.page(1)];
   const marks = readMarks(host);
   for (const page of [own, host])
-    expect(page.read().snapshot.servers.map(({ isWatcher }) => isWatcher)).toEqual([
+    expect(page.read().snapshot.servers.map(({ isSpectator }) => isSpectator)).toEqual([
       false,
       false,
       false,
@@ -211,7 +211,7 @@ test('a watcher’s own tab tells what happens to it, and the host sees only the
     ]);
   expect(own.screen.rows.map(({ sid }) => sid)).toEqual([1, 2, 3, guest.sid]);
   expect(
-    addWatchers([[2], [1, 3]], host.screen.snapshot.servers).map(({ length }) => length),
+    addSpectators([[2], [1, 3]], host.screen.snapshot.servers).map(({ length }) => length),
   ).toEqual([1, 4]);
   room.room.network.setConnection(guest.browser, 'offline');
   await room.room.run(15_000);
@@ -241,7 +241,7 @@ test('three observers that may vote keep their cards, and remove no line between
   ]);
 });
 
-test('a room without rights has no watchers', async () => {
+test('a room without rights has no spectators', async () => {
   const room = new SimRoom(1, 1, 'handMade');
   const browser = room.addBrowser();
   for (const observer of [false, true]) {
@@ -249,24 +249,24 @@ test('a room without rights has no watchers', async () => {
     await room.run(6_000);
   }
   for (const { seated } of room.tabs)
-    expect(seated.members().map(({ isWatcher }) => isWatcher)).toEqual([undefined, undefined]);
+    expect(seated.members().map(({ isSpectator }) => isSpectator)).toEqual([undefined, undefined]);
 });
 
-/** Returns what a watcher sees while another one comes, writes, follows a failover and leaves. */
-async function watchClassmate(showsWatchers: boolean) {
+/** Returns what a spectator sees while another one comes, writes, follows a failover and leaves. */
+async function watchClassmate(showsSpectators: boolean) {
   const room = await openRoom({ isSlow: false, frameMs: 100 });
   void room.page(1).tab.seated.control.setViewersCannotEdit(false);
-  const own = room.openWatcher();
+  const own = room.openSpectator();
   await room.room.run(3_000);
   const page = new SimPage(own, true, 100, ['packet', 'txn']);
-  own.seated.eventSharing.showWatchers(showsWatchers);
+  own.seated.eventSharing.showSpectators(showsSpectators);
   const moments: unknown[] = [];
   const lookAfter = async (durationMs: number) => {
     await room.room.run(durationMs);
     const { snapshot, cards, rows } = page.read();
     moments.push({ ...draw(snapshot), cards, rows: rows.map(({ name }) => name) });
   };
-  const other = room.openWatcher();
+  const other = room.openSpectator();
   await lookAfter(3_000);
   void other.write('classmate');
   await lookAfter(2_000);
@@ -289,7 +289,7 @@ async function watchClassmate(showsWatchers: boolean) {
   return { moments, replays, events: events.map(({ text }) => text) };
 }
 
-test('a watcher’s page tells the same story without the messages of the other watchers', async () => {
+test('a spectator’s page tells the same story without the messages of the other spectators', async () => {
   const complete = await watchClassmate(true);
   expect(complete.events.join()).toMatch(/came to watch.*\/classmate.*left/);
   expect(await watchClassmate(false)).toEqual(complete);

@@ -107,11 +107,11 @@ test('a reopened tab has an older tab’s rows, replays, marks and messages, als
 
 test('nothing is called missing of a guest that watched before it joined as a server', async () => {
   const room = await open();
-  const watcher = room.openWatcher();
+  const spectator = room.openSpectator();
   await room.room.run(3_000);
-  watcher.close();
+  spectator.close();
   await room.room.run(1_000);
-  room.room.open(watcher.browser, { observer: true }, { lastSid: 4 });
+  room.room.open(spectator.browser, { observer: true }, { lastSid: 4 });
   await room.room.run(3_000);
   await replace(room, 3);
   expect(readViews(room, 3).caveats).toEqual([null, []]);
@@ -565,7 +565,7 @@ test('32 guests who arrive at once after a long history all serve and inherit it
   await writeSlowly(room, 500);
   const electionCount = room.history.list('established').length;
   const { parts } = tap(room);
-  const guests = Array.from({ length: 32 }, () => room.openWatcher());
+  const guests = Array.from({ length: 32 }, () => room.openSpectator());
   expect(await room.room.until(() => guests.every(({ isServing }) => isServing), 10_000)).toBe(
     true,
   );

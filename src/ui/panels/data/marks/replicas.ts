@@ -25,10 +25,10 @@ export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
   if (!snapshot.room.isCurrent) return [];
   const { logs } = snapshot.txnLogs;
   return snapshot.servers.flatMap((server) => {
-    const { sid, isLastKnown, isSelf, isWatcher, standing } = server;
+    const { sid, isLastKnown, isSelf, isSpectator, standing } = server;
     const log = logs.get(sid);
     const isVoter = snapshot.membership.isVoter(sid);
-    const isObserver = standing === 'observer' && (isSelf || !isWatcher);
+    const isObserver = standing === 'observer' && (isSelf || !isSpectator);
     if (log === undefined || !(isVoter || isObserver)) return [];
     const { hasUpTo, lacksAfter } = log;
     const isHeard = isUp(server) && !isLastKnown;

@@ -300,7 +300,7 @@ async function watchingPage(): Promise<WatchingPage> {
     sid: result.seat.sid,
     clock: nodeClock,
     links: session.links,
-    isWatcher: () => false,
+    isSpectator: () => false,
     watch: () => {},
   });
   control = new RoomControl(link, {

@@ -47,8 +47,9 @@ describe('an order to reconfigure', () => {
     ]);
     const order = first.controlHeard.findLast((text) => text.includes('"order"')) ?? '';
     expect(order).toContain('reconfig');
-    const watcher = await join(room, WATCH_ONLY);
-    for (const { signalling } of [first, third]) watcher.roster.sendControl(signalling.tab, order);
+    const spectator = await join(room, WATCH_ONLY);
+    for (const { signalling } of [first, third])
+      spectator.roster.sendControl(signalling.tab, order);
     await room.clock.run(200);
     expect([first.reconfigs.length, third.reconfigs.length]).toEqual([1, 0]);
   });
@@ -125,8 +126,8 @@ describe('the new voters', () => {
 
   it('are not believed from a tab that may not vote', async () => {
     const { room, first } = await threeServers();
-    const watcher = await join(room, WATCH_ONLY);
-    watcher.roster.voters.learn(REPLACED);
+    const spectator = await join(room, WATCH_ONLY);
+    spectator.roster.voters.learn(REPLACED);
     await room.clock.run(200);
     expect(first.roster.holderOf(4)?.state.membership).toEqual(REPLACED);
     expect([first.roster.voters.sids, first.roster.voters.isDynamic]).toEqual([[1, 2, 3], false]);
@@ -135,9 +136,9 @@ describe('the new voters', () => {
   it('keep a watch-only link out of a promoted seat', async () => {
     const { room, first } = await threeServers();
     first.roster.voters.learn(REPLACED);
-    const watcher = await join(room, WATCH_ONLY);
-    expect(watcher.sid).toBe(5);
-    watcher.roster.setSeat({ kind: 'holding', sid: 4, diskId: 'd'.repeat(32), generation: 1 });
+    const spectator = await join(room, WATCH_ONLY);
+    expect(spectator.sid).toBe(5);
+    spectator.roster.setSeat({ kind: 'holding', sid: 4, diskId: 'd'.repeat(32), generation: 1 });
     await room.clock.run(100);
     expect(first.roster.holderOf(4)).toBeNull();
   });

@@ -56,8 +56,8 @@ const tabWith = (right: RoomRight, hasBareAddress = false) => ({ right, hasBareA
 
 it('it is replaced only with an observer of this browser that is in sync, preferably this tab', () => {
   const syncing = { ...observer, serving: false };
-  const watcher = { ...observer, mayVote: false };
-  const others = [{ ...observer, ...guest }, syncing, watcher];
+  const spectator = { ...observer, mayVote: false };
+  const others = [{ ...observer, ...guest }, syncing, spectator];
   expect(offered(self, leader, gone, ...others)).toEqual(['remove 3']);
   expect(offered(self, leader, gone, ...others, observer)).toEqual(['replace 3 7']);
   expect(offered(own, leader, gone, observer, { ...observer, ...self })).toEqual(['replace 3 5']);

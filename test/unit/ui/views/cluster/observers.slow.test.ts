@@ -56,7 +56,7 @@ describe.each(SCREENS)('on $name', (screen) => {
           voters,
           self: count % 2 === 0 ? observers.at(-1) : 1,
           wantsBallots: count % 3 === 0,
-          hasWatchers: true,
+          hasSpectators: true,
         };
         const alone = layOutOn(screen, { ...options, observers: [] });
         const layout = layOutOn(screen, { ...options, observers });
@@ -67,7 +67,7 @@ describe.each(SCREENS)('on $name', (screen) => {
             .map(({ sid }) => sid)
             .sort((a, b) => a - b),
         ).toEqual(observers);
-        const boxes = [...layout.servers, layout.watchers ?? expect.fail()];
+        const boxes = [...layout.servers, layout.spectators ?? expect.fail()];
         expect(
           pairsOf(boxes).filter((pair) => overlaps(...pair)),
           name,
@@ -91,7 +91,7 @@ describe.each(SCREENS)('on $name', (screen) => {
           ).toContain(options.self);
         if (count <= 2 && voterCount <= 5)
           expect(
-            listCards(layOutOn(screen, { ...options, observers, hasWatchers: false })),
+            listCards(layOutOn(screen, { ...options, observers, hasSpectators: false })),
             name,
           ).toHaveLength(count);
       }
@@ -108,7 +108,7 @@ describe.each(SCREENS)('on $name', (screen) => {
   it('the first watch-only guest moves no observer', () => {
     for (const count of [1, 2, 9]) {
       const room = { voters: range(3), observers: range(count, 4) };
-      expect(layOutOn(screen, { ...room, hasWatchers: true }).servers).toEqual(
+      expect(layOutOn(screen, { ...room, hasSpectators: true }).servers).toEqual(
         layOutOn(screen, room).servers,
       );
     }

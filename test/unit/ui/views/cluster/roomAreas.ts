@@ -32,7 +32,7 @@ export interface Room {
   readonly observers: readonly number[];
   readonly self?: number | undefined;
   readonly wantsBallots?: boolean;
-  readonly hasWatchers?: boolean;
+  readonly hasSpectators?: boolean;
   readonly corner?: { width: number; height: number };
 }
 
@@ -50,6 +50,6 @@ export const layOutOn = (screen: (typeof SCREENS)[number], room: Room, kept?: Ke
       corner: { width: 0, height: 0 },
       ...room,
     },
-    room.hasWatchers ?? false,
+    room.hasSpectators ?? false,
     kept,
   );

@@ -80,7 +80,7 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
   function roomLayoutOf(
     voterCount: number,
     observerCount: number,
-    hasWatchers: boolean,
+    hasSpectators: boolean,
     { wantsBallots = true, workerCount = 0 } = {},
   ) {
     const sids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
@@ -98,12 +98,12 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
           .map((server) => ({ ...worker, id: `${server}`, server })),
         corner: { width: 0, height: 0 },
       },
-      hasWatchers,
+      hasSpectators,
     );
   }
 
   it.each([1, 3, 4, 5, 7])(
-    'the watchers’ button neither moves nor covers any of %i voters or their workers',
+    'the spectators’ button neither moves nor covers any of %i voters or their workers',
     (count) => {
       for (const wantsBallots of [false, true]) {
         const options = { wantsBallots, workerCount: 3 };
@@ -112,11 +112,11 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
           servers,
           scale,
           clients,
-          watchers = expect.fail(),
+          spectators = expect.fail(),
         } = roomLayoutOf(count, 0, true, options);
         expect([servers, scale]).toEqual([alone.servers, alone.scale]);
         expect(
-          [...servers, ...clients.boxes.values()].filter((box) => overlaps(box, watchers)),
+          [...servers, ...clients.boxes.values()].filter((box) => overlaps(box, spectators)),
         ).toEqual([]);
         if (count === 3) expect(clients.boxes.size).toBe(3);
       }
@@ -132,7 +132,7 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
     expect(layout.servers).toHaveLength(3 + count);
     expect(layout.servers).toEqual(roomLayoutOf(3, count, false).servers);
     expect(
-      pairsOf([...layout.servers, layout.watchers ?? expect.fail()]).filter((pair) =>
+      pairsOf([...layout.servers, layout.spectators ?? expect.fail()]).filter((pair) =>
         overlaps(...pair),
       ),
     ).toEqual([]);

@@ -12,7 +12,7 @@ import { FakeStage } from './harness/fakeStage.ts';
 import { show } from './harness/shown.svelte.ts';
 import { electionOfThree } from './harness/simulated.ts';
 
-const WATCHER = 4;
+const SPECTATOR = 4;
 const OBSERVER = 5;
 
 async function openRoom(): Promise<FakeStage> {
@@ -21,7 +21,7 @@ async function openRoom(): Promise<FakeStage> {
   const event = {
     topic: 'room',
     type: 'seat',
-    peer: sid(WATCHER),
+    peer: sid(SPECTATOR),
     seat: { ...seat, isWatcher: true },
   } as const;
   await fake.addEvents([
@@ -49,8 +49,8 @@ const applied = (txnType: number): ProbeEvent => ({
 });
 
 test.each([
-  ['from a watcher waits for the next second', WATCHER, serving, false],
-  ['about a watcher waits for the next second', 3, dropped(WATCHER), false],
+  ['from a spectator waits for the next second', SPECTATOR, serving, false],
+  ['about a spectator waits for the next second', 3, dropped(SPECTATOR), false],
   ['of a new session waits for the next second', 3, applied(OpCode.createSession), false],
   ['of a session’s end is drawn at once', 3, applied(OpCode.closeSession), true],
   ['of a write is drawn at once', 3, applied(OpCode.setData), true],
@@ -67,10 +67,10 @@ test.each([
   await expect.poll(() => cluster.version, { timeout: 5_000 }).toBeGreaterThan(version);
 });
 
-test('Show all asks for the messages of the other watchers', async () => {
+test('Show all asks for the messages of the other spectators', async () => {
   const fake = await openRoom();
   show(MessagesPanel, { cluster: fake.cluster });
-  expect(fake.showsWatchers).toBe(false);
+  expect(fake.showsSpectators).toBe(false);
   await page.getByRole('button', { name: 'Show all' }).click();
-  await expect.poll(() => fake.showsWatchers).toBe(true);
+  await expect.poll(() => fake.showsSpectators).toBe(true);
 });

@@ -35,7 +35,7 @@ const pauseAt = (page: Page, headline: string) =>
     return true;
   }, headline);
 
-test('three watchers move no card, and a paused election keeps its picture @demanding', async ({
+test('three spectators move no card, and a paused election keeps its picture @demanding', async ({
   browser,
   context,
   appUrl,

@@ -1,23 +1,23 @@
-<!-- The one button that all watchers share in the diagram, with a dot for each. Its size does not depend on their number. -->
+<!-- The one button that all spectators share in the diagram, with a dot for each. Its size does not depend on their number. -->
 <script lang="ts">
   import type { DiagramServer } from './diagram.svelte.ts';
   import { type Box, boxStyle } from './geometry.ts';
   import { ROLES } from '../../base/design/roles.ts';
 
   interface Props {
-    watchers: readonly DiagramServer[];
+    spectators: readonly DiagramServer[];
     box: Box;
     hasFault: (sid: number) => boolean;
     onclick: () => void;
   }
 
-  const { watchers, box, hasFault, onclick }: Props = $props();
+  const { spectators, box, hasFault, onclick }: Props = $props();
 </script>
 
 <li style={boxStyle(box)}>
   <button aria-haspopup="dialog" {onclick} data-testid="watchers">
-    <span class="dots" style:--count={watchers.length} aria-hidden="true">
-      {#each watchers as { server, status } (server.sid)}
+    <span class="dots" style:--count={spectators.length} aria-hidden="true">
+      {#each spectators as { server, status } (server.sid)}
         <span
           class={{ serving: server.serving, self: server.isSelf, faulty: hasFault(server.sid) }}
           data-testid="member"
@@ -33,7 +33,7 @@
         </span>
       {/each}
     </span>
-    {watchers.length} watching
+    {spectators.length} watching
   </button>
 </li>
 

@@ -1,4 +1,4 @@
-<!-- Lists the watchers of a room, each with its state and its menu. -->
+<!-- Lists the spectators of a room, each with its state and its menu. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { ServerView } from '../../../events/model/index.ts';
@@ -7,24 +7,24 @@
   import type { DiagramServer } from './diagram.svelte.ts';
 
   interface Props {
-    watchers: readonly DiagramServer[];
-    actions: Snippet<[watcher: DiagramServer]>;
+    spectators: readonly DiagramServer[];
+    actions: Snippet<[spectator: DiagramServer]>;
     tagOf: (server: ServerView) => string | null;
     onselect: (sid: number) => void;
     onclose: () => void;
   }
 
-  const { watchers, actions, tagOf, onselect, onclose }: Props = $props();
+  const { spectators, actions, tagOf, onselect, onclose }: Props = $props();
 </script>
 
-<Dialog title="{watchers.length} watching" {onclose} testid="watcher-list">
+<Dialog title="{spectators.length} watching" {onclose} testid="watcher-list">
   <p class="muted">
     Each guest with a watch-only link runs an observer. It gets every committed write, but does not
     vote or count towards the quorum.
   </p>
   <ul>
-    {#each watchers as watcher (watcher.server.sid)}
-      {const { server, status } = $derived(watcher)}
+    {#each spectators as spectator (spectator.server.sid)}
+      {const { server, status } = $derived(spectator)}
       {const tag = $derived(server.isSelf ? 'this tab' : tagOf(server))}
       <li class="row" data-testid="watcher" data-sid={server.sid}>
         <button class="link" aria-haspopup="dialog" onclick={() => onselect(server.sid)}>
@@ -41,7 +41,7 @@
         <span class={['grow small', status.fault === null ? 'muted' : 'error']}>
           {status.fault ?? (status.zxid === undefined ? status.line : '')}
         </span>
-        {@render actions(watcher)}
+        {@render actions(spectator)}
       </li>
     {/each}
   </ul>
