@@ -164,7 +164,7 @@ module.exports = {
           '^src/ui/views/headline/[^/]+\\.ts$',
           '^src/ui/views/cluster/(peerLinks|roomLinks|strands)\\.ts$',
           '^src/ui/views/cluster/(ServerCard|Strands)\\.svelte$',
-          '^src/ui/panels/(guide/hintSteps|demo/(story|suggestions))\\.ts$',
+          '^src/ui/panels/(guide/hintSteps|demo/(demoHeadline|suggestions))\\.ts$',
           '^src/ui/pages/room/(ownServer\\.ts|roleIcon\\.ts|OwnServer\\.svelte)$',
         ],
       },

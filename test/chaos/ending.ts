@@ -78,10 +78,10 @@ async function readRegister(
   const task = { kind: 'register', path, input: { kind: 'read' }, synced: true } as const;
   const call = history.called(task, `end in ${tab.name}`, nowMs());
   try {
-    const told = await tab.ask(perform, task);
-    if (told === null) history.withdrawn(call);
-    else history.returned(call, told, nowMs());
-    return told !== null;
+    const reply = await tab.ask(perform, task);
+    if (reply === null) history.withdrawn(call);
+    else history.returned(call, reply, nowMs());
+    return reply !== null;
   } catch (error) {
     history.returned(call, null, nowMs());
     throw error;
@@ -111,10 +111,10 @@ export async function compare(tabs: ChaosTabs, history: History): Promise<readon
     () => wrong,
   );
   const sights = await Promise.all(all.map(look));
-  const told = sights.flatMap(({ problems }, index) =>
+  const reply = sights.flatMap(({ problems }, index) =>
     problems.map((problem) => `${all[index]?.name}: ${problem}`),
   );
-  return [...told, ...trees];
+  return [...reply, ...trees];
 }
 
 const NOT_THERE: SessionStatus = {

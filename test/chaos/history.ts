@@ -20,7 +20,7 @@ export interface Call {
 
 interface Entry extends Call {
   /** Null if no reply arrived. */
-  told: TaskReply | null;
+  reply: TaskReply | null;
   returnedAtMs: number | null;
 }
 
@@ -107,35 +107,35 @@ export class History {
   }
 
   /** Records the reply, or null if none will come. */
-  returned(call: Call, told: TaskReply | null, atMs: number): void {
+  returned(call: Call, reply: TaskReply | null, atMs: number): void {
     this.#open.delete(call);
-    this.#entries.push({ ...call, told, returnedAtMs: told === null ? null : atMs });
+    this.#entries.push({ ...call, reply, returnedAtMs: reply === null ? null : atMs });
     const returnedAt = this.#position++;
     const { task } = call;
-    if (task.kind === 'register') this.#noteRegister(call, task, told, returnedAt);
-    if (told === null) {
+    if (task.kind === 'register') this.#noteRegister(call, task, reply, returnedAt);
+    if (reply === null) {
       this.counts.unheard++;
       return;
     }
-    this.#noteEpoch(told);
-    this.#checkSession(call, told, returnedAt);
-    if (told.lateWatch !== null) this.violations.push(told.lateWatch);
-    if (!told.outcome.ok) {
+    this.#noteEpoch(reply);
+    this.#checkSession(call, reply, returnedAt);
+    if (reply.lateWatch !== null) this.violations.push(reply.lateWatch);
+    if (!reply.outcome.ok) {
       this.counts.refused++;
       if (task.kind === 'kept') {
         this.violations.push(
-          `${task.path}, a name never used before, was refused: ${told.outcome.error}`,
+          `${task.path}, a name never used before, was refused: ${reply.outcome.error}`,
         );
       }
       return;
     }
     if (isRead(task)) this.counts.reads++;
     else this.#noteAcknowledged(atMs);
-    const { path, value } = told.outcome;
+    const { path, value } = reply.outcome;
     if (task.kind === 'kept') this.#kept.set(path, value);
-    else if (task.kind === 'ephemeral') this.#ephemerals.set(path, told.session);
+    else if (task.kind === 'ephemeral') this.#ephemerals.set(path, reply.session);
     else if (task.kind === 'sequence') this.#noteSequence(call, path, returnedAt);
-    else if (task.kind === 'look') this.#checkEphemeral(path, value, told.session);
+    else if (task.kind === 'look') this.#checkEphemeral(path, value, reply.session);
   }
 
   /** Removes a request that was never sent. */
@@ -159,7 +159,7 @@ export class History {
   describe(matches: (entry: { path: string; atMs: number }) => boolean): readonly string[] {
     const open = [...this.#open].map((call): Entry => ({
       ...call,
-      told: null,
+      reply: null,
       returnedAtMs: null,
     }));
     return [...this.#entries, ...open]
@@ -168,10 +168,10 @@ export class History {
       .map(describeEntry);
   }
 
-  #noteRegister(call: Call, task: RegisterTask, told: TaskReply | null, returnedAt: number): void {
+  #noteRegister(call: Call, task: RegisterTask, reply: TaskReply | null, returnedAt: number): void {
     if (task.input.kind === 'read') {
-      if (told === null || !task.synced) return;
-      if (told.epoch < call.knownEpoch) {
+      if (reply === null || !task.synced) return;
+      if (reply.epoch < call.knownEpoch) {
         // As in ZooKeeper, a deposed leader that has not noticed yet answers a sync by itself.
         this.counts.deposedReads++;
         return;
@@ -181,7 +181,7 @@ export class History {
     this.#registers.set(task.path, operations);
     operations.push({
       input: task.input,
-      output: told === null ? null : outputOf(task.input, told),
+      output: reply === null ? null : outputOf(task.input, reply),
       calledAt: call.calledAt,
       returnedAt,
     });
@@ -198,9 +198,9 @@ export class History {
     this.#newestEpoch = Math.max(this.#newestEpoch, epoch, epochAfter, shown);
   }
 
-  #checkSession(call: Call, told: TaskReply, returnedAt: number): void {
-    const { session, mzxid } = told;
-    this.#checkForward(this.#shown, session, call, BigInt(`0x${told.lastZxid}`), returnedAt);
+  #checkSession(call: Call, reply: TaskReply, returnedAt: number): void {
+    const { session, mzxid } = reply;
+    this.#checkForward(this.#shown, session, call, BigInt(`0x${reply.lastZxid}`), returnedAt);
     if (mzxid === null) return;
     const node = `${session} ${call.task.path}`;
     this.#checkForward(this.#shownNodes, node, call, BigInt(`0x${mzxid}`), returnedAt);
@@ -259,14 +259,14 @@ function outputOf(input: NodeInput, { outcome }: TaskReply): NodeOperation['outp
   return { ok: true, version: outcome.version, value };
 }
 
-function describeEntry({ task, by, atMs, told, returnedAtMs }: Entry): string {
+function describeEntry({ task, by, atMs, reply, returnedAtMs }: Entry): string {
   const what =
     task.kind === 'register'
       ? `${task.synced ? 'synced ' : ''}${JSON.stringify(task.input)}`
       : task.kind;
   const answer =
-    told === null || returnedAtMs === null
+    reply === null || returnedAtMs === null
       ? 'nobody heard'
-      : `${JSON.stringify(told.outcome)} at ${returnedAtMs.toFixed(0)} ms, zxid 0x${told.lastZxid}, node 0x${told.mzxid}, session 0x${told.session}, epoch ${told.epoch}`;
+      : `${JSON.stringify(reply.outcome)} at ${returnedAtMs.toFixed(0)} ms, zxid 0x${reply.lastZxid}, node 0x${reply.mzxid}, session 0x${reply.session}, epoch ${reply.epoch}`;
   return `${atMs.toFixed(0)} ms ${by}: ${what} ${task.path}: ${answer}`;
 }

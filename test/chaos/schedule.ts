@@ -43,7 +43,7 @@ export interface Fault {
   readonly chance: number;
   readonly lastsMs: number;
   /** Whether the fault waits, up to a timeout, until clients can write again. */
-  readonly patient: boolean;
+  readonly waitsForWrites: boolean;
 }
 
 /** How often each kind occurs before the deck is reshuffled. */
@@ -72,7 +72,7 @@ const LONG_PROBABILITY = 0.15;
  * If no fault waited, a slow machine would never recover between faults and no writes would
  * succeed.
  */
-const PATIENT_PROBABILITY = 0.7;
+const WAIT_PROBABILITY = 0.7;
 
 /** The same seed gives the same schedule. Every fault ends within `durationMs`. */
 export function generateSchedule(seed: number, durationMs: number): readonly Fault[] {
@@ -92,7 +92,7 @@ export function generateSchedule(seed: number, durationMs: number): readonly Fau
       aim,
       chance: random.fraction(),
       lastsMs: Math.round(lastsMs),
-      patient: random.chance(PATIENT_PROBABILITY),
+      waitsForWrites: random.chance(WAIT_PROBABILITY),
     });
     atMs += random.between(...GAP_MS);
   }

@@ -61,7 +61,7 @@ export function holdWrites(holdMs: number): void {
   function held(beginNow: () => IDBTransaction): unknown {
     let real: IDBTransaction | null = null;
     const waiting: ((transaction: IDBTransaction) => void)[] = [];
-    const told = {
+    const reported = {
       error: null as unknown,
       oncomplete: null as (() => void) | null,
       onabort: null as (() => void) | null,
@@ -77,19 +77,19 @@ export function holdWrites(holdMs: number): void {
       try {
         real = beginNow();
       } catch (error) {
-        told.error = error;
-        told.onabort?.();
+        reported.error = error;
+        reported.onabort?.();
         return;
       }
       const transaction = real;
-      transaction.oncomplete = () => told.oncomplete?.();
+      transaction.oncomplete = () => reported.oncomplete?.();
       transaction.onabort = () => {
-        told.error = transaction.error;
-        told.onabort?.();
+        reported.error = transaction.error;
+        reported.onabort?.();
       };
       for (const call of waiting) call(transaction);
     }, holdMs);
-    return told;
+    return reported;
 
     function soon(call: (transaction: IDBTransaction) => void): void {
       if (real === null) waiting.push(call);
@@ -98,7 +98,7 @@ export function holdWrites(holdMs: number): void {
 
     function store(name: string): unknown {
       return {
-        transaction: told,
+        transaction: reported,
         get: (key: IDBValidKey) => ask(name, (records) => records.get(key)),
         getAllKeys: (range: IDBKeyRange) => ask(name, (records) => records.getAllKeys(range)),
         delete: (key: IDBValidKey | IDBKeyRange) => ask(name, (records) => records.delete(key)),

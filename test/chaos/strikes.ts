@@ -71,7 +71,7 @@ export class FaultInjector {
       const dueMs = beganMs + planned.atMs + lateMs;
       const ended = (): boolean => isOver() || this.#nowMs() >= endMs;
       await until('the fault is due', Infinity, () => ended() || this.#nowMs() >= dueMs);
-      if (planned.patient && !ended()) {
+      if (planned.waitsForWrites && !ended()) {
         await this.#untilWritable(planned.kind);
         lateMs += this.#nowMs() - dueMs;
       }

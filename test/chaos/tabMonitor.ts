@@ -120,7 +120,7 @@ const GONE: TabStatus = { sid: 0, voters: [], text: 'gone', events: [] };
 
 declare global {
   /** The sequence number of the last event reported from this page. */
-  var chaosToldSequence: number | undefined;
+  var chaosReportedSequence: number | undefined;
 }
 
 /** Runs in the page. */
@@ -140,10 +140,10 @@ function readTabStatus(): TabStatus {
   if (stopped !== null) words.push(stopped);
   const hex = (_key: string, value: unknown): unknown =>
     typeof value === 'bigint' ? `0x${BigInt.asUintN(64, value).toString(16)}` : value;
-  const told = globalThis.chaosToldSequence ?? 0;
-  globalThis.chaosToldSequence = room.events.at(-1)?.sequence ?? told;
+  const reported = globalThis.chaosReportedSequence ?? 0;
+  globalThis.chaosReportedSequence = room.events.at(-1)?.sequence ?? reported;
   const events = room.events
-    .filter(({ sequence }) => sequence > told)
+    .filter(({ sequence }) => sequence > reported)
     .filter(({ event }) => ['room', 'peer', 'election', 'connection'].includes(event.topic))
     .map(({ wallTimeMs, event }) => ({ wallTimeMs, text: JSON.stringify(event, hex) }));
   return { sid, voters: servers, text: words.join(', '), events };

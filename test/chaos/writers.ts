@@ -89,10 +89,10 @@ export class Writers {
     const by = `${name} in ${tab.name}`;
     const call = this.#history.called(task, by, this.#nowMs());
     const answered = tab.ask(perform, task).then(
-      (told) => {
-        if (told === null) this.#history.withdrawn(call);
-        else this.#history.returned(call, told, this.#nowMs());
-        return told !== null;
+      (reply) => {
+        if (reply === null) this.#history.withdrawn(call);
+        else this.#history.returned(call, reply, this.#nowMs());
+        return reply !== null;
       },
       () => {
         this.#unheardCount++;

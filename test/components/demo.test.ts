@@ -106,21 +106,21 @@ test('workers whose tabs were reloaded or are not back are shown as expiring', a
     .element(page.getByTestId('demo-queue'))
     .toMatchTextContent(/Alice.*running out.*Carol.*running out.*Bob.*watches Carol/);
   await expect.element(page.getByTestId('demo-online')).toMatchTextContent('3 online, 2 expiring');
-  expect(state.story).toMatchObject({ detail: 'Bob gets it when that session expires.' });
+  expect(state.headline).toMatchObject({ detail: 'Bob gets it when that session expires.' });
 });
 
 test('a tab that is cut off shows no present holder, and suggests only Heal', async () => {
   const { state } = await openPanel({}, 'control', 1);
   await expect.element(page.getByTestId('demo-queue')).toMatchTextContent('last known holder');
   expect(state.marks).toMatchObject([{ label: 'Alice', hasLock: false, status: 'last known' }]);
-  expect([state.story, state.suggestion]).toEqual([null, HEAL]);
+  expect([state.headline, state.suggestion]).toEqual([null, HEAL]);
 });
 
 test('while a partition cuts the holder off, the headline says what the others wait for', async () => {
   const { live, state, status } = await openPanel({ home: 2, server: 2 }, 'control', 2);
   await enter(live.client(), 'Bob', 'lock', status);
   await expect
-    .poll(() => state.story)
+    .poll(() => state.headline)
     .toEqual({
       title: 'Alice is cut off, but still holds the lock.',
       detail: 'Bob gets it when that session expires.',
@@ -130,10 +130,10 @@ test('while a partition cuts the holder off, the headline says what the others w
 test('a worker stays in the picture while the headline reports its expiry', async () => {
   const { live, state, status } = await openPanel({ home: 3 });
   await enter(live.client(), 'Bob', 'lock', { ...status, home: 2 });
-  await expect.poll(() => state.story?.detail).toContain('Bob gets it');
+  await expect.poll(() => state.headline?.detail).toContain('Bob gets it');
   const path = state.snapshot?.queue[0]?.path ?? expect.fail();
   await live.client().multi([Op.delete(path), Op.delete('/demo/workers/Alice')]);
-  await expect.poll(() => state.story?.title).toContain('Alice’s session expired');
+  await expect.poll(() => state.headline?.title).toContain('Alice’s session expired');
   await expect.poll(() => state.marks).toMatchObject([{ label: 'Alice', status: 'expired' }, {}]);
 });
 
@@ -143,7 +143,7 @@ test('the microphone takes one line, stays out of the headline, and the host can
   await expect.element(line).not.toBeInTheDocument();
   for (const name of ['Otter', 'Fox', 'Wren']) await enter(live.client(), name, 'microphone');
   await expect.element(line).toMatchTextContent(/Otter has the microphone\s*2 waiting/);
-  expect(state.story?.title).toBe('Alice holds the lock, so only Alice does jobs.');
+  expect(state.headline?.title).toBe('Alice holds the lock, so only Alice does jobs.');
   await page.getByRole('button', { name: 'Skip' }).click();
   await expect.element(line).toMatchTextContent(/Fox has the microphone\s*1 waiting/);
 });

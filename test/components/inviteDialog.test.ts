@@ -28,12 +28,12 @@ function invite(
   const parsed = parseRoomLink(shareUrl);
   if (parsed.kind !== 'room') throw new Error(`${shareUrl} is not a room's link`);
   const roomControl = {
-    isDoorClosed: false,
+    isRoomClosed: false,
     viewersCannotEdit,
     isShared: undefined,
     setShared: (): Promise<void> => Promise.resolve(),
-    setDoor: (isOn: boolean): Promise<void> =>
-      Promise.resolve(void (roomControl.isDoorClosed = isOn)),
+    setRoomClosed: (isOn: boolean): Promise<void> =>
+      Promise.resolve(void (roomControl.isRoomClosed = isOn)),
     setViewersCannotEdit: (isOn: boolean): Promise<void> =>
       Promise.resolve(void (roomControl.viewersCannotEdit = isOn)),
   };
@@ -135,7 +135,7 @@ describe.each([
           expect(findPlaces(), name).toEqual(places);
         }
       }
-      expect(control).toMatchObject({ viewersCannotEdit: true, isDoorClosed: false });
+      expect(control).toMatchObject({ viewersCannotEdit: true, isRoomClosed: false });
     },
   );
 });
@@ -206,7 +206,7 @@ test.each([
 });
 
 test('a tab with full control can close the room and open it again', async () => {
-  const setDoor = vi.spyOn(invite(`${LAN}/${ROOM}&control=${SECRET}`), 'setDoor');
+  const setRoomClosed = vi.spyOn(invite(`${LAN}/${ROOM}&control=${SECRET}`), 'setRoomClosed');
   const box = page.getByRole('checkbox', { name: 'Close the room to newcomers' });
   await showMoreOptions();
   await box.click();
@@ -214,7 +214,7 @@ test('a tab with full control can close the room and open it again', async () =>
   await expect.element(page.getByTestId('closed-warning')).toBeVisible();
   await box.click();
   await expect.element(box).not.toBeChecked();
-  expect(setDoor.mock.calls).toEqual([[true], [false]]);
+  expect(setRoomClosed.mock.calls).toEqual([[true], [false]]);
 });
 
 test.each(['http://127.0.0.1:8080', 'http://localhost:8080', 'http://[::1]:8080'])(

@@ -48,14 +48,14 @@ test('a large subtree survives a round trip through a file, and the page stays r
   });
   expect(whileWriting).toBeGreaterThan(2);
   let read: Subtree | null = null;
-  const told: number[] = [];
+  const reported: number[] = [];
   const whileReading = await turnsDuring(async () => {
-    const progress = (count: number): void => void told.push(count);
+    const progress = (count: number): void => void reported.push(count);
     read = await readSubtreeFile(file, { ...unwatched, progress });
   });
   expect(whileReading).toBeGreaterThan(CHILD_COUNT / 1_000);
   expect(read).toEqual(subtree);
-  expect(told.at(-1)).toBe(CHILD_COUNT + 1);
+  expect(reported.at(-1)).toBe(CHILD_COUNT + 1);
 });
 
 test('a file too large to be read is refused at once, with its size and the limit', async () => {

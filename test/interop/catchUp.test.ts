@@ -5,7 +5,7 @@ import { newClient, withClient } from './frame/client.ts';
 import { type MixedEnsemble, mixedEnsemble } from './frame/ensemble.ts';
 import { populateTree } from './frame/populateTree.ts';
 import { expectConsistent } from './frame/finalChecks.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import type { Kind, ServerProcess } from './frame/serverProcess.ts';
 
 /** More than the 500 that a server keeps in memory. */

@@ -6,7 +6,7 @@ import { writeConnectRequest } from '../../src/core/wire/connectRecords.ts';
 import { sessionId, zxid } from '../../src/core/wire/ids.ts';
 import { RawConnection } from './differential/rawConnection.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import type { Kind } from './frame/serverProcess.ts';
 
 const LIMIT = 3;

@@ -20,7 +20,7 @@ import { expectCleanLogs } from './frame/apacheLog.ts';
 import { newClient, withClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
 import { populateTree } from './frame/populateTree.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import type { Kind, ServerProcess } from './frame/serverProcess.ts';
 import { expectTree, treeOf } from './frame/tree.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { newClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import { reservePorts } from './frame/ports.ts';
 import { commandOf, HOST, type Kind } from './frame/serverProcess.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { withClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import { HOST, type Kind, type ServerProcess } from './frame/serverProcess.ts';
 
 async function runAlone(server: ServerProcess, kind: Kind, dataDir: string): Promise<void> {

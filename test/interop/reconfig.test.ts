@@ -10,7 +10,7 @@ import { DEFAULT_VERSION } from './frame/apache.ts';
 import { newClient } from './frame/client.ts';
 import { type MixedEnsemble, mixedEnsemble } from './frame/ensemble.ts';
 import { RecordedLoad } from './frame/load.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import type { Kind, ServerProcess } from './frame/serverProcess.ts';
 import { expectEqualTrees } from './frame/tree.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { newClient, withClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
 import { expectConsistent } from './frame/finalChecks.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import { CreateMode } from '../../src/core/wire/createModes.ts';
 
 const EPHEMERAL = { mode: CreateMode.EPHEMERAL };

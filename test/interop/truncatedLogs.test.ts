@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { withClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
-import { until } from './frame/patience.ts';
+import { until } from './frame/until.ts';
 import type { Kind, ServerProcess } from './frame/serverProcess.ts';
 import { expectTree, treeOf } from './frame/tree.ts';
 

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { jarFolder, KAFKA_POM } from '../../scripts/setup/mavenJars.mjs';
 import { withClient } from '../interop/frame/client.ts';
 import { type MixedEnsemble, mixedEnsemble } from '../interop/frame/ensemble.ts';
-import { until } from '../interop/frame/patience.ts';
+import { until } from '../interop/frame/until.ts';
 import { reservePorts } from '../interop/frame/ports.ts';
 import { HOST } from '../interop/frame/serverProcess.ts';
 

@@ -41,9 +41,9 @@ export function checkDigests(
       progress(from + index);
       timeline.at(part.zxidAt(index) ?? timeline.last);
     }
-    const { tree, lacksBeginning } = timeline.at(timeline.last);
+    const { tree, lacksEarlyTxns } = timeline.at(timeline.last);
     tree.finishReplay();
-    if (lacksBeginning) return { wrongCount: 0, finding: null, isComplete: false };
+    if (lacksEarlyTxns) return { wrongCount: 0, finding: null, isComplete: false };
   }
   const [first] = mismatches;
   return {

@@ -14,13 +14,13 @@ export interface InspectedTreeView extends TreeHistoryView {
   /**
    * True if the first log does not start at the first transaction, so earlier changes are missing.
    */
-  readonly lacksBeginning: boolean;
+  readonly lacksEarlyTxns: boolean;
 }
 
 export class InspectedTree {
   readonly #inspection: Inspection;
   readonly #history: TreeHistory;
-  readonly #floor: Pick<InspectedTreeView, 'base' | 'lacksBeginning'>;
+  readonly #floor: Pick<InspectedTreeView, 'base' | 'lacksEarlyTxns'>;
   /** Subtract this from a directory moment to get the corresponding history moment. */
   readonly #momentOffset: number;
   readonly #last: number;
@@ -32,7 +32,7 @@ export class InspectedTree {
     this.#momentOffset = olderCount;
     this.#last = olderCount + txnCount;
     const base = floor.kind === 'snapshot' ? floor.file : null;
-    this.#floor = { base, lacksBeginning: floor.kind === 'lost' };
+    this.#floor = { base, lacksEarlyTxns: floor.kind === 'lost' };
   }
 
   page(request: TreeViewRequest): InspectedTreeView {
@@ -73,12 +73,12 @@ export class InspectedTree {
     selected,
   }: TreeViewRequest): InspectedTreeView {
     const wanted = this.#inspection.zxidAt(moment - 1);
-    const { zxid, base, lacksBeginning, nodeCount } = this.#inspection.treeAt(wanted);
+    const { zxid, base, lacksEarlyTxns, nodeCount } = this.#inspection.treeAt(wanted);
     return {
       moment,
       zxid,
       base,
-      lacksBeginning,
+      lacksEarlyTxns,
       nodeCount,
       txn: null,
       around: [],

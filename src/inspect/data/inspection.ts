@@ -60,7 +60,7 @@ export interface TxnDetail {
 export interface TreeReport {
   readonly zxid: string;
   readonly base: string | null;
-  readonly lacksBeginning: boolean;
+  readonly lacksEarlyTxns: boolean;
   readonly nodeCount: number;
   readonly digest: string;
 }
@@ -144,11 +144,11 @@ export class Inspection {
   }
 
   treeAt(wanted: string): TreeReport {
-    const { tree, zxid: last, base, lacksBeginning } = this.#timeline.at(zxidFromString(wanted));
+    const { tree, zxid: last, base, lacksEarlyTxns } = this.#timeline.at(zxidFromString(wanted));
     return {
       zxid: zxidToString(last),
       base: base?.name ?? null,
-      lacksBeginning,
+      lacksEarlyTxns,
       nodeCount: countWithoutRoot(tree.nodeCount),
       digest: zxidToString(zxid(tree.treeDigest())),
     };

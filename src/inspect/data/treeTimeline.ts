@@ -28,7 +28,7 @@ export interface ReplayedTree {
   /**
    * True if the first log does not start at the first transaction, so earlier changes are missing.
    */
-  readonly lacksBeginning: boolean;
+  readonly lacksEarlyTxns: boolean;
 }
 
 const NO_ZXID = zxid(0n);
@@ -94,14 +94,14 @@ export class TreeTimeline {
     this.#next = this.#firstAfter(from);
     const loaded = base === null ? null : inspectSnapshot(base.file, this.#mismatched);
     if (loaded?.kind === 'whole') {
-      return { tree: loaded.tree, zxid: from, base: loaded.file, lacksBeginning: false };
+      return { tree: loaded.tree, zxid: from, base: loaded.file, lacksEarlyTxns: false };
     }
     const first = this.#txns.zxidAt(0);
     return {
       tree: new DataTree({ extendedTypesEnabled: true }),
       zxid: NO_ZXID,
       base: null,
-      lacksBeginning: first !== null && first !== FIRST_ZXID,
+      lacksEarlyTxns: first !== null && first !== FIRST_ZXID,
     };
   }
 

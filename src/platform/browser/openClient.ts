@@ -23,7 +23,7 @@ export function openClient(
 ): ZooKeeper {
   const limited = { ...options, maxReplyBytes: MAX_REPLY_BYTES };
   if (right === 'watch') return new ViewerClient(world, limited);
-  return mayDeleteData(right) ? new PageClient(world, limited) : new KeepingClient(world, limited);
+  return mayDeleteData(right) ? new PageClient(world, limited) : new NoDeleteClient(world, limited);
 }
 
 /** The operation is refused, and the message says what this tab's invite link has to do with it. */
@@ -33,7 +33,7 @@ export class InvitePermissionError extends KeeperError {
   }
 }
 
-export const mayDeleteWith = (client: ZooKeeper): boolean => !(client instanceof KeepingClient);
+export const mayDeleteWith = (client: ZooKeeper): boolean => !(client instanceof NoDeleteClient);
 
 /** @throws InvitePermissionError */
 export function checkMayDelete(client: ZooKeeper, path: string): void {
@@ -58,7 +58,7 @@ class PageClient extends ZooKeeper {
   }
 }
 
-class KeepingClient extends PageClient {
+class NoDeleteClient extends PageClient {
   override delete(path: string): Promise<void> {
     return Promise.reject(new InvitePermissionError(path));
   }
@@ -71,7 +71,7 @@ class KeepingClient extends PageClient {
 }
 
 /** The servers answer NoAuth both for "Viewers cannot edit" and for an ACL, so the message must not blame the ACL alone. */
-class ViewerClient extends KeepingClient {
+class ViewerClient extends NoDeleteClient {
   override create(...args: Parameters<ZooKeeper['create']>): ReturnType<ZooKeeper['create']> {
     return super.create(...args).catch(explainNoAuth(args[0]));
   }

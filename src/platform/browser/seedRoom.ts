@@ -21,7 +21,7 @@ import { StoredDirectory } from './disk/storedDirectory.ts';
 export async function seedRoom(
   { room, servers, key }: RoomLink,
   files: Parameters<StoredDirectory['replace']>[0],
-  door: AdmissionSetting,
+  admission: AdmissionSetting,
 ): Promise<void> {
   const random = new CryptoRandom();
   const history = { id: newId(random), isFounder: true, isOriginal: true };
@@ -42,5 +42,5 @@ export async function seedRoom(
       diskId,
     );
   }
-  await memory.update(() => ({ ...record, history, door }));
+  await memory.update(() => ({ ...record, history, door: admission }));
 }

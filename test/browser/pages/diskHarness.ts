@@ -9,14 +9,14 @@ let count = 0;
 export async function makeDiskHarness(): Promise<DiskHarness> {
   const name = `acceptance/${Date.now()}/${++count}`;
   const meta = { diskId: '0'.repeat(32), trustEmpty: true };
-  let life = 1;
-  let disk = await IndexedDbDisk.open(name, meta, `owner ${life}`);
+  let instance = 1;
+  let disk = await IndexedDbDisk.open(name, meta, `owner ${instance}`);
   return {
     get disk() {
       return disk;
     },
     crash: async () => {
-      disk = await IndexedDbDisk.open(name, meta, `owner ${++life}`);
+      disk = await IndexedDbDisk.open(name, meta, `owner ${++instance}`);
     },
     until,
     stop: async () => void indexedDB.deleteDatabase(name),

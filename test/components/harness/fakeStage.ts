@@ -27,19 +27,19 @@ export class FakeStage {
   }
 
   static async listening(voterCount = 3): Promise<FakeStage> {
-    const told = new FakeStage(voterCount);
-    told.cluster.listen(
+    const fake = new FakeStage(voterCount);
+    fake.cluster.listen(
       Promise.resolve({
         listen: (listener) => {
-          told.#listener = listener;
+          fake.#listener = listener;
           return () => undefined;
         },
         watch: () => undefined,
-        showSpectators: (isShown) => (told.showsSpectators = isShown),
+        showSpectators: (isShown) => (fake.showsSpectators = isShown),
       }),
     );
     await Promise.resolve();
-    return told;
+    return fake;
   }
 
   /** Sets the room's members and this page's links to them. */

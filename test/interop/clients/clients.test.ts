@@ -63,8 +63,8 @@ test('the C client and its commands', { timeout: 2 * LIMIT_MS }, async () => {
     for (const command of C_COMMANDS) {
       const run = start(C_CLIENT, ['-h', ensemble.addresses(2).join(','), '-c', command]);
       const printed = await textOf(run.child.stdout);
-      const told = withSortedLists(normalised(`${printed}\n${await run.complaints}`));
-      answers.push(command, ...told.filter((line) => !/ZOO_|time = /.test(line)));
+      const output = withSortedLists(normalised(`${printed}\n${await run.complaints}`));
+      answers.push(command, ...output.filter((line) => !/ZOO_|time = /.test(line)));
     }
     return answers;
   });

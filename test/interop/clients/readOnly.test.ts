@@ -8,7 +8,7 @@ import { connect, CreateMode, ErrorCode } from '../../../src/platform/node/clien
 import { javaCommand } from '../frame/apache.ts';
 import { withClient } from '../frame/client.ts';
 import { mixedEnsemble } from '../frame/ensemble.ts';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import type { Kind, ServerProcess } from '../frame/serverProcess.ts';
 
 const JAVA_CLIENT = fileURLToPath(new URL('ReadOnlyClient.java', import.meta.url));

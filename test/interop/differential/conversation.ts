@@ -8,7 +8,7 @@ import { readConnectResponse, writeConnectRequest } from '../../../src/core/wire
 import { sessionId, zxid } from '../../../src/core/wire/ids.ts';
 import { JuteReader, toBytes } from '../../../src/core/wire/jute.ts';
 import { OpCode } from '../../../src/core/wire/opCodes.ts';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import {
   codeOf,
   encodeFrame,

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import { reservePorts, type PortBlock } from '../frame/ports.ts';
 import { HOST, ServerProcess, type Kind } from '../frame/serverProcess.ts';
 import { Conversation, type Outcome } from './conversation.ts';

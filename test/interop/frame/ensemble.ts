@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { ApacheVersion } from './apache.ts';
 import { type PortBlock, reservePorts } from './ports.ts';
-import { until } from './patience.ts';
+import { until } from './until.ts';
 import { HOST, type Kind, ServerProcess } from './serverProcess.ts';
 
 export interface ServerOptions {

@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import type { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';
 import { newClient } from './client.ts';
-import { until } from './patience.ts';
+import { until } from './until.ts';
 import type { TreeImage } from './tree.ts';
 
 /** Null means that the node does not exist. */

@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ApacheVersion, DEFAULT_VERSION, javaCommand, type JavaOptions } from './apache.ts';
-import { until } from './patience.ts';
+import { until } from './until.ts';
 
 export type Kind = 'apache' | 'tabkeeper';
 

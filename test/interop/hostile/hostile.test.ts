@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { newClient, withClient } from '../frame/client.ts';
 import { mixedEnsemble, type MixedEnsemble } from '../frame/ensemble.ts';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import { HOST, type ServerProcess } from '../frame/serverProcess.ts';
 import { attacks, type Attack } from './attacks.ts';
 

@@ -45,7 +45,7 @@ export class Link {
     for (const socket of this.#sockets) socket.pause();
   }
 
-  mend(): void {
+  heal(): void {
     this.#isCut = false;
     const waiting = this.#waiting;
     this.#waiting = [];

@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { issue } from '../../unit/platform/node/tls/certificates.ts';
 import type { ApacheVersion } from '../frame/apache.ts';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import { type PortBlock, reservePorts } from '../frame/ports.ts';
 import { writeQuorumStores } from '../frame/quorumStores.ts';
 import { HOST, type Kind, ServerProcess } from '../frame/serverProcess.ts';
@@ -231,7 +231,7 @@ export class Staging {
   }
 
   mendLinks(): void {
-    for (const link of this.#links) link.mend();
+    for (const link of this.#links) link.heal();
   }
 
   /** Saves the logs, the configurations and the record of the faults. Replaces the folder. */

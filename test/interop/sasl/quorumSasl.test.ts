@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { withClient } from '../frame/client.ts';
 import { mixedEnsemble } from '../frame/ensemble.ts';
-import { until } from '../frame/patience.ts';
+import { until } from '../frame/until.ts';
 import { expectEqualTrees } from '../frame/tree.ts';
 import { jaasFlags } from './jaasFiles.ts';
 

@@ -26,17 +26,17 @@ describe('a slow disk', () => {
   test('hides a write until it completes, and then shows all of it', async () => {
     const store = createDurableStore('slow');
     const bytes = new Uint8Array([1, 2, 3]);
-    let told = false;
+    let isNotified = false;
     const written = store('readwrite', (records) => {
       records.put(bytes, 'a');
       return promisifyRequest(records.transaction);
-    }).then(() => (told = true));
+    }).then(() => (isNotified = true));
     const read = (): Promise<unknown> =>
       store('readonly', (records) => promisifyRequest<unknown>(records.get('a')));
-    expect([await read(), told]).toEqual([undefined, false]);
+    expect([await read(), isNotified]).toEqual([undefined, false]);
     bytes.fill(9);
     vi.advanceTimersByTime(HOLD_MS - 1);
-    expect([await read(), told]).toEqual([undefined, false]);
+    expect([await read(), isNotified]).toEqual([undefined, false]);
     await afterHold(written);
     expect(await read()).toEqual(new Uint8Array([1, 2, 3]));
   });

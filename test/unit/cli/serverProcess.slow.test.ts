@@ -20,13 +20,13 @@ import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
 import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
 import { nodeClock, nodeRandom } from '../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
-import { until } from '../../interop/frame/patience.ts';
+import { until } from '../../interop/frame/until.ts';
 import { type PortBlock, reservePorts } from '../../interop/frame/ports.ts';
 import { configPath } from './configPath.ts';
 import { type FailureId, FAILURES } from '../../../src/extras/diagnose/failures.ts';
 import { DirectoryLocks } from '../../../src/platform/node/directoryLock.ts';
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const HOST = '127.0.0.1';
 const WRITE_COUNT = 200;
 
@@ -45,7 +45,7 @@ beforeAll(async () => {
     logLevel: 'error',
     build: { outDir: program },
   });
-}, PATIENCE_MS);
+}, TIMEOUT_MS);
 
 afterAll(async () => {
   for (const child of children) child.kill('SIGKILL');
@@ -147,7 +147,7 @@ const newClient = (clientPort: number, host = HOST): ZooKeeper =>
 
 test(
   'a server reports a wrong configuration in one line, and exits with ZooKeeper’s code for it',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const cases: readonly (readonly [readonly string[], string | null, number, RegExp])[] = [
       [['clientPort=1'], null, 2, /dataDir is not set/],
@@ -178,7 +178,7 @@ test(
 
 test(
   'a missing configuration file counts as an invalid invocation',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const child = spawn(process.execPath, [
       join(program, 'tabkeeper.js'),
@@ -192,7 +192,7 @@ test(
 
 test(
   'a server exits with 1 if its client port is in use and with 14 for its election port, and names the port',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const taken = await Promise.all([listenOn(port(0)), listenOn(port(1))]);
     const client = run(alone(port(0)));
@@ -211,7 +211,7 @@ test(
 
 test(
   'SIGTERM stops a server cleanly with 0, SIGKILL loses no acknowledged write, and both find their data again',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const own = seat(null);
     const lines = alone(port(3));
@@ -237,7 +237,7 @@ test(
 
 test(
   'a server started a second time by mistake, even at another port, ends and changes nothing in the data directory',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const own = seat(null);
     const first = run([...alone(port(3)), 'dataLogDir=DIR/'], {}, own);
@@ -264,7 +264,7 @@ const contentsOf = (data: string): readonly (readonly [string, Buffer])[] =>
 
 test(
   'a server reads properties from the environment, prefers zoo.cfg, and warns of settings without effect',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const server = run(
       [...alone(port(13)), 'snapCount=500', 'mystery=7', 'dataDir=DIR', 'flushDelay=1'],
@@ -299,7 +299,7 @@ test(
 
 test(
   'the log names the clients that a server turns away, and the server survives the end of its log’s reader',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const server = run([...alone(port(13)), 'maxClientCnxns=1']);
     const says = (text: RegExp): Promise<boolean> =>
@@ -332,7 +332,7 @@ test(
 
 test(
   'a server reads its members from a dynamic configuration file beside zoo.cfg, and writes logs to dataLogDir',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const own = seat('1');
     mkdirSync(join(own, 'logs'));
@@ -361,7 +361,7 @@ const hasIpv6 = Object.values(networkInterfaces())
 
 test.runIf(hasIpv6)(
   'two servers at IPv6 addresses form a quorum, and one reads what the other wrote',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const lines = [4, 7].map((first, index) => {
       const [quorum, election, client] = [first, first + 1, first + 2].map(port);
@@ -383,7 +383,7 @@ test.runIf(hasIpv6)(
 
 test.runIf(hasIpv6)(
   'an IPv4 and an IPv6 server form a quorum with quorumListenOnAllIPs',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const line = (sid: number, host: string, first: number): string =>
       `server.${sid}=${host}:${port(first)}:${port(first + 1)};${HOST}:${port(first + 2)}`;
@@ -403,7 +403,7 @@ test.runIf(hasIpv6)(
 
 test(
   'a server that cannot resolve the name of its only peer serves no clients, and names that peer',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const lost = 'server.2=fee.fii.foo.invalid:2888:3888;2181';
     const own = `server.3=${HOST}:${port(4)}:${port(5)};${HOST}:${port(6)}`;
@@ -419,7 +419,7 @@ test(
 // Windows has no such signal, and Node can send none there.
 test.skipIf(process.platform === 'win32')(
   'SIGUSR2 sends the tabs of a room server away to connect again, and the server goes on',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const server = spawn(process.execPath, [join(program, 'tabkeeper.js'), '--port', '0']);
     children.push(server);
@@ -487,7 +487,7 @@ test('a member whose AdminServer port is in use warns and keeps running', async 
 
 test(
   'a downloaded snapshot restores the tree under its own name, and is reported under another',
-  { timeout: PATIENCE_MS },
+  { timeout: TIMEOUT_MS },
   async () => {
     const lines = [
       ...alone(0),

@@ -6,17 +6,17 @@ import { tally } from '../../../src/events/model/servers/serverPicture.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
 import { SimEnsemble } from '../../../src/platform/sim/ensemble.ts';
-import { recorded, wholeStory } from './simulatedStory.ts';
+import { recorded, recordFailover } from './simulatedEvents.ts';
 
-let story: readonly ProbeRecord[] = [];
+let eventLog: readonly ProbeRecord[] = [];
 beforeAll(async () => {
-  story = await wholeStory();
+  eventLog = await recordFailover();
 });
 
 describe('the picture of an ensemble', () => {
   it('shows the state that each server reports', () => {
     const picture = new EnsemblePicture(1);
-    for (const record of story) picture.read(record);
+    for (const record of eventLog) picture.read(record);
     expect(picture.servers.get(1)).toMatchObject({ serving: true, epoch: 2n, vote: null });
     expect(picture.servers.get(2)).toMatchObject({ serving: true, epoch: 2n });
     expect([1, 2].map((each) => picture.servers.get(each)?.state).sort()).toEqual([
@@ -48,7 +48,7 @@ describe('the picture of an ensemble', () => {
   it('counts the votes towards a quorum, and shows the wait for a better vote', () => {
     const picture = new EnsemblePicture(1);
     let waited = 0;
-    for (const record of story) {
+    for (const record of eventLog) {
       picture.read(record);
       const { event } = record;
       if (event.topic !== 'election' || event.type !== 'quorumOfVotes') continue;
@@ -63,7 +63,7 @@ describe('the picture of an ensemble', () => {
 
   it('drops a server whose process ended silently, even if its tab is still open', () => {
     const picture = new EnsemblePicture(1);
-    for (const record of story) picture.read(record);
+    for (const record of eventLog) picture.read(record);
     const reported = (state: 'FOLLOWING' | null): ProbeRecord => {
       const seat = {
         kind: 'participant',
@@ -86,7 +86,7 @@ describe('the picture of an ensemble', () => {
 
   it('drops a server when this page sees it leave, not when another page reports it late', () => {
     const picture = new EnsemblePicture(1);
-    for (const record of story) picture.read(record);
+    for (const record of eventLog) picture.read(record);
     const gone = (by: number): ProbeRecord => {
       const event = { topic: 'room', type: 'presence', peer: sid(2), state: 'closed' } as const;
       return { sid: sid(by), timeMs: 0, wallTimeMs: 0, sequence: 1, event };
@@ -100,14 +100,14 @@ describe('the picture of an ensemble', () => {
 
   it('shows no state for a server after some of its events were lost', () => {
     const picture = new EnsemblePicture(1);
-    for (const record of story) picture.read(record);
+    for (const record of eventLog) picture.read(record);
     picture.missed(2);
     expect(picture.servers.get(2)).toMatchObject({ state: null, vote: null, epoch: 2n });
   });
 
   it('shows a server without links as unreachable until it reports something again', () => {
     const picture = new EnsemblePicture(1);
-    for (const record of story) picture.read(record);
+    for (const record of eventLog) picture.read(record);
     const link = (by: number, peer: number, state: 'up' | 'down'): ProbeRecord => {
       const event = { topic: 'room', type: 'link', peer: sid(peer), state, via: null, reason: '' };
       return { sid: sid(by), timeMs: 0, wallTimeMs: 0, sequence: 1, event } as ProbeRecord;
@@ -119,7 +119,7 @@ describe('the picture of an ensemble', () => {
     expect(isOutOfReach()).toBe(false);
     picture.read(link(3, 2, 'down'));
     expect(isOutOfReach()).toBe(true);
-    const last = story.findLast((record) => record.sid === sid(2));
+    const last = eventLog.findLast((record) => record.sid === sid(2));
     if (last !== undefined) picture.read(last);
     expect(isOutOfReach()).toBe(false);
   });

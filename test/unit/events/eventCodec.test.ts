@@ -5,18 +5,18 @@ import { InvalidJsonError } from '../../../src/core/wire/fieldCodec.ts';
 import { narrate } from '../../../src/events/narration/sentences/narrator.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
-import { wholeStory } from './simulatedStory.ts';
+import { recordFailover } from './simulatedEvents.ts';
 
-let story: readonly ProbeRecord[] = [];
+let eventLog: readonly ProbeRecord[] = [];
 beforeAll(async () => {
-  story = await wholeStory();
+  eventLog = await recordFailover();
 });
 
 const throughText = (record: ProbeRecord): ProbeRecord =>
   recordFromJson(JSON.parse(JSON.stringify(recordToJson(record))));
 
 /** Servers shorten payloads before they send them. */
-function asTold(record: ProbeRecord): ProbeRecord {
+function asRecorded(record: ProbeRecord): ProbeRecord {
   const { event } = record;
   if (event.topic !== 'packet' || event.data === null) return record;
   return { ...record, event: { ...event, data: Uint8Array.from(event.data.subarray(0, 256)) } };
@@ -34,8 +34,8 @@ const readOrBad = (json: unknown): 'read' | 'bad' => {
 
 describe('a probe record as text', () => {
   it('is the same after reading, for every event in an ensemble', () => {
-    expect(new Set(story.map(({ event }) => event.topic)).size).toBeGreaterThan(7);
-    for (const record of story) expect(throughText(record)).toEqual(asTold(record));
+    expect(new Set(eventLog.map(({ event }) => event.topic)).size).toBeGreaterThan(7);
+    for (const record of eventLog) expect(throughText(record)).toEqual(asRecorded(record));
   });
 
   it('can come from an older build, which says less about an ended session', () => {
@@ -52,7 +52,7 @@ describe('a probe record as text', () => {
 
   it('keeps a vote for nobody, which has the lowest possible number', () => {
     const nobody = sid(-(2n ** 63n));
-    const vote = { leader: nobody, zxid: zxid(-(2n ** 63n)), peerEpoch: story[0]?.sid } as never;
+    const vote = { leader: nobody, zxid: zxid(-(2n ** 63n)), peerEpoch: eventLog[0]?.sid } as never;
     const record: ProbeRecord = {
       sid: sid(4),
       timeMs: 1.5,
@@ -89,7 +89,7 @@ describe('a probe record as text', () => {
   });
 
   it('is read or refused, but never crashes the reader, if one value is wrong or missing', async () => {
-    const texts = story.filter((_, index) => index % 7 === 0).map(recordToJson);
+    const texts = eventLog.filter((_, index) => index % 7 === 0).map(recordToJson);
     await fc.assert(
       fc.property(
         fc.constantFrom(...texts),
@@ -104,13 +104,13 @@ describe('a probe record as text', () => {
   });
 
   it('drops unknown properties', () => {
-    const json = recordToJson(story[0] as ProbeRecord) as { event: object };
+    const json = recordToJson(eventLog[0] as ProbeRecord) as { event: object };
     const read = recordFromJson({
       ...json,
       extra: 1,
       event: { ...json.event, __proto__: 1, more: 2 },
     });
-    expect(read).toEqual(story[0]);
+    expect(read).toEqual(eventLog[0]);
   });
 });
 

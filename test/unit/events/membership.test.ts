@@ -10,7 +10,7 @@ import {
 } from '../../../src/events/recording/film/film.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
-import { wholeStory } from './simulatedStory.ts';
+import { recordFailover } from './simulatedEvents.ts';
 
 const record = (server: number, timeMs: number, event: ProbeEvent): ProbeRecord => ({
   sid: sid(server),
@@ -51,7 +51,7 @@ describe('a membership', () => {
   });
 
   it('is reported by a server with every change of state', async () => {
-    const states = (await wholeStory(7)).filter(({ event }) => event.type === 'state');
+    const states = (await recordFailover(7)).filter(({ event }) => event.type === 'state');
     const reported = states.map(({ event }) => Membership.reportedIn(event)?.voters.join());
     expect(new Set(reported)).toEqual(new Set(['1,2,3']));
   });

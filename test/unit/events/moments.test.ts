@@ -11,13 +11,13 @@ import { type ServerView, serverViews } from '../../../src/events/model/servers/
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { sid } from '../../../src/core/wire/ids.ts';
-import { wholeStory } from './simulatedStory.ts';
+import { recordFailover } from './simulatedEvents.ts';
 import { listElections } from '../../../src/events/model/elections/elections.ts';
 
 const ENSEMBLE = { self: 1, membership: Membership.ofCount(3) };
-let story: readonly ProbeRecord[] = [];
+let eventLog: readonly ProbeRecord[] = [];
 beforeAll(async () => {
-  story = await wholeStory();
+  eventLog = await recordFailover();
 });
 
 const timelineOf = (records: readonly ProbeRecord[]): Timeline => {
@@ -29,7 +29,7 @@ const timelineOf = (records: readonly ProbeRecord[]): Timeline => {
 const viewsAt = (timeline: Timeline, atMs: number): readonly ServerView[] =>
   serverViews(timeline.pictureAt(atMs), timeline);
 
-const told = (event: RoomEvent, timeMs: number): ProbeRecord => ({
+const roomRecord = (event: RoomEvent, timeMs: number): ProbeRecord => ({
   sid: sid(1),
   timeMs,
   wallTimeMs: timeMs,
@@ -44,11 +44,11 @@ const establishedMs = (timeline: Timeline): readonly number[] =>
 
 describe('the picture of a server at a moment', () => {
   it('shows the last known state of a silent server, which no longer counts as leader', () => {
-    const timeline = timelineOf(story);
+    const timeline = timelineOf(eventLog);
     const [firstMs = 0] = establishedMs(timeline);
     const records = [
-      ...story.filter(({ timeMs }) => timeMs <= firstMs + 10),
-      told({ topic: 'room', type: 'presence', peer: sid(3), state: 'silent' }, firstMs + 10),
+      ...eventLog.filter(({ timeMs }) => timeMs <= firstMs + 10),
+      roomRecord({ topic: 'room', type: 'presence', peer: sid(3), state: 'silent' }, firstMs + 10),
     ];
     const frozen = timelineOf(records);
     expect(viewsAt(frozen, firstMs + 5)[2]).toMatchObject({ state: 'LEADING', lastState: null });
@@ -56,12 +56,12 @@ describe('the picture of a server at a moment', () => {
   });
 
   it('gives the leader’s star to the next leader if the old one fell silent', () => {
-    const old = viewsAt(timelineOf(story), Infinity)[2];
+    const old = viewsAt(timelineOf(eventLog), Infinity)[2];
     expect(old).toMatchObject({ presence: 'silent', state: null, lastState: 'LEADING' });
   });
 
   it('shows the same saved transaction on all servers once they are up to date', () => {
-    const timeline = timelineOf(story);
+    const timeline = timelineOf(eventLog);
     const views = viewsAt(timeline, Infinity).filter(({ state }) => state !== null);
     expect(views.map(({ state }) => state).sort()).toEqual(['FOLLOWING', 'LEADING']);
     expect(new Set(views.map(({ saved }) => saved)).size).toBe(1);
@@ -72,8 +72,8 @@ describe('the picture of a server at a moment', () => {
     const seat = { kind: 'participant', disk: 'here', presence: 'here', state: 'LEADING' } as const;
     const numbers = { serving: true, zxid: null, loggedZxid: null, epoch: null };
     const timeline = timelineOf([
-      told({ topic: 'room', type: 'seat', peer: sid(3), seat: { ...seat, ...numbers } }, 1),
-      told({ topic: 'room', type: 'presence', peer: sid(3), state: 'closed' }, 2),
+      roomRecord({ topic: 'room', type: 'seat', peer: sid(3), seat: { ...seat, ...numbers } }, 1),
+      roomRecord({ topic: 'room', type: 'presence', peer: sid(3), state: 'closed' }, 2),
     ]);
     expect(viewsAt(timeline, 1.5)[2]).toMatchObject({ presence: 'here', state: 'LEADING' });
     expect(viewsAt(timeline, 3)[2]).toMatchObject({ presence: 'closed', state: null });
@@ -89,12 +89,12 @@ describe('the picture of a server at a moment', () => {
 });
 
 it('the timeline finds every election and its winner; one under way has no end', () => {
-  const timeline = timelineOf(story);
+  const timeline = timelineOf(eventLog);
   const elections = listElections(timeline.explained).elections;
   expect(elections.map(({ untilMs }) => untilMs)).toEqual(establishedMs(timeline));
   expect(elections.map(({ leader }) => leader)).toEqual([3, expect.any(Number)]);
   const [, second] = elections;
-  const cut = timelineOf(story.filter(({ timeMs }) => timeMs < (second?.untilMs ?? 0) - 1));
+  const cut = timelineOf(eventLog.filter(({ timeMs }) => timeMs < (second?.untilMs ?? 0) - 1));
   expect(listElections(cut.explained).elections.at(-1)).toMatchObject({
     untilMs: null,
     leader: null,

@@ -11,7 +11,7 @@ import { TxnLabels } from '../../../src/events/model/writes/txnLabels.ts';
 import { formatTxnLabel } from '../../../src/events/narration/words/writeText.ts';
 import { fitLabel } from '../../../src/ui/views/logs/logText.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
-import { recorded } from './simulatedStory.ts';
+import { recorded } from './simulatedEvents.ts';
 
 type Ops = Parameters<ZooKeeper['multi']>[0];
 

@@ -4,7 +4,7 @@ import { Membership } from '../../../src/events/recording/membership.ts';
 import type { ProbeRecord } from '../../../src/core/ports/probe.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
 import { sessionId, sid } from '../../../src/core/wire/ids.ts';
-import { recorded, wholeStory } from './simulatedStory.ts';
+import { recorded, recordFailover } from './simulatedEvents.ts';
 import {
   type ExplanationText,
   wordExplanation,
@@ -24,7 +24,7 @@ function explained(records: readonly ProbeRecord[]): Worded[] {
 
 let run: readonly Worded[] = [];
 beforeAll(async () => {
-  run = explained(await wholeStory());
+  run = explained(await recordFailover());
 });
 
 const of = (sid: number, start: string): Worded => {
@@ -132,7 +132,7 @@ describe('the explanation', () => {
   });
 
   it('of a decision about history cites packets, never a vote when the packets are missing', async () => {
-    const votesOnly = (await wholeStory()).filter(({ event }) => event.topic !== 'packet');
+    const votesOnly = (await recordFailover()).filter(({ event }) => event.topic !== 'packet');
     const chosen = explained(votesOnly).find(({ sentence }) => sentence.includes('empty DIFF'));
     expect(chosen).toMatchObject({ messages: [], lacksPackets: true });
     expect(of(3, 'sent 12').lacksPackets).toBe(false);
@@ -199,7 +199,7 @@ describe('the explanation', () => {
       explained(records)
         .map(({ sentence }) => sentence)
         .filter((sentence) => sentence.includes('was closed.'));
-    const records = await wholeStory();
+    const records = await recordFailover();
     expect(departures([...records, closed(3, 2), closed(1, 2)])).toEqual(['Server 2 was closed.']);
   });
 
@@ -218,7 +218,7 @@ describe('the explanation', () => {
 });
 
 it('an event has a weight exactly if it has a sentence', async () => {
-  const story = await wholeStory();
+  const eventLog = await recordFailover();
   const commands = [
     'crash 1',
     'start 1',
@@ -247,7 +247,7 @@ it('an event has a weight exactly if it has a sentence', async () => {
       },
     })),
   );
-  const odd = [...story, ...commands].filter(
+  const odd = [...eventLog, ...commands].filter(
     (record) => (weigh(record) === null) !== (narrate(record) === null),
   );
   expect(odd).toEqual([]);

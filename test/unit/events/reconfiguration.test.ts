@@ -28,7 +28,7 @@ import {
   voterLines,
 } from '../platform/sim/traps/reconfigScene.ts';
 import { momentAt, playRun } from './labRun.ts';
-import { recorded } from './simulatedStory.ts';
+import { recorded } from './simulatedEvents.ts';
 import { wordExplanation } from '../../../src/events/narration/sentences/explanationText.ts';
 
 /** Three voters, restarted so that the recording has their election, and servers that follow without a vote. */

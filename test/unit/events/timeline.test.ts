@@ -9,18 +9,18 @@ import { type Batch, Timeline } from '../../../src/events/model/timeline/timelin
 import type { ProbeRecord, RoomEvent } from '../../../src/core/ports/probe.ts';
 import { epoch, sessionId, sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
-import { wholeStory } from './simulatedStory.ts';
+import { recordFailover } from './simulatedEvents.ts';
 import { wordExplanation } from '../../../src/events/narration/sentences/explanationText.ts';
 
 /** On a machine whose clock is wrong. `replay/sleeps.slow.test.ts` covers machines that sleep. */
 const at = (record: ProbeRecord, timeMs: number) => ({ ...record, timeMs, wallTimeMs: timeMs });
 
 const SEEDS = [7, 8, 9];
-let stories: readonly (readonly ProbeRecord[])[] = [];
-let story: readonly ProbeRecord[] = [];
+let eventLogs: readonly (readonly ProbeRecord[])[] = [];
+let eventLog: readonly ProbeRecord[] = [];
 beforeAll(async () => {
-  stories = await Promise.all(SEEDS.map(wholeStory));
-  story = stories[0] ?? [];
+  eventLogs = await Promise.all(SEEDS.map(recordFailover));
+  eventLog = eventLogs[0] ?? [];
 });
 
 const newTimeline = (capacityCount?: number): Timeline =>
@@ -57,7 +57,7 @@ const telling = fc.record<Telling>({
   turns: fc.array(fc.nat(2), { maxLength: 60 }),
 });
 
-function tell(
+function feed(
   timeline: Timeline,
   records: readonly ProbeRecord[],
   { clockMs, batchCount, turns }: Telling,
@@ -107,7 +107,7 @@ describe('with any clocks and any order of arrival,', () => {
     await fc.assert(
       fc.property(telling, fc.constantFrom(...SEEDS.keys()), (how, index) => {
         const timeline = newTimeline();
-        tell(timeline, stories[index] ?? [], how);
+        feed(timeline, eventLogs[index] ?? [], how);
         for (const { sentMs, receivedMs } of messages(timeline)) {
           if (sentMs !== null && receivedMs !== null) expect(receivedMs).toBeGreaterThan(sentMs);
         }
@@ -123,7 +123,7 @@ describe('with any clocks and any order of arrival,', () => {
     await fc.assert(
       fc.property(telling, (how) => {
         const timeline = newTimeline();
-        tell(timeline, story, how);
+        feed(timeline, eventLog, how);
         const last = new Map<number, number>();
         for (const row of timeline.rows) {
           if (row.type !== 'mark') continue;
@@ -137,9 +137,9 @@ describe('with any clocks and any order of arrival,', () => {
 
   it('a few messages are enough to correct clocks that are seconds apart', () => {
     const timeline = newTimeline();
-    tell(timeline, story, { clockMs: [0, 4_000, -3_000], batchCount: [50, 50, 50], turns: [] });
+    feed(timeline, eventLog, { clockMs: [0, 4_000, -3_000], batchCount: [50, 50, 50], turns: [] });
     const truth = newTimeline();
-    add(truth, story);
+    add(truth, eventLog);
     const established = ({ explained }: Timeline): number | undefined =>
       explained.find(({ record }) => record.event.type === 'established')?.atMs;
     // The error is up to half of a message's round trip, which nobody can measure better.
@@ -148,8 +148,8 @@ describe('with any clocks and any order of arrival,', () => {
 
   it('a selected row stays selected when the timeline corrects a clock', () => {
     const timeline = newTimeline();
-    const early = story.filter(({ timeMs }) => timeMs < 3);
-    const late = story.filter(({ timeMs }) => timeMs >= 3);
+    const early = eventLog.filter(({ timeMs }) => timeMs < 3);
+    const late = eventLog.filter(({ timeMs }) => timeMs >= 3);
     const how = { clockMs: [0, 4_000, -3_000], batchCount: [50, 50, 50], turns: [] };
     const idsOf = (): Map<string, number> =>
       new Map(
@@ -159,9 +159,9 @@ describe('with any clocks and any order of arrival,', () => {
             : [[JSON.stringify([`${sent.sid}`, sent.sequence, sent.timeMs]), id] as const],
         ),
       );
-    tell(timeline, early, how);
+    feed(timeline, early, how);
     const before = idsOf();
-    tell(timeline, late, how);
+    feed(timeline, late, how);
     const after = idsOf();
     expect(before.size).toBeGreaterThan(0);
     for (const [sent, id] of before) expect(after.get(sent)).toBe(id);
@@ -171,12 +171,12 @@ describe('with any clocks and any order of arrival,', () => {
 
   it('new messages have their corrected times when the timeline corrects a clock', () => {
     const timeline = newTimeline();
-    const early = story.filter(({ timeMs }) => timeMs < 3);
-    const late = story.filter(({ timeMs }) => timeMs >= 3);
+    const early = eventLog.filter(({ timeMs }) => timeMs < 3);
+    const late = eventLog.filter(({ timeMs }) => timeMs >= 3);
     const how = { clockMs: [0, 4_000, -3_000], batchCount: [50, 50, 50], turns: [] };
-    tell(timeline, early, how);
+    feed(timeline, early, how);
     const taken = new Set(timeline.takeFresh().map(({ id }) => id));
-    tell(timeline, late, how);
+    feed(timeline, late, how);
     const untaken = messages(timeline).filter(({ id }) => !taken.has(id));
     const fresh = timeline.takeFresh();
     expect(taken.size).toBeGreaterThan(0);
@@ -188,21 +188,25 @@ describe('with any clocks and any order of arrival,', () => {
 
   it('any moment looks the same as after reading all events from the beginning', async () => {
     const timeline = newTimeline();
-    tell(timeline, story, { clockMs: [0, 0, 0], batchCount: [70, 90, 110], turns: [2, 2, 1, 0] });
+    feed(timeline, eventLog, {
+      clockMs: [0, 0, 0],
+      batchCount: [70, 90, 110],
+      turns: [2, 2, 1, 0],
+    });
     const truth = newTimeline();
-    add(truth, story);
+    add(truth, eventLog);
     const { fromMs, toMs } = truth.span ?? { fromMs: 0, toMs: 0 };
     await fc.assert(
       fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (part) => {
         const atMs = fromMs + part * (toMs - fromMs);
         const naive = new EnsemblePicture(1);
-        for (const record of story) if (record.timeMs <= atMs) naive.read(record);
+        for (const record of eventLog) if (record.timeMs <= atMs) naive.read(record);
         // Events of two servers may have the same time, so each server is compared alone.
         const states = (picture: EnsemblePicture) =>
           [1, 2, 3].map((each) => picture.servers.get(each)?.state);
         const shown = truth.pictureAt(atMs);
         expect(timeline.pictureAt(atMs).servers).toEqual(shown.servers);
-        if (story.every(({ timeMs }) => Math.abs(timeMs - atMs) > 1)) {
+        if (eventLog.every(({ timeMs }) => Math.abs(timeMs - atMs) > 1)) {
           expect(states(shown)).toEqual(states(naive));
         }
       }),
@@ -235,7 +239,7 @@ const message = (
 describe('a timeline', () => {
   it('joins each received message with its sending', () => {
     const timeline = newTimeline();
-    add(timeline, story);
+    add(timeline, eventLog);
     const packets = messages(timeline).filter(({ kind }) => kind !== 'vote');
     expect(packets.length).toBeGreaterThan(50);
     const joined = packets.filter(({ sent, received }) => sent !== null && received !== null);
@@ -249,9 +253,9 @@ describe('a timeline', () => {
 
   it('keeps the newest rows, counts the dropped ones and still shows their effect', () => {
     const timeline = newTimeline(100);
-    add(timeline, story);
+    add(timeline, eventLog);
     const whole = newTimeline();
-    add(whole, story);
+    add(whole, eventLog);
     expect(timeline.rows.length).toBeLessThanOrEqual(150);
     expect(timeline.rows.length + timeline.forgottenCount).toBe(whole.rows.length);
     expect(timeline.pictureAt(Infinity).servers).toEqual(whole.pictureAt(Infinity).servers);
@@ -271,7 +275,7 @@ describe('a timeline', () => {
 
   it('keeps elections during a flood of writes', () => {
     const timeline = newTimeline(1_000);
-    add(timeline, story);
+    add(timeline, eventLog);
     const reasons = timeline.reasonsUntil(Infinity);
     const { toMs } = timeline.span ?? { toMs: 0 };
     const before = timeline.pictureAt(toMs).servers;
@@ -360,7 +364,7 @@ describe('a timeline', () => {
 
   it('marks each write once, and can step by event or by decision', () => {
     const timeline = newTimeline();
-    add(timeline, story);
+    add(timeline, eventLog);
     const commits = timeline.commits.map(({ zxid: each }) => each);
     expect(commits.length).toBeGreaterThan(12);
     expect(new Set(commits).size).toBe(commits.length);
@@ -378,7 +382,7 @@ describe('a timeline', () => {
 
   it('shows a message in flight only between its sending and its arrival', () => {
     const timeline = newTimeline();
-    add(timeline, story);
+    add(timeline, eventLog);
     const row = messages(timeline).find(
       ({ sentMs, receivedMs }) =>
         sentMs !== null && receivedMs !== null && receivedMs - sentMs > 0.5,

@@ -13,7 +13,7 @@ import { formatTxnLabel } from '../../../src/events/narration/words/writeText.ts
 import type { ServerLog } from '../../../src/events/model/writes/txnLogs.ts';
 import { DiskHistory } from '../../../src/platform/sim/diskHistory.ts';
 import { ScriptedEnsemble } from '../../sim/scriptedEnsemble.ts';
-import { recorded } from './simulatedStory.ts';
+import { recorded } from './simulatedEvents.ts';
 
 const SIDS = [1, 2, 3];
 const SETTLE_MS = 50;

@@ -26,7 +26,7 @@ afterEach(() => rm(folder, { recursive: true }));
 const filmIn = async (file: string): Promise<Film> =>
   readFilm(gunzipSync(await readFile(file)).toString());
 
-const told = ({ records }: Film): readonly unknown[] =>
+const listEvents = ({ records }: Film): readonly unknown[] =>
   records.flatMap(({ event }) => {
     if (event.type === 'note') return [event.text];
     if (event.type === 'deed') return [event.command];
@@ -45,7 +45,7 @@ test('a film shows the steps of the test, its faults and the servers’ events',
 
   const film = await filmIn(file);
   expect(film).toMatchObject({ title: 'one of three', voterCount: 3, unreadCount: 0 });
-  expect(told(film)).toEqual([
+  expect(listEvents(film)).toEqual([
     'start 1',
     'start 2',
     'start 3',
@@ -103,7 +103,7 @@ test('a film drops its oldest rare events if they alone exceed 10 MB', async () 
   expect((await stat(file)).size).toBeLessThan(10 * 1024 * 1024);
   const saved = await filmIn(file);
   expect(saved.records.length + saved.missedCount).toBe(7_201);
-  expect(told(saved).at(-1)).toBe('the newest');
+  expect(listEvents(saved).at(-1)).toBe('the newest');
 });
 
 /** How each runner reports a failed test, after the test's cleanup. */
@@ -140,7 +140,7 @@ test.each([
   expect(said).toHaveBeenCalledWith(
     `${report}All steps: ${text}\nTo replay the ensemble's events: ${filmCommand(file)}\n`,
   );
-  expect(told(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
+  expect(listEvents(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
 });
 
 test('starting an ensemble fails if its test option is not a test’s context, and the error says what to do', async () => {

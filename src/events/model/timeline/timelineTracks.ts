@@ -127,8 +127,8 @@ export class TimelineTracks {
 
   #indexEntry(entry: Entry): void {
     const { row, end, atMs, why, missed, record } = entry;
-    const isBeginning = row?.type !== 'message' || end === 'sent' || row.sent === null;
-    if (row !== null && isBeginning) {
+    const isRowStart = row?.type !== 'message' || end === 'sent' || row.sent === null;
+    if (row !== null && isRowStart) {
       row.atMs = atMs;
       this.rows.push(row);
     }

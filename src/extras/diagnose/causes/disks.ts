@@ -26,7 +26,7 @@ const BURST_GAP_MS = 5 * 60_000;
 const SAME_PAUSE_FRACTION = 0.8;
 const STAGES: ReadonlySet<LogEventType> = new Set(['started', 'upToDate', 'established']);
 /** Number of messages that peers must receive from a silent server to prove that it was running. */
-const SIGNS_OF_LIFE = 2;
+const MIN_ACTIVITY_COUNT = 2;
 const MARGIN_MS = 500;
 /** A shorter silence may just be an idle server. */
 const MIN_SILENCE_MS = 3_000;
@@ -175,8 +175,8 @@ function unwritableLog(lane: ServerLane, log: MergedLog): Cause | null {
     // A server that is starting may log nothing for a while.
     const isStarting = findLastAtOrBefore(stages, fromMs)?.event.type === 'started';
     if (isStarting || toMs - fromMs < MIN_SILENCE_MS) continue;
-    const signs = signsOfLife(lane, silence, log);
-    if (signs.length < SIGNS_OF_LIFE) continue;
+    const signs = listActivity(lane, silence, log);
+    if (signs.length < MIN_ACTIVITY_COUNT) continue;
     return {
       kind: 'fullDisk',
       certainty: 'likely',
@@ -201,7 +201,7 @@ function unwritableLog(lane: ServerLane, log: MergedLog): Cause | null {
   return null;
 }
 
-function signsOfLife(
+function listActivity(
   lane: ServerLane,
   { fromMs, toMs }: AlignedSilence,
   log: MergedLog,

@@ -11,7 +11,7 @@ import { decoderFor } from '../../../inspect/textDecoder.ts';
 const HEAD_BYTES = 2;
 
 /** At most the first `maxLength` characters, and the rest of the piece in which they end. */
-export async function beginningOf(file: File, maxLength: number): Promise<string> {
+export async function readTextPrefix(file: File, maxLength: number): Promise<string> {
   const content = {
     bytes: file,
     isGzip: isGzip(await readHead({ bytes: file, isGzip: false }, HEAD_BYTES)),

@@ -2,7 +2,7 @@
 
 import { type Film, readFilm } from '../../../events/recording/index.ts';
 import type { FoundFile } from '../../base/util/droppedFiles.ts';
-import { beginningOf } from '../../base/util/packedText.ts';
+import { readTextPrefix } from '../../base/util/packedText.ts';
 import { sizeText } from '../../base/util/sizeText.ts';
 
 /** More than the largest film that a test saves, uncompressed. */
@@ -14,7 +14,7 @@ export async function isFilm(files: readonly FoundFile[]): Promise<boolean> {
   const [found] = files;
   if (found === undefined || files.length > 1) return false;
   try {
-    return FILM_START.test(await beginningOf(found.file, 1));
+    return FILM_START.test(await readTextPrefix(found.file, 1));
   } catch {
     // Ignore the error here: the view that reads the whole file reports it.
     return false;
@@ -23,7 +23,7 @@ export async function isFilm(files: readonly FoundFile[]): Promise<boolean> {
 
 /** @throws Error with a message for the user */
 export async function openFilm({ path, file }: FoundFile): Promise<Film> {
-  const text = await beginningOf(file, MAX_FILM_LENGTH);
+  const text = await readTextPrefix(file, MAX_FILM_LENGTH);
   if (text.length < MAX_FILM_LENGTH) return readFilm(text);
   throw new Error(`${path} is larger than ${sizeText(MAX_FILM_LENGTH)} uncompressed.`);
 }

@@ -25,7 +25,7 @@ export const openStrandedDisks = (
   shownWarning: string | null,
 ): Promise<string | null> =>
   openNewest(room, sids, shownWarning, (seed) =>
-    openSeededRoom(servers, { isDoorClosed: false, viewersCannotEdit: true }, seed),
+    openSeededRoom(servers, { isRoomClosed: false, viewersCannotEdit: true }, seed),
   );
 
 /**

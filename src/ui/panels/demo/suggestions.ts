@@ -5,7 +5,7 @@ import { sessionIdToString } from '../../../core/wire/ids.ts';
 import { majorityOf } from '../../../events/recording/index.ts';
 import { SESSION_TIMEOUT_MS } from '../../../room/demo/participant.ts';
 import { COLOURS } from './colours.ts';
-import type { Scene } from './story.ts';
+import type { Scene } from './demoHeadline.ts';
 
 export const SUGGESTION_COUNT = 4;
 /** The crashed leader returns by itself, so that the next suggestions find every server. */

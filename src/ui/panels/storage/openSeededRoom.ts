@@ -24,27 +24,27 @@ import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 export type Seed = (link: RoomLink, settings: AdmissionSetting) => Promise<void>;
 
 interface Choices {
-  readonly isDoorClosed: boolean;
+  readonly isRoomClosed: boolean;
   readonly viewersCannotEdit: boolean;
 }
 
 /** Opens a new room with the size and the host's choices of `oldRoom`. @throws Error with a message for the user */
 export const openRoomLike = (
   oldRoom: OldRoom & { readonly right: RoomRight },
-  { isDoorClosed, viewersCannotEdit }: Choices,
+  { isRoomClosed, viewersCannotEdit }: Choices,
   seed: Seed,
 ): Promise<void> =>
   openSeededRoom(
     chooseNewRoomSize(oldRoom),
     // In a room without rights, no host has chosen to let viewers edit.
-    { isDoorClosed, viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded' },
+    { isRoomClosed, viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded' },
     seed,
   );
 
 /** @throws Error with a message for the user */
 export async function openSeededRoom(
   servers: VoterCount,
-  { isDoorClosed: isClosed, viewersCannotEdit }: Choices,
+  { isRoomClosed: isClosed, viewersCannotEdit }: Choices,
   seed: Seed,
 ): Promise<void> {
   const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));

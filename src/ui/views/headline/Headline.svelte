@@ -15,7 +15,7 @@
     /** Replaces the description of the cluster. */
     message?: HeadlineMessage | null | undefined;
     /** What the demo is doing. */
-    story?: HeadlineMessage | null | undefined;
+    demoHeadline?: HeadlineMessage | null | undefined;
     /** More entries for the menu of replays. */
     menuItems?: readonly MenuItem[];
     /** The content of "Why?" while `message` is shown. Without it, a message has no "Why?". */
@@ -31,7 +31,7 @@
   const {
     cluster,
     message: pageMessage = null,
-    story,
+    demoHeadline,
     menuItems = [],
     why,
     isCompact = false,
@@ -52,7 +52,7 @@
     ),
   );
   const isPaused = $derived(!cluster.playhead.isLive && !cluster.playhead.isPlaying);
-  const caption = $derived(chooseHeadline(cluster.snapshot, { message, story, isPaused }));
+  const caption = $derived(chooseHeadline(cluster.snapshot, { message, demoHeadline, isPaused }));
   let held: Caption | null = $state.raw(null);
   const hasWhy = $derived(
     held !== null ||

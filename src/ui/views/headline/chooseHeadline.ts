@@ -19,7 +19,7 @@ export interface HeadlineOptions {
   /** A replay's step, or what a lesson or the lab has to say. */
   readonly message?: HeadlineMessage | null | undefined;
   /** What the demo's workers are doing. */
-  readonly story?: HeadlineMessage | null | undefined;
+  readonly demoHeadline?: HeadlineMessage | null | undefined;
   /** The headline may then mention steps that pass too quickly to read during playback. */
   readonly isPaused?: boolean;
 }
@@ -46,7 +46,7 @@ function chooseCaption(snapshot: PageSnapshot, options: HeadlineOptions): Captio
     (remedy === null ? describeSlowStep(snapshot) : null) ??
     describeAction(snapshot) ??
     describeTransfer(snapshot) ??
-    fromPage(options.story) ??
+    fromPage(options.demoHeadline) ??
     remedy ??
     describePhase(snapshot) ??
     describeOwnHalt(snapshot) ??

@@ -49,11 +49,11 @@ export function findHiddenDifferences(
   const looks = rows.map((_, index) =>
     [...visible.values()].map((holders) => holders[index]).join(),
   );
-  const tellsApart = (holders: readonly boolean[]): boolean =>
+  const distinguishes = (holders: readonly boolean[]): boolean =>
     looks.some((look, one) =>
       looks.some((other, at) => look === other && holders[one] !== holders[at]),
     );
-  return new Set([...hidden].flatMap(([each, holders]) => (tellsApart(holders) ? [each] : [])));
+  return new Set([...hidden].flatMap(([each, holders]) => (distinguishes(holders) ? [each] : [])));
 }
 
 /** For each row, whether it has the transaction or is about to report it. */

@@ -22,7 +22,7 @@ import { FileDisk } from '../../../../src/platform/node/fileDisk.ts';
 import { nodeClock, nodeRandom } from '../../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../../src/platform/node/tcpNetwork.ts';
 import { newClient } from '../../../interop/frame/client.ts';
-import { until } from '../../../interop/frame/patience.ts';
+import { until } from '../../../interop/frame/until.ts';
 import { type Identity, issue } from '../../platform/node/tls/certificates.ts';
 import { freePorts, HOST, storeLines, temporaryFile } from '../../platform/node/tls/tlsServers.ts';
 import { configPath } from '../configPath.ts';

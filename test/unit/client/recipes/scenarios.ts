@@ -108,15 +108,15 @@ const BEHAVIOURS: Readonly<Record<string, Scenario>> = {
   },
 
   async 'a lock gives its data and ACL to the znodes that it creates'({ connect }) {
-    const [zk, stranger] = [await connect(), await connect()];
+    const [zk, unauthorized] = [await connect(), await connect()];
     await zk.addAuth('digest', 'user:password');
     const options = { data: 'host-1', acl: client.CREATOR_ALL_ACL };
     const work = async (): Promise<void> => {
       const [znode = ''] = await zk.getEphemerals();
       expect(textOf((await zk.getData(znode)).data)).toBe('host-1');
       const refused = { code: ErrorCode.NoAuth };
-      await expect(stranger.getData(znode)).rejects.toMatchObject(refused);
-      await expect(withLock(stranger, '/lock', () => {})).rejects.toMatchObject(refused);
+      await expect(unauthorized.getData(znode)).rejects.toMatchObject(refused);
+      await expect(withLock(unauthorized, '/lock', () => {})).rejects.toMatchObject(refused);
     };
     await withLock(zk, '/lock', work, options);
   },

@@ -38,7 +38,7 @@ export class StorageWorld {
   readonly events: ProbeEvent[] = [];
   readonly failures: StorageError[] = [];
   #clock: SimClock;
-  #life: { db: ZKDatabase; epochs: EpochFiles };
+  #instance: { db: ZKDatabase; epochs: EpochFiles };
 
   constructor(
     options: Partial<ZKDatabaseOptions> = {},
@@ -47,15 +47,15 @@ export class StorageWorld {
   ) {
     this.disk = new SimDisk(this.time, new SimRandom(seed), { ...DEFAULT_DISK, ...disk });
     this.#clock = new SimClock(this.time);
-    this.#life = this.#begin(options);
+    this.#instance = this.#begin(options);
   }
 
   get db(): ZKDatabase {
-    return this.#life.db;
+    return this.#instance.db;
   }
 
   get epochs(): EpochFiles {
-    return this.#life.epochs;
+    return this.#instance.epochs;
   }
 
   get clock(): SimClock {
@@ -67,7 +67,7 @@ export class StorageWorld {
     this.#clock.end();
     this.disk.crash();
     this.#clock = new SimClock(this.time);
-    this.#life = this.#begin(options);
+    this.#instance = this.#begin(options);
   }
 
   /** Runs the simulation until the operation completes. */

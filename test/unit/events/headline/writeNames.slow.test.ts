@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Op, ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { OPEN_ACL_UNSAFE } from '../../../../src/core/wire/dataRecords.ts';
-import { openRoom } from '../../ui/truth/stories.ts';
+import { openRoom } from '../../ui/truth/headlines.ts';
 
 /** Server 2 leads, and the headline is that of tab 1. */
 async function openClient(sid: number) {

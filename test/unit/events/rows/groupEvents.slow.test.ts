@@ -10,7 +10,7 @@ import { formatTxnLabel } from '../../../../src/events/narration/words/writeText
 import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import type { Names } from '../../../../src/events/narration/rows/writeGroups.ts';
 import { checkRowClaims } from '../../ui/truth/rowClaims.ts';
-import { openRoom } from '../../ui/truth/stories.ts';
+import { openRoom } from '../../ui/truth/headlines.ts';
 import type { WatchedRoom } from '../../ui/truth/watchedRoom.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 

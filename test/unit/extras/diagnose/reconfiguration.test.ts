@@ -10,7 +10,7 @@ import type {
   IncidentInputFile,
 } from '../../../../src/extras/diagnose/incident.ts';
 import { IncidentHost } from '../../../../src/extras/diagnose/incidentHost.ts';
-import { recorded } from '../../events/simulatedStory.ts';
+import { recorded } from '../../events/simulatedEvents.ts';
 import {
   reconfig,
   reconfigurable,

@@ -38,7 +38,7 @@ function play(run: Run) {
 const EMPTY: Run = { setup: SETUP, commands: [] };
 
 /** Three servers serve, a client writes, the leader crashes and the others recover. */
-function story(): Run {
+function createRun(): Run {
   const { playback } = play(EMPTY);
   playback.do('start 1 2 3');
   playback.playUntil(1_000);
@@ -53,7 +53,7 @@ function story(): Run {
   return playback.run;
 }
 
-const RUN = story();
+const RUN = createRun();
 const WHOLE = { eventCount: Infinity, commandCount: RUN.commands.length, timeMs: 3_100 };
 
 describe('A lab run', () => {

@@ -362,14 +362,14 @@ describe('the history of one znode', () => {
         ),
       ),
     );
-    const story = history.nodeHistory('/a', 10);
-    expect(story.lines.map(({ zxid, text: what, version }) => [zxid, what, version])).toEqual([
+    const changes = history.nodeHistory('/a', 10);
+    expect(changes.lines.map(({ zxid, text: what, version }) => [zxid, what, version])).toEqual([
       ['0x100000005', 'deleted /a, which held “y”', null],
       ['0x100000003', 'changed /a from “x” to “y” (version 0 → 1)', 1],
       ['0x100000001', 'created /a with “x”', 0],
     ]);
-    expect(story.childrenCount).toBe(2);
-    expect(story.before).toBeNull();
+    expect(changes.childrenCount).toBe(2);
+    expect(changes.before).toBeNull();
     expect(history.nodeHistory('/a', 1)).toMatchObject({
       lineCount: 3,
       lines: [{ kind: 'deleted' }],
@@ -457,9 +457,9 @@ describe('in an inspected directory', () => {
     const history = new TreeHistory(set);
     const tree = new InspectedTree(inspection, history);
     const { txnCount } = inspection.report;
-    const wish = { since: 0, known: [], unknown: ['/'], selected: '/color' };
+    const request = { since: 0, known: [], unknown: ['/'], selected: '/color' };
     for (let moment = 0; moment <= txnCount; moment++) {
-      const page = tree.page({ ...wish, moment });
+      const page = tree.page({ ...request, moment });
       const zxid = inspection.zxidAt(moment - 1);
       expect(page.moment).toBe(moment);
       expect(page.node).toEqual(

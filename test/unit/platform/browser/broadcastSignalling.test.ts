@@ -13,8 +13,8 @@ function openTab(room: string, tab: string) {
   };
 }
 
-/** Listens on the room's channel only, as a tab of an older build does. */
-function openOlderTab(room: string) {
+/** Listens on the room's channel only, and so hears what would wake every tab. */
+function listenToRoom(room: string) {
   const received: number[] = [];
   const channel = new BroadcastChannel(`tabkeeper/room/${room}`);
   channel.onmessage = ({ data }: MessageEvent<{ sealed: Uint8Array }>) =>
@@ -24,7 +24,7 @@ function openOlderTab(room: string) {
 }
 
 it('wakes no third tab once two tabs have heard each other', async () => {
-  const [a, b, third] = [openTab('pairs', 'a'), openTab('pairs', 'b'), openOlderTab('pairs')];
+  const [a, b, third] = [openTab('pairs', 'a'), openTab('pairs', 'b'), listenToRoom('pairs')];
   a.send(1, null);
   await vi.waitFor(() => expect(b.received).toEqual([1]));
   b.send(2, 'a');

@@ -62,7 +62,7 @@ test('after a crash during any calls, the files match the last confirmed call or
     const databaseName = `crashes/${seed}`;
     let disk = await IndexedDbDisk.open(databaseName, META, 'life 0');
     let now: Files = new Map();
-    for (let life = 1; life <= 4; life++) {
+    for (let instance = 1; instance <= 4; instance++) {
       const states = [now];
       let durable = 0;
       for (let calls = below(50); calls >= 0; calls--) {
@@ -74,10 +74,10 @@ test('after a crash during any calls, the files match the last confirmed call or
         }
       }
       const answered = durable;
-      disk = await IndexedDbDisk.open(databaseName, META, `life ${life}`);
+      disk = await IndexedDbDisk.open(databaseName, META, `life ${instance}`);
       now = await filesOf(disk);
       const possible = states.slice(answered).map(textOf);
-      expect(possible, `seed ${seed}, life ${life}`).toContain(textOf(now));
+      expect(possible, `seed ${seed}, life ${instance}`).toContain(textOf(now));
     }
   }
 });

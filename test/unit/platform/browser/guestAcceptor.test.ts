@@ -33,14 +33,14 @@ afterEach(() => {
   for (const clean of cleanups.splice(0)) clean();
 });
 
-/** A tab with its server, its door, and a person who answers when the test does. */
+/** A tab with its server, its acceptor, and a person who answers when the test does. */
 class Tab {
   readonly server = new FakeServer();
   readonly questions: { readonly origin: string; readonly answer: (allowed: boolean) => void }[] =
     [];
   readonly remembered: string[] = [];
   readonly opened: Pipe[] = [];
-  readonly door: GuestAcceptor;
+  readonly acceptor: GuestAcceptor;
   readonly #network = new PipeNetwork(1, () => ({ send: () => {}, close: () => {} }), nodeClock);
 
   constructor(recalled: readonly string[] = []) {
@@ -50,7 +50,7 @@ class Tab {
       recall: () => recalled,
       remember: (allowed) => this.remembered.splice(0, Infinity, ...allowed),
     });
-    this.door = new GuestAcceptor({ consent, open: (handler) => this.#open(handler) });
+    this.acceptor = new GuestAcceptor({ consent, open: (handler) => this.#open(handler) });
     this.#network.listen(
       'client',
       'tab-1',
@@ -59,7 +59,7 @@ class Tab {
         throw new Error(reason);
       },
     );
-    cleanups.push(() => this.door.close());
+    cleanups.push(() => this.acceptor.close());
   }
 
   get askedFor(): readonly string[] {
@@ -70,7 +70,7 @@ class Tab {
   windowFor(origin: string, lostKnockCount = 0) {
     let left = lostKnockCount;
     const postMessage = (data: unknown, _target: unknown, ports: readonly MessagePort[]): void => {
-      if (left-- <= 0) this.door.received({ data, origin, ports });
+      if (left-- <= 0) this.acceptor.received({ data, origin, ports });
     };
     return { postMessage } as Pick<Window, 'postMessage'>;
   }
@@ -115,7 +115,7 @@ function knock(tab: Tab, origin: string, message: unknown = KNOCK) {
   const heard: unknown[] = [];
   port1.onmessage = ({ data }: MessageEvent<unknown>) => heard.push(data);
   cleanups.push(() => port1.close());
-  tab.door.received({ data: message, origin, ports: [port2] });
+  tab.acceptor.received({ data: message, origin, ports: [port2] });
   const hears = (what: unknown) =>
     vi.waitFor(() => {
       expect(heard.at(-1)).toEqual(what);
@@ -255,7 +255,7 @@ describe('a page that connects to a tab as a client', () => {
   it('hears at once that the tab closes, and reconnects when it returns', async () => {
     const { zk } = clientOf(tab, TAB);
     await zk.connected();
-    tab.door.close();
+    tab.acceptor.close();
     await vi.waitFor(() => {
       expect(tab.server.connections).toHaveLength(2);
       expect(zk.state).toBe('connected');
@@ -331,7 +331,7 @@ describe('a hostile page', () => {
   it('can send thousands of connect requests without blocking others', async () => {
     const ports = Array.from({ length: 2_000 }, () => {
       const { port1, port2 } = new MessageChannel();
-      tab.door.received({ data: KNOCK, origin: APP, ports: [port2] });
+      tab.acceptor.received({ data: KNOCK, origin: APP, ports: [port2] });
       return port1;
     });
     await clientOf(tab, TAB).zk.connected();
@@ -369,7 +369,7 @@ describe('a hostile page', () => {
       { tabkeeper: 'connect' },
     ];
     const guests = messages.map((message) => knock(tab, TAB, message));
-    tab.door.received({ data: KNOCK, origin: TAB, ports: [] });
+    tab.acceptor.received({ data: KNOCK, origin: TAB, ports: [] });
     await clientOf(tab, TAB).zk.connected();
     expect(guests.flatMap(({ heard }) => heard)).toEqual([]);
   });

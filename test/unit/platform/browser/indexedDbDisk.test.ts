@@ -30,14 +30,14 @@ describe('the IndexedDB disk over an IndexedDB in memory', () => {
     (name, run) => test(name, run),
     async () => {
       const name = newName();
-      let life = 0;
-      let disk = await IndexedDbDisk.open(name, META, `owner ${life}`);
+      let instance = 0;
+      let disk = await IndexedDbDisk.open(name, META, `owner ${instance}`);
       return {
         get disk() {
           return disk;
         },
         crash: async () => {
-          disk = await IndexedDbDisk.open(name, META, `owner ${++life}`);
+          disk = await IndexedDbDisk.open(name, META, `owner ${++instance}`);
         },
         until,
         stop: async () => {},

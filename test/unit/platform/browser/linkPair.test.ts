@@ -46,7 +46,7 @@ class TwoTabs {
 
 class Tab {
   readonly pair: LinkPair;
-  readonly told: LinkState[] = [];
+  readonly reported: LinkState[] = [];
   readonly reasons: string[] = [];
   readonly links = new Map<string, TestLink>();
   /** True: every signal and byte from or to this tab is lost. */
@@ -70,7 +70,7 @@ class Tab {
       control: () => {},
       events: () => {},
       changed: (state, _via, reason) => {
-        this.told.push(state);
+        this.reported.push(state);
         this.reasons.push(reason);
       },
     });
@@ -230,7 +230,7 @@ describe('a link between two tabs of one browser', () => {
     tabs.run(15_000);
     tabs.second.cutOff = true;
     tabs.run(2_500);
-    expect(tabs.first.told.slice(-3)).toEqual(['silent', 'down', 'connecting']);
+    expect(tabs.first.reported.slice(-3)).toEqual(['silent', 'down', 'connecting']);
     tabs.second.cutOff = false;
     expect(tabs.bothUp(10_000)).toBe(true);
   });
@@ -280,7 +280,7 @@ describe('a link between two tabs of one browser', () => {
     first.pair.networkChanged();
     expect(tabs.bothUp(100)).toBe(true);
     for (const { handler } of second.links.values()) handler.closed('the network is gone');
-    expect(second.told.at(-1)).toBe('down');
+    expect(second.reported.at(-1)).toBe('down');
     expect(second.reasons.at(-1)).toBe('the network is gone');
   });
 
@@ -316,7 +316,7 @@ describe('a link between two browsers', () => {
     expect(bothVia('relay')).toBe(true);
     tabs.run(60_000);
     expect(bothVia('relay')).toBe(true);
-    expect(tabs.first.told).toEqual(['connecting', 'up']);
+    expect(tabs.first.reported).toEqual(['connecting', 'up']);
     // The tabs keep trying WebRTC, with growing pauses.
     expect(tabs.triedMs.length).toBeGreaterThan(4);
     expect(tabs.triedMs.length).toBeLessThan(10);
@@ -349,7 +349,7 @@ describe('a link between two browsers', () => {
       expect(tabs.bothUp(3_000)).toBe(true);
       tabs.run(3_000);
       expect(bothVia('webrtc')).toBe(true);
-      expect([...tabs.first.told, ...tabs.second.told]).not.toContain('down');
+      expect([...tabs.first.reported, ...tabs.second.reported]).not.toContain('down');
       // Each tab tries once.
       expect(tabs.triedMs).toHaveLength(2);
     },
@@ -394,7 +394,7 @@ describe('a link between two browsers', () => {
     expect(tabs.bothUp(11_000)).toBe(true);
   });
 
-  it('still uses WebRTC with a tab of an older build, which ignores the offer of a relay', () => {
+  it('still uses WebRTC when every offer of a relay is lost', () => {
     tabs.loses = ({ kind }) => kind === 'relay';
     tabs.first.pair.connect();
     tabs.run(20_000);

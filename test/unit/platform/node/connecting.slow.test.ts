@@ -5,7 +5,7 @@ import { type AddressInfo, connect as connectTcp, createServer, type Socket } fr
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type NodeClientOptions, ZooKeeper } from '../../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
-import { until } from '../../../interop/frame/patience.ts';
+import { until } from '../../../interop/frame/until.ts';
 import { fakeDns } from './fakeDns.ts';
 
 const NAME = 'ensemble.test';

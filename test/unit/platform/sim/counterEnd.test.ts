@@ -22,7 +22,7 @@ test('a leader that runs out of zxids rejects a write and does not reply to a la
   const client = await ensemble.connect(follower);
   // The client throws on an out-of-order reply.
   const outcomes: string[] = [];
-  const told = (what: string) =>
+  const reported = (what: string) =>
     [
       () => void outcomes.push(`${what} done`),
       (error: unknown) => {
@@ -31,8 +31,8 @@ test('a leader that runs out of zxids rejects a write and does not reply to a la
       },
     ] as const;
   for (let index = 0; outcomes.at(-1) !== 'sync unknown'; index++) {
-    const write = client.create(`/n${index}`, new Uint8Array(3)).then(...told('write'));
-    const sync = client.sync('/').then(...told('sync'));
+    const write = client.create(`/n${index}`, new Uint8Array(3)).then(...reported('write'));
+    const sync = client.sync('/').then(...reported('sync'));
     await ensemble.simulation.settle(Promise.all([write, sync]));
   }
   expect(outcomes.slice(-4)).toEqual(['write done', 'sync done', 'write unknown', 'sync unknown']);

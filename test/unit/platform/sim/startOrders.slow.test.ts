@@ -117,9 +117,9 @@ test('a server does not keep waiting for a voter that has changed its vote', asy
 test('the same seed gives the same run', async () => {
   const run = async () => {
     const ensemble = new ScriptedEnsemble({ seed: 77, participantCount: 3 });
-    const told: string[] = [];
+    const reported: string[] = [];
     ensemble.simulation.subscribe(['peer', 'election', 'zab', 'packet', 'storage'], (record) => {
-      told.push(
+      reported.push(
         `${record.timeMs} ${record.sid} ${JSON.stringify(record.event, (_key, value: unknown) =>
           typeof value === 'bigint' ? String(value) : value,
         )}`,
@@ -127,7 +127,7 @@ test('the same seed gives the same run', async () => {
     });
     ensemble.startAll();
     await checkHealthy(ensemble);
-    return told;
+    return reported;
   };
   const first = await run();
   expect(first.length).toBeGreaterThan(100);

@@ -291,11 +291,11 @@ describe('a follower that forged votes elect', () => {
   }
 
   test('leads no server, gives up and follows, while the true leader continues', async () => {
-    const told: string[] = [];
+    const reported: string[] = [];
     const { ensemble, leader } = await running({
       seed: 70,
       participantCount: 3,
-      broken: ({ message }) => told.push(message),
+      broken: ({ message }) => reported.push(message),
     });
     const fooled = sid(1);
     expect(leader).not.toBe(fooled);
@@ -323,8 +323,8 @@ describe('a follower that forged votes elect', () => {
     // The impersonation is the only violation that the checker may find.
     const elsewhere =
       /received an invalid message from \d: server \d has connected from client-\d as server-\d:3888 too/;
-    expect(told.filter((message) => !elsewhere.test(message))).toEqual([]);
-    expect(told.length).toBeGreaterThan(0);
+    expect(reported.filter((message) => !elsewhere.test(message))).toEqual([]);
+    expect(reported.length).toBeGreaterThan(0);
   });
 });
 

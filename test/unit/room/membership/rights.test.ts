@@ -18,10 +18,10 @@ import { TestBrowser, testRandom, TestRoom, type TestTab } from './testWorld.ts'
 async function seat(
   room: TestRoom,
   tab: TestTab,
-  wish: Partial<SeatRequest> = {},
+  wanted: Partial<SeatRequest> = {},
 ): Promise<TestTab> {
   await room.clock.run(100);
-  tab.claim(wish);
+  tab.claim(wanted);
   await room.clock.until(() => tab.result !== null);
   await room.clock.run(100);
   return tab;
@@ -146,7 +146,7 @@ describe('control of the room', () => {
 describe('a closed room', () => {
   it('refuses new tabs, and lets earlier ones back in', async () => {
     const { room, opener, guest } = await twoServers();
-    await opener.control.setDoor(true);
+    await opener.control.setRoomClosed(true);
     await room.clock.run(100);
     const newcomer = await seat(room, room.open(new TestBrowser(3)));
     expect(newcomer.result).toMatchObject({
@@ -160,18 +160,18 @@ describe('a closed room', () => {
 
   it('can be opened for good: repeating the old command does not close it again, and a late tab learns its state', async () => {
     const { room, opener, guest } = await twoServers();
-    await opener.control.setDoor(true);
+    await opener.control.setRoomClosed(true);
     await room.clock.run(100);
     const closed = guest.controlHeard.findLast((text) => text.includes('"door"')) ?? '';
-    await opener.control.setDoor(false);
+    await opener.control.setRoomClosed(false);
     await room.clock.run(100);
     opener.roster.sendControl(guest.signalling.tab, closed);
     await room.clock.run(100);
-    expect(guest.control.isDoorClosed).toBe(false);
-    await opener.control.setDoor(true);
+    expect(guest.control.isRoomClosed).toBe(false);
+    await opener.control.setRoomClosed(true);
     const late = room.open(new TestBrowser(3));
     await room.clock.run(100);
-    expect(late.control.isDoorClosed).toBe(true);
+    expect(late.control.isRoomClosed).toBe(true);
   });
 });
 

@@ -282,10 +282,10 @@ export class TestTab {
   }
 
   /** Starts to claim a seat; `result` has the outcome later. */
-  claim(wish: Partial<SeatRequest> = {}): void {
+  claim(wanted: Partial<SeatRequest> = {}): void {
     const observer = getRoomRight(this.link) === 'watch';
     void this.seating
-      .take({ sid: null, observer, lastSid: null, ...wish }, true)
+      .take({ sid: null, observer, lastSid: null, ...wanted }, true)
       .then((result) => (this.result = result));
   }
 

@@ -7,9 +7,9 @@ import { PacketType } from '../../../../src/core/wire/quorumPackets.ts';
 import { applied } from './appliedEvent.ts';
 
 /** A probe that sends its batches when the test says so. */
-class Told {
+class Sink {
   nowMs = 0;
-  toldCount = 0;
+  reportedCount = 0;
   missedCount = 0;
   #emittedCount = 0;
   readonly probe: BatchingProbe;
@@ -22,53 +22,53 @@ class Told {
       soon: () => ({ cancel: () => undefined }),
     };
     this.probe = new BatchingProbe(sid(1), clock, (records, missedCount) => {
-      this.toldCount += records.length;
+      this.reportedCount += records.length;
       this.missedCount += missedCount;
     });
   }
 
   /** Commits that many transactions, evenly over a second. Returns how many of them were sent. */
   second(count: number): number {
-    const before = this.toldCount;
+    const before = this.reportedCount;
     for (let index = 0; index < count; index++) {
       this.probe.emit(applied(++this.#emittedCount));
       this.nowMs += 1_000 / count;
     }
     this.probe.flush();
-    return this.toldCount - before;
+    return this.reportedCount - before;
   }
 }
 
 describe('during a flood of events, a Worker', () => {
   it('sends about as many as the page requested, and counts the rest', () => {
-    const told = new Told();
-    told.probe.watch(['txn'], 200);
-    const count = told.second(2_000) + told.second(2_000);
+    const sink = new Sink();
+    sink.probe.watch(['txn'], 200);
+    const count = sink.second(2_000) + sink.second(2_000);
     expect(count).toBeGreaterThan(100);
     expect(count).toBeLessThanOrEqual(500);
-    told.probe.emit({ topic: 'peer', type: 'warning', message: 'done' });
-    told.probe.flush();
-    expect(told.toldCount - 1 + told.missedCount).toBe(4_000);
+    sink.probe.emit({ topic: 'peer', type: 'warning', message: 'done' });
+    sink.probe.flush();
+    expect(sink.reportedCount - 1 + sink.missedCount).toBe(4_000);
   });
 
   it('sends all of them if the page requested enough', () => {
-    const told = new Told();
-    told.probe.watch(['txn'], 20_000);
-    expect(told.second(2_000)).toBe(2_000);
+    const sink = new Sink();
+    sink.probe.watch(['txn'], 20_000);
+    expect(sink.second(2_000)).toBe(2_000);
   });
 
   it('sends more as soon as the page requests more', () => {
-    const told = new Told();
-    told.probe.watch(['txn'], 200);
-    const before = told.second(2_000);
-    told.probe.watch(['txn'], 20_000);
-    expect(told.second(2_000)).toBe(2_000);
-    told.probe.watch(['txn'], 200);
-    expect(told.second(2_000)).toBeLessThan(2 * before);
+    const sink = new Sink();
+    sink.probe.watch(['txn'], 200);
+    const before = sink.second(2_000);
+    sink.probe.watch(['txn'], 20_000);
+    expect(sink.second(2_000)).toBe(2_000);
+    sink.probe.watch(['txn'], 200);
+    expect(sink.second(2_000)).toBeLessThan(2 * before);
   });
 
   it('always sends the packets that start an epoch, and others only on request', () => {
-    const told = new Told();
+    const sink = new Sink();
     const packet = (packetType: number, number: bigint): ProbeEvent => ({
       topic: 'packet',
       type: 'sent',
@@ -80,20 +80,20 @@ describe('during a flood of events, a Worker', () => {
       data: null,
       dataBytes: 0,
     });
-    const tell = (): number => {
-      const before = told.toldCount;
-      expect(told.probe.watches('packet')).toBe(true);
-      told.probe.emit(packet(PacketType.NEWLEADER, 0n));
-      told.probe.emit(packet(PacketType.ACK, 0n));
-      told.probe.emit(packet(PacketType.PROPOSAL, 1n));
-      told.probe.emit(packet(PacketType.ACK, 1n));
-      told.probe.flush();
-      return told.toldCount - before;
+    const report = (): number => {
+      const before = sink.reportedCount;
+      expect(sink.probe.watches('packet')).toBe(true);
+      sink.probe.emit(packet(PacketType.NEWLEADER, 0n));
+      sink.probe.emit(packet(PacketType.ACK, 0n));
+      sink.probe.emit(packet(PacketType.PROPOSAL, 1n));
+      sink.probe.emit(packet(PacketType.ACK, 1n));
+      sink.probe.flush();
+      return sink.reportedCount - before;
     };
-    expect(tell()).toBe(2);
-    told.probe.watch(['packet'], 1_000);
-    expect(tell()).toBe(4);
+    expect(report()).toBe(2);
+    sink.probe.watch(['packet'], 1_000);
+    expect(report()).toBe(4);
     // Events that nobody requested do not count as missing.
-    expect(told.missedCount).toBe(0);
+    expect(sink.missedCount).toBe(0);
   });
 });

@@ -2,25 +2,25 @@
 
 import { expect, test } from 'vitest';
 import { TestBrowser } from '../membership/testWorld.ts';
-import { TestHall, TestServer } from './testHall.ts';
+import { TestAudience, TestServer } from './testAudience.ts';
 
 const SEED_COUNT = 100;
 const STEP_MS = 20;
 
 /** Opens the room, and again after losing its seat, as a page does. */
 class Visitor {
-  readonly #hall: TestHall;
+  readonly #hall: TestAudience;
   readonly #browser: TestBrowser;
   readonly #storeMs: number;
   tab: TestServer | null = null;
 
-  constructor(hall: TestHall, mostBusyMs: number) {
-    this.#hall = hall;
-    this.#browser = new TestBrowser(hall.link.servers);
-    this.#storeMs = upTo(hall, 1_000);
-    hall.time.schedule(upTo(hall, 2_000), () => {
+  constructor(audience: TestAudience, mostBusyMs: number) {
+    this.#hall = audience;
+    this.#browser = new TestBrowser(audience.link.servers);
+    this.#storeMs = upTo(audience, 1_000);
+    audience.time.schedule(upTo(audience, 2_000), () => {
       const { tab } = this.#open().session;
-      hall.relay.busyUntilMs.set(tab, hall.time.nowMs + upTo(hall, mostBusyMs));
+      audience.relay.busyUntilMs.set(tab, audience.time.nowMs + upTo(audience, mostBusyMs));
     });
   }
 
@@ -43,7 +43,7 @@ class Visitor {
   }
 }
 
-const upTo = ({ random }: TestHall, mostMs: number): number => random.uint32() % (mostMs + 1);
+const upTo = ({ random }: TestAudience, mostMs: number): number => random.uint32() % (mostMs + 1);
 
 /** Each tab's number, and the numbers that it has a link to. */
 const roomOf = (visitors: readonly Visitor[]): string =>
@@ -75,11 +75,11 @@ test.each([
   async ({ count, lateMs, busyMs, upAtMs }) => {
     const broken: string[] = [];
     for (let seed = 1; seed <= SEED_COUNT; seed++) {
-      const hall = new TestHall(seed);
-      Object.assign(hall.relay, { signalMs: upTo(hall, lateMs), upAtMs });
-      const visitors = Array.from({ length: count }, () => new Visitor(hall, busyMs));
-      while (roomOf(visitors) !== WHOLE[count] && hall.time.nowMs < 60_000) {
-        await hall.run(STEP_MS, STEP_MS);
+      const audience = new TestAudience(seed);
+      Object.assign(audience.relay, { signalMs: upTo(audience, lateMs), upAtMs });
+      const visitors = Array.from({ length: count }, () => new Visitor(audience, busyMs));
+      while (roomOf(visitors) !== WHOLE[count] && audience.time.nowMs < 60_000) {
+        await audience.run(STEP_MS, STEP_MS);
         for (const visitor of visitors) visitor.reloadIfUnseated();
       }
       if (roomOf(visitors) !== WHOLE[count]) broken.push(`seed ${seed}, ${roomOf(visitors)}`);

@@ -9,7 +9,7 @@ import { OtherVersions } from '../../../../src/room/session/otherVersions.ts';
 import type { RoomServerChannel } from '../../../../src/room/session/sessionWorld.ts';
 import { TestBrowser } from '../membership/testWorld.ts';
 import { stateWith } from '../memberStates.ts';
-import { TestClient, TestHall, TestServer } from './testHall.ts';
+import { TestClient, TestAudience, TestServer } from './testAudience.ts';
 
 const ANY_SEAT = { sid: null, observer: false, lastSid: null };
 
@@ -22,7 +22,7 @@ class OtherTab {
   readonly #protocol: number | undefined;
 
   /** Protocol 1 has no number. */
-  constructor({ link, random, relay }: TestHall, protocol?: number) {
+  constructor({ link, random, relay }: TestAudience, protocol?: number) {
     this.tab = newId(random);
     this.#protocol = protocol;
     this.#sealer = new Sealer(link.room, link.key, random);
@@ -55,12 +55,12 @@ class OtherTab {
 test.each([undefined, 2, 4])(
   'a server ignores a tab with protocol %s, and tells it and its own user once',
   async (protocol) => {
-    const hall = new TestHall();
-    const { session, events } = await hall.open(1);
-    const other = new OtherTab(hall, protocol);
-    await hall.run(100);
+    const audience = new TestAudience();
+    const { session, events } = await audience.open(1);
+    const other = new OtherTab(audience, protocol);
+    await audience.run(100);
     other.say(session.tab, { type: 'state', state: stateWith(), answer: true });
-    await hall.run(100);
+    await audience.run(100);
     expect(session.roster.members.size).toBe(0);
     expect(events.filter(({ type }) => type === 'problem')).toEqual([
       { topic: 'room', type: 'problem', message: OTHER_VERSION_TEXT },
@@ -70,23 +70,23 @@ test.each([undefined, 2, 4])(
 );
 
 test('a forgotten guest with another protocol keeps no voter out', async () => {
-  const hall = new TestHall();
-  await hall.open(1);
-  const guest = new OtherTab(hall);
-  expect((await hall.open(2)).session.seat?.sid).toBe(2);
+  const audience = new TestAudience();
+  await audience.open(1);
+  const guest = new OtherTab(audience);
+  expect((await audience.open(2)).session.seat?.sid).toBe(2);
   expect(guest.heard).not.toEqual([]);
 });
 
 test('a tab starts no second copy of the room while a member with another protocol is there or reloads', async () => {
-  const hall = new TestHall();
-  const other = new OtherTab(hall);
-  await hall.run(100);
-  const server = new TestServer(hall, 1);
+  const audience = new TestAudience();
+  const other = new OtherTab(audience);
+  await audience.run(100);
+  const server = new TestServer(audience, 1);
   void server.session.join(ANY_SEAT);
-  await hall.run(6_000, 10);
+  await audience.run(6_000, 10);
   expect([server.waitReason, server.session.roster.view.history]).toEqual(['otherVersion', null]);
   other.close();
-  await hall.run(6_000, 10);
+  await audience.run(6_000, 10);
   expect([server.waitReason, server.session.roster.view.history]).toEqual(['nobody', null]);
 });
 
@@ -94,42 +94,42 @@ test.each([
   ['starts anew if it is alone', false],
   ['keeps its history beside a member with another protocol, which may have the quorum', true],
 ])('a room of 0.1.0 that has seen no quorum %s', async (_, hasOther) => {
-  const hall = new TestHall();
-  if (hasOther) new OtherTab(hall).say(null);
-  await hall.run(100);
+  const audience = new TestAudience();
+  if (hasOther) new OtherTab(audience).say(null);
+  await audience.run(100);
   const browser = new TestBrowser(3);
   browser.store({ ...browser.record, history: { id: LEGACY_HISTORY, isFounder: false } });
-  void new TestServer(hall, 1, browser).session.join(ANY_SEAT);
-  await hall.run(6_000, 10);
+  void new TestServer(audience, 1, browser).session.join(ANY_SEAT);
+  await audience.run(6_000, 10);
   expect(browser.record.history?.id === LEGACY_HISTORY).toBe(hasOther);
 });
 
 test('a tab waits for the other protocol’s tabs of its browser, and joins once the last has gone', async () => {
-  const hall = new TestHall();
-  await hall.open(1);
-  const others = [new OtherTab(hall), new OtherTab(hall)];
-  const server = new TestServer(hall, 2);
+  const audience = new TestAudience();
+  await audience.open(1);
+  const others = [new OtherTab(audience), new OtherTab(audience)];
+  const server = new TestServer(audience, 2);
   void server.session.join(ANY_SEAT);
   for (const other of others) server.hearNearby(other.seal(null));
   for (const other of others) {
-    await hall.run(2_000, 10);
+    await audience.run(2_000, 10);
     expect([server.waitReason, server.session.seat]).toEqual(['otherVersionNearby', null]);
     server.watchedTabs.get(other.tab)?.();
   }
-  await hall.run(2_000, 10);
+  await audience.run(2_000, 10);
   expect(server.session.seat?.sid).toBe(2);
 });
 
 test('a phone knows of the other protocol until it finds a server with its own', async () => {
-  const hall = new TestHall();
-  const other = new OtherTab(hall);
-  await hall.run(100);
-  const phone = new TestClient(hall);
-  await hall.run(100);
+  const audience = new TestAudience();
+  const other = new OtherTab(audience);
+  await audience.run(100);
+  const phone = new TestClient(audience);
+  await audience.run(100);
   expect([phone.member.hasMetOtherVersion, other.heard.length > 0]).toEqual([true, true]);
   other.close();
-  await hall.open(1);
-  await hall.run(10_000, 10);
+  await audience.open(1);
+  await audience.run(10_000, 10);
   expect([phone.member.hasMetOtherVersion, phone.isConnected]).toEqual([false, true]);
 });
 

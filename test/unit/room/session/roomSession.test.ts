@@ -2,20 +2,20 @@
 
 import { expect, it, vi } from 'vitest';
 import { sid } from '../../../../src/core/wire/ids.ts';
-import { TestHall, TestServer } from './testHall.ts';
+import { TestAudience, TestServer } from './testAudience.ts';
 
 const FULL = new DOMException('there is no room', 'QuotaExceededError');
 
-const WISH = { sid: null, observer: false, lastSid: null };
+const SEAT_REQUEST = { sid: null, observer: false, lastSid: null };
 
 it.each([2_500, 3_000, 5_000])(
   'lets one of two tabs go that have taken the same seat, with messages %i ms late',
   async (lateMs) => {
-    const hall = new TestHall();
-    hall.relay.signalMs = lateMs;
-    const tabs = [new TestServer(hall, 1), new TestServer(hall, 1)];
-    const joined = tabs.map(({ session }) => session.join(WISH));
-    await hall.run(6 * lateMs);
+    const audience = new TestAudience();
+    audience.relay.signalMs = lateMs;
+    const tabs = [new TestServer(audience, 1), new TestServer(audience, 1)];
+    const joined = tabs.map(({ session }) => session.join(SEAT_REQUEST));
+    await audience.run(6 * lateMs);
     for (const result of await Promise.all(joined)) {
       expect(result).toMatchObject({ kind: 'seated', seat: { sid: 1 } });
     }
@@ -24,24 +24,24 @@ it.each([2_500, 3_000, 5_000])(
 );
 
 it('gives two tabs a seat each at the first try, with messages 1600 ms late', async () => {
-  const hall = new TestHall();
-  hall.relay.signalMs = 1_600;
-  const tabs = [new TestServer(hall, 1), new TestServer(hall, 2)];
-  for (const { session } of tabs) void session.join(WISH);
-  await hall.run(15_000, 10);
+  const audience = new TestAudience();
+  audience.relay.signalMs = 1_600;
+  const tabs = [new TestServer(audience, 1), new TestServer(audience, 2)];
+  for (const { session } of tabs) void session.join(SEAT_REQUEST);
+  await audience.run(15_000, 10);
   expect(tabs.map(({ session }) => session.seat?.sid)).toEqual([1, 2]);
 });
 
 it('takes another seat if it hears of a holder while it waits for objections', async () => {
-  const hall = new TestHall();
-  const holder = await hall.open(1);
-  const late = new TestServer(hall, 2);
-  const hangs = new TestServer(hall, 3);
-  hall.relay.busyUntilMs.set(holder.session.tab, hall.time.nowMs + 300);
-  await hall.run(100);
-  hall.relay.busyUntilMs.set(hangs.session.tab, 60_000);
-  const seated = late.session.join(WISH);
-  await hall.run(15_000, 10);
+  const audience = new TestAudience();
+  const holder = await audience.open(1);
+  const late = new TestServer(audience, 2);
+  const hangs = new TestServer(audience, 3);
+  audience.relay.busyUntilMs.set(holder.session.tab, audience.time.nowMs + 300);
+  await audience.run(100);
+  audience.relay.busyUntilMs.set(hangs.session.tab, 60_000);
+  const seated = late.session.join(SEAT_REQUEST);
+  await audience.run(15_000, 10);
   expect(await seated).toMatchObject({ kind: 'seated', seat: { sid: 2 } });
   expect(late.session.links.linkTo(holder.session.tab)).toMatchObject({ state: 'up' });
 });
@@ -50,59 +50,59 @@ it.each([
   ['closed', 'was leaving', true],
   ['here', 'was not, since their link still works', false],
 ])('takes a tab that the room server has lost for %s if it %s', async (state, _why, isLeaving) => {
-  const hall = new TestHall();
-  const [stays, goes] = [await hall.open(1), await hall.open(2)];
-  await hall.run(500);
+  const audience = new TestAudience();
+  const [stays, goes] = [await audience.open(1), await audience.open(2)];
+  await audience.run(500);
   if (isLeaving) goes.session.aboutToLeave();
-  await hall.run(50);
+  await audience.run(50);
   goes.freeze();
-  hall.relay.lose(goes.session.tab);
-  await hall.run(50);
-  const told = stays.events.filter(({ type }) => type === 'presence');
-  expect(told.at(-1)).toMatchObject({ peer: sid(2), state });
+  audience.relay.lose(goes.session.tab);
+  await audience.run(50);
+  const reported = stays.events.filter(({ type }) => type === 'presence');
+  expect(reported.at(-1)).toMatchObject({ peer: sid(2), state });
 });
 
 it('talks to a newcomer as soon as it can store who that is, and says why it does not before', async () => {
-  const hall = new TestHall();
-  const stays = await hall.open(1);
+  const audience = new TestAudience();
+  const stays = await audience.open(1);
   const storing = vi.spyOn(stays.session.memory, 'update').mockRejectedValue(FULL);
-  const comes = new TestServer(hall, 2);
-  void comes.session.join(WISH);
-  await hall.run(10_000);
+  const comes = new TestServer(audience, 2);
+  void comes.session.join(SEAT_REQUEST);
+  await audience.run(10_000);
   expect(stays.session.links.linkTo(comes.session.tab)).toBeNull();
   const problems = stays.events.filter(({ type }) => type === 'problem');
   expect(problems).toEqual([
     expect.objectContaining({ message: expect.stringContaining('free some disk space') }),
   ]);
   storing.mockRestore();
-  await hall.run(10_000);
+  await audience.run(10_000);
   expect(stays.session.links.linkTo(comes.session.tab)).toMatchObject({ state: 'up' });
 });
 
 it('forgets a newcomer that it could not store when that tab goes', async () => {
-  const hall = new TestHall();
-  const stays = await hall.open(1);
+  const audience = new TestAudience();
+  const stays = await audience.open(1);
   const storing = vi.spyOn(stays.session.memory, 'update').mockRejectedValue(FULL);
-  const goes = new TestServer(hall, 2);
-  void goes.session.join(WISH);
-  await hall.run(1_500);
+  const goes = new TestServer(audience, 2);
+  void goes.session.join(SEAT_REQUEST);
+  await audience.run(1_500);
   expect(storing).toHaveBeenCalled();
   goes.close();
-  await hall.run(10_000);
+  await audience.run(10_000);
   storing.mockClear();
-  await hall.run(60_000);
+  await audience.run(60_000);
   expect(storing).not.toHaveBeenCalled();
 });
 
 it('tells a newcomer that the seat of a voter it never met is kept for another browser', async () => {
-  const hall = new TestHall();
-  const [, leaves] = [await hall.open(1), await hall.open(2)];
-  await hall.run(500);
+  const audience = new TestAudience();
+  const [, leaves] = [await audience.open(1), await audience.open(2)];
+  await audience.run(500);
   leaves.session.leave();
-  await hall.run(500);
-  const newcomer = new TestServer(hall, 4);
-  void newcomer.session.join({ ...WISH, observer: true });
-  await hall.run(5_000, 10);
+  await audience.run(500);
+  const newcomer = new TestServer(audience, 4);
+  void newcomer.session.join({ ...SEAT_REQUEST, observer: true });
+  await audience.run(5_000, 10);
   expect([1, 2, 3].map((seat) => newcomer.session.diskOf(seat))).toEqual([
     'elsewhere',
     'elsewhere',
@@ -111,17 +111,17 @@ it('tells a newcomer that the seat of a voter it never met is kept for another b
 });
 
 it('knows that a server has stopped, although its last keep-alive arrives after that news', async () => {
-  const hall = new TestHall();
-  const [stays, stops] = [await hall.open(1), await hall.open(2)];
+  const audience = new TestAudience();
+  const [stays, stops] = [await audience.open(1), await audience.open(2)];
   stops.serve(true);
-  await hall.run(1_000);
+  await audience.run(1_000);
   const seen = () => stays.session.roster.members.get(stops.session.tab)?.state.report;
   const last = stops.session.roster.report;
   stops.isRunning = false;
   stops.session.setReport(null);
-  await hall.run(100);
+  await audience.run(100);
   expect(seen()).toBeNull();
   stops.session.links.tick(last);
-  await hall.run(1_000);
+  await audience.run(1_000);
   expect(seen()).toBeNull();
 });

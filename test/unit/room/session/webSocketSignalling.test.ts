@@ -75,19 +75,19 @@ it('a reply goes to the connection of its request, also the first one and after 
 
 describe('the connection to the room server', () => {
   let time: SimTime;
-  let told: string[];
+  let reported: string[];
   let signalling: WebSocketSignalling;
   const connect = (openSocket: () => FakeSocket): WebSocketSignalling =>
     new WebSocketSignalling(openSocket, new SimClock(time), {
       received: () => {},
-      connected: (peerCount) => told.push(`connected ${peerCount}`),
-      away: (reason) => told.push(reason),
+      connected: (peerCount) => reported.push(`connected ${peerCount}`),
+      away: (reason) => reported.push(reason),
       left: () => {},
     });
   beforeEach(() => {
     FakeSocket.all.length = 0;
     time = new SimTime();
-    told = [];
+    reported = [];
     signalling = connect(() => new FakeSocket());
   });
   afterEach(() => {
@@ -100,7 +100,7 @@ describe('the connection to the room server', () => {
     signalling.networkChanged();
     time.runFor(60_000);
     expect(FakeSocket.all).toHaveLength(1);
-    expect(told).toEqual(['connected 2']);
+    expect(reported).toEqual(['connected 2']);
   });
 
   it('is replaced within 16 seconds when nothing arrives any more', () => {
@@ -110,7 +110,7 @@ describe('the connection to the room server', () => {
     time.runFor(16_000);
     expect(FakeSocket.all).toHaveLength(2);
     newest().says('welcome 1 pings');
-    expect(told).toEqual(['connected 0', 'it does not answer any more', 'connected 1']);
+    expect(reported).toEqual(['connected 0', 'it does not answer any more', 'connected 1']);
   });
 
   it('is replaced within three seconds after a change of network breaks it', () => {
@@ -123,7 +123,7 @@ describe('the connection to the room server', () => {
 
   it('is tried again if the room server does not answer', () => {
     time.runFor(16_000);
-    expect(told).toEqual(['it does not answer']);
+    expect(reported).toEqual(['it does not answer']);
     expect(FakeSocket.all).toHaveLength(2);
   });
 
@@ -132,7 +132,7 @@ describe('the connection to the room server', () => {
       newest().onclose?.({ code: 1013, reason: 'no place left' });
       if (tries < 7) time.runFor(10_000);
     }
-    expect(told.at(-1)).toBe('it says: no place left');
+    expect(reported.at(-1)).toBe('it says: no place left');
     const count = FakeSocket.all.length;
     signalling.networkChanged();
     expect(FakeSocket.all).toHaveLength(count + 1);
@@ -155,18 +155,18 @@ describe('the connection to the room server', () => {
       newest().says('welcome 1 pings');
       expect(first.readyState).toBe(2);
       time.runFor(60_000);
-      expect(told).toEqual(['connected 0', 'it does not answer any more', 'connected 1']);
+      expect(reported).toEqual(['connected 0', 'it does not answer any more', 'connected 1']);
     });
 
     it('stays if its pong is only late', () => {
       showWithSilentConnection().says('pong');
-      expect([told, newest().readyState]).toEqual([['connected 0'], 2]);
+      expect([reported, newest().readyState]).toEqual([['connected 0'], 2]);
     });
 
     it('stays if the spare one is refused', () => {
       const first = showWithSilentConnection();
       newest().onclose?.({ code: 1013, reason: 'no place left' });
-      expect([told, first.readyState]).toEqual([['connected 0'], 1]);
+      expect([reported, first.readyState]).toEqual([['connected 0'], 1]);
     });
 
     it('is not saved by a pong that has waited since before', () => {
@@ -202,7 +202,7 @@ describe('the connection to the room server', () => {
 
   it('explains a refusal for a message that is too large', () => {
     newest().onclose?.({ code: 1009, reason: '' });
-    expect(told).toEqual(['it takes no messages as large as one of this tab']);
+    expect(reported).toEqual(['it takes no messages as large as one of this tab']);
   });
 
   it('counts as away while the browser refuses to make a socket, and is tried again', () => {
@@ -212,14 +212,14 @@ describe('the connection to the room server', () => {
       if (isAllowed) return new FakeSocket();
       throw new DOMException('An insecure connection', 'SecurityError');
     });
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     time.runFor(1);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       'the browser does not allow the connection (SecurityError: An insecure connection)',
     ]);
     isAllowed = true;
     signalling.networkChanged();
     newest().says('welcome 0 pings');
-    expect(told.at(-1)).toBe('connected 0');
+    expect(reported.at(-1)).toBe('connected 0');
   });
 });

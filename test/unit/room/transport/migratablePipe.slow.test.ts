@@ -26,13 +26,14 @@ class WayEnd implements Pipe {
   listen(handler: PipeHandler): void {
     this.handler = handler;
     if (!this.other?.handler) return;
-    for (const end of [this, this.other]) end.#carry(() => end.#tell((told) => told.ready?.()));
+    for (const end of [this, this.other])
+      end.#carry(() => end.#notify((listener) => listener.ready?.()));
   }
 
   send(message: PipeMessage): void {
     const { other } = this;
     if (other === null || this.#over) return;
-    this.#carry(() => other.#tell((told) => told.message(message)));
+    this.#carry(() => other.#notify((listener) => listener.message(message)));
   }
 
   close(): void {
@@ -42,13 +43,13 @@ class WayEnd implements Pipe {
   }
 
   end(reason: string): void {
-    this.#tell((told) => {
+    this.#notify((listener) => {
       this.#over = true;
-      told.closed(reason);
+      listener.closed(reason);
     });
   }
 
-  #tell(what: (handler: PipeHandler) => void): void {
+  #notify(what: (handler: PipeHandler) => void): void {
     if (!this.#over && this.handler !== null) what(this.handler);
   }
 

@@ -58,7 +58,7 @@ describe('the holder of a session, according to the servers’ events,', () => {
     state: 'LOOKING',
     cause: { kind: 'started' },
   };
-  const told = (from: number, ...events: readonly ProbeEvent[]): EventBatch => ({
+  const batchFrom = (from: number, ...events: readonly ProbeEvent[]): EventBatch => ({
     sid: sid(from),
     records: events.map((event, index) => ({
       sid: sid(from),
@@ -77,29 +77,29 @@ describe('the holder of a session, according to the servers’ events,', () => {
 
   test('is the server that opened it, until the client reconnects elsewhere', () => {
     expect(after()).toBeNull();
-    expect(after(told(2, opened()))).toEqual({ kind: 'held', sid: 2n });
-    expect(after(told(2, opened(), disconnected()))).toEqual({ kind: 'away', sid: 2n });
-    expect(after(told(2, opened(), disconnected()), told(3, reattached()))).toEqual({
+    expect(after(batchFrom(2, opened()))).toEqual({ kind: 'held', sid: 2n });
+    expect(after(batchFrom(2, opened(), disconnected()))).toEqual({ kind: 'away', sid: 2n });
+    expect(after(batchFrom(2, opened(), disconnected()), batchFrom(3, reattached()))).toEqual({
       kind: 'held',
       sid: 3n,
     });
   });
 
   test('is the same whichever server’s events come first', () => {
-    const left = told(2, opened(), disconnected());
-    const taken = told(3, reattached());
+    const left = batchFrom(2, opened(), disconnected());
+    const taken = batchFrom(3, reattached());
     expect(after(taken, left)).toEqual(after(left, taken));
   });
 
   test('stays the same when a client reconnects to its server and the old connection ends', () => {
-    expect(after(told(2, opened(1), reattached(2), disconnected(1)))).toEqual({
+    expect(after(batchFrom(2, opened(1), reattached(2), disconnected(1)))).toEqual({
       kind: 'held',
       sid: 2n,
     });
   });
 
   test('is no longer a server that left and came back', () => {
-    expect(after(told(2, opened()), told(2, looks))).toEqual({ kind: 'away', sid: 2n });
+    expect(after(batchFrom(2, opened()), batchFrom(2, looks))).toEqual({ kind: 'away', sid: 2n });
   });
 
   test('is gone permanently once a quorum has committed the end of the session', () => {
@@ -111,12 +111,16 @@ describe('the holder of a session, according to the servers’ events,', () => {
       timeoutMs: 1,
       ephemerals: [],
     };
-    expect(after(told(2, opened()), told(1, expired))).toEqual({ kind: 'held', sid: 2n });
-    expect(after(told(1, closed), told(2, opened(), disconnected()))).toEqual({ kind: 'ended' });
+    expect(after(batchFrom(2, opened()), batchFrom(1, expired))).toEqual({ kind: 'held', sid: 2n });
+    expect(after(batchFrom(1, closed), batchFrom(2, opened(), disconnected()))).toEqual({
+      kind: 'ended',
+    });
   });
 
   test('stays the same when another server refuses the client', () => {
-    expect(after(told(2, opened()), told(3, reattached(1, false), disconnected()))).toEqual({
+    expect(
+      after(batchFrom(2, opened()), batchFrom(3, reattached(1, false), disconnected())),
+    ).toEqual({
       kind: 'held',
       sid: 2n,
     });

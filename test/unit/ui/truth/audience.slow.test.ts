@@ -21,7 +21,7 @@ import { listPhases } from '../../../../src/events/narration/headline/phaseResul
 import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
 import { SimRoom } from '../../../sim/rooms/room.ts';
 import { SimPage } from './simPage.ts';
-import { openRoom, recordStory } from './stories.ts';
+import { openRoom, recordHeadlines } from './headlines.ts';
 
 /** A laptop's and a phone's. `smallScreens.slow.test.ts` has the other sizes. */
 const AREAS = [
@@ -74,7 +74,7 @@ function readMarks({ timeline, tab }: SimPage) {
 async function giveTalk(spectatorCount: number) {
   const room = await openRoom({ frameMs: 16 });
   const host = room.page(1);
-  const story = recordStory(host);
+  const readHeadlines = recordHeadlines(host);
   const moments: unknown[] = [];
   const lookAfter = async (...durationsMs: number[]) => {
     for (const durationMs of durationsMs) {
@@ -116,7 +116,7 @@ async function giveTalk(spectatorCount: number) {
   const replay = buildReplay(host.timeline, { kind: 'election', fromMs }).steps.map(
     ({ kind, servers }) => [kind, servers.map(({ sid }) => sid)],
   );
-  const texts = [...story().texts, story().outcome].filter(
+  const texts = [...readHeadlines().texts, readHeadlines().outcome].filter(
     (text) => text !== 'Server 2 is starting.',
   );
   return { moments, replay, texts };

@@ -9,7 +9,7 @@ import type { SyncMethod } from '../../../../src/events/model/servers/serverFact
 import { TxnLabels } from '../../../../src/events/model/writes/txnLabels.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { sampleSize } from '../../seed.ts';
-import { openRoom, recordStory, untruthsOf } from './stories.ts';
+import { openRoom, recordHeadlines, untruthsOf } from './headlines.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 import { Writes } from '../../../../src/events/model/writes/writes.ts';
 
@@ -17,7 +17,7 @@ const start = (room: WatchedRoom, viewer: number, method: SyncMethod) =>
   room.stage(viewer, method) ?? expect.fail(`tab ${viewer} offers no ${method}`);
 
 async function checkCatchUp(room: WatchedRoom, viewer: number, method: SyncMethod) {
-  const read = recordStory(room.page(viewer));
+  const read = recordHeadlines(room.page(viewer));
   const droppedPath = method === 'DIFF' ? null : '/catch-up/lost';
   expect(await start(room, viewer, method)()).toEqual({ droppedPath });
   expect(room.page(viewer).tab.seated.control.faults).toEqual([]);
@@ -36,10 +36,10 @@ async function checkCatchUp(room: WatchedRoom, viewer: number, method: SyncMetho
     if (method !== 'TRUNC') expect(tree.getNode('/catch-up/missed')).toBeTruthy();
   }
   expect(untruthsOf(room)).toEqual([]);
-  const story = read();
+  const headlines = read();
   if (!room.page(viewer).screen.snapshot.isSlowed) return;
-  expect(story.returned, story.texts.join('\n')).toEqual([]);
-  expect(story.wordsPerSecond, story.texts.join('\n')).toBeLessThanOrEqual(4.5);
+  expect(headlines.returned, headlines.texts.join('\n')).toEqual([]);
+  expect(headlines.wordsPerSecond, headlines.texts.join('\n')).toBeLessThanOrEqual(4.5);
 }
 
 describe.each([false, true])('with slow motion %s', (isSlow) => {
@@ -64,7 +64,7 @@ describe.each([5, 7] as const)('with %i servers', (servers) => {
 
 test('a slowed SNAP is told in order, and its result stays until the next news', async () => {
   const room = await openRoom();
-  const read = recordStory(room.page(1));
+  const read = recordHeadlines(room.page(1));
   await start(room, 1, 'SNAP')();
   await room.room.run(5_000);
   expect(read().texts.filter((text) => text !== 'Server 2 is starting.')).toEqual([

@@ -10,7 +10,7 @@ import {
 import { summarizeFaults } from '../../../../src/ui/views/cluster/faults.ts';
 import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
 import { ScriptedRoom } from './scriptedRoom.ts';
-import { openRoom, recordStory } from './stories.ts';
+import { openRoom, recordHeadlines } from './headlines.ts';
 
 test('a clock’s offset is given in hours', async () => {
   const room = await ScriptedRoom.open();
@@ -43,13 +43,13 @@ test('the hint asks for Heal, and not for Start, while the disk is full', async 
 
 test('no tab advises Heal while the majority of a partition is slow to elect', async () => {
   const room = await openRoom({ isSlow: false });
-  const stories = [...room.pages.values()].map(recordStory);
+  const readers = [...room.pages.values()].map(recordHeadlines);
   Object.assign(room.room.browsers[1] ?? {}, { linkDelayMs: 1_700 });
   await room.fault(1, 'partition 2 | 1 3');
   await room.room.run(20_500);
   expect(room.page(2).read().snapshot.leader).toBeNull();
   await room.room.until(() => room.page(1).tab.isServing, 30_000);
-  for (const read of stories) expect(JSON.stringify(read())).not.toContain('Heal');
+  for (const read of readers) expect(JSON.stringify(read())).not.toContain('Heal');
 });
 
 test('the filled button is the one that the headline advises', async () => {

@@ -67,8 +67,8 @@ function readTruth(room: WatchedRoom, holds: ReadonlySet<string>, unheard: reado
   const isHeld = (from: number, to: number) => holds.has(`${to} from ${from}`);
   const reaches = (one: number, other: number) =>
     isOnline(one, other) && !isHeld(one, other) && !isHeld(other, one);
-  const isQuorum = (sids: number[], judge: number) => {
-    const { active, next } = (servers.get(judge)?.peer as QuorumPeer | null)?.configs ?? {};
+  const isQuorum = (sids: number[], asSeenBy: number) => {
+    const { active, next } = (servers.get(asSeenBy)?.peer as QuorumPeer | null)?.configs ?? {};
     const voterSets = [active, next].flatMap((config) =>
       config ? [[...config.votingMembers.keys()]] : [],
     );
@@ -210,14 +210,14 @@ export class FrameChecker {
   }
 
   watch(page: SimPage): void {
-    const told: string[] = [];
+    const statements: string[] = [];
     const openedMs = this.#room.room.time.nowMs;
     const checkPastClaims = watchPastClaims(this.#room, page);
     let checked: Screen | null = null;
     const check = (screen: Screen) => {
       const news = nameNews(screen);
-      const isOld = Boolean(news) && told.at(-1) !== news && told.includes(news ?? '');
-      if (news !== null && told.at(-1) !== news) told.push(news);
+      const isOld = Boolean(news) && statements.at(-1) !== news && statements.includes(news ?? '');
+      if (news !== null && statements.at(-1) !== news) statements.push(news);
       const { steps, room } = this.#room;
       const atMs = room.time.nowMs;
       const context = `${Math.round(atMs)} ms, after ${steps.at(-1)}`;

@@ -234,7 +234,7 @@ test('another browser’s server has its device, also when it is absent and in a
 
 test('a closed room tells its host which setting to change, and others to ask the host', async () => {
   const room = await openRoom(3);
-  void room.page(1).tab.seated.control.setDoor(true);
+  void room.page(1).tab.seated.control.setRoomClosed(true);
   await room.room.run(2_000);
   const tabs = [
     room.room.open(room.room.browsers[0] as SimBrowser),

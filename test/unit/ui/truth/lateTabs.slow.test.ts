@@ -8,7 +8,7 @@ import { drawnLinks } from '../../../../src/ui/views/cluster/peerLinks.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import { findUntruths } from './findUntruths.ts';
 import { checkLogClaims, readLogClaims } from './logClaims.ts';
-import { openRoom } from './stories.ts';
+import { openRoom } from './headlines.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 

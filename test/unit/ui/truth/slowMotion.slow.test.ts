@@ -6,7 +6,7 @@ import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts
 import { listPhases } from '../../../../src/events/narration/headline/phaseResults.ts';
 import { findSlowMotionStep } from '../../../../src/events/model/snapshot/slowMotionStep.ts';
 import type { SimPage } from './simPage.ts';
-import { openRoom, recordAlarms, recordStory, untruthsOf } from './stories.ts';
+import { openRoom, recordAlarms, recordHeadlines, untruthsOf } from './headlines.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
 import { listElections } from '../../../../src/events/model/elections/elections.ts';
 
@@ -33,11 +33,11 @@ describe.each([3, 5, 7] as const)('with %i servers', (servers) => {
     const room = await openRoom({ servers });
     const former = room.leader?.sid ?? 0;
     room.close(former);
-    const failovers = [...room.pages.values()].map(recordStory);
+    const failovers = [...room.pages.values()].map(recordHeadlines);
     const stages = follow(room.page(1), ({ snapshot }) => findSlowMotionStep(snapshot)?.stage);
     await room.room.run(9_000);
-    for (const story of failovers.map((read) => read())) {
-      expect(story).toMatchObject({
+    for (const headlines of failovers.map((read) => read())) {
+      expect(headlines).toMatchObject({
         texts: [
           'The servers vote for themselves.',
           servers === 3
@@ -49,8 +49,8 @@ describe.each([3, 5, 7] as const)('with %i servers', (servers) => {
         outcome: `Server ${former} closed, and server ${servers} took over. The data is still there. The higher id broke a tie.`,
         returned: [],
       });
-      expect(story.wordsPerSecond).toBeLessThanOrEqual(4.5);
-      expect(story.shortestMs).toBeGreaterThan(1_400);
+      expect(headlines.wordsPerSecond).toBeLessThanOrEqual(4.5);
+      expect(headlines.shortestMs).toBeGreaterThan(1_400);
     }
     expect(stages).toEqual(['vote', 'epoch', 'sync', 'serve']);
     expect(readPhases(room.page(1))).toEqual([
@@ -62,20 +62,20 @@ describe.each([3, 5, 7] as const)('with %i servers', (servers) => {
     await room.write(1, 'missed');
     expect(readPhases(room.page(1))).toBeUndefined();
 
-    const rejoins = [...room.pages.values()].map(recordStory);
+    const rejoins = [...room.pages.values()].map(recordHeadlines);
     await room.open(former);
     await room.room.run(8_000);
-    for (const story of rejoins.map((read) => read())) {
-      expect(story.texts.filter((text) => text !== `Server ${former} is starting.`)).toEqual([
+    for (const headlines of rejoins.map((read) => read())) {
+      expect(headlines.texts.filter((text) => text !== `Server ${former} is starting.`)).toEqual([
         `Server ${former} asks who leads.`,
         `Server ${former} finds the leader.`,
         `Server ${former} catches up by DIFF.`,
       ]);
-      expect(story.outcome).toContain(
+      expect(headlines.outcome).toContain(
         `Server ${former} caught up by DIFF. It received the creation of /missed.`,
       );
-      expect(story.returned).toEqual([]);
-      expect(story.wordsPerSecond).toBeLessThanOrEqual(4.5);
+      expect(headlines.returned).toEqual([]);
+      expect(headlines.wordsPerSecond).toBeLessThanOrEqual(4.5);
     }
     expect(readPhases(room.page(former))).toEqual([
       `Found server ${servers}`,
@@ -109,7 +109,7 @@ test('an observer’s tab tells the same four steps', async () => {
   const room = await openRoom();
   const guest = await room.open(4, { isGuest: true });
   await room.room.run(8_000);
-  const [own, hosts] = [recordStory(guest), recordStory(room.page(1))];
+  const [own, hosts] = [recordHeadlines(guest), recordHeadlines(room.page(1))];
   room.close(2);
   await room.room.run(15_000);
   expect(own()).toMatchObject({ texts: hosts().texts, outcome: hosts().outcome, returned: [] });
@@ -119,7 +119,7 @@ test.each(['crash', 'stop'])(
   'after a %s of its own server, a tab tells the others’ election',
   async (verb) => {
     const room = await openRoom();
-    const [own, other] = [recordStory(room.page(2)), recordStory(room.page(1))];
+    const [own, other] = [recordHeadlines(room.page(2)), recordHeadlines(room.page(1))];
     await room.fault(2, `${verb} 2`);
     await room.room.run(2_000);
     expect(room.page(2).screen.cards[1]?.isRunning).toBe(false);
@@ -160,13 +160,16 @@ test.each([0, ...MOMENTS_MS])(
     await room.room.run(20_000);
     room.close(2);
     await room.room.run(atMs);
-    const [alarms, story] = [recordAlarms(room), recordStory(room.page(3))];
+    const [alarms, headlines] = [recordAlarms(room), recordHeadlines(room.page(3))];
     const lines = follow(room.page(3), ({ cards }) => cards[0]?.line);
     await room.stall(1, 4_400);
     await room.room.run(9_000);
     expect(alarms()).toEqual([]);
     if (atMs === 0) expect(lines).toContain('its answer is late');
-    expect(story()).toMatchObject({ returned: [], outcome: expect.stringContaining('took over') });
+    expect(headlines()).toMatchObject({
+      returned: [],
+      outcome: expect.stringContaining('took over'),
+    });
     expect(room.peer(3)?.status().epoch).toBe(2n);
   },
 );

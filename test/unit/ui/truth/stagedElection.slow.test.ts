@@ -6,7 +6,7 @@ import { chooseCast } from '../../../../src/ui/panels/staging/stagingPlan.ts';
 import { briefReplay } from '../../../../src/events/narration/replay/briefReplay.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
 import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
-import { openRoom, recordStory, untruthsOf } from './stories.ts';
+import { openRoom, recordHeadlines, untruthsOf } from './headlines.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
 const start = (room: WatchedRoom, viewer: number) =>
@@ -21,7 +21,7 @@ async function heal(room: WatchedRoom) {
 async function checkElection(room: WatchedRoom, viewer: number) {
   const former = room.leader?.sid;
   const winner = former === 1 ? 2 : 1;
-  const read = recordStory(room.page(viewer));
+  const read = recordHeadlines(room.page(viewer));
   expect(await start(room, viewer)()).toEqual({ droppedPath: null });
   expect(room.leader?.sid).toBe(winner);
   for (const [sid, page] of room.pages) {
@@ -93,7 +93,7 @@ test.each([
 
 test('it asks who will win, and the result stays until Heal', async () => {
   const room = await openRoom({ servers: 5, isSlow: false });
-  const read = recordStory(room.page(1));
+  const read = recordHeadlines(room.page(1));
   await start(room, 1)();
   await room.room.run(70_000);
   expect(read().texts.slice(0, 2)).toEqual([

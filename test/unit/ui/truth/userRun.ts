@@ -8,7 +8,7 @@ import { checkFateClaims, watchFates } from './fateClaims.ts';
 import { findUntruths } from './findUntruths.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkLogClaims } from './logClaims.ts';
-import { recordAlarms } from './stories.ts';
+import { recordAlarms } from './headlines.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
 interface SetUp {

@@ -9,7 +9,7 @@ import {
   whenAborted,
 } from '../../../../unit/client/recipes/scenarios.ts';
 import { mixedEnsemble } from '../../../frame/ensemble.ts';
-import { until } from '../../../frame/patience.ts';
+import { until } from '../../../frame/until.ts';
 import { missingForCurator } from '../curatorSession.ts';
 import { startCurator } from './contender.ts';
 

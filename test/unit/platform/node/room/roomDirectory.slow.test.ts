@@ -103,14 +103,14 @@ describe('a room’s directory cannot be used if it', () => {
   });
 
   it('was deleted while it was in use', async () => {
-    const told: string[] = [];
-    const directory = new RoomDirectory(folder, ROOM, (reason) => told.push(reason));
+    const reported: string[] = [];
+    const directory = new RoomDirectory(folder, ROOM, (reason) => reported.push(reason));
     rmSync(folder, { recursive: true });
     await expect(
       directory.update((record) => bindDisk(record, 2, { diskId: SEAT.diskId, generation: 1 })),
     ).rejects.toThrow('ENOENT');
     expect(directory.record.bindings).toEqual({});
-    expect(told).toEqual([expect.stringContaining(`${folder} cannot be created (ENOENT`)]);
+    expect(reported).toEqual([expect.stringContaining(`${folder} cannot be created (ENOENT`)]);
     directory.close();
   });
 });

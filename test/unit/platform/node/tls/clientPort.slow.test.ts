@@ -15,7 +15,7 @@ import {
   type TlsOptions,
   ZooKeeper,
 } from '../../../../../src/platform/node/client.ts';
-import { until } from '../../../../interop/frame/patience.ts';
+import { until } from '../../../../interop/frame/until.ts';
 import { fakeDns } from '../fakeDns.ts';
 import { type Identity, issue, UNUSUAL_NAME, UNUSUAL_SUBJECT } from './certificates.ts';
 import { allServe, freePorts, HOST, startServer, storeLines, temporaryFile } from './tlsServers.ts';

@@ -14,7 +14,7 @@ import { nodeClock, nodeRandom } from '../../../../../src/platform/node/nodeCloc
 import { readJaas } from '../../../../../src/platform/node/readJaas.ts';
 import { TcpNetwork } from '../../../../../src/platform/node/tcpNetwork.ts';
 import { serverSecurity } from '../../../../../src/platform/node/tls/serverSecurity.ts';
-import { until } from '../../../../interop/frame/patience.ts';
+import { until } from '../../../../interop/frame/until.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 import type { Identity } from './certificates.ts';
 import { configPath } from '../../../cli/configPath.ts';

@@ -159,12 +159,12 @@ trap(
     await dieWithTail(ensemble, leader, 4);
     // Their epoch starts, but has no write.
     await ensemble.untilServing(...others);
-    const reign = ensemble.status(others[0] ?? 1)?.epoch;
+    const oldEpoch = ensemble.status(others[0] ?? 1)?.epoch;
     ensemble.crash(others[1] ?? 2);
     ensemble.start(leader);
     await ensemble.untilServing(leader, others[0] ?? 1);
     expect(ensemble.leader()).toBe(others[0]);
-    expect(ensemble.status(leader)?.epoch).toBe((reign ?? 0n) + 1n);
+    expect(ensemble.status(leader)?.epoch).toBe((oldEpoch ?? 0n) + 1n);
     expect(countOf(await ensemble.checkTreesEqual(), '/lost-')).toBe(0);
   },
 );

@@ -9,9 +9,9 @@ const HELLO_MS = 100;
 /** Virtual time still costs real work: each message is sealed and opened. */
 vi.setConfig({ testTimeout: 60_000 });
 
-async function seat(room: TestRoom, tab: TestTab, wish = {}): Promise<number | null> {
+async function seat(room: TestRoom, tab: TestTab, wanted = {}): Promise<number | null> {
   await room.clock.run(HELLO_MS);
-  tab.claim(wish);
+  tab.claim(wanted);
   await room.clock.until(() => tab.result !== null);
   return tab.sid;
 }
@@ -81,11 +81,11 @@ describe('claiming a seat', () => {
     await seat(room, room.open(new TestBrowser(3)));
     await seat(room, room.open(new TestBrowser(3)));
     owner.close();
-    const stranger = room.open(new TestBrowser(3));
-    expect(await seat(room, stranger)).toBe(4);
-    const told = room.open(new TestBrowser(3));
-    expect(await seat(room, told, { sid: 1 })).toBe(1);
-    expect(told.browser.disks.get(1)).toMatchObject({ trustEmpty: false });
+    const newcomer = room.open(new TestBrowser(3));
+    expect(await seat(room, newcomer)).toBe(4);
+    const informed = room.open(new TestBrowser(3));
+    expect(await seat(room, informed, { sid: 1 })).toBe(1);
+    expect(informed.browser.disks.get(1)).toMatchObject({ trustEmpty: false });
   });
 
   it('returns the seat to a tab reloaded before it created its disk', async () => {

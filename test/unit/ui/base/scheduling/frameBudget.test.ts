@@ -163,8 +163,8 @@ describe('drawings', () => {
 
   it('receive the budget immediately and whenever it changes', () => {
     const screen = new Screen();
-    const told: number[] = [];
-    const stop = screen.budget.onChange(({ beatMs }) => told.push(beatMs));
+    const reported: number[] = [];
+    const stop = screen.budget.onChange(({ beatMs }) => reported.push(beatMs));
     const lateBeats = (count: number): void => {
       for (let beat = 0; beat < count; beat++) {
         screen.nowMs += 1_000;
@@ -173,10 +173,10 @@ describe('drawings', () => {
       }
     };
     lateBeats(1);
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
     stop();
     lateBeats(3);
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
   });
 
   it('run less often when the browser is slow to render them', () => {

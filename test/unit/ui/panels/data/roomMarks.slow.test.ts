@@ -11,7 +11,7 @@ import {
 } from '../../../../../src/ui/panels/data/marks/replicas.ts';
 import { readRoomMarks } from '../../../../../src/ui/panels/data/marks/roomMarks.ts';
 import { SessionOwners } from '../../../../../src/ui/state/sessionOwners.ts';
-import { openRoom } from '../../truth/stories.ts';
+import { openRoom } from '../../truth/headlines.ts';
 import type { WatchedRoom } from '../../truth/watchedRoom.ts';
 
 /** For a znode that the room's write number `created` made, and number `changed` changed. */

@@ -7,7 +7,7 @@ import { crosses, inflate } from '../../../../../src/ui/views/cluster/geometry.t
 import { listCardServers } from '../../../../../src/ui/views/cluster/roomLayout.ts';
 import { drawnRoomLinks } from '../../../../../src/ui/views/cluster/roomLinks.ts';
 import { listDrawnParts } from '../../../../../src/ui/views/cluster/strands.ts';
-import { openRoom } from '../../truth/stories.ts';
+import { openRoom } from '../../truth/headlines.ts';
 import { layOutOn, range, SCREENS } from './roomAreas.ts';
 
 function draw(snapshot: RoomSnapshot, selectedSids: readonly number[] = []) {

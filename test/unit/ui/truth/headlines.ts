@@ -26,7 +26,7 @@ export async function openRoom({
 export const untruthsOf = (room: WatchedRoom) => [...room.frames.untruths.values()];
 
 /** Returns a function that lists the headlines from now on. The last one is the outcome. */
-export function recordStory(page: SimPage) {
+export function recordHeadlines(page: SimPage) {
   const seen = [{ text: page.screen.headline, atMs: 0 }];
   page.listeners.add(({ headline: text }) => {
     if (text !== seen.at(-1)?.text) seen.push({ text, atMs: page.tab.clock.now() });

@@ -3,7 +3,11 @@
 import { expect, it } from 'vitest';
 import { sessionId } from '../../../../../src/core/wire/ids.ts';
 import type { WorkerStatus } from '../../../../../src/room/demo/snapshot.ts';
-import { NewsTracker, type Scene, tellStory } from '../../../../../src/ui/panels/demo/story.ts';
+import {
+  NewsTracker,
+  type Scene,
+  describeDemo,
+} from '../../../../../src/ui/panels/demo/demoHeadline.ts';
 import { suggest } from '../../../../../src/ui/panels/demo/suggestions.ts';
 
 function sceneOf(names: string[], changes: Partial<Scene> = {}, step = 0): Scene {
@@ -38,7 +42,7 @@ function sceneOf(names: string[], changes: Partial<Scene> = {}, step = 0): Scene
 function titleAfter(...scenes: Scene[]): string {
   const tracker = new NewsTracker();
   for (const scene of scenes) tracker.update(scene);
-  return tellStory(scenes.at(-1) ?? expect.fail(), tracker.news).title;
+  return describeDemo(scenes.at(-1) ?? expect.fail(), tracker.news).title;
 }
 
 const ELECTED = { leader: { sid: 2, epoch: 2n } };
@@ -51,7 +55,7 @@ it('says that the lock stayed through an election only if it did', () => {
 
 it('says why a waiting worker is lost with the leader’s tab', () => {
   const scene = sceneOf(['Alice', 'Bob'], ELECTED);
-  const { detail } = tellStory(
+  const { detail } = describeDemo(
     { ...scene, orphan: scene.successor },
     { kind: 'election', former: 3 },
   );
@@ -104,7 +108,7 @@ it('blames an expired session only if the holder was out of reach', () => {
 
 it('says that a reloaded worker’s session is running out, and promises the lock to nobody who is gone too', () => {
   const reloaded = sceneOf(['Alice', 'Bob'], { holderAbsence: 'reloaded', successor: null });
-  expect(tellStory(reloaded, null)).toEqual({
+  expect(describeDemo(reloaded, null)).toEqual({
     title: 'Alice’s tab is back, but its old session still holds the lock.',
     detail: 'Work waits until that session runs out.',
   });

@@ -79,7 +79,7 @@ export class NewsTracker {
   }
 }
 
-export function tellStory(
+export function describeDemo(
   { snapshot, leader, hasMajority, holderAbsence, successor, orphan }: Scene,
   news: News | null,
 ): HeadlineMessage {

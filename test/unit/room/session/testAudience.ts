@@ -1,5 +1,5 @@
 /**
- * A hall in memory under virtual time: servers of a room, members without a seat, the room server between them, and links
+ * An audience in memory under virtual time: servers of a room, members without a seat, the room server between them, and links
  * that come up after a moment.
  */
 
@@ -39,7 +39,7 @@ const TICK_MS = 500;
 const SIGNAL_MS = 5;
 const REDIAL_MS = 100;
 
-export class TestHall {
+export class TestAudience {
   readonly time = new SimTime();
   readonly random: Random;
   readonly relay = new TestRelay(this.time);
@@ -209,8 +209,12 @@ export class TestServer {
   /** Delivers a message from a tab of the same browser. */
   hearNearby: (sealed: Uint8Array) => void = () => {};
 
-  constructor(hall: TestHall, sid: number, browser = new TestBrowser(hall.link.servers)) {
-    const { random, time, link } = hall;
+  constructor(
+    testAudience: TestAudience,
+    sid: number,
+    browser = new TestBrowser(testAudience.link.servers),
+  ) {
+    const { random, time, link } = testAudience;
     const tab = newId(random);
     const clock = new SimClock(time);
     this.#clock = clock;
@@ -244,7 +248,7 @@ export class TestServer {
             return () => {};
           },
         },
-        makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
+        makeLink: (kind, id, opens, handler) => testAudience.makeLink(kind, id, opens, handler),
         disks: browser.seatDisks,
         nearby: (received) => {
           this.hearNearby = received;
@@ -252,8 +256,8 @@ export class TestServer {
         },
         roomServer: (handler, suffix) =>
           suffix === '/hub'
-            ? hall.relay.connectShared(Infinity)
-            : hall.relay.connect(tab, false, handler),
+            ? testAudience.relay.connectShared(Infinity)
+            : testAudience.relay.connect(tab, false, handler),
       },
       {
         event: (event) => void this.events.push(event),
@@ -336,8 +340,12 @@ export class TestClient {
   knowsOfFreeze = false;
   readonly #clock: SimClock;
 
-  constructor(hall: TestHall, address: string | null = ANY_SERVER, port: Port = 'client') {
-    const { random, time, link } = hall;
+  constructor(
+    testAudience: TestAudience,
+    address: string | null = ANY_SERVER,
+    port: Port = 'client',
+  ) {
+    const { random, time, link } = testAudience;
     const tab = newId(random);
     this.#clock = new SimClock(time);
     this.member = new RoomClient(
@@ -347,9 +355,9 @@ export class TestClient {
       {
         clock: this.#clock,
         random,
-        makeLink: (kind, id, opens, handler) => hall.makeLink(kind, id, opens, handler),
+        makeLink: (kind, id, opens, handler) => testAudience.makeLink(kind, id, opens, handler),
         nearby: () => ({ kind: 'broadcast', send: () => {}, close: () => {} }),
-        roomServer: (handler) => hall.relay.connect(tab, true, handler),
+        roomServer: (handler) => testAudience.relay.connect(tab, true, handler),
         isFrozen: () => this.knowsOfFreeze,
       },
       () => {},

@@ -22,7 +22,7 @@ async function write(ensemble: ScriptedEnsemble, sid: number, paths: readonly st
 }
 
 /** Three servers elect 3, write, lose server 1 for twelve more transactions, and lose their leader. */
-export async function wholeStory(seed = 7): Promise<readonly ProbeRecord[]> {
+export async function recordFailover(seed = 7): Promise<readonly ProbeRecord[]> {
   const ensemble = new ScriptedEnsemble({ seed, participantCount: 3 });
   const records = recorded(ensemble);
   ensemble.startAll();
