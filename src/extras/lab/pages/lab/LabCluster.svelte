@@ -46,7 +46,10 @@
   );
   const hasResets = $derived(resets.length > 0);
   const faults = $derived(hasResets ? [...active, ...resets] : active);
-  /** Faults of servers show on their cards, and `heal` does not end them. */
+  /**
+   * The faults that are listed beside Heal. A server's own faults are left out, because its card shows them and
+   * `heal` does not end them.
+   */
   const networkFaults = $derived(active.filter(({ part }) => /^(from|session) /.test(part)));
   const clients = $derived(
     clientMarks(lab.clients, commands, lab.clientMessages, playhead.atMs, (id) =>
@@ -70,7 +73,10 @@
   const { inject, processOf } = faultControls;
 
   const isStandalone = $derived(servers.length === 1);
-  /** A leader that is cut off does not know at once that it was replaced, so there can be two. */
+  /**
+   * The serving leader with the highest epoch. There can be two leaders, because a leader that is cut off does not
+   * know at once that it was replaced.
+   */
   const leader = $derived(
     servers
       .filter(({ state, picture }) => (state === 'LEADING' || isStandalone) && picture?.serving)

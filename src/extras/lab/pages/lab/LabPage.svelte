@@ -33,7 +33,7 @@
 
   /** The width that the header needs for all its buttons. */
   const FULL_HEADER_REM = 66;
-  /** Saving writes the whole run, so it waits until the command has been shown. */
+  /** Saving serializes the whole run, so it is delayed until the page has drawn the new command. */
   const SAVE_DELAY_MS = 300;
 
   const isCompact = $derived((innerWidth.current ?? 0) / pageSize.rem < FULL_HEADER_REM);
@@ -49,7 +49,7 @@
   }
 
   const runItems = $derived(runMenuItems(session, () => showDialog('open')));
-  /** A compact header has room only for the two tools. */
+  /** A compact header has room only for the two tools' buttons, so its other actions move into this menu. */
   const menuItems: readonly MenuItem[] = $derived(
     isCompact && session.hasRun
       ? [
@@ -151,7 +151,7 @@
     padding-inline: var(--space-2);
   }
 
-  /* Most runs open before this appears. */
+  /* The placeholder appears after a delay, by which time most runs have opened. */
   .opening {
     display: flex;
     flex: 1;

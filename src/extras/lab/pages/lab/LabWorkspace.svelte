@@ -48,7 +48,8 @@
   onDestroy(() => experiment.search.stop());
 
   let workspace: { showSidePanel(): void } | undefined = $state();
-  // A tool's button is in the header, far from its panel.
+  // Bring the side panel into view when a tool is opened, because the tool's button is in the header, far from the
+  // panel.
   $effect(() => {
     if (tool !== null) untrack(() => workspace?.showSidePanel());
   });
@@ -59,7 +60,7 @@
       ? { title: 'Opening the run…' }
       : (question ?? session.intro ?? experiment.message),
   );
-  /** The verdict and the rule's own tab already say that the rule is off. */
+  /** Whether the headline or the "Break a rule" tab already says that a rule is off, so that no notice is needed. */
   const isRuleMentioned = $derived(
     message?.tone === 'danger' || (activeTab === 'break-a-rule' && experiment.result !== null),
   );

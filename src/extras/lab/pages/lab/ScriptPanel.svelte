@@ -1,4 +1,4 @@
-<!-- The run's commands in order. Clicking one shows its moment, and those after the moment shown are muted. -->
+<!-- The run's commands in order. Clicking a command shows its moment. Commands after the moment shown are muted. -->
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import { Throttle } from '../../../../ui/base/scheduling/throttle.ts';
@@ -34,9 +34,9 @@
     else update.request(INACTIVE_PAUSE_MS);
   });
 
-  // Follows the current command. `scrollIntoView` would also scroll the tab strip, and so switch tabs.
+  // Scrolls the list to the current command. `scrollIntoView` would also scroll the tab strip, and so switch tabs.
   $effect(() => {
-    // Measuring the row forces a layout.
+    // Skip a hidden list, because measuring the row forces a layout.
     if (!isActive) return;
     const row = list.querySelectorAll('li')[executedCount - firstIndex - 1];
     if (row === undefined) return;

@@ -59,7 +59,10 @@ function withStartedServers(state: FaultState, command: MembersCommand): FaultSt
   return applyFault(thawed, { verb: 'start', servers });
 }
 
-/** The links that were reset since `sinceMs`. Servers reconnect at once, so nothing else would show it. */
+/**
+ * The links that were reset since `sinceMs`. Servers reconnect at once, so a reset would be invisible unless it were
+ * marked for a while.
+ */
 export const recentResets = (
   commands: readonly ParsedCommand[],
   sinceMs: number,
@@ -79,7 +82,7 @@ export function clientMarks(
 ): readonly ClientMark[] {
   return clients.flatMap((client) => {
     const { name, server, sessionId } = client;
-    // A client that no server has accepted yet is drawn at the one that it was sent to.
+    // A client that has never connected is drawn at the server that its `client` command named.
     const home = client.home ?? findChosenServer(name, commands);
     if (home === null) return [];
     const own = messages.filter((message) => message.client === name && message.server === home);
@@ -133,7 +136,10 @@ function statusOf(
   return ok(`read “${last.outcome.text ?? ''}”`);
 }
 
-/** A message that is overdue waits at the end of the line, behind the earlier ones. There is room for only a few. */
+/**
+ * Places a client's messages along its line. Overdue messages, as at a frozen receiver, queue up at the end of the
+ * line. Those that do not fit on the line are not drawn.
+ */
 export function messageMarks(
   messages: readonly ClientMessage[],
   nowMs: number,

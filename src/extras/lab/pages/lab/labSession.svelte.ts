@@ -18,7 +18,10 @@ import type { SavedRun } from './saved/savedRun.ts';
 const OTHER_VERSION =
   'This run was recorded with another version of Tabkeeper and plays differently here. It may not show what its author saw.';
 
-/** An introduced run lasts several seconds, which would take too long at the usual speed. */
+/**
+ * The slowdown factor for a run with an introduction. Such a run lasts several simulated seconds, which would take
+ * too long at the usual speed.
+ */
 const INTRO_SLOWDOWN = 10;
 
 interface Intro {
@@ -31,7 +34,7 @@ export class LabSession {
   readonly lab: LabState;
   /** False until the first run is ready to be shown. */
   hasRun = $state(false);
-  /** Why a run could not be opened, or what is wrong with the one that was. */
+  /** Why a run could not be opened, or a warning about the run that was opened. */
   error: string | null = $state(null);
   /** True if a reload would lose the user's work. */
   isUnsaved = $state(false);
@@ -41,7 +44,10 @@ export class LabSession {
   /** The run on screen, as it was last saved. */
   #saved: SavedRun | null = null;
   #replaced: SavedRun | null = $state.raw(null);
-  /** The branches as they were opened. Any command replaces that object. */
+  /**
+   * The branches at the time the run was opened. Any command replaces `lab.branches`, so the run is unchanged while
+   * the two are identical.
+   */
   #opened: Branches | null = $state.raw(null);
   #isExample = false;
   #intro: Intro | null = $state.raw(null);
@@ -56,19 +62,19 @@ export class LabSession {
     return this.#openingCount > 0;
   }
 
-  /** The run that was replaced. It is on offer until the user changes the new one. */
+  /** The run that was replaced, which Undo brings back. Null once the user has changed the new run. */
   get undoable(): SavedRun | null {
     return this.lab.branches === this.#opened ? this.#replaced : null;
   }
 
-  /** Replaces the headline until the run is played or changed. */
+  /** A message that replaces the headline until the run is played or changed. */
   get intro(): HeadlineMessage | null {
     const { branches, seenMs } = this.lab;
     const intro = this.#intro;
     return intro?.branches === branches && seenMs <= intro.seenMs ? intro.message : null;
   }
 
-  /** Says what the run that was just opened is about. */
+  /** Shows `message` as the headline of the run that was just opened. */
   introduce(message: HeadlineMessage): void {
     const { branches, seenMs, cluster } = this.lab;
     this.#intro = { message, branches, seenMs };
@@ -144,7 +150,7 @@ export class LabSession {
     this.#store.clearCurrent();
   }
 
-  /** Returns the saved run, or null if there is nothing in it that the user would miss. */
+  /** Saves the run. Returns it, or null if it is not worth keeping, such as an unchanged example. */
   #save(): SavedRun | null {
     const { run, branches, view } = this.lab;
     const saved = { run, branches, view, savedAtMs: Date.now() };

@@ -48,7 +48,10 @@ const MIN_AHEAD_MS = 2_000;
 const MAX_AHEAD_MS = 60_000;
 /** Real time to record ahead, which matters in fast playback. */
 const AHEAD_REAL_MS = 2_000;
-/** The lead is refilled in small parts, because receiving a large batch of events takes several frames. */
+/**
+ * More events are requested once this fraction of the time recorded ahead has been played. Requests stay small,
+ * because receiving a large batch takes several frames.
+ */
 const REFILL_FRACTION = 0.1;
 /** Simulated time by which the Worker's standby may lag behind the latest moment shown. */
 const MAX_STANDBY_LAG_MS = 100;
@@ -73,7 +76,7 @@ export class LabState {
   /** The latest moment that has been shown. Later events are recorded, but not revealed. */
   seenMs = $state(0);
 
-  /** These two cover the whole recording, so they reach beyond `seenMs`. */
+  /** `violations` and `clientEvents` cover the whole recording, so they include events after `seenMs`. */
   readonly violations = $derived(this.#recording.violations);
   get clientEvents(): Recording['clientEvents'] {
     return this.#recording.clientEvents;
@@ -109,7 +112,7 @@ export class LabState {
   #requestedMs = 0;
   /** The moment at which the Worker expects the next command. */
   #preparedMs = -Infinity;
-  /** A time and a view to show as soon as they are recorded. */
+  /** The time (`#seekMs`) and the view (`#pendingView`) to show as soon as the Worker has recorded that far. */
   #seekMs: number | null = null;
   #pendingView: RunView | null = null;
   /** Where the Worker started the pending request, until its first events arrive. */
@@ -187,7 +190,10 @@ export class LabState {
     if (this.error === null && !prefersReducedMotion.current) this.cluster.playhead.play();
   }
 
-  /** Pauses at a time in milliseconds or at a position. One that is not recorded yet is shown when it is. */
+  /**
+   * Pauses at a time in milliseconds or at a position. If the Worker has not recorded that moment yet, it is shown
+   * once its events arrive.
+   */
   show(moment: number | RunPosition): void {
     const { playhead, timeline } = this.cluster;
     const atMs = typeof moment === 'number' ? moment : timeOfPosition(timeline, moment);
@@ -219,7 +225,10 @@ export class LabState {
     this.#recordAhead();
   }
 
-  /** Marks the moment shown as seen, and asks the Worker for more once a part of the lead is used up. */
+  /**
+   * Marks the moment shown as seen, and asks the Worker to play further if too little is recorded ahead of that
+   * moment.
+   */
   #recordAhead(): void {
     const { momentMs, slowdown, isPlaying } = this.cluster.playhead;
     const shownMs = momentMs ?? 0;
@@ -261,7 +270,8 @@ export class LabState {
     const { view, branches } = this;
     const run = { ...this.run, setup: { ...this.run.setup, reconfig: true } };
     if (run.setup.participantCount > 1) return this.#open(run, branches, view);
-    // A single server stops being standalone. Its events differ, so only the times remain valid.
+    // With `reconfig=on`, a single server is no longer standalone and produces different events. So the commands'
+    // event counts are invalid, and only their times are kept.
     const commands = run.commands.map((each) => ({ ...each, eventCount: UNRESOLVED_EVENT_COUNT }));
     return this.#open({ ...run, commands }, branches, { ...view, position: view.position.timeMs });
   }
@@ -338,7 +348,8 @@ export class LabState {
   #showStart(position: RunPosition): void {
     const { playhead, timeline } = this.cluster;
     const isNewRun = position.commandCount === 0;
-    // Imported data is shown once a server serves it, if that happens soon.
+    // A run with imported data opens at the moment when a server first serves. Wait for that event, but no further
+    // than the Worker was asked to play.
     const awaitsData =
       isNewRun && this.run.disks !== undefined && servingMs(timeline) === undefined;
     if (awaitsData && this.#recording.end.timeMs < this.#requestedMs) return;

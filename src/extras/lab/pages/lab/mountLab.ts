@@ -12,7 +12,7 @@ import { RunStore } from './saved/runStore.ts';
 import { readLinkedRun } from './share/runSharing.ts';
 import { startLabWorker } from './startLabWorker.ts';
 
-/** Lessons and challenges were once part of the lab, and links to them still lead here. */
+/** Redirects a link to a lesson or challenge to the Learn page. Links from older releases point to the lab. */
 function forwardToLearn(): boolean {
   if (IS_ONE_FILE || !isLearnFragment(location.hash)) return false;
   location.replace(learnUrl(location.hash));
@@ -26,7 +26,8 @@ function clearFragment(): void {
 export function mountLab(target: Element, worker: Worker): void {
   if (forwardToLearn()) return;
   const isEmbedded = /[#&]embed\b/.test(location.hash);
-  // An embedded run belongs to the page around it, and must start the same for every visit.
+  // An embedded lab stores nothing, because its run belongs to the embedding page and must start the same on every
+  // visit.
   const storages =
     isEmbedded || !mayKeepData()
       ? null
@@ -36,7 +37,10 @@ export function mountLab(target: Element, worker: Worker): void {
     session.error = `The simulation stopped: ${message}`;
   };
 
-  /** Once the run is saved, a reload must continue it instead of opening the link again. */
+  /**
+   * Removes the run from the address once it is saved, so that a reload continues the run instead of opening the link
+   * again.
+   */
   const forgetLink = (hasOpened: boolean): void => {
     if (hasOpened && storages !== null && !session.isUnsaved) clearFragment();
   };
@@ -51,7 +55,10 @@ export function mountLab(target: Element, worker: Worker): void {
     return forgetLink(hasOpened);
   });
 
-  /** Reloads, because a busy Worker handles no other request. */
+  /**
+   * Abandons the run that is opening. This reloads the page, because the busy Worker would not handle another
+   * request.
+   */
   const onabandon = (): void => {
     session.forgetCurrent();
     clearFragment();

@@ -1,10 +1,13 @@
-/** Parses each line of a run only once, although the page goes through all of them after every command. */
+/** Caches parsed command lines, because the page reads all of a run's lines again after every command. */
 
 import type { EnsembleCommand } from '../../../../core/ports/command.ts';
 import { parseRecordedCommand } from '../../../../faults/command.ts';
 import { MAX_COMMANDS_COUNT } from '../../../../inspect/runs/runLimits.ts';
 
-/** Room for the lines of the longest run, and as many of earlier runs. */
+/**
+ * The cache holds the lines of the longest possible run, and as many again from earlier runs. It is cleared when
+ * full.
+ */
 const MAX_LINE_COUNT = 2 * MAX_COMMANDS_COUNT;
 
 const commands = new Map<string, EnsembleCommand | null>();

@@ -19,7 +19,10 @@ export class Recording {
   end = START;
   violations: readonly ClientViolation[] = $state.raw([]);
   changes: readonly LabChangeRecord[] = $state.raw([]);
-  /** Grows in place, because a client under load produces tens of thousands. `#version` signals the changes. */
+  /**
+   * Modified in place, because a client under load produces tens of thousands of events. `#version` tells Svelte
+   * about the changes.
+   */
   #clientEvents: LabClientRecord[] = [];
   readonly #messages = new ClientMessageLog();
   #version = $state(0);
@@ -60,7 +63,8 @@ export class Recording {
   /** Converts a time on the timeline to a position, which is exact even if many events share a timestamp. */
   positionAt(timeline: Timeline, atMs: number): RunPosition {
     const position = this.#nearestPosition(timeline, atMs);
-    // Among events that the timeline has spread apart, this settles on the time that reopening the position shows.
+    // The timeline spreads simultaneous events apart, so several times can belong to one position. Convert again from
+    // the time at which this position is shown, so that reopening the position shows the same state.
     const shownMs = timeOfPosition(timeline, position);
     return shownMs === atMs ? position : this.#nearestPosition(timeline, shownMs);
   }
@@ -71,7 +75,7 @@ export class Recording {
     // The timeline spreads simultaneous events apart a little, which must not advance the run's clock.
     const isBetween = next === null || atMs < next.timeMs;
     const timeMs = isBetween ? Math.max(atMs, last?.timeMs ?? 0) : (last?.timeMs ?? 0);
-    // Many simulator events leave no record on the timeline.
+    // Count the simulator's events by their times, because many of them leave no record on the timeline.
     const elapsedCount = isBetween ? countLeading(this.#eventTimes, (each) => each <= timeMs) : 0;
     const commandCount = before?.commandCount ?? 0;
     // A command runs between two events, so its record has the count of the event before it.

@@ -18,7 +18,7 @@
     /** The place in the chapter, such as "3 of 6". */
     position: string;
     hasMenu: boolean;
-    /** On the right of the header. */
+    /** Controls at the right end of the header. */
     tools?: Snippet;
     /** A line that stays in view above the footer. */
     pinned?: string | null;

@@ -49,8 +49,8 @@ export function findLesson(id: string): LessonInChapter | null {
 }
 
 /**
- * What follows the lesson or exercise at `href`: the next of its kind in the chapter, or else the next chapter. Returns
- * null at the end of the course.
+ * Returns the link that follows the lesson or exercise at `href`. A lesson leads to the chapter's next lesson, and an
+ * exercise to its next exercise. The last of either leads to the next chapter, or to null at the end of the course.
  */
 export function findNext(chapter: Chapter, href: string): CourseLink | null {
   const lessons = chapter.lessons.map(linkToLesson);

@@ -2,7 +2,10 @@
 
 import { storedText, type StoredValue } from '../../../../ui/base/util/siteData.ts';
 
-/** Entries separated by spaces, to which every tab may add. */
+/**
+ * A set of strings in local storage, separated by spaces. Other tabs may add to it too, so every update merges with
+ * the stored entries.
+ */
 class StoredSet {
   entries: readonly string[];
   readonly #stored: StoredValue<string>;

@@ -39,7 +39,10 @@
   const newName = $derived(nextName(names));
   const { servers } = $derived(lab.cluster);
   const followers = $derived(servers.filter(({ state }) => state === 'FOLLOWING'));
-  /** The followers take turns, because a write through a follower shows every step. A standalone server has no role. */
+  /**
+   * The server for the next new client. Clients are spread over the followers, because a write through a follower
+   * shows every step. Without a follower, as on a standalone server, any running server is used.
+   */
   const newServer = $derived(
     followers[names.length % followers.length] ??
       servers.find(({ presence }) => presence === 'here'),

@@ -41,7 +41,7 @@ export class ClientMessageLog {
   /** Forgets everything after `position`. */
   cut(position: RunPosition): void {
     const count = this.#countSent(position);
-    // All messages before this one had been delivered, and stay as they are.
+    // The messages before `#oldest` had all been delivered by `position`, so only the later ones need to be checked.
     this.#oldest = this.#entries[count - 1]?.oldest ?? 0;
     const recent = this.#entries.splice(this.#oldest).slice(0, count - this.#oldest);
     this.#inFlight.clear();

@@ -90,7 +90,10 @@ export function nextName(usedNames: readonly string[]): string | null {
   return NAMES.find((name) => !used.has(name.toLowerCase())) ?? null;
 }
 
-/** Includes clients that have not connected yet, and so have no events. */
+/**
+ * The clients that the commands have added. Unlike `clientsAfter`, this includes clients that have not connected yet,
+ * and so have no events.
+ */
 export const addedClients = (commands: readonly string[]): readonly string[] =>
   findClients(commands, 'client', []);
 

@@ -18,7 +18,7 @@
   const { lab, isActive = true, startWorker = startLabWorker }: Props = $props();
   const id = $props.id();
 
-  /** A long table slows playback, so the rows after these are rendered once the user scrolls to them. */
+  /** A long table slows playback, so only this many rows are rendered until the user scrolls to the end. */
   const FIRST_ROW_COUNT = 25;
 
   let showsAll = $state(false);
@@ -27,7 +27,10 @@
 
   /** Without clients or imported data there are no znodes, and no Worker is needed. */
   const mayHaveData = $derived(lab.run.disks !== undefined || lab.clients.length > 0);
-  /** Changes with each event, unlike the position, which changes with each frame. */
+  /**
+   * The effect below depends on this count, which changes only with an event or command. The position itself changes
+   * in every frame.
+   */
   const stepCount = $derived(lab.viewPosition.eventCount + lab.viewPosition.commandCount);
 
   $effect(() => {
@@ -62,7 +65,7 @@
 
   const differs = (data: readonly (string | null)[]): boolean => new Set(data).size > 1;
   const differingCount = $derived(rows.filter(({ data }) => differs(data)).length);
-  /** Whether at least half of the running servers have something else. */
+  /** Whether at least half of the running servers have a different value. */
   const isMinority = (value: string | null, data: readonly (string | null)[]): boolean =>
     data.filter((each) => each === value).length * 2 <= data.length;
 </script>
@@ -165,7 +168,7 @@
     padding-left: 0;
   }
 
-  /* Stays in view when the table is scrolled sideways. */
+  /* This marker triggers the rendering of more rows, so it must stay in view when the table is scrolled sideways. */
   .more {
     position: sticky;
     left: 0;

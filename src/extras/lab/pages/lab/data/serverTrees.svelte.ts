@@ -1,4 +1,4 @@
-/** Follows the moment shown with the servers' data trees, which a second Worker reads from its own copy of the run. */
+/** Reads the servers' data trees at the moment shown. A second Worker plays its own copy of the run to get them. */
 
 import { errorMessage } from '../../../../../core/base/errors.ts';
 import type { RunPosition } from '../../../playback.ts';
@@ -11,7 +11,10 @@ interface Moment {
   readonly position: RunPosition;
 }
 
-/** What a Worker that has the run `sent` needs to know of `run`. */
+/**
+ * Returns what to send to a Worker that already has the run `sent`: null if `run` is the same, only the commands if
+ * the setup and data are the same, and otherwise the whole run.
+ */
 export function changeBetween(sent: Run | null, run: Run): Run | Pick<Run, 'commands'> | null {
   if (run === sent) return null;
   const startsAlike =
@@ -28,7 +31,7 @@ export class ServerTrees {
   #worker: LabWorker | null = null;
   /** The run that the Worker has. */
   #sentRun: Run | null = null;
-  /** Only the newest request waits while the Worker is busy. */
+  /** The request to send once the Worker is free. A newer request replaces it. */
   #next: Moment | null = null;
   #isBusy = false;
 

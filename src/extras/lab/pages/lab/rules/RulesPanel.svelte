@@ -1,4 +1,4 @@
-<!-- The "Break a rule" tab: the list of rules, and for the chosen one its run with and without it. -->
+<!-- The "Break a rule" tab. It lists the rules, and compares the chosen rule's run with the rule on and off. -->
 <script lang="ts">
   import ChevronLeft from '@lucide/svelte/icons/chevron-left';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';

@@ -36,11 +36,16 @@ type Replies = readonly RequestSummary[];
 export class RuleExperiment {
   readonly search: ViolationSearch;
   readonly #session: LabSession;
-  /** Undefined until the user chooses, and null for the list of all rules. */
+  /**
+   * The rule that the user chose. Undefined before any choice, and null if the user went back to the list of all
+   * rules.
+   */
   #chosen: Rule | null | undefined = $state.raw();
   /** The latest run that the search found, with its rule off. */
   #found: { readonly rule: Rule; readonly run: Run } | null = $state.raw(null);
-  /** What clients saw when the run on screen was played with the rule the other way. */
+  /**
+   * What clients saw in the other variant of the run on screen: with the rule on if it is now off, and vice versa.
+   */
   #opposite: { readonly key: string; readonly isOn: boolean; readonly replies: Replies } | null =
     $state.raw(null);
 
@@ -79,7 +84,10 @@ export class RuleExperiment {
     this.#chosen = rule;
   }
 
-  /** What has been seen of the chosen rule. Null unless the run on screen tries that very rule. */
+  /**
+   * The results seen so far for the chosen rule. Null unless the run on screen is that rule's example, or has that
+   * rule off.
+   */
   readonly result = $derived.by(() => {
     const { rule } = this;
     const disabledRule = this.#disabledRule;
@@ -100,7 +108,10 @@ export class RuleExperiment {
     };
   });
 
-  /** The verdict at the moment shown. It gives way to the usual headline at the next command. */
+  /**
+   * The headline that gives the verdict at the moment shown, or null for the usual headline. Outside a rule's
+   * example, a violation is shown only until the next command.
+   */
   get message(): HeadlineMessage | null {
     const { lab } = this.#session;
     const { timeMs } = lab.position;

@@ -33,7 +33,7 @@ export class ViolationSearch {
     return this.#worker !== null;
   }
 
-  /** `found` gets a run without the rule. Ends any earlier search. */
+  /** Starts a search, and stops any earlier one. `found` is called with the failing run, in which the rule is off. */
   search(rule: Rule, found: (run: Run) => void): void {
     this.stop();
     this.triedCount = 0;
@@ -72,7 +72,7 @@ export class ViolationSearch {
 function play(worker: LabWorker, run: Run): Promise<Outcome> {
   const outcome = worker.remote.findViolations(run).then(
     (violations): Outcome => (violations.length > 0 ? 'violation' : 'clean'),
-    // Expected at times: without a rule, the servers can fail an assertion.
+    // This rejection is expected at times: with a rule off, a server can fail one of its own assertions.
     (): Outcome => 'failed',
   );
   return worker.answer(outcome);

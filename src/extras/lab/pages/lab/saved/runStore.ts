@@ -10,7 +10,7 @@ import { decodeSavedRun, type EncodedRun, encodeSavedRun, type SavedRun } from '
 export const CURRENT_RUN_KEY = 'tabkeeper.lab.v1.current';
 export const RECENT_RUNS_KEY = 'tabkeeper.lab.v1.recent';
 export const MAX_RECENT_COUNT = 10;
-/** In characters. Rooms need most of local storage. */
+/** Maximum length of the stored list, in characters. The limit leaves most of local storage for rooms. */
 export const MAX_RECENT_LENGTH = 500_000;
 
 export interface Storages {
@@ -39,7 +39,7 @@ export class RunStore {
     if (this.#current === null) return false;
     const encoded = encodeSavedRun(saved);
     if (encoded !== null && this.#current.write(JSON.stringify(encoded))) return true;
-    // A reload must not bring back an older run.
+    // The new run could not be stored. Remove the stored one, or a reload would bring back that older run.
     this.clearCurrent();
     return false;
   }

@@ -25,7 +25,7 @@ export const runAsText = (run: Run, position: RunPosition): Promise<string> =>
 export const runAsLink = async (text: string, page: string): Promise<string> =>
   `${page}#run=${await compressForLink(text)}`;
 
-/** This and the other readers reject with a user-facing message. */
+/** Parses a run's text. Like the other readers below, it rejects with a message for the user. */
 export const runFromText = (text: string, disks?: RunFile['disks']): Promise<SharedRun> =>
   askOnce((tasks) => tasks.parseSharedRun(text, disks));
 
@@ -47,7 +47,9 @@ export async function runFromFile(file: Blob): Promise<SharedRun> {
   return runFromText(text, disks);
 }
 
-/** Tells a run from a lesson. Comments of any length may precede the line that names the format. */
+/**
+ * Whether the file is a run rather than a lesson. Comments of any length may precede the line that names the format.
+ */
 export async function isRunFile(file: Blob): Promise<boolean> {
   const start = await readStart(file);
   return isZip(start) || FORMAT_LINE.exec(decoderFor(start).decode(start))?.[1] === 'run';
@@ -65,7 +67,7 @@ export function readLinkedRun(fragment: string): Promise<SharedRun> | null {
   return url?.startsWith(`blob:${location.origin}/`) === true ? runFromBlobUrl(url) : null;
 }
 
-/** Another page of this browser holds the file. */
+/** Reads a run from a `blob:` URL. The URL is valid only while the page that created it is open. */
 async function runFromBlobUrl(url: string): Promise<SharedRun> {
   let file: Blob;
   try {

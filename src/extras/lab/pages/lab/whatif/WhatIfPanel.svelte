@@ -30,7 +30,10 @@
     ),
   );
 
-  /** Keeps the slider just after the write's command. Before it, the chart would be about another write. */
+  /**
+   * The slider stops this long after the write's command. At an earlier moment, the chart would switch to the
+   * previous write.
+   */
   const AFTER_REQUEST_MS = 0.01;
   const FAULTS: readonly (readonly [ContinuationFault, string])[] = [
     ['leaderCrashes', 'Leader crashes'],
@@ -168,7 +171,7 @@
     border-top: 1px solid var(--border);
   }
 
-  /* Keeps the chart below from moving while its slider changes these results. */
+  /* A fixed minimum height keeps the chart below from moving while its slider changes these results. */
   .continuations {
     min-height: 13.5rem;
   }

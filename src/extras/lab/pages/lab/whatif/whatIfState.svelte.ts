@@ -19,7 +19,10 @@ import { describeContinuations, questionText } from './whatIfText.ts';
 
 /** Dragging the timeline passes many moments. Only the one where it stops is simulated. */
 const DEBOUNCE_MS = 250;
-/** Each takes a whole run. Of older branches, only the one on screen is simulated. */
+/**
+ * Each branch's outcome needs a replay of its whole run. So only this many of the newest branches are simulated, plus
+ * the branch on screen.
+ */
 const MAX_SIMULATED_BRANCH_COUNT = 12;
 
 type Task<Result> = (

@@ -8,7 +8,10 @@ import type { RunOutcome } from '../../../outcome.ts';
 import { capitalize } from '../../../rules/clientViolation.ts';
 import type { Pace } from '../../../../../inspect/runs/run.ts';
 
-/** ZooKeeper's `finalizeWait`. None of its elections is shorter. */
+/**
+ * ZooKeeper's `finalizeWait`, the time for which a server waits for a better vote. No election of Apache ZooKeeper is
+ * shorter.
+ */
 const FINALIZE_WAIT_MS = 200;
 const MAX_VALUE_LENGTH = 24;
 const UNAVAILABLE = 'Unavailable until a quorum is back.';
@@ -36,12 +39,14 @@ function countLeaders(
   return [...counts].sort(([, a], [, b]) => b - a);
 }
 
-/** The leader refuses the last write in some runs, and it survives in none. */
+/** Whether the leader refuses the last write in some continuations, and the write survives in none. */
 const isRefused = (continuations: readonly Continuation[]): boolean =>
   continuations.some(({ hasWrite }) => hasWrite === 'refused') &&
   !continuations.some(({ hasWrite }) => hasWrite === true);
 
-/** Null if the run has no write that could survive. */
+/**
+ * Counts the continuations in which the last write survives. Null if the run has no write, or the write is refused.
+ */
 const countSurvivals = (continuations: readonly Continuation[]): number | null =>
   continuations.some(({ hasWrite }) => hasWrite !== null) && !isRefused(continuations)
     ? continuations.filter(({ hasWrite }) => hasWrite === true).length
@@ -79,7 +84,10 @@ export function describeContinuations(continuations: readonly Continuation[]): s
   return `${leads} The last write survives in ${share(survivalCount)}.`;
 }
 
-/** A run that ends without a leader says nothing about how long its outage would last. */
+/**
+ * Describes the range of the outages. Continuations that end without a leader are mentioned separately, because their
+ * outage has no known length.
+ */
 export function describeOutages(continuations: readonly Continuation[]): string {
   const recovered = continuations.filter(({ leader }) => leader !== null);
   if (recovered.length === 0) return UNAVAILABLE;
@@ -98,7 +106,10 @@ function describeOutage(outagesMs: readonly number[]): string {
   return `Outage: ${min === max ? max : `${min} to ${max}`} ${inSeconds ? 's' : 'ms'}.`;
 }
 
-/** Says why an outage can be shorter than any election of Apache ZooKeeper. Empty if none of these is. */
+/**
+ * Explains why an outage can be shorter than any election of Apache ZooKeeper. Returns an empty string if no result
+ * is that short.
+ */
 export function explainShortOutages(
   results: readonly Pick<Continuation, 'leader' | 'outageMs'>[],
   pace: Pace,

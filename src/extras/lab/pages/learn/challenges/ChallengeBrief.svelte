@@ -1,10 +1,12 @@
-<!-- A challenge's task and status above the diagram, on a phone. The Task tab below has them too, with everything else. -->
+<!--
+  On a phone, shows a challenge's task and status above the diagram. The Task tab below repeats them with all details.
+-->
 <script lang="ts">
   import LessonText from '../lesson/LessonText.svelte';
 
   interface Props {
     task: string;
-    /** The status. */
+    /** The challenge's status, as a sentence. */
     text: string;
     isSolved: boolean;
     onmore: () => void;

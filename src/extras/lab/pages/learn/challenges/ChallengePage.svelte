@@ -36,7 +36,7 @@
 
   const { challenge, chapter, encodedRun, isEmbedded }: Props = $props();
 
-  // Another challenge gets another page.
+  // The props are read only once, because the Learn page mounts a new component for each challenge.
   const { id } = untrack(() => challenge);
   const lab = untrack(() =>
     startLab(buildChallengeRun(challenge), getChallengeStartView(challenge)),
@@ -83,12 +83,14 @@
 
   function keepAttempt(): void {
     const { run, branches, view } = lab;
-    // The page shows the start while it opens a stored attempt, which must not be replaced by that.
+    // While a stored attempt is being opened, the page shows the challenge's initial run. Saving that run would
+    // overwrite the attempt.
     const isStart = run.commands.length === startCommandCount && branches.all.length === 1;
     if (isOwnRun && !isStart) saveAttempt(id, { run, branches, view, savedAtMs: Date.now() });
   }
 
-  // A phone can discard a tab without `pagehide`. Leaving the page only adds the moment on screen.
+  // Save after every change of the run, because a phone can discard a tab without `pagehide`. Saving on leaving the
+  // page only updates the moment shown.
   $effect(() => {
     void lab.run;
     untrack(keepAttempt);

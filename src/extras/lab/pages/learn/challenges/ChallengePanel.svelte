@@ -26,11 +26,14 @@
     lab: LabState;
     /** Why the answer in the link could not be opened. */
     linkError: string | null;
-    /** False for an answer from a link, whoever continues it. */
+    /**
+     * False if the run was opened from an answer's link, even after the user has continued it. Such a run earns no
+     * score.
+     */
     isOwnRun: boolean;
     hasMenu: boolean;
     onrestart: () => void;
-    /** Its status in words, for a page that also shows it elsewhere. */
+    /** Called with the challenge's status as text, so that the page can also show it elsewhere. */
     onstanding: (standing: { readonly text: string; readonly isSolved: boolean }) => void;
   }
 

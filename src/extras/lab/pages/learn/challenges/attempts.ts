@@ -14,7 +14,7 @@ export const loadAttempt = (challengeId: string): SavedRun | null =>
   decodeSavedRun(stored(challengeId).read());
 
 export function saveAttempt(challengeId: string, saved: SavedRun): void {
-  // A reload must not bring back an older attempt.
+  // If the new attempt cannot be stored, remove the stored one, or a reload would bring back that older attempt.
   if (!stored(challengeId).write(encodeSavedRun(saved))) clearAttempt(challengeId);
 }
 

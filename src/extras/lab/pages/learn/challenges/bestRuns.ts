@@ -7,7 +7,7 @@ import { decodeSavedRun, encodeSavedRun, type SavedRun } from '../../lab/saved/s
 
 interface BestRun {
   readonly faultCount: number;
-  /** As the lab stores its runs. */
+  /** The run, encoded by `encodeSavedRun`. */
   readonly run: object;
 }
 
@@ -22,7 +22,10 @@ const stored = (challengeId: string): StoredValue<BestRun> =>
 export const loadBestRun = (challengeId: string): SavedRun | null =>
   decodeSavedRun(stored(challengeId).read()?.run);
 
-/** Does nothing if a run with fewer faults is stored. Returns false if the browser refuses to store it. */
+/**
+ * Stores the run, unless a run with fewer faults is already stored. Returns false if the run is too large, or the
+ * browser refuses to store it.
+ */
 export function saveBestRun(challengeId: string, faultCount: number, saved: SavedRun): boolean {
   const run = encodeSavedRun(saved);
   return (

@@ -22,7 +22,7 @@ export class ChallengeChecker {
   /** The status changes of that run. They stay until the next result arrives. */
   #statuses: readonly ChallengeStatus[] = $state.raw([]);
   readonly #worker: OwnWorker<typeof checkChallenge>;
-  /** The newest request that the Worker has not started. A check can take seconds, so older ones are dropped. */
+  /** The request to send once the Worker is free. A check can take seconds, so a newer request replaces this one. */
   #waiting: readonly [Challenge, Run] | null = null;
   #isChecking = false;
   #isClosed = false;
@@ -31,7 +31,7 @@ export class ChallengeChecker {
     this.#worker = new OwnWorker<typeof checkChallenge>(makeWorker);
   }
 
-  /** The status at `seenMs`, so that it does not give away what happens later. */
+  /** Returns the status at `seenMs`. A later status would give away events that the user has not seen yet. */
   getStatus(seenMs: number): ChallengeStatus | undefined {
     return this.#statuses.findLast(({ timeMs }) => timeMs <= seenMs) ?? this.#statuses[0];
   }

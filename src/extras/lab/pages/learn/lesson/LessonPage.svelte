@@ -49,7 +49,7 @@
   const tasks = startLabWorker();
   onDestroy(() => tasks.end());
 
-  // Another lesson gets another page.
+  // The props are read only once, because the Learn page mounts a new component for each lesson.
   const reader = untrack(() => {
     const state = new LessonState(
       lesson,
@@ -88,7 +88,10 @@
     const title = reader.snapshot && describeLock(reader.snapshot);
     return title === null ? null : { title };
   });
-  /** A phone needs the timeline's space to show a question together with its subject. */
+  /**
+   * On a phone, the timeline is hidden during a question, so that the question and the picture fit on the screen
+   * together.
+   */
   const hasTimeline = $derived(!pageSize.isNarrow || reader.step?.question === null);
 
   let panel: LessonPanel | undefined = $state();
@@ -101,7 +104,10 @@
     return { label: card.label, isPrimary: true, testid: 'lesson-fault', onselect };
   };
 
-  /** A leader's usual line says how many ACKs it still needs, which some questions ask. */
+  /**
+   * Replaces a leader's state line while a question is open. The usual line says how many ACKs the leader still
+   * needs, which would answer some questions.
+   */
   function linesOf(sid: number): readonly string[] {
     const server = cluster.servers.find((each) => each.sid === sid);
     const isLeading = server?.state === 'LEADING' && server.picture?.serving === true;
@@ -185,7 +191,7 @@
       {@render board(pageSize.isNarrow ? 'servers' : 'all')}
     {/snippet}
     {#snippet timeline()}
-      <!-- Hidden, not removed, because it drives the animation. -->
+      <!-- The timeline is hidden and not removed, because it drives the animation. -->
       <div hidden={!hasTimeline}>
         <TimelineBar
           {cluster}

@@ -28,7 +28,7 @@
     reader: LessonState;
     stepFragment: string;
     isEmbedded: boolean;
-    /** Views for which there is no space beside the text. */
+    /** The views that do not fit beside the text, and are shown below it instead. */
     children: Snippet;
   }
 
@@ -58,7 +58,10 @@
     return isPrediction && !reader.isShowingAnswer ? 'Run it and see' : 'Next';
   });
 
-  /** A small screen cannot show both the text and its question, and a disabled button would not say what to do. */
+  /**
+   * Whether the main button scrolls down to the question. On a small screen the question can be out of view, and a
+   * disabled Next button would not tell the reader what to do.
+   */
   const leadsToQuestion = $derived(
     isQuestionBelow && reader.needsAnswer && (pageSize.isNarrow || pageSize.isLow),
   );
@@ -75,7 +78,7 @@
     { label: 'Copy embed code', icon: CodeXml, onselect: () => (copied = 'embed') },
   ];
 
-  /** The new text starts at the top. */
+  /** Goes to another step, and scrolls to the top of its text. */
   export async function move(direction: 'next' | 'back' | 'startAgain'): Promise<void> {
     reader[direction]();
     await tick();

@@ -21,7 +21,7 @@
 
   let group: HTMLElement;
 
-  /** Not `scrollIntoView`, which would also scroll a page that embeds the lesson. */
+  /** Scrolls to the question. `scrollIntoView` would also scroll a page that embeds the lesson. */
   export function show(): void {
     group.focus({ preventScroll: true });
     group.offsetParent?.scrollTo({ top: group.offsetTop });

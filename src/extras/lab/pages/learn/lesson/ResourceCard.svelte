@@ -7,7 +7,7 @@
 
   interface Props {
     resource: Resource;
-    /** Takes a line or two, for a phone. */
+    /** Fits the card into a line or two, for a phone. */
     isCompact?: boolean;
   }
 

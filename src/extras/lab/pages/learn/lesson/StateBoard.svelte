@@ -9,7 +9,7 @@
     snapshot: SceneSnapshot;
     step: LessonStep;
     highlight: Highlight;
-    /** A phone shows the two parts in different places. */
+    /** Which part to draw. A phone shows the servers' table and the clients in different places. */
     part: 'servers' | 'clients' | 'all';
   }
 
@@ -19,7 +19,7 @@
   const hasTable = $derived(part !== 'clients' && (hasData || step.variables.length > 0));
   const clients = $derived(hasData && part !== 'servers' ? snapshot.clients : []);
 
-  /** What the client last heard or is waiting for. */
+  /** Describes the client's latest reply or notification, or what the client is waiting for. */
   function describeClient(client: ClientSnapshot): string {
     const { request, outcome, ownedPath, notifiedPath } = client;
     if (client.hasCrashed) return 'crashed';

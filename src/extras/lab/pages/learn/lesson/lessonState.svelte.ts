@@ -1,4 +1,4 @@
-/** A reader's way through a lesson: the current step, the chosen answer, and the scene that belongs to them. */
+/** The reader's position in a lesson: the current step, the chosen answer, and the scene that shows them. */
 
 import { SvelteMap } from 'svelte/reactivity';
 import { prefersReducedMotion } from 'svelte/motion';
@@ -27,7 +27,7 @@ import { type GivenAnswers, QuizAnswers } from './quizAnswers.ts';
 /** Plays a script in a Worker. Rejects with a message for the lesson's author. */
 export type PlayScript = (script: Script) => Promise<PlayedScript>;
 
-/** The scene on screen. Time cannot leave its range. */
+/** The scene on screen. The timeline is limited to the scene's time range. */
 interface ShownScene extends PlayedScene, TimeRange {}
 
 export interface Score {
@@ -36,9 +36,15 @@ export interface Score {
   readonly missed: readonly LessonQuestion[];
 }
 
-/** A hidden tab has no frames. Its animation continues where it stopped. */
+/**
+ * The most real time that one frame can count for. A hidden tab gets no frames, so without this limit the animation
+ * would jump ahead when the tab is shown again.
+ */
 const MAX_FRAME_MS = 250;
-/** The time in which a reader who has answered may still press the button that was there before. */
+/**
+ * After a wrong answer, Next is disabled for at least this long. The reader may already be about to press "Run it and
+ * see".
+ */
 const REACTION_MS = 1_500;
 
 export class LessonState {
@@ -51,13 +57,13 @@ export class LessonState {
   readonly #lab: LabState;
   readonly #play: PlayScript;
   readonly #stepScenes: readonly SceneReference[];
-  /** The script that the lab has, or will have once `played` resolves. */
+  /** The script that is open in the lab, or will be once `played` resolves. */
   #opened: { readonly script: Script; readonly played: Promise<PlayedScript> } | null = null;
   #requestCount = 0;
   #reacting: ReturnType<typeof setTimeout> | undefined = $state.raw();
   /** Returns the next time to show. Null once the animation has ended or the reader has moved the timeline. */
   #advance: ((elapsedMs: number) => number | null) | null = $state.raw(null);
-  /** By the index of the step. */
+  /** The reader's answers, by step index. */
   readonly #answers = new SvelteMap<number, GivenAnswers>();
   readonly #quiz: QuizAnswers;
 
@@ -79,7 +85,10 @@ export class LessonState {
     return this.answer === null && (this.step?.question ?? null) !== null;
   }
 
-  /** The fault that leads to the next step, once the reader may go on. An answer's scene may have shown it already. */
+  /**
+   * The fault that the reader injects to go to the next step. Null while a question is unanswered, and while an
+   * answer's scene is shown, because that scene may already include the fault.
+   */
   get prompt(): FaultPrompt | null {
     const next = this.#lesson.steps[this.stepIndex + 1];
     if (next === undefined || this.needsAnswer || this.isShowingAnswer) return null;
@@ -91,7 +100,10 @@ export class LessonState {
     return this.answer !== null && this.answer.scene.length > 0;
   }
 
-  /** A wrong answer has started its own scene. A click that was meant for "Run it and see" would skip that and its verdict. */
+  /**
+   * Whether the scene of a wrong answer has just started or is still playing. Next is disabled meanwhile, because a
+   * click that was meant for "Run it and see" would skip that scene and its verdict.
+   */
   get isCorrecting(): boolean {
     return (
       this.isShowingAnswer &&
@@ -220,7 +232,10 @@ export class LessonState {
     }
   }
 
-  /** Resolves once the lab has recorded the whole run. The Worker answers in order, so the latest run opens last. */
+  /**
+   * Opens a script's run, and resolves once the lab has recorded all of it. Calls may overlap: the Worker answers in
+   * order, so the latest script is opened last.
+   */
   async #open(script: Script): Promise<PlayedScript> {
     const played = await this.#play(script);
     const seenMs = played.scenes.at(-1)?.end.timeMs ?? 0;
@@ -258,7 +273,7 @@ export class LessonState {
       this.answer === null && highlight !== null
         ? resolveHighlight(highlight, names, newestZxid)
         : findMentions((this.answer?.explanation ?? text).join(' '), names);
-    // A highlighted server would look like the answer.
+    // Highlight no server while a question is open, because the reader would take it for the answer.
     this.#lab.cluster.highlight = this.needsAnswer ? { ...mentions, servers: [] } : mentions;
   }
 

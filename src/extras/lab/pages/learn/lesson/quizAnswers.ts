@@ -1,6 +1,6 @@
 /**
- * The answers to a lesson's scored questions, in this browser. Other questions are predictions, which a teacher who
- * has rehearsed the lesson must find unanswered.
+ * Stores the reader's answers to a lesson's scored questions in this browser. Answers to other questions are not
+ * stored, so that a teacher who has rehearsed a lesson finds them unanswered in class.
  */
 
 import { anyText, listOf, nonNegative, shape } from '../../../../../core/wire/fieldCodec.ts';
@@ -9,12 +9,15 @@ import { storedJson } from '../../../../../ui/base/util/storedJson.ts';
 import type { Lesson, LessonAnswer } from '../../../lessons/lesson.ts';
 
 export interface GivenAnswers {
-  /** The one that is scored. */
+  /** The reader's first answer, which is the one that is scored. */
   readonly first: LessonAnswer;
   readonly latest: LessonAnswer;
 }
 
-/** It holds texts, so that it cannot be mistaken for an answer to a question that the author has changed. */
+/**
+ * A stored answer. It holds the texts of the question and the answers, so that it no longer matches once the author
+ * has changed them.
+ */
 interface Entry {
   readonly stepIndex: number;
   readonly question: string;
@@ -33,11 +36,11 @@ export class QuizAnswers {
 
   constructor(lesson: Lesson) {
     this.#lesson = lesson;
-    // A lesson from a file or a link has no id.
+    // The key uses the title, because a lesson from a file or a link has no id.
     this.#stored = storedJson(`tabkeeper.quiz.1.${lesson.title}`, entriesField);
   }
 
-  /** By the index of the step. */
+  /** Returns the stored answers with their step indexes. Answers that no longer match the lesson are left out. */
   read(): readonly (readonly [number, GivenAnswers])[] {
     return (this.#stored.read() ?? []).flatMap((entry) => {
       const question = this.#lesson.steps[entry.stepIndex]?.question;
@@ -49,7 +52,10 @@ export class QuizAnswers {
     });
   }
 
-  /** A first answer that another tab has stored stays the first. */
+  /**
+   * Stores an answer to a scored question. If a first answer is already stored, even by another tab, it stays the
+   * first.
+   */
   add(stepIndex: number, { text: latest }: LessonAnswer): void {
     const { text: question, taughtBy = null } = this.#lesson.steps[stepIndex]?.question ?? {};
     if (question === undefined || taughtBy === null) return;
