@@ -16,7 +16,7 @@ export interface RunLine {
   readonly addsClient?: string;
 }
 
-/** @throws RunTextError with what is wrong with the line */
+/** @throws RunTextError if the line is not a valid command for the lab */
 export function parseRunLine(line: string, serverCount: number): RunLine {
   try {
     const command = parseCommand(line, serversUpTo(serverCount));

@@ -39,7 +39,10 @@ export interface Continuation {
   readonly leader: number | null;
   /** The longest time without a leader. */
   readonly outageMs: number;
-  /** Whether the latest write survives. Without a leader, that is once all servers are back. Null if there is none. */
+  /**
+   * Whether the run's latest write survives, or null if the run has no write. If the continuation ends without a
+   * leader, this is the outcome after all voters have restarted.
+   */
   readonly hasWrite: boolean | 'refused' | null;
 }
 
@@ -127,7 +130,11 @@ export function* isLostInRun(run: Run, at: number): Generator<null, boolean> {
   return survives(write, playback.world, saltOf(0)) === false;
 }
 
-/** An ensemble without a leader is unavailable, which loses nothing. It is judged by what it recovers from its disks. */
+/**
+ * Whether the write survives in this world. An ensemble without a leader is unavailable, but has not necessarily lost
+ * the write. If only some of its voters have the write, all voters are restarted from their disks, and the new leader
+ * decides.
+ */
 function survives(
   write: WriteTracker | null,
   world: LabWorld,
@@ -144,6 +151,6 @@ function survives(
   const copyCount = voters.filter((sid) => hasWrite(ensemble, sid, id)).length;
   if (copyCount === 0 || copyCount === voters.length) return copyCount > 0;
   const recovery = restartFromDisks(world, world.durableDisks(), voters.map(Number), salt);
-  // If there is still no leader, nothing has removed the copies.
+  // If the restart elects no leader either, no server has truncated the write, so it still exists.
   return recovery.leader === null || hasWrite(recovery.ensemble, recovery.leader, id);
 }

@@ -64,7 +64,7 @@ export type LabClientEvent =
     }
   | { readonly type: 'watchFired'; readonly path: string };
 
-/** What a real client finds out by asking the servers `isro`. */
+/** Tells a lab client which servers are read-only. A real client would send them the four-letter word `isro`. */
 export interface ServerModes {
   isReadOnly(server: number): boolean;
   anyAcceptsWrites(): boolean;
@@ -79,7 +79,10 @@ export class LabClient {
   readonly #timeoutMs: number;
   readonly #modes: ServerModes;
   #server: number;
-  /** The user chose the current server, so the client stays there even if it is read-only. */
+  /**
+   * True while the client is on the server that the user chose. It then accepts a read-only server, even if another
+   * server accepts writes.
+   */
   #isPinned = true;
   /** Closes the connection if nothing arrives, for example because the server lost power. */
   #readTimeout: Timer | null = null;

@@ -116,7 +116,10 @@ export class LabFaults {
     this.#host.emit(presenceEvent(server, verb));
   }
 
-  /** A killed process has handed its appends to the operating system, so the disk can have more than its events showed. */
+  /**
+   * Kills the server's process. Appends that it had not flushed are already with the operating system, and still
+   * reach the disk. The server never reported them as flushed, so the crash event carries the disk's last zxid.
+   */
   #crash(server: number): void {
     const ensemble = this.#ensemble;
     const db = ensemble.loadedPeer(server)?.db;

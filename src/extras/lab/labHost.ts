@@ -2,9 +2,11 @@
  * Handles the page's requests in the lab Worker. It plays a run in slices, so that a new request can interrupt an old
  * one, and reports the run's events. Pure: the caller supplies the scheduler.
  *
- * The page needs events from beyond the moment it shows, and a simulation can be neither rewound nor copied. So a second
- * simulation, the standby, follows the moment shown in idle time. A command continues the standby, which takes over.
- * A command at an earlier moment than the standby's replays the run from its start.
+ * The page needs events from beyond the moment it shows, so the simulation that records them runs ahead. A new
+ * command must execute at the moment shown, but a simulation can be neither rewound nor copied. So a second
+ * simulation, the standby, advances to the moment shown whenever the Worker is idle. A command executes in the
+ * standby, which then becomes the recorder. If the standby is already past the command's moment, the run is replayed
+ * from its start.
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
@@ -159,7 +161,7 @@ export class LabHost {
   #recorder: Recorder | null = null;
   /** A silent copy of the recorder's run, in which the next command will execute. */
   #standby: Recorder | null = null;
-  /** Where the standby should wait, until it is there. */
+  /** The position to which the standby should advance, or null once it is there. */
   #expected: RunPosition | null = null;
   /** A command that waits for the standby to reach its position. */
   #command: CommandRequest | null = null;
@@ -182,11 +184,13 @@ export class LabHost {
       case 'execute':
         if (this.#standby?.playback.hasPassed(request.position) === true) this.#standby = null;
         this.#command = request;
-        // The page may ask for more while the command waits.
+        // Set the target now and not when the command executes, because the page may raise it with `playUntil` in
+        // between.
         this.#untilMs = request.position.timeMs + request.aheadMs;
         break;
       case 'prepare':
-        // The standby's clock must not advance, because the command may come earlier in the same idle period.
+        // Advance the standby by events only, and not to the position's time. The command may come earlier in the
+        // same idle period, and the clock cannot go back.
         this.#expected = { ...request.position, timeMs: 0 };
         break;
       case 'playUntil':

@@ -26,12 +26,12 @@ export interface LabClientRecord extends RunPosition {
   readonly event: LabClientEvent;
 }
 
-/** A segment between a client and a server was sent or delivered at this position. */
+/** The sending or delivery of a segment between a client and a server, with its position in the run. */
 export interface LabSegmentRecord extends RunPosition {
   readonly event: SegmentEvent;
 }
 
-/** A membership command had this status from this position on. */
+/** A new status of a membership command, with the position from which it applies. */
 export interface LabChangeRecord extends RunPosition {
   readonly status: ChangeStatus;
 }

@@ -55,13 +55,14 @@ export class LabTasks {
   }
 
   /**
-   * Pass only what differs from the previous call, which saves copying and replaying: the run, its commands, or null.
+   * Compares the servers' trees at `position`. `change` says what differs from the previous call, which saves copying
+   * and replaying: the whole run, only its commands, or null for nothing.
    */
   treesAt(change: RunChange, position: RunPosition): ServerTreeComparison {
     return this.#readerAfter(change).at(position);
   }
 
-  /** Like {@link treesAt}, for the queues of one server. Null if it is down. */
+  /** Returns the request queues of one server, or null if the server is down. `change` is as for {@link treesAt}. */
   insideAt(change: RunChange, position: RunPosition, sid: number): ServerInside | null {
     return this.#readerAfter(change).ensembleAt(position).inside(sid);
   }

@@ -99,7 +99,10 @@ export class LabWorld {
   readonly #configFiles = new ConfigFiles();
   /** Created by the first membership command. */
   #operator: Operator | null = null;
-  /** The clients and the segment tracker hold these two, and so learn of servers that are added later. */
+  /**
+   * `#addresses` is shared with the clients, and `#serversByMachine` with the segment tracker. Both are modified in
+   * place, so that those users see servers that are added later.
+   */
   readonly #addresses: Address[] = [];
   readonly #serversByMachine = new Map<string, number>();
   readonly #segments: ClientSegments | null = null;
@@ -158,7 +161,7 @@ export class LabWorld {
     return this.ensemble.simulation.time;
   }
 
-  /** Includes servers that are not members, or not any more. */
+  /** The number of servers in the run, including those that have not become members yet or were removed. */
   get serverCount(): number {
     return this.#addresses.length;
   }

@@ -62,8 +62,8 @@ export class Playback {
   }
 
   /**
-   * Continues with the commands of another run that starts like this one. Returns false, and changes nothing, if that
-   * run would have played differently up to here.
+   * Replaces the run's commands without a replay. Returns false, and changes nothing, if the new commands would have
+   * played differently up to the current position.
    */
   switchCommands(commands: readonly TimedCommand[]): boolean {
     const executed = this.#commands.slice(0, this.#commandCount);

@@ -1,4 +1,4 @@
-/** Restarts some servers after all have lost power. The result depends only on their files. */
+/** Restarts some servers after all have lost power. The result depends only on the servers' files and a seed. */
 
 import type { SimEnsemble } from '../../platform/sim/ensemble.ts';
 import { majorityOf } from '../../events/recording/index.ts';

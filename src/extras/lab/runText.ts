@@ -67,7 +67,10 @@ export function parseRun(text: string, disks?: Disks): Run {
   };
 }
 
-/** What the lines so far have set up. */
+/**
+ * The servers and clients that the lines parsed so far have added, and whether any of those lines changes the
+ * members.
+ */
 interface LineContext {
   serverCount: number;
   readonly clients: Set<string>;

@@ -9,7 +9,7 @@ export function servingLeader(ensemble: SimEnsemble): Sid | null {
   return ensemble.sids.find((sid) => leadsQuorum(ensemble, sid)) ?? null;
 }
 
-/** With a rule disabled, this can be true of two servers at once. */
+/** Whether `leader` leads a quorum that can commit. With a rule disabled, this can be true of two servers at once. */
 export function leadsQuorum(ensemble: SimEnsemble, leader: Sid): boolean {
   const candidate = readRunning(ensemble, leader);
   if (candidate?.state !== 'LEADING') return false;

@@ -1,8 +1,9 @@
 /**
- * The text of a shared run. An extra line gives the position on screen and a checksum of the events up to it, so that a
- * build that plays the run differently can detect that.
+ * Writes and reads the text of a shared run. An extra line gives the position on screen, and a checksum of the events
+ * up to that position. With the checksum, another version of Tabkeeper can detect that it plays the run differently.
+ * For example:
  *
- *     @1100.4 #842 here 9f3c2a11
+ * `@1100.4 #842 here 9f3c2a11`
  */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';

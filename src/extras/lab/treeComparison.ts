@@ -27,7 +27,10 @@ const SYSTEM_PATH = '/zookeeper';
 
 const decoder = new TextDecoder();
 
-/** Reads the trees at any position of a run. Only moving backwards or changing the past replays it from its start. */
+/**
+ * Reads the servers' trees at any position of a run. The reader plays on from its last position, and replays the run
+ * from the start only to go backwards or after an earlier command has changed.
+ */
 export class TreeReader {
   #run: Run;
   #playback: Playback;
@@ -47,10 +50,11 @@ export class TreeReader {
     return compareServerTrees(this.ensembleAt(position));
   }
 
-  /** The result is valid until the next call. */
+  /** Returns the ensemble at `position`. The next call changes or replaces that ensemble. */
   ensembleAt(position: RunPosition): SimEnsemble {
     if (this.#playback.hasPassed(position)) this.#restart();
-    // The trees change only with events, and a clock that has advanced would rule out a command before its time.
+    // Advance by events only, since the trees do not change between events. If the clock advanced too, a new command
+    // at an earlier time would force a replay.
     this.#playback.playTo({ ...position, timeMs: 0 });
     return this.#playback.world.ensemble;
   }

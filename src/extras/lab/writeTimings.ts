@@ -31,7 +31,9 @@ export interface WriteTiming {
   readonly safeAfterMs: number | null;
   readonly answeredAfterMs: number | null;
   readonly isRefused?: true;
-  /** It would have survived a power cut, but a later fault of the run, such as a wiped disk, loses it. */
+  /**
+   * Set if the write would have survived a power cut, but a later fault of the run, such as a wiped disk, loses it.
+   */
   readonly isLostLater?: true;
 }
 
@@ -42,7 +44,8 @@ export function* measureWriteTimings({
   count,
 }: WriteTimingQuery): Generator<WriteTiming | null, void> {
   if (run.commands[at] === undefined) throw new RangeError(`the run has no command ${at}`);
-  // A trace ends soon after the reply, and so misses later faults.
+  // Check the whole run for a loss of the write, because a trace ends soon after the reply and so misses later
+  // faults.
   const isLost = at < run.commands.length - 1 && (yield* isLostInRun(run, at));
   let trace = yield* traceWrite(run, at, FIRST_SALT);
   const groups = listSurvivorGroups(trace.world);
@@ -79,9 +82,11 @@ interface WriteTrace {
 }
 
 /**
- * Records the disk states that follow a write, under the run's later commands, which may be what loses it. It reseeds when
- * the request is sent, and plays for twice the reply's latency, because with a rule disabled the reply can arrive before
- * the write is durable.
+ * Records the states of the disks after a write is sent. The run's later commands are played too, since one of them
+ * may lose the write.
+ *
+ * The run is reseeded when the request is sent. It is played for twice the reply's latency, because with a rule
+ * disabled the reply can arrive before the write is durable.
  */
 function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteTrace> {
   const write = new WriteTracker(run, at);
@@ -101,7 +106,7 @@ function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteT
     const afterMs = time.nowMs - sentMs;
     if (replyAfterMs === null && write.outcome !== null) {
       replyAfterMs = afterMs;
-      // After a lost connection, the next leader decides.
+      // If the connection was lost instead, keep playing: the write's fate depends on the next leader.
       if (write.outcome.kind !== 'unknown') endMs = sentMs + 2 * afterMs;
     }
     if (changed.size === 0) continue;
@@ -128,8 +133,9 @@ function watchDisks({ ensemble }: LabWorld): Set<Sid> {
 }
 
 /**
- * Finds the first disk state from which the write is recovered. A write that a new leader has dropped never comes back,
- * so if the last state has it, a binary search needs only a few power cuts.
+ * Returns the time of the first disk state from which a restart recovers the write, or null if the last state does
+ * not. Once a new leader has dropped a write, the write never comes back. So if the last state has the write, a
+ * binary search finds the first one with only a few simulated power cuts.
  */
 function safeAfterMs(
   { world, salt, write, moments }: WriteTrace,

@@ -25,8 +25,9 @@ export function readRows(text: string): readonly Row[] {
 }
 
 /**
- * The right separator gives the header as many columns as a typical row with a link, and leaves the link alone in its
- * cell. Commas in a comment do neither, so the number of columns only breaks a tie.
+ * Rates how well a separator has split the rows. The right separator gives the header as many columns as a typical
+ * row with a link, and leaves the link alone in its cell. Commas inside a student's comment also produce many
+ * columns, so the number of columns only breaks a tie.
  */
 function scoreOf(rows: readonly Row[]): number {
   const linked = rows.filter(hasLinks);
@@ -72,7 +73,8 @@ export const textIn = (cells: Row): string =>
     .map((cell) => cell.replaceAll(WORD, (word) => word.replace(linkIn(word), '')))
     .join(' ')
     .normalize('NFC')
-    // Remove the quotes and brackets around links, and control characters. Those above ASCII show a wrong encoding.
+    // Remove the quotes and brackets around links, and ASCII control characters. Other control characters stay,
+    // because they reveal a wrong encoding.
     .replaceAll(/["<>()[\]\0-\x1f\x7f]/g, ' ')
     .replaceAll(/\s+/g, ' ')
     .replace(/^[\s:;,-]+|(?<![\s:;,-])[\s:;,-]+$/g, '');

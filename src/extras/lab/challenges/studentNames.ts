@@ -1,6 +1,12 @@
-/** Decides whether a column's title, or a text without a title, is plainly a person's name. Pure. */
+/**
+ * Decides whether a column's title announces names, and whether a text in an untitled column is clearly a person's
+ * name. Pure.
+ */
 
-/** `other` shows that its row is the header. `private` is a column that never holds a name. */
+/**
+ * What a column's title says about the column. `other` is a known title such as `Link` or `Timestamp`, which
+ * identifies the header row. `private` is a title such as `Email` or `Feedback`, whose column never holds a name.
+ */
 export type TitleKind = 'name' | 'partOfName' | 'other' | 'private' | 'unknown';
 
 /** The words around `name` in a title, as in `Please enter your full name`. */
@@ -14,11 +20,15 @@ const OTHER = /^(?:timestamp|link|url|answer)s?$/;
 const PRIVATE = /mail|feedback|comment|remark|\bnotes?\b|score|points|grade|phone|\?/;
 const MAX_TITLE_LENGTH = 200;
 
-/** Every word of the title counts, so that `Name [Score]` and `Any feedback for other students?` are no names. */
+/**
+ * Classifies a column's title. Every word must fit a title for names, so `Name [Score]` and `Any feedback for other
+ * students?` do not count as name columns.
+ */
 export function classifyTitle(title: string): TitleKind {
   if (title.length > MAX_TITLE_LENGTH) return 'private';
   const whole = title.normalize('NFC').toLowerCase().trim();
-  // Forms add to a title: `Name (as on your card)`, `Your name: *`, and `Name2` for a second column of that title.
+  // Remove the suffixes that forms add to a title: `Name (as on your card)`, `Your name: *`, and `Name2` for a second
+  // column with the same title.
   const [, text = '', number] =
     /^(.*?)(?: (\d)|\d)?[\s:?*.]*$/s.exec(
       whole.replaceAll(/\s*\([^()]*\)/g, (note) => (PRIVATE.test(note) ? note : '')),
@@ -27,7 +37,7 @@ export function classifyTitle(title: string): TitleKind {
   const withoutParts = text.replaceAll(PART, '');
   const rest = withoutParts.replaceAll(NAME, '').replaceAll(PERSON, '');
   if (rest !== text && rest.replaceAll(FILLERS, '').trim() === '') {
-    // `Student 1` and `Student 2` are a pair, whose names are both printed.
+    // Columns such as `Student 1` and `Student 2` belong to one team, so both count as parts of the name.
     const isPart = number !== undefined || text.match(PART)?.length === 1;
     return isPart ? 'partOfName' : 'name';
   }
@@ -36,9 +46,13 @@ export function classifyTitle(title: string): TitleKind {
 
 const MAX_NAME_LENGTH = 80;
 const MAX_WORD_COUNT = 8;
-/** Names from a chat can have emoji. Controls are escaped when they are printed, and those of a wrong encoding are reported. */
+/**
+ * The characters that a name may contain. Emoji are allowed because names from a chat can have them. Invisible
+ * characters are allowed because they are escaped when printed, and so are the characters that a wrong encoding
+ * produces.
+ */
 const NAME_CHARACTERS = /^[\p{L}\p{M}\p{N}\p{Cf}\p{Emoji}\x80-\x9f\ufffd '’‘`´.,&+/_·・-]+$/u;
-/** Such as `van`, `de` and `and`. */
+/** The longest lowercase word that a capitalised name may contain, such as `van`, `de` or `and`. */
 const PARTICLE_LENGTH = 3;
 
 export const hasAddress = (text: string): boolean => /@|:\/\//.test(text);
@@ -63,7 +77,10 @@ export function mayBeName(text: string): boolean {
 
 const isLowerCase = (word: string): boolean => /^\p{Ll}\P{Lu}*$/u.test(word);
 
-/** Returns none if the text is too long for a name, or has characters that names do not have. */
+/**
+ * Splits a possible name into words. Returns no words if the text is too long for a name, or has characters that
+ * names do not have.
+ */
 function wordsOf(text: string): readonly string[] {
   if (text.length > MAX_NAME_LENGTH || !NAME_CHARACTERS.test(text)) return [];
   const words = text.split(' ');

@@ -13,7 +13,10 @@ export interface ChapterInfo {
   readonly description: string;
   /** The ids of the challenges that close the chapter. */
   readonly challenges: readonly string[];
-  /** A step's last picture draws only the messages and timeouts that its text mentions, and links are single lines. */
+  /**
+   * If true, the picture at the end of a step draws only the messages and timeouts that the step's text mentions.
+   * Each pair of servers is then joined by a single line.
+   */
   readonly hidesLeftovers?: boolean;
 }
 
@@ -26,7 +29,7 @@ export interface CourseLesson {
 
 export interface Chapter extends Omit<ChapterInfo, 'challenges'> {
   readonly lessons: readonly CourseLesson[];
-  /** The sum for `lessons`. */
+  /** The total duration of `lessons`, without the quizzes. */
   readonly minutes: number;
   /** Lessons with scored questions. Like the challenges, they are optional. */
   readonly quizzes: readonly CourseLesson[];
@@ -35,7 +38,10 @@ export interface Chapter extends Omit<ChapterInfo, 'challenges'> {
 
 const MINUTE_MS = 60_000;
 
-/** Both arguments are keyed by file path. Chapters and lessons are sorted by it. */
+/**
+ * Builds the chapters from the `chapter.json` files and the lessons' texts. Both arguments are keyed by file path,
+ * which also determines the order.
+ */
 export function buildCourse(
   chapters: Readonly<Record<string, ChapterInfo>>,
   texts: Readonly<Record<string, string>>,
@@ -55,7 +61,9 @@ export function buildCourse(
   });
 }
 
-/** The minutes for all lessons and quizzes. A challenge takes as long as its solver needs, so it has no estimate. */
+/**
+ * The total duration of all lessons and quizzes. Challenges are left out, because their duration cannot be estimated.
+ */
 export const sumCourseMinutes = (chapters: readonly Chapter[]): number =>
   sumMinutes(chapters.flatMap(({ lessons, quizzes }) => [...lessons, ...quizzes]));
 

@@ -36,7 +36,10 @@ export interface LessonSource {
 
 /** A marker must be followed by a space, so that a sentence can start with `-5` or `**all**`. */
 const LINE = /^(?:([#>!?@\-*=+])(?: |$))?(.*)$/;
-/** The page computes the duration, so it ignores the one that format 1 states. */
+/**
+ * In format 1, a description starts with the lesson's duration. The page computes the duration itself, so this prefix
+ * is removed.
+ */
 const STATED_MINUTES = /^\d+ minutes?\.\s*/;
 
 /** @throws LessonTextError */

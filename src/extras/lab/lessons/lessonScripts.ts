@@ -53,7 +53,10 @@ export function listScripts(lesson: Lesson): readonly Script[] {
   return [...new Set([...steps, ...answers].map(({ script }) => script))];
 }
 
-/** A step that sets up a new ensemble opens at its end, so that the reader does not wait for the servers to start. */
+/**
+ * Whether the step's scene is animated. A step that sets up a new ensemble opens at its end instead, so that the
+ * reader does not wait for the servers to start.
+ */
 export const isAnimated = ({ restart, scene }: LessonStep): boolean =>
   (restart === null || isReplay(restart)) && scene.some(({ kind }) => kind === 'do');
 
@@ -68,7 +71,10 @@ function changeSetup(ensemble: SceneLine, replay: SceneLine): SceneLine {
   return { ...replay, text: [...kept, ...added].join(' ') };
 }
 
-/** The scenes up to the last checkpoint, or all of them. Their assertions were about the original setup. */
+/**
+ * Returns the scenes up to the last checkpoint, or all scenes if there is no checkpoint. Their assertions are
+ * switched off, because they were written for the original setup and may not hold in the replay.
+ */
 function cutAtCheckpoint(scenes: readonly ScriptScene[]): ScriptScene[] {
   const isCheckpoint = ({ kind, text }: SceneLine): boolean =>
     kind === 'do' && text === 'checkpoint';

@@ -10,7 +10,7 @@ export interface Mentions {
   readonly zxids: readonly Zxid[];
 }
 
-/** A path ends before the punctuation that follows it. */
+/** Matches a znode's path, without any punctuation that follows it in a sentence. */
 export const PATH_PATTERN = /(?<![\w/])\/[\w/-]*[\w-]/g;
 export const ZXID_PATTERN = /\b0x[\da-f]+\b/g;
 const SERVERS_PATTERN = /\bservers? (\d+(?:(?:, | and | or )\d+)*)/gi;

@@ -1,4 +1,4 @@
-/** What a lesson says around its own text: the verdict on an answer, and the fault that the reader injects next. */
+/** The text that the page adds to a lesson: the verdict on an answer, and the prompt to inject the next fault. */
 
 import { serverList } from '../../../events/narration/index.ts';
 import { parseRecordedCommand } from '../../../faults/command.ts';
@@ -6,7 +6,10 @@ import type { LessonAnswer, LessonStep } from './lesson.ts';
 
 export const NOT_ZOOKEEPER = 'ZooKeeper does not do this.';
 
-/** Whether the answer is played on servers that break a rule. A past bug, in contrast, is something that ZooKeeper did. */
+/**
+ * Whether the answer is played on servers that break a rule of ZooKeeper. A disabled bug fix (`fix-…`) does not
+ * count, because ZooKeeper really behaved that way once.
+ */
 export const isHypothetical = ({ isRight, withoutRule }: LessonAnswer): boolean =>
   !isRight && withoutRule !== null && !withoutRule.startsWith('fix-');
 
@@ -18,7 +21,7 @@ export function describeVerdict(answer: LessonAnswer): string {
 export interface FaultPrompt {
   /** Such as "Crash server 3". */
   readonly label: string;
-  /** The button on a server's card, if the fault concerns exactly one. */
+  /** The button on a server's card. Null unless the fault affects exactly one server. */
   readonly card: { readonly sid: number; readonly label: string } | null;
 }
 

@@ -6,16 +6,19 @@ import { describeVerdict } from './prompts.ts';
 
 const WORDS_PER_MINUTE = 200;
 const CLICK_MS = 4_000;
-/** Reading the few words of the headline above the cluster. */
+/** The time to read the headline above the cluster, once per step. */
 const HEADLINE_MS = 1_500;
 /** The share of the wrong answers that a newcomer tries before the right one. */
 const WRONG_SHARE = 1 / 3;
 /** No scene's animation takes longer than this. */
 export const MAX_ANIMATION_MS = 3_000;
 
-/** Slow enough to follow a message, which takes a fraction of a simulated millisecond. */
+/**
+ * The slowdown factor of an animation. A message takes a fraction of a simulated millisecond, and must be slow enough
+ * to follow.
+ */
 const SLOWDOWN = 1_500;
-/** An idle period takes no longer than this, however long it is in the simulation. */
+/** The most real time that the animation spends on an idle period, however long that period is in the simulation. */
 const MAX_GAP_MS = 600;
 
 /** The time that a newcomer needs to read everything, answer each question, and watch every animation to its end. */

@@ -1,4 +1,4 @@
-/** The super user's session, which sends a run's `reconfig` requests. It stays open between them. */
+/** The super user's session, which sends a run's `reconfig` requests. The session stays open between requests. */
 
 import type { Timer } from '../../../core/ports/clock.ts';
 import type { Address } from '../../../core/ports/network.ts';
@@ -30,7 +30,8 @@ export class AdminSession {
       lost: () => this.#readTimeout?.cancel(),
       event: () => {},
       heard: () => this.#resetReadTimeout(),
-      // A disabled rule may break this session's guarantees too. The lab reports only those of its named clients.
+      // Ignore violations that this session observes, as it may with a disabled rule. The lab reports only violations
+      // that the run's named clients observe.
       broken: () => {},
     });
   }
@@ -40,7 +41,8 @@ export class AdminSession {
     if (address !== this.#address) this.#client.disconnect();
     if (this.#client.idle) {
       this.#address = address;
-      // After an offline recovery, the servers may be behind what the old session has seen.
+      // Always start a new session. After an offline recovery, the servers' zxids may be lower than the last one that
+      // the old session saw, and they would refuse it.
       this.#client.forgetSession();
       this.#client.connect(address);
       this.#resetReadTimeout();
@@ -61,7 +63,10 @@ export class AdminSession {
     );
   }
 
-  /** A server without power does not close its connections. ZooKeeper clients wait two thirds of the timeout. */
+  /**
+   * Disconnects after two thirds of the session timeout without a message, as ZooKeeper clients do. A server without
+   * power does not close its connections, so only this timeout reveals it.
+   */
   #resetReadTimeout(): void {
     this.#readTimeout?.cancel();
     this.#readTimeout = this.#world.clock.after((this.#timeoutMs * 2) / 3, () =>

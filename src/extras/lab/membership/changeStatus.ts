@@ -1,13 +1,16 @@
-/** How far a membership command has come, and the sentence that says so. Pure. */
+/** The progress of a membership command, and the sentence that describes it. Pure. */
 
 import { serverList, serverListTitle } from '../../../events/narration/index.ts';
 
 export type ChangeStatus =
-  /** No request has been sent yet. `noLeader`, `notSynced` and `noSession` are final. */
+  /**
+   * In these states, no request has been sent. The command waits in the `awaiting…` states, and has given up in the
+   * others.
+   */
   | { readonly kind: 'awaitingLeader' | 'noLeader' | 'awaitingSession' | 'noSession' }
   | { readonly kind: 'awaitingSync' | 'notSynced'; readonly servers: readonly number[] }
   | { readonly kind: 'invalid'; readonly problem: string }
-  /** `joined` is the end of a `join`, which sends no request. */
+  /** The final state of a successful `join`, which sends no `reconfig` request. */
   | { readonly kind: 'joined'; readonly servers: readonly number[] }
   | { readonly kind: 'sent' | 'unknown' | 'committed' }
   | { readonly kind: 'refused'; readonly error: string };

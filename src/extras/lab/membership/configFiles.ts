@@ -19,7 +19,10 @@ export class ConfigFiles {
     this.#files.delete(server);
   }
 
-  /** Starts a new line of configurations, whose versions may be lower than the earlier ones. */
+  /**
+   * Makes `config` the newest configuration after an offline recovery, even if an earlier configuration had a higher
+   * version.
+   */
   restartWith(config: QuorumVerifier): void {
     this.#newest = config;
   }

@@ -24,7 +24,10 @@ import type { ChangeStatus } from './changeStatus.ts';
 import type { ConfigFiles } from './configFiles.ts';
 import { listJoiners } from './serverIds.ts';
 
-/** The pause between two looks at the servers grows with the time waited, so that a long wait takes few events. */
+/**
+ * The servers are polled at an interval that grows with the time already waited, so that a long wait takes few
+ * simulator events.
+ */
 const MIN_POLL_MS = 1;
 const POLL_FRACTION = 0.1;
 
@@ -52,7 +55,7 @@ export class Operator {
   readonly #ensemble: SimEnsemble;
   readonly #world: World;
   readonly #session: AdminSession;
-  /** The first is in progress. The limit on a run's commands also limits this queue. */
+  /** The pending changes, of which the first is in progress. The limit on a run's commands also limits this queue. */
   readonly #changes = new Queue<MembersCommand>();
 
   constructor(host: OperatorHost) {
@@ -91,7 +94,8 @@ export class Operator {
     const stopped = listJoiners(command).filter(
       (server) => !allMembers.has(sidOf(server)) && this.#ensemble.status(server) === null,
     );
-    // Each lists the members and itself, but no other new server, so that they cannot form a quorum of their own.
+    // A new server's configuration lists the current members and itself. It omits the other new servers, which could
+    // otherwise form a quorum of their own.
     this.#restartWith(stopped, (server) =>
       configOf([...memberLines(allMembers), serverLine(server, 'participant')]),
     );
@@ -115,7 +119,10 @@ export class Operator {
     );
   }
 
-  /** Returns what is still missing, or null if the request was sent or the command has ended. */
+  /**
+   * Sends the request if possible. Returns what the command is still waiting for, or null if the request was sent or
+   * the command has ended.
+   */
   #tryToSend(command: MembersCommand): Waiting | null {
     const leader = this.#findLeader();
     if (leader === null) return { kind: 'awaitingLeader' };
@@ -134,7 +141,10 @@ export class Operator {
     return null;
   }
 
-  /** The serving leader with the highest epoch. An operator cannot know whether it still reaches a quorum. */
+  /**
+   * Returns the serving leader with the highest epoch. That leader may have lost its quorum, which a real operator
+   * could not see either.
+   */
   #findLeader(): ReturnType<SimEnsemble['loadedPeer']> {
     const [newest] = this.#ensemble.sids
       .flatMap((sid) => this.#ensemble.status(sid) ?? [])
@@ -161,7 +171,8 @@ export class Operator {
 
   #finish(status: ChangeStatus): void {
     this.#host.report(status);
-    // A task of its own, because the session must not be used while it is reporting a reply or a lost connection.
+    // Start the next change in a separate task. This method can be called from the session's callback for a reply or
+    // a lost connection, and the session must not be used from there.
     this.#world.clock.soon(() => {
       this.#changes.shift();
       const next = this.#changes.peek();

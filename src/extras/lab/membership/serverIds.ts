@@ -1,10 +1,13 @@
-/** Which servers a run has, as its membership commands add more. Pure, so that the page can use it too. */
+/**
+ * Works out which servers exist in a run, whose membership commands can add servers. Pure, so that the page can use
+ * it too.
+ */
 
 import type { EnsembleCommand, MembersCommand } from '../../../core/ports/command.ts';
 import { MAX_SERVERS_COUNT } from '../../../inspect/runs/runLimits.ts';
 import { RunTextError } from '../runTextError.ts';
 
-/** The highest server id: room for the maximum of both voters and observers. */
+/** The highest server id. It allows the maximum number of voters plus the maximum number of observers. */
 export const MAX_SERVER_ID = 2 * MAX_SERVERS_COUNT;
 
 export const serversUpTo = (count: number): readonly number[] =>

@@ -6,7 +6,7 @@ export interface ClientTimestamp {
   readonly timeMs: number;
 }
 
-/** `client` observed the violation at `timeMs`. */
+/** A violation that `client` observed on the znode `path` at `timeMs`. */
 export type ClientViolation = ClientTimestamp & { readonly path: string } & (
     | {
         /** An acknowledged write is missing: it was lost, or the server has been stale for too long. */

@@ -31,7 +31,8 @@ export function generateRuleVariation(rule: Rule, seed: number): Run {
   const newSids = random.chance(SHUFFLE_PROBABILITY)
     ? [...random.shuffle(voters), ...random.shuffle(observers)]
     : [...voters, ...observers];
-  // The first command starts the servers, and later commands name what `client` and `join` add, so these must stay.
+  // Some commands cannot be removed: the first one starts the servers, and later commands refer to the clients and
+  // servers that `client` and `join` add.
   const removable = commands.filter(
     ({ command }, at) => at > 0 && !/^(client|join) /.test(command),
   );

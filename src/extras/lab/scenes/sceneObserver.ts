@@ -20,7 +20,7 @@ export interface ObservedClient {
   readonly watches: readonly string[];
   /** Paths whose watches have fired in this scene. */
   readonly firedWatches: readonly string[];
-  /** A notification that arrived after the latest request. */
+  /** The path of a watch that has fired since the client's latest request, or null. */
   readonly notifiedPath: string | null;
   /** The ephemeral znode that the client believes it owns. */
   readonly ownedPath: string | null;
@@ -79,8 +79,8 @@ export class SceneObserver implements LabListener {
   }
 
   /**
-   * Whether the server has reported LOOKING. The page shows this reported state, although the server leaves its
-   * previous role slightly earlier.
+   * Whether the server has reported LOOKING. A server leaves its previous role slightly before it reports that, but
+   * the page shows only the reported state.
    */
   isElecting(sid: Sid): boolean {
     const [event] = this.getEventsInState(sid);

@@ -18,9 +18,12 @@ import { findVariable } from './variables.ts';
 export interface SceneLine {
   readonly number: number;
   /**
-   * A `do` line is an action. A `here` line asserts a condition for the script's own seed, and an `always` line for
-   * every seed. An `unchecked` line is an assertion in a replay: it only takes the same time as in the original run. A
-   * `variables` line lists names that must exist.
+   * - `do`: an action.
+   * - `here`: a condition that must hold with the script's own seed.
+   * - `always`: a condition that must hold with every seed.
+   * - `unchecked`: a condition that a replay does not check. The line remains because checking advances the time
+   *   slightly, and the replay must keep the original run's timing.
+   * - `variables`: a list of variable names that must exist.
    */
   readonly kind: 'do' | 'here' | 'always' | 'unchecked' | 'variables';
   readonly text: string;
@@ -41,7 +44,10 @@ export interface PlayedScript {
 
 export interface PlayedScene {
   readonly end: RunPosition;
-  /** One for the start, one for each moment at which something other than a heartbeat happened, and one for the end. */
+  /**
+   * The snapshots at the scene's start, at each moment when something other than a heartbeat happened, and at its
+   * end.
+   */
   readonly snapshots: readonly SceneSnapshot[];
   /** The latest proposal of the run so far. */
   readonly newestZxid: Zxid | null;
@@ -56,7 +62,7 @@ const SCENE_TAIL_MS = 0.01;
 /** Timeout for `until`. Failed elections back off to at most a minute, so a longer wait would not help. */
 const UNTIL_TIMEOUT_MS: Readonly<Record<Pace, number>> = { quick: 60_000, real: 600_000 };
 
-/** A scene with more activity than this gets only one more snapshot, at its end. */
+/** Maximum number of snapshots during a scene. A scene that reaches the limit gets only one more, at its end. */
 const MAX_SNAPSHOTS_COUNT = 1_000;
 
 /**
@@ -162,7 +168,10 @@ class ScenePlayer {
     if (hasChanged && this.#snapshots.length < MAX_SNAPSHOTS_COUNT) this.#takeSnapshot();
   }
 
-  /** Plays the remaining events of this instant, which belong to the scene. */
+  /**
+   * Plays the remaining events at the current time, so that they belong to this scene, and then advances the clock
+   * slightly.
+   */
   #finishInstant(): void {
     const { time } = this.#playback.world;
     while (time.nextEventMs() <= time.nowMs) time.step();

@@ -40,7 +40,10 @@ export interface ZnodeCopy {
   readonly data: string | null;
   /** A write that is in the server's log but not in its memory. */
   readonly logged: LoggedWrite | null;
-  /** The server's latest logged write to this znode is not committed. A server that stops serving applies it anyway. */
+  /**
+   * Whether the server's latest logged write to this znode is uncommitted. The write can be in memory all the same,
+   * because a server that stops serving applies its whole log.
+   */
   readonly isUncommitted: boolean;
   /** Data that the server had logged and has lost, through a truncation or a wiped disk. */
   readonly lost: string | null;
@@ -69,7 +72,10 @@ export class SnapshotRecorder {
     this.#observer = observer;
   }
 
-  /** A loss is shown until the end of the scene in which its server is running. */
+  /**
+   * Forgets the lost writes of running servers, which the previous scene has shown. A stopped server's losses stay on
+   * screen.
+   */
   beginScene(): void {
     for (const sid of this.#ensemble.running) this.#removed.delete(sid);
   }
@@ -153,7 +159,7 @@ export class SnapshotRecorder {
     };
   }
 
-  /** Whether the server has a later state that includes the write, as it does after a SNAP. */
+  /** Whether a write that has left the server's log is still part of the server's state, as it is after a SNAP. */
   #isCovered(sid: Sid, { zxid }: LoggedWrite): boolean {
     const isApplied = (this.#ensemble.memory(sid)?.lastProcessedZxid ?? 0n) >= zxid;
     const leader = this.#ensemble.leader();

@@ -29,11 +29,17 @@ const onLeader =
   (peer, events) =>
     peer.serverState() === 'LEADING' ? read(peer, events) : null;
 
-/** Non-voters propose `Long.MIN_VALUE`. */
+/**
+ * Formats a field of a proposed vote. A server that cannot vote proposes Java's `Long.MIN_VALUE`, which is shown by
+ * name.
+ */
 const formatProposed = (value: bigint | number, text = String(value)): string =>
   value < -1 ? 'MIN_VALUE' : text;
 
-/** The votes that agree with this server's, or the ACKs of its latest proposal. Null if it is counting neither. */
+/**
+ * Returns the servers that this server is counting towards a quorum: those whose votes agree with its own, or those
+ * that have acknowledged its latest proposal. Null if it is counting neither.
+ */
 function findCountedSet(peer: QuorumPeer, events: readonly ProbeEvent[]): readonly Sid[] | null {
   if (peer.serverState() === 'LOOKING') {
     const { recvset, proposal } = peer.tally;

@@ -93,7 +93,10 @@ type DataWrite = Extract<LabClientRequest, { op: 'create' | 'set' }>;
 
 /** A write is committed, but its client gets no reply. */
 export class CommittedWithoutReply implements Goal {
-  /** All writes sent so far. If the same value was sent twice, finding it does not show which write was applied. */
+  /**
+   * All writes sent so far. If the same value was sent twice, the znode's value does not show which of the two writes
+   * was applied.
+   */
   readonly #asked: DataWrite[] = [];
   readonly #unknown: DataWrite[] = [];
 

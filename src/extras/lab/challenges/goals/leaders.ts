@@ -4,7 +4,7 @@ import type { LabWorld } from '../../labWorld.ts';
 import { servingLeader } from '../../servingLeader.ts';
 import type { Goal } from '../goal.ts';
 
-/** Longer than it takes to replace a crashed leader. */
+/** The outage must last longer than the replacement of a crashed leader, or crashing the leader would be enough. */
 const MIN_OUTAGE_MS = 3_000;
 
 export class LeaderOutage implements Goal {

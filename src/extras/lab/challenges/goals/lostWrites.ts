@@ -35,7 +35,10 @@ export class LoggedWriteTruncated implements Goal {
 
 /** The leader lacks a write that was acknowledged to a client. */
 export class AcknowledgedWriteLost implements Goal {
-  /** The latest write to each path. It can count as lost only if it was acknowledged, which gives it a zxid. */
+  /**
+   * The latest write to each path. `zxid` is null unless the write was acknowledged, and only an acknowledged write
+   * can count as lost.
+   */
   readonly #newest = new Map<string, { readonly data: string; readonly zxid: Zxid | null }>();
   /** Paths of ephemeral and sequential creates. These paths can be absent even though no write was lost. */
   readonly #exempt = new Set<string>();
@@ -74,8 +77,9 @@ export class AcknowledgedWriteLost implements Goal {
   }
 
   /**
-   * Returns the zxid at which the server last changed the znode, or 0 if it never had it. A write that was overwritten
-   * or deleted afterwards is not lost. Only the nearest remaining ancestor records a deletion.
+   * Returns the zxid at which the server last changed the znode, or 0 if it never had the znode. The caller needs
+   * this because a write that was later overwritten or deleted is not lost. A deleted znode has no zxid, so the
+   * `pzxid` of its nearest remaining ancestor is used.
    */
   #changedAt(ensemble: LabWorld['ensemble'], server: Sid, path: string): bigint {
     const tree = ensemble.memory(server);
