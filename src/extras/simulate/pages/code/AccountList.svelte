@@ -1,11 +1,11 @@
-<!-- The numbered account of a failure. Each step leads to its moment on the timeline and to its line. -->
+<!-- The numbered account of a failure. Each step links to its moment on the timeline and to its line of code. -->
 <script lang="ts">
   import InlineCode from './InlineCode.svelte';
   import type { Replay } from './replay/replay.svelte.ts';
 
   interface Props {
     replay: Replay;
-    /** Null if the lines no longer match the code. */
+    /** Null if the code has been edited since the run, so that the line numbers may be wrong. */
     onshowline: ((line: number) => void) | null;
   }
 
@@ -13,7 +13,7 @@
 
   let list: HTMLElement;
 
-  // Not `scrollIntoView`, which would also scroll a phone's tab strip to this panel.
+  // Scrolls the current step into view. `scrollIntoView` would also scroll a phone's tab strip to this panel.
   $effect(() => {
     const item = list.children[replay.stepIndex];
     const panel = list.offsetParent;

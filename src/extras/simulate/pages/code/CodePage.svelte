@@ -54,7 +54,7 @@
 
   async function follow(): Promise<void> {
     const { hash } = location;
-    // The offline file is about to show another page.
+    // The offline file holds all pages, so this fragment may belong to another page that is about to be shown.
     if (IS_ONE_FILE && !isCodeFragment(hash)) return;
     const route = parseCodeRoute(hash);
     error = null;

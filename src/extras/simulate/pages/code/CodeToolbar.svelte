@@ -81,7 +81,7 @@
   <button disabled={isRunning} onclick={() => onstart('run')} data-testid="run-code">
     <Play />Run
   </button>
-  <!-- One button, so that it keeps the focus when it changes. -->
+  <!-- Searching and cancelling share one button, so that the focus stays on it when its label changes. -->
   <button
     class={['search', { primary: !isRunning }]}
     title={isRunning ? null : 'Search for faults that break the code (Ctrl+Enter or ⌘Enter)'}

@@ -106,7 +106,7 @@
 
   function showLine(line: number): void {
     editor?.showLine(line);
-    // On a phone, the focus would open the keyboard.
+    // On a phone, only switch to the editor's tab. Focusing the editor would open the keyboard.
     if (pageSize.isNarrow) activeTab = 'task';
     else editor?.focusLine(line);
   }

@@ -137,7 +137,10 @@
     min-height: 0;
     padding: var(--space-3) 1.125rem 0;
     overflow: auto;
-    /* A shadow at the bottom while there is more to read. The first layer covers it at the end. */
+    /*
+     * Draws a shadow at the bottom while there is more to read. The first layer scrolls with the content, and covers
+     * the shadow at the end.
+     */
     background:
       linear-gradient(transparent, var(--surface) 40%) bottom / 100% 1.5rem no-repeat local,
       linear-gradient(transparent, var(--border)) bottom / 100% 0.75rem no-repeat;

@@ -39,9 +39,12 @@ export class CodeSession {
   /** The drafts that a button or another tab has replaced, newest first. */
   earlierDrafts: readonly EarlierDraft[];
   readonly #draft: StoredDraft;
-  /** The code that needs no draft. */
+  /** The starter code, or the code from the link. No draft is stored while `code` equals it. */
   readonly #original: string;
-  /** The stored text that `code` is an edit of, which may therefore be overwritten. */
+  /**
+   * The stored draft that `code` is based on. Saving may overwrite this text, but keeps any other stored text as an
+   * earlier draft.
+   */
   #base: string | null;
   readonly #sandbox: Sandbox;
   #running: AbortController | null = null;
@@ -76,7 +79,10 @@ export class CodeSession {
     this.earlierDrafts = this.#draft.listEarlier();
   }
 
-  /** Replaces all of the code, which becomes an earlier draft unless the page can show it again anyway. */
+  /**
+   * Replaces all of the code. The old code is kept as an earlier draft, unless it is the starter or the solution,
+   * which the page can show again anyway.
+   */
   replace(code: string): void {
     if (code === this.code) return;
     const { starter, solution } = this.exercise;
@@ -88,7 +94,7 @@ export class CodeSession {
   followOtherTabs(): () => void {
     return this.#draft.follow(() => {
       this.earlierDrafts = this.#draft.listEarlier();
-      // Otherwise the editor has the only copy of its code.
+      // Keep code that could not be saved, because the editor has its only copy.
       if (!this.isSaved) return;
       this.#base = this.#draft.read();
       this.code = this.#base ?? this.#original;

@@ -11,9 +11,12 @@ const STOPPING_MS = 30_000;
 const LINK_HASH_BYTES = 16;
 
 const lastExercise = storedText(`${PREFIX}last`);
-/** In `sessionStorage`, which belongs to the tab and outlives a crash. */
+/** Set while code runs. It is in `sessionStorage`, which belongs to one tab and survives that tab's crash. */
 const runningMark = storedText(`${PREFIX}running`, 'sessionStorage');
-/** The earlier format of edits to code from a link: the link's content, a line break and the code. */
+/**
+ * The key of an earlier format, which stored the edits to only one link's code: the link's content, a line break and
+ * the code.
+ */
 const onlySharedDraft = storedText(`${PREFIX}shared`);
 
 export const openDraft = (exerciseId: string): StoredDraft =>
@@ -40,13 +43,19 @@ export function markRunning(isRunning: boolean): void {
   runningMark.update(() => (isRunning ? 'true' : null));
 }
 
-/** A Worker that is told to stop runs on for some seconds, and can still crash the tab. */
+/**
+ * Clears the running mark after a delay. A Worker that is told to stop keeps running for some seconds, and can still
+ * crash the tab.
+ */
 export function markStopping(): void {
   clearTimeout(unmarkTimer);
   unmarkTimer = setTimeout(() => markRunning(false), STOPPING_MS);
 }
 
-/** Whether this tab ended during a run without `pagehide`, which means that it crashed. Reports that only once. */
+/**
+ * Whether the running mark is still set from before this page loaded. `pagehide` would have cleared it, so the tab
+ * crashed during a run. Clears the mark, so that the crash is reported only once.
+ */
 export function takeCrashMark(): boolean {
   const hasCrashed = runningMark.read() !== null;
   markRunning(false);

@@ -16,7 +16,7 @@ export interface SharedCode {
 }
 
 const FORMAT = 1;
-/** JSON needs up to six characters for one of the code. */
+/** JSON needs up to six characters for each character of the code, as in `\u0001`. */
 const MAX_JSON_LENGTH = 6 * MAX_CODE_LENGTH + 1_000;
 const TOO_LONG = `The code in this link is longer than ${MAX_CODE_LENGTH.toLocaleString('en')} characters.`;
 
@@ -40,6 +40,6 @@ export async function readSharedCode(encoded: string): Promise<SharedCode> {
   const shared = codec.readOrNull(SHARED, json);
   if (shared === null) throw new InvalidRunLinkError('This link does not contain code.');
   if (shared.code.length > MAX_CODE_LENGTH) throw new InvalidRunLinkError(TOO_LONG);
-  // As the editor does, so that it shows exactly the lines that run.
+  // Normalize line endings as the editor does, so that the editor shows exactly the lines that run.
   return { ...shared, code: shared.code.replaceAll(/\r\n?/g, '\n') };
 }

@@ -36,7 +36,7 @@ function splitModule(code: string): { imports: string[]; body: string } {
   return { imports, body: `${applyEdits(code, edits).trim()}\nreturn ${returned};` };
 }
 
-/** Leaves the lines inside a string as they are. */
+/** Indents the code. Lines inside a multi-line string are not indented, because that would change the string. */
 function indent(code: string): string {
   const tree = parseCode(code);
   return code.replaceAll(/^(?=.)/gm, (_, at: number) =>

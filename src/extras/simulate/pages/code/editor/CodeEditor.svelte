@@ -27,7 +27,7 @@
     code: string;
     label: string;
     testid: string;
-    /** Without it, the editor is read-only. */
+    /** Without this callback, the editor is read-only. */
     onchange?: (code: string) => void;
     /** Called for Ctrl+Enter, and on a Mac also for ⌘Enter. */
     onsubmit?: () => void;
@@ -106,7 +106,7 @@
       ? view.state.doc.line(line)
       : undefined;
 
-  /** Scrolls only the editor. `scrollIntoView` would also scroll a phone's tab strip to it. */
+  /** Scrolls the editor to the line. `scrollIntoView` would also scroll a phone's tab strip to the editor. */
   export function showLine(line: number): void {
     const from = findLine(line)?.from;
     if (from === undefined) return;

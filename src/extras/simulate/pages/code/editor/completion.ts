@@ -26,7 +26,10 @@ const CONSTANTS = new Map(
 const KEYWORDS = 'async await break catch const continue export function import return throw while';
 const PROSE = /Comment$|^(Template)?String$/;
 
-/** Equally good matches keep the order of the list, which starts with the most useful. */
+/**
+ * Converts entries to completions. `sortText` keeps equally good matches in the order of `entries`, which starts with
+ * the most useful.
+ */
 const describe = (entries: ApiEntries): Completion[] =>
   Object.entries(entries).map(([label, [detail, info]], index) => ({
     label,

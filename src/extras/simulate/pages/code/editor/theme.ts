@@ -40,7 +40,8 @@ const LAYOUT = EditorView.theme({
   '.cm-specialChar': { color: 'var(--danger)' },
   '.waiting': { background: 'var(--accent-soft)' },
   '.failed': { background: 'var(--danger-soft)' },
-  // The names follow the code but take no room, so that lines do not wrap and move during playback.
+  // The clients' names are drawn after a line's code, but take no space. Otherwise lines would wrap and move during
+  // playback.
   '.cm-line[data-clients]': { overflowX: 'clip' },
   '.cm-line[data-clients]:hover::after': { opacity: '0.15' },
   '.cm-line[data-clients]::after': {
@@ -75,7 +76,7 @@ const LAYOUT = EditorView.theme({
   '.cm-completionMatchedText': { color: 'var(--accent)', textDecoration: 'none' },
   '.cm-completionDetail': { marginLeft: '0', color: 'var(--text-muted)', fontStyle: 'normal' },
   '.cm-tooltip.cm-completionInfo': { width: '16rem', padding: 'var(--space-2) var(--space-3)' },
-  // Safari on iOS zooms in on smaller text.
+  // Safari on iOS zooms the page when a field with text below 16 px gets the focus.
   '@media (pointer: coarse)': { '&.cm-focused .cm-scroller': { fontSize: 'max(1em, 16px)' } },
 });
 

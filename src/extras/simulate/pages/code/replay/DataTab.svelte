@@ -18,7 +18,7 @@
     replay.recording.znodes.findLast(({ timeMs }) => timeMs <= replay.stopMs),
   );
   const { nodes, children } = $derived(treeAt(replay.recording, latest?.timeMs ?? -1));
-  /** Follows the latest change, which keeps it in view. */
+  /** The selection follows the znode that changed last, so that the tree keeps that znode in view. */
   let selectedPath = $derived(latest?.path ?? '/');
 
   const rows = $derived(

@@ -35,7 +35,7 @@ function findWait(waits: readonly Wait[], atMs: number): Wait | undefined {
 function describeWait(wait: Wait | undefined): string {
   if (wait === undefined) return '';
   if (wait.kind === 'watch') return 'watching';
-  // Checkers sleep to stand for a client's work, so the word would mislead.
+  // A sleep gets no label. Checkers sleep to simulate a client's work, so "sleep" would mislead.
   if (wait.kind === 'sleep') return '';
   return /^\w+/.exec(wait.label)?.[0] ?? '';
 }

@@ -1,4 +1,7 @@
-/** A recorded run on the timeline. Its steps are the program's own: calls, replies, faults and the account. */
+/**
+ * Plays a recorded run on the timeline. Stepping follows the program and not the servers: it stops at calls, replies,
+ * faults and the steps of the account.
+ */
 
 import type { EnsembleCommand } from '../../../../../core/ports/command.ts';
 import { sid } from '../../../../../core/wire/ids.ts';
@@ -17,7 +20,10 @@ const SLOWDOWN = 100;
 const IDLE_GAP_MS = 20;
 /** Playback crosses any idle gap in this much real time. */
 const IDLE_PLAY_MS = 350;
-/** A hidden tab has no frames, and playback continues where it stopped. */
+/**
+ * The most real time that one frame can count for. A hidden tab gets no frames, so without this limit playback would
+ * jump ahead when the tab is shown again.
+ */
 const MAX_FRAME_MS = 100;
 
 export class Replay extends RangeControls {
@@ -31,14 +37,17 @@ export class Replay extends RangeControls {
   readonly #stops: readonly number[];
   readonly #commands: readonly { timeMs: number; command: EnsembleCommand }[];
 
-  /** The time of the latest step. What follows is computed again only when this changes. */
+  /**
+   * The time of the latest stop up to the moment shown. The clients and faults below are computed again only when
+   * this time changes, and not in every frame.
+   */
   readonly stopMs: number = $derived.by(
     () => this.#stops.findLast((stopMs) => stopMs <= this.#atMs) ?? 0,
   );
   readonly clients: readonly ClientMoment[] = $derived.by(() =>
     clientsAt(this.recording, this.stopMs),
   );
-  /** The latest step of the account, or -1. */
+  /** The index of the account's latest step up to the moment shown, or -1. */
   readonly stepIndex: number = $derived.by(() =>
     this.account[this.#chosenIndex]?.timeMs === this.#atMs
       ? this.#chosenIndex
@@ -122,7 +131,10 @@ export class Replay extends RangeControls {
     this.show(toMs);
   }
 
-  /** Hurries through idle time, and waits at each step of the account. */
+  /**
+   * Advances playback. Idle time is played faster, and playback pauses at each step of the account so that the step
+   * can be read.
+   */
   override frame(elapsedMs: number): void {
     const { playhead } = this.cluster;
     const watchedMs = Math.min(elapsedMs, MAX_FRAME_MS);

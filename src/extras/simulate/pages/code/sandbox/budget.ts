@@ -22,7 +22,7 @@ const TYPED_ARRAYS = [
   BigUint64Array,
 ];
 
-/** `line` is null if only the stack can tell. */
+/** Stops the code at a limit. `line` is null if the line is known only from the stack trace. */
 export type OnExceeded = (limit: 'loop' | 'memory', line: number | null) => never;
 
 export class Budget {
@@ -55,7 +55,10 @@ export class Budget {
     return Object.fromEntries(sizes.map(([type, bytes]) => [type.name, this.#meter(type, bytes)]));
   }
 
-  /** Replaces built-in methods for the whole Worker. The simulator's own use of them is small. */
+  /**
+   * Wraps built-in methods that can allocate much at once. This affects the whole Worker, so the simulator's own
+   * calls count too, but they allocate little.
+   */
   meterMethods(): void {
     const bySize = (_: unknown, [size]: readonly unknown[]): number =>
       Number(size) * CHARACTER_BYTES;

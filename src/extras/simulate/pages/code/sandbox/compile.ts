@@ -37,7 +37,7 @@ export function importModule(name: string, refuse: (detail: string) => never): o
     { ...module, __esModule: true },
     {
       get: (exports, key): unknown =>
-        // `await import()` looks for `then`.
+        // `then` must not be refused, because `await import()` reads it to check whether the module is a promise.
         key in exports || key === 'then' || typeof key === 'symbol'
           ? Reflect.get(exports, key)
           : refuse(`\`${name}\` has no export named \`${key}\` on this page.`),

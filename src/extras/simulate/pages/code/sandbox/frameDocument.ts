@@ -6,9 +6,12 @@
 export const FRAME_SANDBOX = 'allow-scripts';
 
 /**
- * Starts a Worker from the text that the page sends, and hands it the page's port. A module Worker would not start here.
- * The frame keeps a reference, because a browser may collect a Worker that has none while it waits for a promise.
- * A `srcdoc` frame also inherits the page's policy, so `scripts/vite/scriptHashes.ts` adds this script's hash to it.
+ * The frame's script. It starts a Worker from the text that the page sends, and passes the page's port to that
+ * Worker. It is a classic Worker, because a module Worker would not start in this frame.
+ *
+ * The frame keeps a reference to the Worker, because a browser may collect an unreferenced Worker that is only
+ * waiting for a promise. A `srcdoc` frame also inherits the page's policy, so `scripts/vite/scriptHashes.ts` adds
+ * this script's hash to that policy.
  */
 export const FRAME_SCRIPT = `onmessage = ({ source, data, ports }) => {
   if (source !== parent) return;

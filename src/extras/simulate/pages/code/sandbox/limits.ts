@@ -4,7 +4,7 @@ export const MAX_CODE_LENGTH = 50_000;
 
 /** Iterations of all the visitor's loops in one run. */
 export const MAX_LOOP_COUNT = 1_000_000;
-/** Arrays, buffers and repeated strings that one run may create. */
+/** Maximum total size of the arrays, buffers and repeated strings that one run may create. */
 export const MAX_ALLOCATED_BYTES = 256 * 1024 * 1024;
 
 /** How often the sandbox reports that it is alive. */
@@ -19,7 +19,7 @@ export const MAX_RUN_MS = 20_000;
 export const MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 export const MAX_MESSAGES_PER_HEARTBEAT = 10_000;
 export const MAX_OUTPUT_COUNT = 1_000;
-/** For each list of a replay, such as its calls. */
+/** Maximum length of each list in a recording, such as its calls. */
 export const MAX_ENTRY_COUNT = 20_000;
 export const MAX_STEP_COUNT = 100;
 export const MAX_CLIENT_COUNT = 128;

@@ -35,7 +35,7 @@ export function lockDown(scope: object): void {
     }
   }
   for (const name of EXPLAINED) {
-    // Not an arrow function, so that `new` reaches the error too.
+    // This is not an arrow function, so that `new WebSocket()` throws this error and not "is not a constructor".
     Reflect.set(scope, name, function unavailable(): never {
       throw new Error(`${name} is not available: code on this page runs in a sandbox without I/O.`);
     });

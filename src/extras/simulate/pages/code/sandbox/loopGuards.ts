@@ -4,7 +4,7 @@ import { applyEdits, type Edit, parseCode } from '../editor/syntaxTree.ts';
 
 const LOOPS = new Set(['ForStatement', 'WhileStatement', 'DoStatement']);
 
-/** The sandbox defines `__countLoop`. */
+/** Inserts a call of `__countLoop(line)` at the start of each loop's body. The sandbox defines that function. */
 export function addLoopGuards(code: string): string {
   const edits: Edit[] = [];
   const insert = (at: number, text: string): void => void edits.push({ from: at, to: at, text });
@@ -22,7 +22,8 @@ export function addLoopGuards(code: string): string {
       if (body === null) return;
       const guard = `__countLoop(${code.slice(0, node.from).split('\n').length});`;
       if (body.name === 'Block') insert(body.from + 1, guard);
-      // If the parser had to guess where the body ends, braces could change the meaning.
+      // A body without braces needs them for the guard. Skip a loop with a syntax error: the parser has only guessed
+      // where its body ends, so braces could change the code's meaning.
       else if (isParsed) {
         insert(body.from, `{${guard}`);
         insert(body.to, '}');

@@ -27,7 +27,7 @@ export interface Job {
   readonly options: Results.SimulateOptions;
 }
 
-/** Why the code could not be run to an end. */
+/** Why the code could not be run to its end, such as a syntax error or an exceeded limit. */
 export interface Problem {
   readonly title: string;
   readonly detail: string;
@@ -137,7 +137,11 @@ const MESSAGE = variants<'type', SandboxMessage>('type', {
   },
 });
 
-/** Shortens long texts. @throws InvalidJsonError if a list is too long */
+/**
+ * Serializes a message, and shortens its long texts.
+ *
+ * @throws InvalidJsonError if a list is too long
+ */
 export const formatMessage = (message: SandboxMessage): string =>
   JSON.stringify(MESSAGE.write(message));
 

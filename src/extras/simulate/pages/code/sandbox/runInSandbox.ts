@@ -29,7 +29,7 @@ export async function runInSandbox(job: Job, supervision: Supervision): Promise<
   frame.sandbox.value = FRAME_SANDBOX;
   frame.srcdoc = FRAME_DOCUMENT;
   frame.hidden = true;
-  // The frame's origin is opaque, so it cannot be named.
+  // The target origin must be `*`, because a sandboxed frame's origin is opaque and has no name.
   frame.addEventListener('load', () => frame.contentWindow?.postMessage(script, '*', [port2]), {
     once: true,
   });

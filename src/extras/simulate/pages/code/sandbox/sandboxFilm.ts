@@ -1,4 +1,7 @@
-/** Reads the film that a sandbox sent. A film file may describe any number of servers, but this one must not. */
+/**
+ * Reads the film that a sandbox sent. The film format allows any number of servers, but the sandbox runs untrusted
+ * code, so their number is limited here.
+ */
 
 import { isObject } from '../../../../../core/wire/fieldCodec.ts';
 import { tryParseJson } from '../../../../../core/base/json.ts';

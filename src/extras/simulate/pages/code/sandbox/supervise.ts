@@ -45,7 +45,8 @@ export function supervise(
     let runMs = 0;
     let messageCount = 0;
 
-    // Counts ticks, not elapsed time: a page that was frozen or busy must not blame the sandbox.
+    // The timeouts count this timer's ticks and not elapsed time. If the page itself was frozen or busy, that time
+    // must not count as the sandbox's silence.
     const timer = setInterval(() => {
       messageCount = 0;
       silentMs += limits.HEARTBEAT_MS;

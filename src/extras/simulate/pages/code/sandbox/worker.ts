@@ -22,7 +22,7 @@ const EXCEEDED = {
   },
 };
 
-// Taken before `lockDown` removes them.
+// Save these globals now, because `lockDown` removes them.
 const loadScript = importScripts.bind(globalThis);
 const createUrl = URL.createObjectURL.bind(URL);
 const ScriptBlob = Blob;
@@ -32,7 +32,10 @@ const closeWorker = close.bind(globalThis);
 let post: (text: string) => void = () => {};
 /** The URL of the visitor's script, by which its stack frames are recognised. */
 let codeUrl = '';
-/** Set once the code is stopped. From then on every guard throws it, so that catching it does not help. */
+/**
+ * The error with which the code was stopped. Every later call of `stop` throws this error again, so catching it does
+ * not let the code continue past a limit.
+ */
 let stopped: Error | null = null;
 
 const send = (message: SandboxMessage): void => post(formatMessage(message));
@@ -88,7 +91,9 @@ function loadProgram(body: string, checker: string): Program {
   };
 }
 
-/** An error that only the browser's parser finds, such as a name that is declared twice. */
+/**
+ * Reports a syntax error that `compile` missed and the browser's parser found, such as a name that is declared twice.
+ */
 function reportSyntaxError(event: ErrorEvent): void {
   event.preventDefault();
   const detail = event.message.replace(/^.*(SyntaxError|WorkerGlobalScope'): /, '');
