@@ -1,4 +1,7 @@
-/** Puts the moments that explain a failed run into words. Pure. */
+/**
+ * Builds the account of a failed run: a numbered list of the calls, faults and expiries that explain the failure.
+ * Pure.
+ */
 
 import { findBlocker } from './accountBlocker.ts';
 import { isEffect, lastNotifications, pickCalls, SAME_CHANGE_MS } from './accountCalls.ts';
@@ -30,11 +33,20 @@ import { isStuck } from './verdicts.ts';
 
 const MAX_WAITING_COUNT = 4;
 const MAX_LOG_LENGTH = 100;
-/** An older last line probably has nothing to do with the failure. */
+/**
+ * The run's last log line is included only if it was written within this time before the failure. An older line is
+ * probably unrelated.
+ */
 const RECENT_LOG_MS = 1_000;
-/** A client whose last call is more recent than this is looping, not waiting. */
+/**
+ * A stuck client that made a call within this time before the failure is described as still running, and not as
+ * waiting.
+ */
 const ACTIVE_MS = 30_000;
-/** The UUID in a name of Curator's layout. Its first digits are enough to tell znodes apart. */
+/**
+ * Matches the UUID in a znode name of Curator's layout. The account keeps only its first four digits, which are
+ * enough to tell znodes apart.
+ */
 const UUID = /\b(_c_[\da-f]{4})[\da-f]{4}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 export interface AccountInput {
@@ -47,7 +59,7 @@ export interface AccountInput {
   readonly decisive?: DecisiveSteps;
 }
 
-/** What an account must include, besides the steps that it picks itself. */
+/** Calls and notes that the caller wants in the account, in addition to the steps that `buildAccount` selects. */
 export interface DecisiveSteps {
   readonly calls: readonly Call[];
   readonly notes: readonly (Moment & { readonly text: string })[];
@@ -58,7 +70,10 @@ interface Step {
   readonly timeMs: number;
   readonly client: string | null;
   readonly text: string;
-  /** Errors with stack traces. The first that leads to the user's code gives the line. */
+  /**
+   * Errors that carry stack traces. The step's source line comes from the first trace that passes through the user's
+   * code.
+   */
   readonly sites: readonly unknown[];
 }
 
@@ -91,7 +106,10 @@ export function buildAccount(input: AccountInput): AccountStep[] {
   );
 }
 
-/** The last list that arrived in reverse order, preferably at the client that failed. */
+/**
+ * Returns the last call whose list of znodes was reversed, with a note that explains the order. A call of the client
+ * that failed is preferred.
+ */
 export function explainReversal({ reversedLists }: Trace, verdict: Verdict): DecisiveSteps {
   const earlier = reversedLists.filter(({ end }) => end !== null && end.order <= verdict.order);
   const call = earlier.findLast(({ client }) => client === verdict.client) ?? earlier.at(-1);
@@ -135,7 +153,10 @@ function faultStep({ injected, order, call }: TracedFault): Step {
   return { ...step, text: `${text} ${outcome}` };
 }
 
-/** The call that triggered a fault. If it triggered several, the last one shows it. */
+/**
+ * Returns the steps for the call that triggered a fault. If one call triggered several faults, only the last of them
+ * gets these steps.
+ */
 function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Step[] {
   const { call, injected, order } = fault;
   const { kind, toMs } = injected;
@@ -156,7 +177,10 @@ function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Ste
   return [paused, { ...whole, text, timeMs: toMs, order: call.end?.order ?? verdict.order }];
 }
 
-/** A client that opens its own sessions may never use the one that it was given. */
+/**
+ * Whether a change of a session belongs in the account. A client that opens its own sessions may never use the
+ * session that it was given, and the expiry of that unused session is left out.
+ */
 function isNotable(change: SessionChange, trace: Trace): boolean {
   if (change.type !== 'expired') return change.type === 'restarted';
   return (
@@ -168,7 +192,7 @@ function isNotable(change: SessionChange, trace: Trace): boolean {
 function sessionStep(change: SessionChange, trace: Trace): Step {
   const { order, timeMs, client } = change;
   const isNumbered = change.type !== 'restarted' && hasSeveralSessions(trace, client, order);
-  // The first session is not opened by the client's own code.
+  // A client's first session has no source line, because the simulator opens it.
   const sites = isNumbered && change.session.number > 1 ? [change.session.site] : [];
   const step = (text: string): Step => ({ order, timeMs, client, text, sites });
   if (change.type === 'restarted') {
@@ -184,7 +208,10 @@ function sessionStep(change: SessionChange, trace: Trace): Step {
   return step(`${expiry} ${client} does not know yet.`);
 }
 
-/** The znode that blocks the clients, unless the final steps already say who waits for it. */
+/**
+ * Returns a step that names the znode that blocks the clients, unless a final step already says that a client waits
+ * for that znode.
+ */
 function blockerSteps(
   { trace, verdict, znodes, owners }: AccountInput,
   final: readonly Step[],
@@ -206,7 +233,10 @@ function blockerSteps(
   return [{ order, timeMs, client: session?.client ?? null, text, sites: [call?.site] }];
 }
 
-/** Whom the last change woke up, and the end of the session that caused it, if one did. */
+/**
+ * Returns a step that names the clients that the last watch event reached. If a closed session caused the event, a
+ * step for that session comes first.
+ */
 function notificationSteps(trace: Trace): Step[] {
   const notifications = lastNotifications(trace);
   const [first] = notifications;
@@ -224,7 +254,10 @@ function notificationSteps(trace: Trace): Step[] {
   ];
 }
 
-/** What the clients that a fault hit logged just before and after it, and the last line of all. */
+/**
+ * Returns steps for selected log lines: each affected client's last line before a fault and first line after it, and
+ * the run's last line.
+ */
 function logSteps({ trace, verdict }: AccountInput): Step[] {
   // The steps of a deadlock already say what each client waits for.
   if (verdict.kind === 'deadlock') return [];
@@ -245,7 +278,7 @@ function logSteps({ trace, verdict }: AccountInput): Step[] {
   }));
 }
 
-/** The failure itself. For a program that is stuck, that is what each client waits for. */
+/** Returns the steps for the failure itself. For a stuck program, there is one step for each waiting client. */
 function finalSteps(input: AccountInput): Step[] {
   const { trace, verdict } = input;
   const { order, timeMs, client, error, message } = verdict;
@@ -258,7 +291,8 @@ function finalSteps(input: AccountInput): Step[] {
       .slice(0, MAX_WAITING_COUNT)
       .map((name) => ({ order, timeMs, client: name, ...describeWaiting(name, input) }));
   }
-  // The stack of a ZooKeeper error shows where the reply arrived, not who asked.
+  // Prefer the stack of the failed call. The stack of a ZooKeeper error shows only where the reply arrived, and not
+  // the code that sent the request.
   const call = trace.calls.findLast(({ end }) => end?.ok === false && end.error === error);
   const text = /[.!?]$/.test(message) ? message : `${message}.`;
   return [{ order, timeMs, client, text, sites: [call?.site, error] }];

@@ -5,17 +5,20 @@ import type { ZnodeChange } from './results.ts';
 import { type Call, parentOf, SEQUENCE, type Trace, type Verdict } from './trace.ts';
 import { isStuck } from './verdicts.ts';
 
-/** Enough of a client's last requests to cover one round of a retry loop. */
+/** How many of each client's last requests to examine. This is enough to cover one round of a retry loop. */
 const RECENT_CALL_COUNT = 6;
-/** A znode that has been in the way for less than this, and less than half the run, may just be having its turn. */
+/**
+ * A znode counts as a blocker once it has been in the way for this long, or for half the run. Before that, its owner
+ * may simply be holding a lock for its normal turn.
+ */
 const BLOCKED_MS = 30_000;
 
 export interface Blocker {
   readonly path: string;
   readonly isQueued: boolean;
-  /** When it was created, or became the first of its queue. */
+  /** When the znode was created, or became the first of its queue. */
   readonly sinceMs: number;
-  /** The call that created it, if that is known. */
+  /** The call that created the znode, if it is known. */
   readonly call: Call | undefined;
 }
 
@@ -50,7 +53,10 @@ export function findBlocker(
   return { ...longest, call: trace.calls.findLast((call) => createdPath(call) === longest.path) };
 }
 
-/** The first of the queue that the call looked at, or the znode that it could not create. */
+/**
+ * Returns the znode that may have held up this call: the first znode of the queue that the call read, or the existing
+ * znode that made its `create` fail.
+ */
 function findObstacle(
   { method, subject, end }: Call,
   alive: ReadonlyMap<string, ZnodeChange>,
@@ -58,11 +64,11 @@ function findObstacle(
   if (subject === null) return undefined;
   if (method === 'getChildren' || SEQUENCE.test(subject)) {
     const parent = method === 'getChildren' ? subject : parentOf(subject);
-    // The map is in the order of creation, which is that of the queue.
+    // `alive` is in order of creation, which is also the order of a queue.
     return [...alive.values()].find(({ path }) => SEQUENCE.test(path) && parentOf(path) === parent);
   }
   if (end?.ok !== false || nameOfError(end.error) !== 'NodeExists') return undefined;
-  // Clients often create a parent just to be sure that it exists.
+  // A znode with children is no obstacle: clients often create a parent only to make sure that it exists.
   return [...alive.keys()].some((path) => parentOf(path) === subject)
     ? undefined
     : alive.get(subject);

@@ -11,7 +11,10 @@ import {
 } from './trace.ts';
 import { isStuck } from './verdicts.ts';
 
-/** How many calls to show after a fault, of the affected client and of the others. */
+/**
+ * How many calls to show after a fault: `REACTION_COUNT` of the affected client, and `MEANWHILE_COUNT` of the other
+ * clients.
+ */
 const REACTION_COUNT = 3;
 const MEANWHILE_COUNT = 2;
 /** How many calls to show before a failure that needed no fault. */
@@ -19,7 +22,9 @@ const LEAD_UP_COUNT = 5;
 /** The watch events of one change arrive within this time of each other. */
 export const SAME_CHANGE_MS = 50;
 
-/** Whether others can see the call's effect. */
+/**
+ * Whether other clients can see the call's effect. That is true of a remote call, and of a write that was applied.
+ */
 export const isEffect = (call: Call): boolean =>
   call.kind === 'remote' ||
   (isWrite(call) && (call.end?.ok === true || call.lostReply?.ok === true));
@@ -59,7 +64,8 @@ function callsAround(fault: TracedFault, calls: readonly Call[], trace: Trace): 
     ];
   }
 
-  // Even a client that reconnects at once is away until its next call completes.
+  // The client counts as absent until the fault has ended and its next call has completed, even if it reconnects at
+  // once.
   const backMs = Math.max(injected.toMs, reaction[0]?.end?.timeMs ?? 0);
   const expiry = trace.sessions.find(
     (change) =>
@@ -86,7 +92,8 @@ function leadUp(calls: readonly Call[], verdict: Verdict, trace: Trace): Call[] 
   const [firstFault] = trace.faults;
   if (firstFault !== undefined) {
     if (isStuck(verdict)) return [];
-    // The program's last call may be its set-up, which explains nothing.
+    // Only a call after the first fault counts. An earlier call may be part of the program's set-up, which explains
+    // nothing.
     return calls
       .filter(({ client, order }) => client === verdict.client && order > firstFault.order)
       .slice(-1);

@@ -15,15 +15,18 @@ export class Actor {
   readonly world: SimWorld;
   /** The current or most recent server. */
   server: number | null = null;
-  /** Until then, no server can be reached. */
+  /** The process cannot reach any server before this time. */
   outageEndMs = 0;
-  /** The newest is last. Those that have ended are dropped when another opens. */
+  /** The process's sessions, oldest first. Expired and closed sessions are dropped when another session opens. */
   sessions: readonly ClientSession[] = [];
   /** Called with the process that replaces this one after a kill. */
   onRestart: ((successor: Actor) => void) | null = null;
   readonly #run: Run;
   readonly #machine: Machine;
-  /** They go on counting after a restart, so that a schedule names each call only once. */
+  /**
+   * The number of calls of each method. The counts continue after a restart, because a schedule identifies a call by
+   * its method and count.
+   */
   readonly #callCounts: Map<string, number>;
   #isPaused = false;
 
@@ -59,7 +62,9 @@ export class Actor {
     };
   }
 
-  /** Like `kill -9`: its timers never fire, its calls never settle, and its sessions are not closed. */
+  /**
+   * Kills the process like `kill -9`: its timers never fire, its calls never settle, and its sessions are not closed.
+   */
   kill(restartAfterMs: number): void {
     const run = this.#run;
     for (const session of this.sessions) session.abandon();
@@ -124,8 +129,9 @@ export class Actor {
   }
 
   /**
-   * Traces a call. Recorded runs must take the same number of microtasks as the others, or they could go differently.
-   * After the run has ended the promise never settles, which stops the program's loops.
+   * Performs a call and adds it to the trace. This must take the same number of microtasks whether or not the run is
+   * recorded, or the recorded rerun of a failure could behave differently. After the run has ended, the returned
+   * promise never settles, which stops the program's loops.
    */
   call<Result>(
     kind: Call['kind'],

@@ -7,7 +7,7 @@ import type { Call, Trace, TracedSession } from './trace.ts';
 
 const MAX_VALUE_LENGTH = 80;
 
-/** A backtick would end the code span that holds the value. */
+/** Formats a value for a code span. Backticks are replaced, because they would end the span. */
 const brief = (value: unknown): string =>
   shorten(formatValue(value), MAX_VALUE_LENGTH).replaceAll('`', "'");
 
@@ -28,7 +28,8 @@ export function describeArguments(method: string, args: readonly unknown[]): rea
   const [first, second] = args;
   switch (method) {
     case 'remote':
-      // An optional argument that a wrapper passes on as `undefined` was never written.
+      // Drop trailing `undefined` arguments. A wrapper passes them on for optional arguments that the program never
+      // wrote.
       return args.slice(0, args.findLastIndex((arg) => arg !== undefined) + 1).map(brief);
     case 'sleep':
       return [formatDuration(Number(first))];
@@ -64,7 +65,7 @@ export function describeResult(method: string, value: unknown): string | null {
   }
 }
 
-/** For example `create /lock/n-`. */
+/** Returns a call's short label, such as `create /lock/n-`. */
 export function labelOf({ kind, method, subject, args }: Call): string {
   if (kind === 'remote') return `${subject}(${args.join(', ')})`;
   if (kind === 'sleep') return `sleep ${args[0]}`;
@@ -74,11 +75,11 @@ export function labelOf({ kind, method, subject, args }: Call): string {
 
 export const actorName = (client: string | null): string => client ?? 'The program';
 
-/** Whether the client had opened a second session by then, so that its name alone does not say which is meant. */
+/** Whether the client had opened a second session before `order`. Its name alone then does not identify a session. */
 export const hasSeveralSessions = ({ opened }: Trace, client: string, order: number): boolean =>
   opened.some((each) => each.client === client && each.number > 1 && each.order < order);
 
-/** `Alice`, or `Alice (session 2)`. */
+/** Returns `Alice`, or `Alice (session 2)` if she has had several sessions. */
 export const nameWithSession = (
   trace: Trace,
   { client, number }: TracedSession,
@@ -92,7 +93,10 @@ export const callerName = (trace: Trace, { client, session, order }: Call): stri
 export const describeStart = (call: Call, who: string): string =>
   `${who} calls \`${labelOf(call)}\`.`;
 
-/** A sentence that says what the call did. If its reply was lost, that is what the server did. */
+/**
+ * Returns a sentence that says what the call did. If the reply was lost, the sentence says what the server did, and
+ * not what the client saw.
+ */
 export function describeCall(call: Call, who: string): string {
   const { end, lostReply } = call;
   if (lostReply !== null) {

@@ -14,11 +14,11 @@ import type { Call } from './trace.ts';
 export interface LinkListener {
   /** Whether new connections must fail. */
   isUnreachable(): boolean;
-  /** The client's code is about to run. */
+  /** Called just before the client's code runs. */
   enter(): void;
-  /** A fault that cuts the link now loses the request. */
+  /** Called before a request is written. If the listener cuts the link, the request is lost. */
   sending(call: Call): void;
-  /** A fault that cuts the link now loses the reply. */
+  /** Called before a reply is delivered. If the listener cuts the link, the reply is lost. */
   replying(call: Call): void;
   delivered(call: Call): void;
   watchFired(event: WatcherEvent): void;
@@ -34,7 +34,7 @@ interface Socket {
   readonly sent: Map<number, Call>;
   /** The first frame in each direction is the handshake, which has no header. */
   hasSession: boolean;
-  /** Nothing passes any more, in either direction. */
+  /** True once the connection drops all data, in both directions. */
   isCut: boolean;
 }
 
@@ -70,7 +70,7 @@ export class ClientLink implements Network {
     this.#unsent.push(call);
   }
 
-  /** Nothing passes on the current connection any more. With `reset`, both ends are told. */
+  /** Makes the current connection drop all data. With `reset`, both ends also see the connection break. */
   cut(how: 'reset' | 'silent'): void {
     const socket = this.#socket;
     if (socket === null || socket.isCut) return;
@@ -136,7 +136,7 @@ export class ClientLink implements Network {
     });
   }
 
-  /** The client writes one frame at a time. */
+  /** Sends one frame. This relies on the client writing exactly one frame at a time. */
   #write(socket: Socket, frame: Uint8Array): boolean {
     if (socket.hasSession) {
       const { xid, type } = readRequestHeader(bodyOf(frame));
@@ -149,7 +149,7 @@ export class ClientLink implements Network {
     return socket.isCut || socket.real === null || socket.real.write(frame);
   }
 
-  /** Skips the calls that failed before they could be sent. */
+  /** Returns the next call that is waiting to be sent. Calls that failed before they could be sent are skipped. */
   #takeUnsent(): Call | undefined {
     while (this.#nextUnsent < this.#unsent.length) {
       const call = this.#unsent[this.#nextUnsent++];
@@ -171,7 +171,7 @@ export class ClientLink implements Network {
       if (socket.isCut) break;
       frames.push(frame);
     }
-    // If a fault has just paused the client, this waits until it resumes.
+    // If a fault has just paused the client, `clock.run` delays the delivery until the client resumes.
     this.#world.clock.run(() => {
       if (this.#socket !== socket || frames.length === 0) return;
       if (!isOnlyPings) this.#listener.enter();

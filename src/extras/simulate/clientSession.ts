@@ -33,7 +33,10 @@ const REQUEST_METHODS = new Map<keyof ZooKeeper, number | null>([
   ['getAllChildrenNumber', null],
 ]);
 
-/** Apache ZooKeeper keeps both lists in hash sets. */
+/**
+ * The methods whose results a run may reverse. Apache ZooKeeper keeps these names in hash sets, so their order is
+ * unspecified.
+ */
 const LIST_METHODS: readonly (keyof ZooKeeper)[] = ['getChildren', 'getEphemerals'];
 
 const TRACED_METHODS = [...REQUEST_METHODS.keys(), 'connected', 'close', 'addAuth'] as const;
@@ -67,7 +70,7 @@ export class ClientSession {
   readonly #actor: Actor;
   /** Null for a session of the program itself. */
   readonly #traced: TracedSession | null;
-  /** The watches that have not fired. Only in a recorded run. */
+  /** The watches that have not fired yet. They are tracked only in a recorded run. */
   #watches: SetWatch[] = [];
 
   constructor(run: Run, actor: Actor, addresses: readonly string[]) {
@@ -108,14 +111,17 @@ export class ClientSession {
     return ZooKeeper.prototype.close.call(this.zk);
   }
 
-  /** Its process has died, so the session stays open until it expires. */
+  /**
+   * Drops the connection without closing the session, as when the process dies. The session stays open until it
+   * expires.
+   */
   abandon(): void {
     this.link.cut('reset');
     this.forgetWatches();
     if (this.#traced !== null) this.#traced.state = 'killed';
   }
 
-  /** Ends the waits for this session's watches, because the client has moved on. */
+  /** Records all of this session's watches as ended, because the client no longer waits for them. */
   forgetWatches(): void {
     this.#endWatches(() => true);
   }
@@ -137,7 +143,7 @@ export class ClientSession {
       this.link.expect(call);
       const reply = perform();
       if (watch || method === 'removeWatches') {
-        // The caller gets a rejection through the promise that `call` derives.
+        // A rejection is ignored here. The caller receives it through the promise that `actor.call` returns.
         reply.then(
           () => this.#watchChanged(call),
           () => {},
@@ -153,7 +159,10 @@ export class ClientSession {
     });
   }
 
-  /** In place, before the caller sees it. A promise in between would let later replies overtake this one. */
+  /**
+   * Reverses the reply's list in place, before the caller sees it. Chaining another promise instead would delay this
+   * reply, and let later replies overtake it.
+   */
   #reverse(call: Call, reply: unknown): void {
     const list = isObject(reply) ? reply['children'] : reply;
     if (!Array.isArray(list) || list.length < 2) return;
@@ -165,14 +174,18 @@ export class ClientSession {
     return this.#run.addresses.indexOf(this.link.address ?? '') + 1;
   }
 
-  /** Tells the run whose code is running when one of the client's own timers fires. */
+  /**
+   * Returns a clock for the ZooKeeper client. When one of its timers fires, the clock tells the run which actor's
+   * code is running.
+   */
   #enteringClock(): Clock {
     const { clock } = this.#actor.world;
     const entering = (task: () => void) => (): void => {
       const wasConnected = this.zk.state === 'connected';
       this.#run.current = this.#actor;
       task();
-      // A heartbeat runs none of the program's code, and draining microtasks is slow in some browsers.
+      // Skip `enter` for a timer that leaves the client connected, such as a heartbeat. That timer runs none of the
+      // program's code, and draining microtasks is slow in some browsers.
       if (!wasConnected || this.zk.state !== 'connected') this.#run.enter(this.#actor);
     };
     return {

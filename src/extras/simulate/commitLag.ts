@@ -10,7 +10,10 @@ import { PacketType } from '../../core/wire/quorumPackets.ts';
 import type { SimHost } from '../../platform/sim/simNetwork.ts';
 import { concat, MessageBuffer } from './messageBuffer.ts';
 
-/** SYNC waits behind the commits, which is what makes `sync` work. */
+/**
+ * The packets that a lagging follower processes late. SYNC must wait behind the commits, or `sync` would return
+ * before they are applied.
+ */
 const DELAYED: ReadonlySet<number> = new Set([PacketType.COMMIT, PacketType.SYNC]);
 
 /** A packet's type, zxid and data length precede its data. The count of its `authinfo` follows, and is -1 or 0. */
@@ -23,12 +26,12 @@ const measurePacket = (view: DataView, offset: number): number | null =>
     : HEAD_BYTES + Math.max(0, view.getInt32(offset + HEAD_BYTES - 4)) + TAIL_BYTES;
 
 const ZXID_OFFSET = 4;
-/** In a proposal, after the session id, cxid, zxid and time. */
+/** The offset of the transaction's type in a PROPOSAL packet. It follows the session id, cxid, zxid and time. */
 const TXN_TYPE_OFFSET = HEAD_BYTES + 28;
 
 interface Packet {
   readonly bytes: Uint8Array;
-  /** Its position in the stream that the leader sent. */
+  /** The packet's position in the stream that the leader sent. */
   readonly offsetBytes: number;
 }
 
@@ -37,10 +40,16 @@ export class LaggingConnection implements ConnectionHandler {
   readonly #host: SimHost;
   readonly #handler: ConnectionHandler;
   readonly #isOpen: () => boolean;
-  /** Null until the first lag. Before that, the stream may hold a snapshot, which is not made of packets. */
+  /**
+   * Splits the stream into packets. Null until the first lag, because the start of the stream may hold a snapshot,
+   * which is not made of packets.
+   */
   #packets: MessageBuffer | null = null;
   #held: Packet[] | null = null;
-  /** Earlier commits are not held. Null until the proposal that decides it has arrived. */
+  /**
+   * Commits with a lower zxid are not held. Null while the lag waits for the proposal of the next write, whose zxid
+   * this becomes.
+   */
   #firstHeldZxid: bigint | null = 0n;
   #receivedBytes = 0;
   #deliveredBytes = 0;
@@ -53,8 +62,11 @@ export class LaggingConnection implements ConnectionHandler {
   }
 
   /**
-   * Call it only while the follower is serving. Returns false if it is already lagging. With `sparesNewSessions`, the lag
-   * starts at the next write. A client whose session it held up would only wait, and never read stale data.
+   * Holds back commits for `durationMs`. Call this only while the follower is serving. Returns false if it is already
+   * lagging.
+   *
+   * With `sparesNewSessions`, the lag starts only at the next write. Holding the commit of a new session would keep
+   * its client from connecting, so that client would never read stale data.
    */
   lag(durationMs: number, sparesNewSessions: boolean): boolean {
     if (this.#held !== null) return false;
@@ -69,7 +81,10 @@ export class LaggingConnection implements ConnectionHandler {
     return true;
   }
 
-  /** Where the packet that the follower read at this offset was in the leader's stream. A film pairs them by that. */
+  /**
+   * Converts a packet's offset in the stream that the follower read to its offset in the stream that the leader sent.
+   * A lag reorders the packets, and a film pairs each sent packet with its receipt by this offset.
+   */
   sentOffset(offsetBytes: number): number {
     return this.#sentOffsets.get(offsetBytes) ?? offsetBytes;
   }

@@ -1,4 +1,4 @@
-/** Injects the faults of one schedule when their moments come. A fault that cannot apply then is skipped. */
+/** Injects each fault of a schedule at its time or call. A fault that cannot apply at that point is skipped. */
 
 import type { Fault } from '../../core/ports/command.ts';
 import { serverListTitle } from '../../events/narration/index.ts';
@@ -13,9 +13,12 @@ import type { Call } from './trace.ts';
 /** A leader crashes this long after a request is sent, which is about halfway through a write. */
 const CRASH_DELAY_MS = 2;
 
-/** When a fault that is aimed at a request starts. */
+/** The stage of a request at which a fault starts. */
 type RequestStage = 'sending' | 'replying' | 'delivered';
-/** Null is the start of a sleep or a remote call. `applied` is when a remote service has handled the call. */
+/**
+ * The stage of any call. Null is the start of a sleep or of a remote call, and `applied` means that the remote
+ * service has handled the call.
+ */
 type Stage = RequestStage | 'applied' | null;
 
 const STAGES: Readonly<Record<FaultKind, RequestStage>> = {
@@ -42,12 +45,12 @@ export class FaultInjector {
   readonly #faults: readonly ScheduledFault[];
   /** Each server's connections to a leader, by connection id. The newest is last. */
   readonly #toLeader = new Map<string, Map<number, LaggingConnection>>();
-  /** The kinds of server outage in force. Only one of each kind can be. */
+  /** The kinds of server outage that are active. At most one outage of each kind can be active at a time. */
   readonly #outages = new Set<'crashLeader' | 'partition'>();
-  /** When the last fault so far ends. */
+  /** The time by which all faults injected so far have ended. */
   endMs = 0;
   isStopped = false;
-  /** While positive, no server outage starts. */
+  /** The number of `admin()` tasks in progress. While there is one, no server outage starts. */
   adminCount = 0;
 
   constructor(run: Run, faults: readonly ScheduledFault[]) {
@@ -61,7 +64,8 @@ export class FaultInjector {
       if (port !== 'quorum') return handler;
       const lagging = new LaggingConnection(host, handler, () => connection.open);
       const connections = this.#toLeader.get(host.name) ?? new Map<number, LaggingConnection>();
-      // Ids start again after a restart.
+      // Connection ids are reused after a restart. Delete any old entry first, so that the new connection is last in
+      // the map.
       connections.delete(connection.id);
       this.#toLeader.set(host.name, connections.set(connection.id, lagging));
       return lagging;
@@ -204,7 +208,10 @@ export class FaultInjector {
     world.inject(fault);
   }
 
-  /** The client's own server is spared, so that its write completes while the others do not show it yet. */
+  /**
+   * Makes the followers lag, except the client's own server. That client's write then completes, while the other
+   * followers do not show it yet.
+   */
   #lag(spared: number | null, durationMs: number): Effect | null {
     const { ensemble, clients } = this.#run;
     const hasNewSessions = [...clients.values()].some(

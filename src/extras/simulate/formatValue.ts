@@ -15,17 +15,17 @@ export const shorten = (text: string, maxLength: number): string =>
 export const formatData = (data: Uint8Array | null): string =>
   data === null ? '' : decoder.decode(data.subarray(0, MAX_DATA_BYTES));
 
-/** `1,000` */
+/** Formats a number with separators, as in `1,000`. */
 export const formatNumber = (count: number): string => count.toLocaleString('en-US');
 
-/** `Alice, Bob and Carol`, or `Alice, Bob, Carol, Dave and 6 more`. */
+/** Lists names, as in `Alice, Bob and Carol` or `Alice, Bob, Carol, Dave and 6 more`. */
 export function formatNames(names: readonly string[]): string {
   if (names.length <= MAX_NAME_COUNT) return CONJUNCTION.format(names);
   const shown = names.slice(0, MAX_NAME_COUNT - 1);
   return CONJUNCTION.format([...shown, `${names.length - shown.length} more`]);
 }
 
-/** `200 ms`, `2.5 s` */
+/** Formats a duration, as in `200 ms` or `2.5 s`. */
 export const formatDuration = (ms: number): string =>
   ms < 1_000 ? `${Math.round(ms)} ms` : `${formatNumber(Math.round(ms / 100) / 10)} s`;
 

@@ -6,13 +6,19 @@ export interface RealIo {
   readonly site: Error;
 }
 
-/** A rejection that was never handled, or an error of an `EventTarget`'s listener or of a callback such as a tick. */
+/**
+ * An error that nothing caught: an unhandled rejection, or an error thrown by an `EventTarget`'s listener or by a
+ * callback, as of `process.nextTick`.
+ */
 export interface Uncaught {
   readonly origin: 'promise' | 'listener' | 'callback';
   readonly error: unknown;
 }
 
-/** Calls `next` once no microtask or tick is left. It is not itself a microtask, so that ticks run first, as after a timer. */
+/**
+ * Calls `next` once no microtask or `process.nextTick` callback is left. `next` does not run as a microtask, so Node
+ * runs its ticks before its promises, as it does after a real timer.
+ */
 export type Drain = (next: () => void) => void;
 
 /** The part of Node's `AsyncLocalStorage` that a run uses. */
@@ -39,7 +45,7 @@ export interface Host {
   wait(durationMs: number): Promise<void>;
 }
 
-/** Copied now, because runs replace the global. */
+/** The real `setTimeout`, saved at load time because a run replaces the global. */
 const realSetTimeout = setTimeout;
 
 const wait = (durationMs: number): Promise<void> =>
@@ -72,7 +78,7 @@ export const browserHost: Host = {
     addEventListener('error', onError);
     try {
       await run(drain);
-      // Rejections are reported in tasks of their own.
+      // Wait before returning, because a browser reports unhandled rejections in later tasks.
       await new Promise<void>(drain);
       await wait(0);
       return [...unhandled.values()];

@@ -17,7 +17,10 @@ const MAX_SESSION_COUNT = 50;
 /** The one-way latency of a call to a remote service. */
 const REMOTE_LATENCY_MS = [0.5, 2] as const;
 const POLL_MS = 100;
-/** Covers the longest pause before a client reconnects, and two ticks for a session to expire. */
+/**
+ * The extra time that `stopFaults` waits after a session timeout. It covers the longest pause before a client
+ * reconnects, and the two ticks that an expiry can take.
+ */
 const RECOVERY_MS = 5_000;
 const MAX_CAUSE_DEPTH = 10;
 
@@ -37,7 +40,8 @@ export function createProgramContext(run: Run): ProgramContext {
       const results = await Promise.all(
         names.map((name, index) => runClient(run, name, index, client)),
       );
-      // Continues in the program's process, not in that of the last client.
+      // Return from a task of the program's process. Otherwise the code after `await clients()` would run as part of
+      // the last client's process.
       await program.wait(0);
       return results;
     },
@@ -67,11 +71,14 @@ function createHelpers(run: Run, actor: Actor): Helpers {
         throw wrongArgument('the argument of sleep()', 'a number of milliseconds', durationMs);
       }
       const { owner, program, caller, faults } = run;
-      // A client can be the caller because it has woken the program, but not while the program waits for `admin`.
+      // Decide whether the program itself is sleeping, and not a client that uses the program's `sleep`. `caller` can
+      // be a client merely because that client woke the program. But while the program waits for `admin`, such a
+      // caller really is a client.
       const isOfProgram = actor === program && (caller === program || faults.adminCount === 0);
       return actor.call('sleep', 'sleep', null, [durationMs], (call) => {
         run.faults.reached(call, null);
-        // A client may use the program's `sleep`, which must not wake it once it has been killed.
+        // A client may use the program's `sleep`, whose timer survives the client. The timer must not wake a client
+        // that has been killed meanwhile.
         return new Promise((resolve) =>
           actor.after(durationMs, () => {
             if (isOfProgram) run.unattended.clear();
@@ -133,7 +140,8 @@ function createRemote<Service extends object>(
       }
     });
   };
-  // The target is not the service, because a proxy cannot replace the methods of a frozen object.
+  // The proxy's target is an empty object and not the service, because a proxy cannot replace the methods of a frozen
+  // target.
   return new Proxy({} as Remote<Service>, {
     get: (_, name) => {
       const method: unknown = Reflect.get(service, name);
@@ -161,7 +169,8 @@ async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise
     }
   } finally {
     faults.adminCount--;
-    // Continues in the caller's process, which may be a client's.
+    // Return from a task of the caller's process, so that the code after `await admin()` runs as that process. The
+    // caller may be a client.
     await caller.wait(0);
   }
 }
@@ -216,7 +225,10 @@ function runClient<Result>(
 
 const never = (): Promise<never> => new Promise(() => {});
 
-/** A promise of the program can wake a killed process's code. Whatever that returns or throws is ignored. */
+/**
+ * Runs the client's function in one process, and calls it again after a session expiry. A killed process's code can
+ * still be woken by a promise of the program, and whatever it then returns or throws is ignored.
+ */
 async function runProcess<Result>(
   run: Run,
   actor: Actor,
@@ -262,7 +274,10 @@ async function runProcess<Result>(
   }
 }
 
-/** Compares the code and not the class, which differs if the program has loaded its own copy of the client. */
+/**
+ * Whether the error, or one of its causes, is `SessionExpired`. This compares the code and not the class, because the
+ * class differs if the program has loaded its own copy of the client.
+ */
 export function isSessionExpiry(error: unknown, depth = 0): boolean {
   if (typeof error !== 'object' || error === null || depth > MAX_CAUSE_DEPTH) return false;
   if ('code' in error && error.code === ErrorCode.SessionExpired) return true;

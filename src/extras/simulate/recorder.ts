@@ -13,10 +13,13 @@ import type { Call, TracedSession } from './trace.ts';
 
 const MAX_OUTPUT_COUNT = 1_000;
 const MAX_OUTPUT_LENGTH = 1_000;
-/** The tree is compared after every write, so only this many znodes are followed. */
+/** Maximum number of znodes to track. The whole tracked tree is compared after every write, so it must stay small. */
 const MAX_ZNODE_COUNT = 500;
 const MAX_CHANGE_COUNT = 20_000;
-/** Test runners map every stack trace through source maps, so only the first and last calls of a long run get lines. */
+/**
+ * Only this many of a run's first calls, and a tenth as many of its last, get a source line. Reading a stack trace is
+ * slow, because test runners map each one through source maps.
+ */
 const MAX_LOCATED_COUNT = 2_000;
 /** A deadlock's recording ends this long after the last thing happened. */
 const TAIL_MS = 500;
@@ -96,7 +99,10 @@ export class Recorder {
     };
   }
 
-  /** Holds back the events since the program last did something, which a deadlock's film leaves out. */
+  /**
+   * Adds an event to the film. While the program is idle, events are buffered instead: if the run ends in a deadlock,
+   * the film leaves out that long idle period.
+   */
   #keep(record: ProbeRecord): void {
     this.#records.push(record);
     const { progressMs, timers } = this.#run;

@@ -4,7 +4,7 @@ import { shorten } from './formatValue.ts';
 import type { Schedule, ScheduledFault } from './results.ts';
 import { FAULT_KINDS, MAX_SEED } from './schedules.ts';
 
-/** Raise it when the same text would describe a different run. */
+/** The version of the text form. Raise it whenever the same text would describe a different run. */
 const VERSION = 1;
 const MAX_FAULT_COUNT = 100;
 

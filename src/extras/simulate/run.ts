@@ -1,4 +1,7 @@
-/** One run of a program under one schedule: steps the simulator, lets promises settle in between, and judges the end. */
+/**
+ * One run of a program under one schedule. It steps the simulator, lets promises settle between steps, and decides
+ * whether the run has failed.
+ */
 
 import type { Timer } from '../../core/ports/clock.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
@@ -34,7 +37,9 @@ type EventFields<Event = ClientEvent> = Event extends unknown
   ? Omit<Event, 'client' | 'timeMs'>
   : never;
 
-/** Runs take turns, because each replaces the globals. */
+/**
+ * Settles when the latest run has ended. Runs must not overlap, because each replaces the global timers and clocks.
+ */
 let previousRun: Promise<unknown> = Promise.resolve();
 
 export class Run {
@@ -49,7 +54,10 @@ export class Run {
   readonly faults: FaultInjector;
   readonly program: Actor;
   readonly clients = new Map<string, Actor>();
-  /** The clients that have started since the program last awaited `sleep` or `stopFaults`, with the site of that call. */
+  /**
+   * The clients that have started since the program last awaited `sleep` or `stopFaults`, each with the site of its
+   * `clients()` call. If one of them is still running when the program returns, an `await` is probably missing.
+   */
   readonly unattended = new Map<string, unknown>();
   readonly sessions = new Map<SessionId, TracedSession>();
   /** The sessions that the ensemble has expired or closed. */
@@ -63,11 +71,14 @@ export class Run {
   startMs = 0;
   /** When the program last did or received something. */
   progressMs = 0;
-  /** Only in a recorded run. */
+  /** The program's uses of real I/O. They are collected only in a recorded run. */
   readonly realIo: RealIo[] = [];
   /** True if the program went on after the run had ended. Only something outside the simulation can cause that. */
   hasResumed = false;
-  /** Only in a run that kills a client, because it slows promises down. */
+  /**
+   * Tracks across `await` which process owns the running code. It is used only in a run that kills a client, because
+   * it slows promises down.
+   */
   #owners: AsyncStorage<Actor> | null = null;
   #isOver = false;
   #hasEnded = false;
@@ -105,7 +116,8 @@ export class Run {
     // The caller gets the error from `turn`. Later runs only need to know that this one is over.
     previousRun = Promise.allSettled([turn]);
     const uncaught = (await turn).find(({ error }) => !this.#isFromClosedSession(error));
-    // It is noticed only now, but it probably caused a deadlock or timeout.
+    // An uncaught error is reported only after the run. It replaces a verdict of deadlock or timeout, which it has
+    // probably caused.
     if (uncaught !== undefined && (this.verdict === null || messages.isStuck(this.verdict))) {
       const { error, origin } = uncaught;
       const client = this.#callThatThrew(error)?.client ?? null;
@@ -115,14 +127,17 @@ export class Run {
   }
 
   /**
-   * The process whose code is running. It is not {@link current} if that has resolved a promise of another process, whose
-   * timers must not die with it.
+   * The process whose code is running. This differs from {@link current} when one process resolves a promise that
+   * another process awaits. The woken code's timers then belong to the awaiting process, and must survive if the
+   * first process is killed.
    */
   get caller(): Actor {
     return this.owner ?? this.current;
   }
 
-  /** Like {@link caller}, but undefined unless it is certain. */
+  /**
+   * Like {@link caller}, but without the fallback to {@link current}. Undefined in a run that does not track owners.
+   */
   get owner(): Actor | undefined {
     return this.#owners?.getStore();
   }
@@ -178,13 +193,16 @@ export class Run {
     return !this.#isOver;
   }
 
-  /** Counts a call, or a timer if null, that completed at the instant at which it started. */
+  /**
+   * Counts a call that completed without any virtual time passing, and fails the run if there are too many. `call` is
+   * null for a timer.
+   */
   countImmediate(call: Call | null): void {
     if (++this.#now().immediateCount <= MAX_IMMEDIATE_COUNT) return;
     this.fail('spin', messages.spin(this.current.name, call), call?.site ?? null);
   }
 
-  /** Only the first failure counts. */
+  /** Fails the run. If the run is already over, its verdict stays as it is. */
   fail(kind: FailureKind, message: string, error: unknown, client = this.caller.name): void {
     if (this.#hasEnded) this.hasResumed = true;
     if (this.#isOver) return;
@@ -276,7 +294,10 @@ export class Run {
     this.trace.sessions.push({ ...this.moment(), client, type, ephemerals, session, state });
   }
 
-  /** A new leader commits its uncommitted log without events, and that log may close sessions. */
+  /**
+   * Finds the sessions that a new leader has closed. A new leader commits the rest of its log without events, and
+   * that log may contain `closeSession` transactions.
+   */
   #findEndedSessions(server: number): void {
     if (this.sessions.size === 0 || this.ensemble.status(server)?.state !== 'LEADING') return;
     const open = this.ensemble.loadedPeer(server)?.db.sessionsWithTimeouts;
@@ -331,7 +352,10 @@ export class Run {
     return this.trace.calls.findLast(({ end }) => end?.ok === false && end.error === error);
   }
 
-  /** A client that has returned stands for a process that has exited, so its background work no longer matters. */
+  /**
+   * Whether the error is a `SessionExpired` from a call of a client whose function has returned. Such a client stands
+   * for a process that has exited, so errors of its background work are ignored.
+   */
   #isFromClosedSession(error: unknown): boolean {
     const client = this.#callThatThrew(error)?.client ?? null;
     return client !== null && !this.trace.running.has(client) && isSessionExpiry(error);

@@ -6,7 +6,9 @@ import { type Call, isWrite } from './trace.ts';
 
 export const MAX_SEED = 0xffff_ffff;
 
-/** In the order of the sweep: those that most often find a bug come first. */
+/**
+ * The kinds of fault, in the order in which single faults are tried. The kinds that most often find a bug come first.
+ */
 export const FAULT_KINDS: readonly FaultKind[] = [
   'lostReply',
   'kill',
@@ -30,7 +32,10 @@ const STALE_READ_EVERY = 4;
 /** Longer than `syncLimit` and a tick, so that the ensemble always reacts to a partition. */
 const PARTITION_MS = 15_000;
 const RESTART_MS = 5_000;
-/** Well within the shortest session timeout. */
+/**
+ * How long a killed client stays down. This is well within the shortest session timeout, so its old session is still
+ * open when it restarts.
+ */
 const CLIENT_RESTART_MS = 1_000;
 
 /** A client's call, as a target for faults. */
@@ -67,7 +72,8 @@ export class Schedules {
       groups.set(key, group);
       group.push(target);
     }
-    // The first call of a group gives the shortest account. The others are shuffled to cover the whole run early.
+    // Each group's first call stays first, because a failure there has the shortest account. The other calls are
+    // shuffled, so that the search covers all parts of the run early.
     this.#groups = [...groups.values()].map((group) => [
       ...group.slice(0, 1),
       ...this.#random.shuffle(group.slice(1)),
@@ -105,7 +111,7 @@ export class Schedules {
     return { seed, faults: faults.flat() };
   }
 
-  /** The duration of a fault in the sweep, and the one that shrinking prefers. */
+  /** The duration that a fault has when it is tried alone. Shrinking also tries this duration. */
   usualDurationMs(kind: FaultKind): number {
     switch (kind) {
       case 'lostReply':
@@ -134,7 +140,10 @@ export class Schedules {
     return [aim(kind, target, this.#randomDurationMs(kind))];
   }
 
-  /** A client misses its own write only if it moves to a server that is behind, which takes two faults at once. */
+  /**
+   * Returns a lag and a lost reply at the same write. A client misses its own write only if it moves to a server that
+   * is behind, which takes both faults at once.
+   */
   #staleReadFaults(): ScheduledFault[] | null {
     const writes = this.#groups.filter((group) => group.some(isWrite));
     const group = writes[this.#staleReadCount++ % writes.length];
@@ -150,7 +159,8 @@ export class Schedules {
     const random = this.#random;
     const kind = random.pick(kinds);
     const { client, fromMs } = random.pick(this.#targets);
-    // Near a call, and not in a long idle period. Most programs act again within a second or two.
+    // Place the fault shortly after a call, so that it does not fall into a long idle period. Most programs act again
+    // within a second or two.
     const timeMs = Math.ceil(fromMs) + random.integer(0, random.pick([10, 500, 3_000]));
     return [{ kind, client, at: { timeMs }, durationMs: this.#randomDurationMs(kind) }];
   }
@@ -162,7 +172,8 @@ export class Schedules {
       return this.#random.integer(usualMs, 1.5 * usualMs);
     }
     if (kind === 'pause') return this.#random.integer(1, usualMs);
-    // A long outage expires the session, which the caller may have ruled out.
+    // A long outage would expire the session. So unless the `faults` option includes `expire`, stay well below the
+    // session timeout. A lag always does.
     const share = this.#kinds.includes('expire') && kind !== 'lag' ? 2 : 0.4;
     return this.#random.integer(1, Math.round(share * this.#sessionTimeoutMs));
   }
@@ -175,7 +186,10 @@ export class Schedules {
   }
 }
 
-/** The method and path, without the names that contain a number. */
+/**
+ * Returns a key that is equal for similar calls: the method and the path, with `*` in place of each name that
+ * contains a digit.
+ */
 export const shapeOf = ({ method, subject }: Call): string =>
   `${method} ${subject?.replace(/[^/]*\d[^/]*/g, '*')}`;
 

@@ -22,14 +22,17 @@ import type { Verdict } from './trace.ts';
 import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
 
 /**
- * The sweep of single faults is completed if it takes less than the first share of the runs, and is cut to the second
- * otherwise. The rest goes to schedules, which find the bugs that need two faults.
+ * All single faults are tried if that takes less than `WHOLE_SWEEP_SHARE` of the runs. Otherwise they get only
+ * `PARTIAL_SWEEP_SHARE`. The remaining runs go to random schedules, which find the bugs that need several faults.
  */
 const WHOLE_SWEEP_SHARE = 0.9;
 const PARTIAL_SWEEP_SHARE = 2 / 3;
 /** At most this share of the runs looks for a client that misses another's write. */
 const STALE_READ_SHARE = 0.3;
-/** Real time in which a stuck program may show that it was waiting for something outside the simulation. */
+/**
+ * How long to wait in real time after a run got stuck. If the program resumes meanwhile, it was waiting for something
+ * outside the simulation.
+ */
 const IO_GRACE_MS = 50;
 
 /**
@@ -99,7 +102,8 @@ class Search {
     for (let count = 0; this.#runs < runs; count++) {
       const staleRead = this.#runs < staleReadEnd ? staleReads.next() : null;
       const drawn = staleRead ?? schedules.next();
-      // By turns and not by a draw, so that a program that sorts its lists gets the same runs either way.
+      // Reverse the lists in every second run. A random choice would change the later random schedules, and a program
+      // that sorts its lists should get the same runs with and without this option.
       const isReversed = this.#settings.mayReverseChildren && count % 2 === 0;
       const schedule = isReversed ? ({ ...drawn, reverseChildren: true } as const) : drawn;
       const run = await this.#try(schedule, 'schedules');
@@ -143,7 +147,10 @@ class Search {
     this.#options.onProgress?.({ phase, run: this.#runs, runs: replay === null ? runs : 1 });
   }
 
-  /** Restores the order of lists, removes faults and gives them their usual durations, for as long as the run still fails in the same way. */
+  /**
+   * Simplifies a failing schedule for as long as the run still fails in the same way. It tries the usual order of
+   * lists, removing each fault, and giving each fault its usual duration.
+   */
   async #shrink(failed: Run, schedules: Schedules): Promise<Run> {
     const schedule = injectedPart(failed);
     const { seed, faults, reverseChildren } = schedule;
@@ -165,7 +172,8 @@ class Search {
   }
 
   async #failed(run: Run): Promise<SearchResult> {
-    // If the first run has stopped passing, the cause is state that earlier runs left behind, not the faults.
+    // Repeat the first run, which had no faults. If it fails now, the cause is state that earlier runs left behind,
+    // and not the faults.
     const first = { seed: this.#settings.seed, faults: [] };
     const hasLeaked = this.#runs > 1 && (await this.#execute(first)).verdict !== null;
     const recorded = await this.#execute(hasLeaked ? first : injectedPart(run), true);
@@ -198,7 +206,10 @@ function injectedPart({ schedule, trace }: Run): Schedule {
   return { ...schedule, faults: schedule.faults.filter((fault) => injected.has(fault)) };
 }
 
-/** `expected` is how the same schedule ended when it was not recorded: null if it passed. */
+/**
+ * Builds the recording and the failure of a recorded run. `expected` is the verdict of the same schedule without
+ * recording, or null if that passed. A different verdict means that the program is not deterministic.
+ */
 async function report(
   run: Run,
   host: Host,
@@ -228,7 +239,10 @@ async function report(
   };
 }
 
-/** Tells a failure of the program's logic from one that the simulation cannot judge. */
+/**
+ * Returns the run's verdict, unless the run cannot be trusted. If the program used real I/O or is not deterministic,
+ * the verdict says that instead.
+ */
 async function finalVerdict(
   run: Run,
   host: Host,

@@ -3,7 +3,7 @@
 import { isError } from './formatValue.ts';
 import type { SourceLine } from './results.ts';
 
-/** Enough to get past a recipe and its helpers. */
+/** Number of stack frames to capture. This is enough to reach the user's code through a recipe and its helpers. */
 const MAX_FRAME_COUNT = 40;
 
 /** `at name (file:1:2)`, `at async file:1:2`, and `at eval (eval at f (outer:1:2), file:3:4)`. */
@@ -12,7 +12,7 @@ const V8_FRAME = /^\s+at (?:async )?(?:.*?\((?:eval at .*, )?(.+):(\d+):\d+\)|(.
 const OTHER_FRAME = /^[^@]*@(.+):(\d+):\d+$/;
 
 const DEPENDENCY = /^node:|[\\/]node_modules[\\/]/;
-/** The folder of Tabkeeper's sources or bundles, given this module's file. */
+/** Extracts the folder of Tabkeeper's sources or bundles from the path of this module. */
 const OWN_FOLDER =
   /^.*[\\/](?:src(?=[\\/]extras[\\/]simulate[\\/])|dist(?=[\\/](?:node|commonjs)[\\/]))[\\/]/;
 
@@ -27,7 +27,8 @@ export function captureSite(): Error {
 
 function parseStack(stack: string): SourceLine[] {
   const lines = stack.split(/\r?\n/);
-  // V8 starts with the message, which may look like a frame of the other format.
+  // Use one format for the whole stack. V8's stack starts with the error's message, which may look like a frame of
+  // the other format.
   const format = lines.some((line) => V8_FRAME.test(line)) ? V8_FRAME : OTHER_FRAME;
   return lines.flatMap((text) => {
     const match = format.exec(text);

@@ -8,7 +8,10 @@ import type { Schedule } from './results.ts';
 import { aim, shapeOf, type Target } from './schedules.ts';
 import { type Call, isWrite, parentOf, SEQUENCE, type Trace, type TracedFault } from './trace.ts';
 
-/** With three servers, four seeds in nine place the clients as needed, and in some the reader connects too late. */
+/**
+ * How many seeds to try for each candidate. With three servers, four seeds in nine put the clients on suitable
+ * servers, and in some of those the reader connects too late.
+ */
 const MAX_ATTEMPT_COUNT = 30;
 const READS = new Set(['getData', 'exists', 'getChildren', 'getACL', 'getAllChildrenNumber']);
 /** The paths of a multi are not traced, so it may have changed any znode. */
@@ -17,7 +20,10 @@ const ANY_PATH = '';
 interface Candidate {
   readonly write: Target;
   readonly read: Call;
-  /** The clients that may make the write. Roles can go to whoever connects first, which depends on the seed. */
+  /**
+   * The clients that may make the write. Which client does can depend on the seed, for example if the first to
+   * connect becomes the writer.
+   */
   readonly writers: readonly string[];
   attemptCount: number;
 }
@@ -34,7 +40,7 @@ export class StaleReads {
     this.#candidates = findCandidates(calls, lagMs);
   }
 
-  /** The candidates take turns. Returns null once none is left. */
+  /** Returns a schedule for the next candidate, in rotation. Returns null once no candidate is left. */
   next(): Schedule | null {
     const candidate = this.#candidates.shift();
     if (candidate === undefined) return null;
@@ -44,7 +50,10 @@ export class StaleReads {
     return { seed: this.#random.uint32(), faults };
   }
 
-  /** Drops the candidates whose reader was connected to a server that began to lag in this run. */
+  /**
+   * Called after a run has passed. Drops the candidates that the run has tested: those whose reader was on a server
+   * that started to lag at the candidate's write.
+   */
   notePassed({ faults: [fault], statuses }: Trace): void {
     if (fault?.scheduled.kind !== 'lag') return;
     const wasExposed = ({ client }: Call): boolean => {
@@ -78,7 +87,10 @@ const isAtServerOf = ({ injected }: TracedFault, { server }: Pick<Call, 'server'
 const isSameCall = (one: Call, other: Call | null): boolean =>
   one.client === other?.client && one.method === other.method && one.count === other.count;
 
-/** Leaves out the others that make such a call anyway, since a lag there would start at the wrong write. */
+/**
+ * Returns the writer, and the other clients that could take its role with another seed. A client that already makes a
+ * call with the same method and count is left out, since a lag aimed at that call would start at the wrong write.
+ */
 function possibleWriters(write: Target, calls: readonly Call[]): string[] {
   const clients = new Set(calls.flatMap(({ client }) => client ?? []));
   for (const { client, method, count } of calls) {
@@ -87,11 +99,16 @@ function possibleWriters(write: Target, calls: readonly Call[]): string[] {
   return [write.client, ...clients];
 }
 
-/** One candidate for each shape of write and read. */
+/**
+ * Finds the writes that another client reads soon afterwards without `sync`. Pairs with the same `shapeOf` give only
+ * one candidate.
+ */
 function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
   const candidates = new Map<string, Candidate>();
   const lastWrites = new Map<string, Target>();
-  /** A client's own write or `sync` brings its server up to date, as does opening a session. */
+  /**
+   * When each client last wrote or called `sync`. Either brings its server up to date, and so does opening a session.
+   */
   const caughtUp = new Map<string, number>();
   for (const call of calls.filter((each): each is Target => each.client !== null)) {
     const path = call.subject?.replace(SEQUENCE, '') ?? ANY_PATH;

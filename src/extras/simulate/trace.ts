@@ -21,9 +21,9 @@ export interface TracedSession {
   /** Counts this client's sessions, from 1. */
   readonly number: number;
   readonly order: number;
-  /** Where it was opened. Only in a recorded run. */
+  /** The call site that opened the session. Set only in a recorded run. */
   readonly site: Error | null;
-  /** What its client believes. */
+  /** The session's state as its client sees it, which can lag behind the servers. */
   state: ClientState | 'killed';
 }
 

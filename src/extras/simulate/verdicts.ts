@@ -12,7 +12,7 @@ import {
 import type { Call, Verdict } from './trace.ts';
 
 const MAX_ERROR_LENGTH = 1_000;
-/** Jest colours its messages. */
+/** Matches the terminal colour codes in Jest's messages. */
 const COLOUR = /\u001B\[[\d;]*m/g;
 
 /** The code that threw an error. */
@@ -41,7 +41,7 @@ export function thrown(
 ): Pick<Verdict, 'kind' | 'message'> {
   const oneLine = (text: string): string =>
     shorten(text.replace(COLOUR, '').replace(/\s+/g, ' ').trim(), MAX_ERROR_LENGTH);
-  // From `node:assert`, Chai or Vitest, or from Jest.
+  // `node:assert`, Chai and Vitest throw an `AssertionError`. Jest's errors have a `matcherResult`.
   if (isError(error) && (error.name === 'AssertionError' || 'matcherResult' in error)) {
     return { kind: 'assertion', message: `Assertion failed: ${oneLine(String(error.message))}` };
   }
@@ -84,6 +84,6 @@ export function spin(client: string | null, call: Call | null): string {
   return `Endless loop: ${who} keeps retrying ${labelOf(call)}, which fails at once with ${nameOfError(call.end.error)}. Retry only errors that can go away, such as ConnectionLoss.`;
 }
 
-/** `what` is null if only the effect was seen. */
+/** `what` names the kind of I/O. It is null if the I/O was noticed only because the program resumed after its run. */
 export const realIo = (what: string | null): string =>
   `The program uses real I/O${what === null ? '' : ` (${what})`}, which cannot run in virtual time. Do it before simulate(), or replace it with sleep() or an in-memory object behind remote().`;

@@ -9,7 +9,7 @@ import {
   type TimerWorld,
 } from './virtualTimers.ts';
 
-/** The simulated servers' clocks are within two seconds of this. */
+/** The time of `Date.now()` at the start of a run. The simulated servers' clocks are within two seconds of it. */
 const START_WALL_TIME_MS = 1_700_000_000_000;
 
 export interface VirtualWorld extends TimerWorld {
@@ -76,7 +76,10 @@ export function installVirtualGlobals(world: VirtualWorld): () => void {
   };
 }
 
-/** A proxy, so that dates from inside and outside the run are instances of the same class. */
+/**
+ * Returns a `Date` that reads the virtual clock. It is a proxy and not a subclass, so that dates from inside and
+ * outside the run are instances of the same class.
+ */
 function virtualDate(now: () => number): DateConstructor {
   return new Proxy(Date, {
     construct: (target, args, newTarget): object =>

@@ -4,9 +4,12 @@ import type { Timer } from '../../core/ports/clock.ts';
 
 /** Timers treat a longer delay as 1 ms. */
 const MAX_DELAY_MS = 0x7fff_ffff;
-/** Far from the ids of real timers, which `clearTimeout` also receives. */
+/** Virtual timers' ids start far above those of real timers, so that `clearTimeout` can tell the two apart. */
 const FIRST_TIMER_ID = 1_000_000_000;
-/** After this many immediates at one instant, time passes, so that a loop of them starves neither timers nor replies. */
+/**
+ * After this many immediates at the same virtual time, further ones are delayed. Otherwise a loop of immediates would
+ * keep timers and replies from ever arriving.
+ */
 const IMMEDIATES_PER_INSTANT_COUNT = 1_000;
 const PROMISIFY = Symbol.for('nodejs.util.promisify.custom');
 /** Safari has no `Symbol.dispose`. */
@@ -63,7 +66,8 @@ export function createVirtualTimers(world: TimerWorld): Record<string, unknown> 
       if (kind === 'interval') schedule();
       world.guard(() => callback.apply(handle, args));
     };
-    // A timer fires without a reference too, because the client's socket would keep its process alive.
+    // `unref` does not stop a timer from firing. In a real process, the client's socket would keep the process alive
+    // anyway.
     let hasRef = true;
     const handle = {
       ref: () => ((hasRef = true), handle),
@@ -72,7 +76,7 @@ export function createVirtualTimers(world: TimerWorld): Record<string, unknown> 
       refresh: () => (schedule(), handle),
       close: () => (clear(id), handle),
       [DISPOSE]: () => clear(id),
-      // It also works as a browser's numeric id.
+      // The handle converts to its id, so that it also works as a browser's numeric timer id.
       [Symbol.toPrimitive]: () => id,
     };
     schedule();
@@ -127,7 +131,10 @@ export function createVirtualTimers(world: TimerWorld): Record<string, unknown> 
 const clamp = (delayMs: number): number =>
   delayMs >= 1 && delayMs <= MAX_DELAY_MS ? Math.trunc(delayMs) : 1;
 
-/** Returns a function that gives each new immediate its delay: none, or 1 ms a turn for the rest of a long loop. */
+/**
+ * Returns a function that gives each new immediate its delay. The delay is 0, until a loop exceeds
+ * `IMMEDIATES_PER_INSTANT_COUNT`. Each further immediate of that loop then takes 1 ms.
+ */
 function paceImmediates(time: TimerWorld['time']): () => number {
   let instantMs = 0;
   let count = 0;

@@ -42,7 +42,7 @@ export async function simulate(program: Program, options: SimulateOptions = {}):
   if (failure === null) return summary;
   const text = formatFailure(failure, formatSource);
   const { film } = failure.recording;
-  // The hash keeps apart the films of tests that fail with the same message.
+  // The hash gives different file names to the films of tests that fail with the same message.
   const hash = createHash('sha256').update(film).digest('hex').slice(0, 8);
   let file: string;
   try {

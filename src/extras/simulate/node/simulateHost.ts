@@ -12,10 +12,10 @@ import { captureSite } from '../sourceLines.ts';
 
 /** Jest gives tests a copy of `process`, which receives no events. */
 const realProcess = runInThisContext('process') as NodeJS.Process;
-/** Copied now, because fake timers can replace it. */
+/** The real `nextTick`, saved at load time because fake timers can replace it. */
 const nextTick = realProcess.nextTick.bind(realProcess);
 
-/** What the types of Node's asynchronous resources stand for. */
+/** Maps the types of Node's asynchronous resources to the kind of I/O that an error message names. */
 const IO_KINDS: readonly (readonly [RegExp, string])[] = [
   [/^(FS|FILEHANDLE|DIRHANDLE|STATWATCHER)/, 'the file system'],
   [/^(TCP|UDP|TLS|HTTP|GETADDRINFO|GETNAMEINFO|QUERY|PIPECONNECT|WRITEWRAP)/, 'the network'],
@@ -23,7 +23,7 @@ const IO_KINDS: readonly (readonly [RegExp, string])[] = [
   [/^(Timeout|Immediate)$/, 'a timer from node:timers, or one that was copied before the run'],
   [/^ZLIB|REQUEST$/, 'the thread pool'],
 ];
-/** Printing is harmless, because nothing waits for it. */
+/** Writes to standard output and standard error do not count as I/O, because the program does not wait for them. */
 const OUTPUT_FDS = new Set<unknown>([1, 2]);
 const CONSOLE_FRAME = /^\s+at .*\b(console\.\w+|\w*Console\.\w+|node:internal\/console)/m;
 
@@ -31,8 +31,9 @@ const nextAsyncId = (): number =>
   new AsyncResource('drain', { requireManualDestroy: true }).asyncId();
 
 /**
- * Ticks and microtasks can queue each other any number of times, as in a stream. Node does not show its tick queue, but
- * gives each tick the next async id. So both queues are empty after a round in which no other code took an id.
+ * Waits until the tick queue and the microtask queue are both empty. Ticks and microtasks can queue each other any
+ * number of times, as in a stream, and Node does not expose its tick queue. But each new tick takes the next async
+ * id, so both queues are empty after a round in which no other code took an id.
  */
 const drain: Drain = (next) => {
   let lastId = 0;
@@ -61,7 +62,8 @@ export const nodeHost: Host = {
           ? null
           : createHook({ init: (_, type, __, resource) => reportIo(type, resource, onIo) });
       let finish = (): void => {};
-      // Node reports unhandled rejections between these two tasks, and runs nothing else there.
+      // The run happens in the first of two consecutive immediates, and is cleaned up in the second. Between the two,
+      // Node reports unhandled rejections and runs no other task.
       setImmediate(() => {
         const uncaught: Uncaught[] = [];
         const restorers = [
@@ -89,7 +91,10 @@ const originOf = (error: unknown): Uncaught['origin'] =>
     ? 'listener'
     : 'callback';
 
-/** Jest's fake timers hold ticks back. Returns a function that restores them. */
+/**
+ * Installs the real `nextTick`, because Jest's fake timers hold ticks back. Returns a function that restores the
+ * previous one.
+ */
 function useRealTicks(): () => void {
   const original: unknown = Reflect.get(process, 'nextTick');
   process.nextTick = nextTick;
@@ -104,7 +109,7 @@ function reportIo(
   const what = type === 'PROMISE' ? undefined : IO_KINDS.find(([types]) => types.test(type))?.[1];
   if (what === undefined) return;
   const site = captureSite();
-  // A write gets its handle only after this hook.
+  // Check in the next tick, because a write's resource gets its handle only after this hook has run.
   nextTick(() => {
     const isPrinting =
       OUTPUT_FDS.has(resource.handle?.fd) || CONSOLE_FRAME.test(String(site.stack));
@@ -112,7 +117,10 @@ function reportIo(
   });
 }
 
-/** Takes an event away from the test runner, which would report it for every run. Returns a function that undoes it. */
+/**
+ * Replaces the listeners of a process event, so that the test runner does not report each run's uncaught errors.
+ * Returns a function that restores the listeners.
+ */
 function takeOver(event: string, listener: (error: unknown) => void): () => void {
   const emitter: NodeJS.EventEmitter = realProcess;
   const others = emitter.rawListeners(event) as (() => void)[];

@@ -1,4 +1,7 @@
-/** Relays one client connection to a server, and injects the run's fault if its request comes by. */
+/**
+ * Relays one client connection to a server. If the connection carries the request that the run's fault is aimed at,
+ * the relay injects that fault.
+ */
 
 import type { Socket } from 'node:net';
 import { readConnectRequest, readConnectResponse } from '../../../../core/wire/connectRecords.ts';
@@ -32,12 +35,15 @@ export class ClientRelay implements GatedRelay {
   #conversation: Conversation | null = null;
   /** Requests that wait for the handshake, or for a server. */
   readonly #held: Uint8Array[] = [];
-  /** The unanswered requests that move the session to another server. The client sees none of this. */
+  /**
+   * The unanswered requests with which the relay moves the session to another server. Their replies are not passed to
+   * the client.
+   */
   #reconnecting: Uint8Array[] = [];
   readonly #waitTimer = setTimeout(() => this.offerWaits(), WAITING_AFTER_MS).unref();
   #unansweredCount = 0;
   #onIdle: (() => void) | null = null;
-  /** `losing` drops requests, and `silent` drops everything. */
+  /** In the state `losing`, new requests are dropped. In `silent`, replies are dropped too. */
   #state: 'holding' | 'forwarding' | 'losing' | 'silent' | 'closed' = 'holding';
 
   /** Holds the client's requests until {@link attach}. */
@@ -67,7 +73,10 @@ export class ClientRelay implements GatedRelay {
     this.#continueReconnecting();
   }
 
-  /** Leaves the server once it has answered everything, without the client noticing. */
+  /**
+   * Disconnects from the server once it has answered all requests. The client's connection stays open, and its new
+   * requests are held.
+   */
   async detach(): Promise<void> {
     if (this.#state === 'closed') return;
     this.#state = 'holding';
@@ -95,7 +104,10 @@ export class ClientRelay implements GatedRelay {
     this.close();
   }
 
-  /** To the client, losing the notification with the connection is the same as a change during an outage. */
+  /**
+   * Breaks the connection instead of delivering this notification, if the run's fault is aimed at its watch. To the
+   * client, that looks the same as a change during an outage.
+   */
   #dropsNotification(frame: Uint8Array, conversation: Conversation): boolean {
     const { log } = this.#host;
     if (!log.offerDisconnect(conversation.waitsEndedBy(frame), 'during')) return false;
@@ -125,7 +137,8 @@ export class ClientRelay implements GatedRelay {
 
   #flush(): void {
     while (this.#state !== 'holding' && this.#state !== 'closed') {
-      // Some clients send requests before the handshake's reply, which says whose they are.
+      // Some clients send requests before the handshake's reply. Hold those requests, because only that reply says
+      // which session they belong to.
       if (this.#conversation === null && this.#unansweredCount > 0) return;
       const [frame] = this.#held;
       if (frame === undefined) return;
@@ -205,7 +218,8 @@ export class ClientRelay implements GatedRelay {
     const { log } = this.#host;
     this.#state = 'silent';
     if (log.fault?.kind === 'expire') {
-      // The client has to notice by itself. The server closes the connection when the session expires.
+      // Deliver the reply and then stay silent, so that the client has to notice the outage by its own timeout. The
+      // server closes the connection when the session expires.
       this.#deliver(reply, call);
       conversation.detach();
       return log.injected(`${call.client} is cut off from every server.`);

@@ -65,7 +65,10 @@ export class CommandProcess {
       .filter((line) => line !== '');
   }
 
-  /** Call it even after the command has exited, since it may have left children. */
+  /**
+   * Stops the command and its descendants. Call this even if the command has exited, since it may have left child
+   * processes running.
+   */
   async stop(): Promise<void> {
     const { pid, exitCode, signalCode, stdout, stderr } = this.#child;
     const closed = (): Promise<unknown> =>

@@ -41,7 +41,10 @@ export class Conversation {
     this.session.connections.push(this.#watches);
   }
 
-  /** The calls whose watches the client has started to wait for since the last time. None while it awaits a reply. */
+  /**
+   * Returns the calls that have set a watch since this method last returned any. Returns none while a request is
+   * unanswered, because the client is then not yet waiting for a watch.
+   */
   takeNewWaits(): readonly Call[] {
     if (this.#pending.size > 0 || this.#newWatchCalls.size === 0) return [];
     const calls = this.#watches.all.flatMap(({ call }) =>
@@ -114,7 +117,10 @@ export class Conversation {
     this.#pending.clear();
   }
 
-  /** The requests that continue this conversation on another server. Null after SASL, which only the client can repeat. */
+  /**
+   * Returns the requests that resume this session on another server: the handshake, the credentials and the watches.
+   * Null if the session uses SASL, because only the client can repeat that exchange.
+   */
   reconnectFrames(): Uint8Array[] | null {
     if (this.#usesSasl) return null;
     return [

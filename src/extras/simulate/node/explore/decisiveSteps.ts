@@ -28,7 +28,8 @@ export function findDecisiveSteps(log: RunLog): DecisiveSteps {
   const calls = [
     ...[...lost, ...awaited].flatMap((watch) => [watch.call, changeOf(watch)]),
     later.find(({ end }) => end?.ok === false && hasCode(end.error, ErrorCode.NoAuth)),
-    // A new session has a new name, so its calls do not count as the client's reaction.
+    // Add the last failed call of a session that was opened after the fault. Such a session gets a new client name,
+    // so the account would not list its calls as the affected client's reaction.
     later.findLast(({ end, session }) => end?.ok === false && (session?.order ?? 0) >= order),
   ];
   return {
@@ -42,7 +43,8 @@ export function findDecisiveSteps(log: RunLog): DecisiveSteps {
 }
 
 function findLostWatches({ broken, sessions }: RunLog, faultOrder: number): Watch[] {
-  // The traffic does not show which new session replaces an old one.
+  // The traffic does not show which new session replaces an old one. So a watch counts as set again if any new
+  // session sets it.
   const ofNewSessions = [...sessions.values()]
     .filter(({ traced }) => traced !== null && traced.order >= faultOrder)
     .flatMap(({ connections }) => connections);

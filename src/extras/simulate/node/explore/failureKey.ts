@@ -5,9 +5,14 @@ import { maskGenerated } from './targets.ts';
 
 const ERROR_LINE_COUNT = 3;
 const ERROR_LINE = /error|exception|assert|panic|fail|expected/i;
-/** Stack frames and the client's own log say where the fault hit, not what went wrong. */
+/**
+ * Lines to ignore: stack frames and the client library's log. They show where the fault hit, and not what went wrong.
+ */
 const NOISE = /^\s+(?:at|File|raise) |\b(?:WARN|WARNING|INFO|DEBUG)\b|^Connection dropped/;
-/** Times, durations and addresses. Other small numbers stay: "3, not 2" and "1, not 2" are different bugs. */
+/**
+ * Matches times, durations and addresses, which differ between runs. Other small numbers are kept, because "3, not 2"
+ * and "1, not 2" are different bugs.
+ */
 const MEASUREMENT = /\d+(?:[.:,]\d+)+|\d+ ?m?s\b/g;
 
 export function failureKey({

@@ -35,7 +35,7 @@ export class FrameSocket {
           handler.received(frame);
         }
       } catch (error) {
-        // A server also closes the connection on malformed bytes.
+        // Close the connection, as a server does when it receives malformed bytes.
         socket.destroy();
         if (!(error instanceof JuteError)) handler.failed(error);
       }

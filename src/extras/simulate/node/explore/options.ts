@@ -28,7 +28,7 @@ export interface ExploreOptions {
   readonly faults: readonly ExploreFaultKind[];
   readonly jobs: number;
   readonly runs: number;
-  /** Null to derive it from the first run. */
+  /** The time limit of a run, or null to derive it from the duration of the first run. */
   readonly timeoutMs: number | null;
   /** The port for server 1; 0 for any free ports. */
   readonly port: number;

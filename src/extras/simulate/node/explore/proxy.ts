@@ -15,7 +15,10 @@ const TLS_HANDSHAKE = 0x16;
 
 export class FaultProxy {
   adminHosts = '';
-  /** Resolves with an error that makes the run meaningless. */
+  /**
+   * Resolves with an error if the proxy cannot do its job, as when the command uses TLS. The run then has no valid
+   * result.
+   */
   readonly failed: Promise<unknown>;
   #fail: (error: unknown) => void = () => {};
   readonly #ensemble: Ensemble;
@@ -25,7 +28,7 @@ export class FaultProxy {
   readonly #listeners: Server[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #adminRelays = new Set<ClientRelay>();
-  /** The proxy's address for each server's own. */
+  /** Maps each server's own address to the address of its proxy port. */
   readonly #addresses = new Map<string, string>();
   /** Admin sessions use the leader, so that a check sees every committed write. */
   #leader = 0;
@@ -90,7 +93,8 @@ export class FaultProxy {
       );
     }
     const address = this.#ensemble.clientAddress(server ?? this.#leader);
-    // A session starts with a small length. Anything else, such as a four-letter word, is left to the server.
+    // A session's first frame starts with a small length, whose first byte is 0. Anything else, such as a four-letter
+    // word, is piped to the server unchanged.
     if (firstByte !== 0) {
       const upstream = dial(address).once('close', () => socket.end());
       socket.allowHalfOpen = true;
@@ -117,7 +121,7 @@ export class FaultProxy {
     socket.once('close', () => this.#adminRelays.delete(relay));
   }
 
-  /** Admin sessions move to the new leader, and see only a delay. */
+  /** Crashes the leader and restarts it. Admin sessions are moved to the new leader, so they notice only a delay. */
   async #crashLeader(onCrashed: (server: number) => void): Promise<void> {
     const ensemble = this.#ensemble;
     const server = this.#leader;

@@ -28,11 +28,11 @@ export interface Failure {
 export interface Report {
   readonly outcome: 'passed' | 'failed' | 'error' | 'interrupted';
   readonly error: string | null;
-  /** Without reruns. */
+  /** The number of runs, not counting the reruns of failures. */
   runs: number;
-  /** Those of the first run. */
+  /** The number of requests in the first run. */
   requests: number;
-  /** A fault is `missed` if its request was not made again. */
+  /** A fault counts as `missed` if the command did not make the fault's request again in that run. */
   readonly faults: {
     possible: number;
     injected: number;
@@ -42,7 +42,7 @@ export interface Report {
     kindsOff: readonly ExploreFaultKind[];
   };
   readonly failures: Failure[];
-  /** Totals, with reruns. The overhead is the time before and after the command. */
+  /** Total times of all runs, including reruns. The overhead is the time spent before and after the command. */
   readonly time: { executions: number; commandMs: number; overheadMs: number };
 }
 
@@ -113,7 +113,10 @@ function groupLines({ run, sameFailure }: Failure): string[] {
   ];
 }
 
-/** Explains why a run without faults gives the search nothing to compare with. */
+/**
+ * Explains why the search cannot continue after a run without faults: the run failed, or made no request that a fault
+ * could hit.
+ */
 export function describeUnusableRun(result: RunResult, isFirst: boolean): string {
   const { exit, message, waits } = result;
   return [

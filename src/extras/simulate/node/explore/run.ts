@@ -26,14 +26,14 @@ export interface RunPlan {
 export interface RunResult {
   /** 0 if the run passed. */
   readonly exit: Exit | 'timeout';
-  /** The same as a sentence. */
+  /** A sentence that describes `exit`. */
   readonly message: string;
   readonly commandMs: number;
   readonly isInjected: boolean;
   readonly output: readonly string[];
   /** Empty if the run passed. */
   readonly account: readonly Step[];
-  /** After a timeout, the last steps of the account. */
+  /** After a timeout, what each client was waiting for. These are also the last steps of the account. */
   readonly waits: readonly string[];
   readonly log: RunLog;
   readonly film: RunFilm;
@@ -68,7 +68,7 @@ export async function runOnce(plan: RunPlan): Promise<RunResult> {
     const result = await waitForExit(command, proxy, log, plan)
       .then((exit) => {
         film.end();
-        // Explained before the command is stopped, which would close its sessions.
+        // Build the account before stopping the command, because stopping it would end its sessions.
         return explain(exit, nodeClock.now() - startMs, log, ensemble);
       })
       .finally(() => command.stop());
@@ -97,7 +97,10 @@ function waitForExit(
   }).finally(() => clearInterval(timer));
 }
 
-/** A correct program may have to wait for a disconnected session to expire, so a derived timeout starts again then. */
+/**
+ * Returns the time at which the run times out. After a fault, a correct program may have to wait for a disconnected
+ * session to expire. So unless `--timeout` was given, the timeout starts again at that expiry, up to a fixed maximum.
+ */
 export function findDeadlineMs(
   startMs: number,
   log: RunLog,

@@ -1,4 +1,7 @@
-/** The film of one run. Its account is known only afterwards, and is inserted at the moments that it describes. */
+/**
+ * Records the film of one run. The run's account is known only after the run, so each of its steps is added later, at
+ * the time that it describes.
+ */
 
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';

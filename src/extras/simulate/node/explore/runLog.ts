@@ -13,14 +13,14 @@ import {
 import type { Watches } from './watches.ts';
 import type { DecodedRequest } from './wireCalls.ts';
 
-/** Later calls are forwarded, but not recorded. */
+/** Maximum number of calls to record. Later calls are still forwarded. */
 export const MAX_CALL_COUNT = 50_000;
 
 export interface Session {
   /** Null for a session on the admin address. */
   readonly traced: TracedSession | null;
   readonly timeoutMs: number;
-  /** Those of its connection, or null while it has none. */
+  /** The watches of the session's current connection, or null while the session has no connection. */
   watches: Watches | null;
   /** The watches of each connection so far. */
   readonly connections: Watches[];
@@ -37,7 +37,10 @@ export class RunLog {
   /** The call that `fault` is aimed at, once it has been made. */
   targetCall: Call | null = null;
   lastExpiryMs = -Infinity;
-  /** The sessions that the leader has expired. A transaction does not show that, since a client may also close with xid 0. */
+  /**
+   * The sessions that the leader has expired. The `closeSession` transaction cannot show that: an expiry has xid 0,
+   * but a client may also close its session with xid 0.
+   */
   readonly expired = new Set<bigint>();
   /** The last connection of each session that the fault disconnected. */
   readonly broken = new Map<Session, Watches>();
@@ -77,7 +80,7 @@ export class RunLog {
     return session;
   }
 
-  /** Every server reports it, and the first report counts. */
+  /** Records the end of a session. Every server reports the same event, and only the first report counts. */
   sessionClosed({ sessionId, ephemerals }: SessionEvent & { type: 'closed' }): void {
     const session = this.sessions.get(sessionId);
     if (session?.state !== 'open') return;
@@ -118,16 +121,20 @@ export class RunLog {
       this.requests.push(request);
       if (this.fault !== null && isTarget(request, this.fault.target)) this.targetCall = call;
     }
-    // Curator reads the configuration after every reconnection, which explains nothing.
+    // Leave `getConfig` out of the trace. Curator reads the configuration after every reconnection, and those reads
+    // would only clutter the account.
     if (method === 'getConfig') return call;
     if (!this.isFull) this.trace.calls.push(call);
     session.lastCall = call;
     return call;
   }
 
-  /** Records a chance to disconnect a client that waits for these calls' watches. Returns whether this run takes it. */
+  /**
+   * Called when a client could be disconnected while it waits for the watches of these calls. Records that
+   * opportunity for the search, and returns whether this run's fault is aimed at it.
+   */
   offerDisconnect(calls: readonly Call[], timing: Timing): boolean {
-    // One disconnection hits them all.
+    // Record the opportunity only for the last call, because one disconnection affects all these watches.
     for (const last of calls.slice(-1)) this.#timings.get(last)?.add(timing);
     return this.fault?.timing === timing && calls.some((call) => call === this.targetCall);
   }

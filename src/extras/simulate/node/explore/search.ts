@@ -24,20 +24,29 @@ import {
 } from './targets.ts';
 
 const FIRST_TIMEOUT_MS = 120_000;
-/** A derived timeout is this many times the first run, plus time to reconnect and back off. */
+/**
+ * Without `--timeout`, a run may take this many times as long as the first run, plus `RECOVERY_MS` to reconnect and
+ * back off.
+ */
 const TIMEOUT_FACTOR = 3;
 const RECOVERY_MS = 5_000;
 const RERUN_COUNT = 2;
-/** Timing decides whether some requests are made at all. */
+/**
+ * How often a fault is tried before it counts as missed. Whether the command makes the fault's request at all can
+ * depend on timing.
+ */
 const ATTEMPT_COUNT = 2;
 
 export interface SearchListener {
   progress(text: string): void;
-  /** A new failure has been rerun. */
+  /** Called for each new failure, after its reruns. */
   found(failure: Failure): void;
 }
 
-/** Problems and interruptions are part of the report, along with what was found before them. */
+/**
+ * Runs the search. An error or an interruption does not reject: the report names it, and keeps the failures found
+ * before it.
+ */
 export function search(
   options: ExploreOptions,
   listener: SearchListener,
@@ -54,7 +63,10 @@ class Search {
   readonly #stop = new AbortController();
   readonly #report = emptyReport();
   readonly #groups = new Map<string, Promise<Failure>>();
-  /** The path patterns that every run without a fault has had. The others contain something random. */
+  /**
+   * The path patterns that occurred in every run without a fault. Any other pattern contains something random, so its
+   * faults are aimed by method instead.
+   */
   #stablePatterns: ReadonlySet<string | null> | null = null;
   #control: Promise<unknown> | null = null;
   #timeoutMs: number;
@@ -159,7 +171,8 @@ class Search {
     const confirmed = this.#confirm(fault, result, run);
     this.#groups.set(key, confirmed);
     const failure = await confirmed;
-    // A later fault may cause the same failure reliably, and then deserves its own account.
+    // Start no group for a failure that did not repeat. A later fault may cause the same failure reliably, and should
+    // then get its own account.
     if (failure.repeated === 0) this.#groups.delete(key);
     this.#report.failures.push(failure);
     this.#listener.found(failure);
@@ -167,7 +180,8 @@ class Search {
 
   async #confirm(fault: AimedFault, result: RunResult, run: number): Promise<Failure> {
     this.#listener.progress(`Run ${run} failed; checking whether it repeats`);
-    // A command that trips over its own leftover files would fail with any fault, or none.
+    // Check once that the command still passes without a fault. If it fails on files that an earlier run left behind,
+    // every fault would seem to be a cause.
     await (this.#control ??= this.#execute(null));
     let repeated = 0;
     for (let rerun = 0; rerun < RERUN_COUNT; rerun++) {

@@ -8,7 +8,7 @@
 import { shorten } from '../../formatValue.ts';
 import type { FaultKind } from '../../results.ts';
 
-/** In the order in which they are tried at a request. */
+/** The kinds of fault, in the order in which they are tried at each request. */
 export const FAULT_KINDS = [
   'lostReply',
   'lostRequest',
@@ -31,16 +31,22 @@ export interface Target {
   readonly method: string;
   /** Null matches any path. */
   readonly pattern: string | null;
-  /** Counts one session's matching requests, from 1. */
+  /** The request's position among its session's matching requests, from 1. */
   readonly count: number;
-  /** Counts the sessions that have reached `count`, from 1. */
+  /**
+   * Which session is meant: 1 for the first session that sends `count` matching requests, 2 for the second, and so
+   * on.
+   */
   readonly rank: number;
 }
 
 export interface RecordedRequest {
   readonly isWrite: boolean;
   readonly byPath: Target;
-  /** For a path whose random part {@link maskGenerated} does not recognise. */
+  /**
+   * The target without its path. It is used if the path has a random part that {@link maskGenerated} does not
+   * recognise.
+   */
   readonly byMethod: Target;
   /** The disconnections that were possible while the client waited for this request's watch. */
   readonly timings?: ReadonlySet<Timing>;
@@ -59,7 +65,10 @@ export interface PlannedFault extends Omit<AimedFault, 'target'> {
 
 export const maskGenerated = (text: string): string => text.replace(GENERATED, '*');
 
-/** Also masks whatever a shell would interpret inside double quotes. */
+/**
+ * Converts a path to a pattern for `--replay`. Besides generated parts, this masks any character that a shell could
+ * interpret inside double quotes.
+ */
 const toPattern = (path: string): string =>
   maskGenerated(path)
     .replace(/[^\p{L}\p{N}_./-]+/gu, '*')
@@ -89,7 +98,10 @@ export class RequestCounter {
 export const isTarget = ({ byPath, byMethod }: RecordedRequest, target: Target): boolean =>
   formatTarget(target.pattern === null ? byMethod : byPath) === formatTarget(target);
 
-/** Writes come first. Among them, and among the reads, a loop's later rounds come last. */
+/**
+ * Lists the faults to try, in order. Faults at writes come before those at reads. Within each group, first
+ * occurrences of a request come before its repetitions in a loop.
+ */
 export function planFaults(
   requests: readonly RecordedRequest[],
   kinds: readonly ExploreFaultKind[],
@@ -115,7 +127,7 @@ export function planFaults(
 const formatTarget = ({ rank, method, count, pattern }: Target): string =>
   `${rank}:${method}#${count}${pattern === null ? '' : ` ${pattern}`}`;
 
-/** For example `v1 lostReply 1:setData#2 /counter`. */
+/** Formats a fault as a value for `--replay`, such as `v1 lostReply 1:setData#2 /counter`. */
 export const formatReplay = ({ kind, timing, target }: AimedFault): string =>
   `v1 ${kind}${timing === undefined ? '' : `:${timing}`} ${formatTarget(target)}`;
 

@@ -11,11 +11,17 @@ import type { Watch } from './watches.ts';
 import { CONFIG_PATH } from './wireCalls.ts';
 
 const MAX_SESSION_COUNT = 20;
-/** A cache sets many watches. The one that a session waits for is usually among its latest. */
+/**
+ * Only a session's latest watches are described. A cache sets many watches, and the one that the session waits for is
+ * usually among the latest.
+ */
 const MAX_WATCH_COUNT = 3;
 const MAX_CHILD_COUNT = 3;
 
-/** One entry for each session. The one that the fault hit is first, since the others usually wait for it. */
+/**
+ * Returns one description for each open session. The session that the fault hit comes first, since the others usually
+ * wait for it.
+ */
 export async function describeWaits(log: RunLog, ensemble: Ensemble): Promise<string[]> {
   const isHit = ({ traced }: Session): boolean => traced === log.targetCall?.session;
   const sessions = [...log.sessions.values()]
@@ -60,7 +66,7 @@ class WaitDescriber {
     if (lastCall === null) return `${who} has made no call.`;
     const { method, subject, end } = lastCall;
     if (subject === null) return `${who} has no watch, and last called \`${labelOf(lastCall)}\`.`;
-    // A session that polls has no watch.
+    // A session without a watch may be polling, so describe the znode of its last call.
     const created = method === 'create' ? (end?.ok ? end.result : lastCall.lostReply?.path) : null;
     const znode = await this.#znode(created ?? subject, method === 'getChildren', session);
     return `${who} has no watch, and last called \`${method}\` for ${znode}.`;

@@ -11,7 +11,7 @@ export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
 export interface Watch {
   readonly kind: WatchKind;
   readonly path: string;
-  /** The call that first set it. Null if it was restored after a reconnection. */
+  /** The call that first set the watch. Null if the watch was restored after a reconnection. */
   readonly call: Call | null;
 }
 
@@ -22,7 +22,7 @@ function oneTimeKinds(type: WatcherEvent['type']): readonly WatchKind[] {
 
 export class Watches {
   readonly #watches = new Map<string, Watch>();
-  /** Includes the paths whose watches have fired since. */
+  /** Every path that has been watched on this connection, even if its watch has fired since. */
   readonly everWatched = new Set<string>();
 
   /** Oldest first. */

@@ -47,7 +47,7 @@ export function decodeRequest(type: number, body: JuteReader): DecodedRequest | 
     return decodeBody(type, method, body);
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
-    // The server decides what to do with a malformed request.
+    // A malformed request is still forwarded, so that the server decides how to handle it.
     return { method, subject: null };
   }
 }
@@ -70,7 +70,8 @@ function decodeBody(type: number, method: string, body: JuteReader): DecodedRequ
     case OpCode.exists:
     case OpCode.getData: {
       const subject = body.string();
-      // Curator reads the configuration in the background, which must not shift the count of `getData`.
+      // Curator reads the configuration in the background. Those reads get their own method name, so that they do not
+      // shift the count by which a fault finds its `getData`.
       const isConfig = type === OpCode.getData && subject === CONFIG_PATH;
       return {
         method: isConfig ? 'getConfig' : method,

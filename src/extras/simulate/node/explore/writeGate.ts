@@ -1,4 +1,7 @@
-/** Holds back the other sessions' writes while a client reconnects, so that the change it waits for comes afterwards. */
+/**
+ * Holds back the other sessions' writes while a disconnected client reconnects. The change that this client waits for
+ * then comes after its outage, which tests whether it has restored its watch.
+ */
 
 import { readRequestHeader } from '../../../../core/wire/connectRecords.ts';
 import { JuteReader } from '../../../../core/wire/jute.ts';
@@ -6,7 +9,10 @@ import { OpCode } from '../../../../core/wire/opCodes.ts';
 import type { RunLog, Session } from './runLog.ts';
 
 const MAX_HOLD_MS = 3_000;
-/** Time to restore watches after the handshake. A client that forgets them sends nothing to wait for. */
+/**
+ * The time that a client gets to restore its watches after the handshake. The gate cannot wait for that request
+ * instead, because a client that forgets its watches never sends it.
+ */
 const RESTORE_MS = 200;
 const CHANGES: ReadonlySet<number> = new Set([
   OpCode.create,
@@ -20,7 +26,7 @@ const CHANGES: ReadonlySet<number> = new Set([
 ]);
 
 export interface GatedRelay {
-  /** Another session is about to write. */
+  /** Called when another session is about to write. The relay may then disconnect its waiting client. */
   offerWaits(): void;
   flush(): void;
 }
@@ -34,7 +40,10 @@ export class WriteGate {
     this.#log = log;
   }
 
-  /** Whether the request may be sent now. If not, its relay is flushed later. */
+  /**
+   * Whether the request may be sent now. If not, the relay keeps the request, and the gate calls its `flush` on
+   * opening.
+   */
   admits(frame: Uint8Array, session: Session, from: GatedRelay): boolean {
     if (!CHANGES.has(readRequestHeader(new JuteReader(frame)).type)) return true;
     for (const relay of this.relays) if (relay !== from) relay.offerWaits();
@@ -43,7 +52,8 @@ export class WriteGate {
 
   holdFor(session: Session): void {
     this.#absent = session;
-    // Pings wait behind a held write, and a client gives up a third of its session timeout after a ping is due.
+    // Hold writes for at most a quarter of any session's timeout. A client's pings queue behind its held write, and
+    // it would give up a third of its timeout after a ping is due.
     const limitsMs = [...this.#log.sessions.values()].map(({ timeoutMs }) => timeoutMs / 4);
     this.#openAfter(Math.min(MAX_HOLD_MS, ...limitsMs));
   }
