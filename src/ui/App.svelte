@@ -16,7 +16,10 @@
   const { state }: Props = $props();
 
   const page = $derived(state.page);
-  /** A waiting tab must keep running too, or it would not notice that its room is back. */
+  /**
+   * Whether the browser must be kept from suspending this tab while it is hidden. That includes a waiting tab, which
+   * would otherwise not notice that its room is back.
+   */
   const mustKeepRunning = $derived(page.kind === 'room' || page.kind === 'waiting');
 
   $effect(() => (mustKeepRunning ? keepHiddenTabRunning() : undefined));

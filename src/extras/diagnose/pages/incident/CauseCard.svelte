@@ -16,7 +16,7 @@
     analysis: IncidentState;
     replay: IncidentReplay;
     cause: Cause;
-    /** The most likely cause is always expanded. */
+    /** True for the most likely cause, which is always expanded. */
     isFirst: boolean;
   }
 

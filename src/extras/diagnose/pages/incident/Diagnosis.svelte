@@ -1,4 +1,6 @@
-<!-- The result of analysing an incident: its causes, the warnings that none explains, and what to collect next time. -->
+<!--
+  The result of analysing an incident: its causes, the warnings that no cause explains, and what to collect next time.
+-->
 <script lang="ts">
   import type { Incident } from '../../incident.ts';
   import Notice from '../../../../ui/base/design/Notice.svelte';
@@ -18,7 +20,7 @@
 
   const { outcome, summary, causes, unexplained, collect } = $derived(incident.finding);
   const unreadCount = $derived(incident.files.filter(({ problem }) => problem !== null).length);
-  /** Servers that share a myid, or have a very large one, need different numbers in the replay. */
+  /** The servers that the replay shows under another number, because they share a `myid` or have a very large one. */
   const renumbered = $derived(
     incident.servers.filter(
       ({ server, myid, largeMyid }) =>
