@@ -155,8 +155,8 @@ class ServerReplay {
   }
 
   /**
-   * Adds a stop event for a removed server. Such a server logs nothing when it is stopped, and no
-   * restart reveals the stop. However, its leader logs the lost connection.
+   * Adds a stop event for a removed server. Its log may show no stop, and it has no restart from which `#start`
+   * could infer one. However, its leader logs the lost connection.
    */
   endIfRemoved(moments: readonly Moment[]): void {
     const { members } = this.#ensemble;
@@ -222,7 +222,11 @@ class ServerReplay {
     });
   }
 
-  /** A server logs nothing when it is stopped or killed, so only its next start shows that it was down. */
+  /**
+   * Handles a start, and infers the stop before it if the log has earlier lines. A killed server logs no stop, and
+   * neither does an Apache server that is shut down. Tabkeeper logs a requested stop, but that line (`shutDown`) gives no
+   * replay event. The stop is dated to when another server first lost this one, or else to the log's previous line.
+   */
   #start(atMs: number, place: LogLineLocation): void {
     if (this.#lastMs !== null) {
       const reason = 'its log has no further lines until the restart';
