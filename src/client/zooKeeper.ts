@@ -509,8 +509,7 @@ export class ZooKeeper {
 
   /** In Node, a listener's error ends the process, unless it only says that the client was closed. */
   #noteClose<Thrown>(error: Thrown): Thrown {
-    const isEnd =
-      hasCode(error, ErrorCode.SessionExpired) || hasCode(error, ErrorCode.ConnectionLoss);
+    const isEnd = hasCode(error, ErrorCode.SessionExpired, ErrorCode.ConnectionLoss);
     if (isEnd && this.#cnxn.closedReason !== null) setCloseCause(error, 'clientClosed');
     return error;
   }

@@ -2,11 +2,11 @@
 
 import type { GetDataResponse } from '../../core/wire/clientResponses.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { AddWatchMode } from '../../core/wire/watchTypes.ts';
 import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
 import { childPath } from './parents.ts';
-import { type AbortOptions, nullOn, readSignal, retry } from './retry.ts';
+import { type AbortOptions, readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 import { Wakeup } from './waiting.ts';
 

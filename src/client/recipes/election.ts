@@ -1,10 +1,10 @@
 /** A leader election that can be shared with Curator's `LeaderLatch`. */
 
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, type ZnodeOptions } from './parents.ts';
 import { type Lease, leave, listContenders, type Queue, takeTurn } from './queue.ts';
-import { type AbortOptions, fieldOf, isInterruption, nullOn, readSignal, retry } from './retry.ts';
+import { type AbortOptions, fieldOf, isInterruption, readSignal, retry } from './retry.ts';
 import { type Connect, giveUp, keepSession } from './session.ts';
 
 /** The options of {@link runForLeader}. */

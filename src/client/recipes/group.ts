@@ -1,9 +1,9 @@
 /** Group membership: one ephemeral znode per member, which is created again whenever it disappears. */
 
 import { CreateMode } from '../../core/wire/createModes.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { childPath, createWithParents, type ZnodeOptions } from './parents.ts';
-import { nullOn, readSignal, retry } from './retry.ts';
+import { readSignal, retry } from './retry.ts';
 import { type Connect, keepSession } from './session.ts';
 import { waitForDeletion } from './waiting.ts';
 

@@ -2,10 +2,9 @@
 
 import { CreateMode } from '../../core/wire/createModes.ts';
 import { type ACL, OPEN_ACL_UNSAFE } from '../../core/wire/dataRecords.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, nullOn } from '../../core/wire/errorCodes.ts';
 import type { NodeContent } from '../arguments.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
-import { hasCode, nullOn } from './retry.ts';
 
 /** What a recipe stores in the znode that it creates. */
 export interface ZnodeOptions {

@@ -4,10 +4,10 @@
  */
 
 import { CreateMode } from '../../core/wire/createModes.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
 import { childPath, createWithParents, type ZnodeOptions } from './parents.ts';
-import { abortable, type AbortOptions, isInterruption, nullOn, retry } from './retry.ts';
+import { abortable, type AbortOptions, isInterruption, retry } from './retry.ts';
 import { onDisconnect, waitForDeletion, waitWhileConnected } from './waiting.ts';
 
 /** What the holder of a lock, or a leader, is given. */

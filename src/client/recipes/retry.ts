@@ -1,6 +1,6 @@
 /** Repeats an operation that a lost connection interrupted, and classifies errors for the other recipes. */
 
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { describeMissingAcl, describeUnknownOption } from '../optionChecks.ts';
 
 /** The options of a recipe that can be cancelled. */
@@ -63,10 +63,6 @@ export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefine
   });
 }
 
-/** Compares codes rather than classes, because the client may come from another bundle or frame. */
-export const hasCode = (error: unknown, ...codes: readonly number[]): boolean =>
-  codes.some((code) => code === fieldOf(error, 'code'));
-
 /** Whether the connection failed. A reply that is too large also closes it, but would do so again on every retry. */
 export const isInterruption = (error: unknown): boolean =>
   hasCode(error, ErrorCode.ConnectionLoss, ErrorCode.SessionMoved) &&
@@ -74,11 +70,3 @@ export const isInterruption = (error: unknown): boolean =>
 
 /** Reads a field of a thrown value, which need not be an object. */
 export const fieldOf = (error: unknown, name: string): unknown => Reflect.get(Object(error), name);
-
-/** For `promise.catch()`: turns the errors with these codes into null, and rethrows the others. */
-export const nullOn =
-  (...codes: readonly number[]) =>
-  (error: unknown): null => {
-    if (hasCode(error, ...codes)) return null;
-    throw error;
-  };

@@ -1,9 +1,9 @@
 /** Compare-and-set updates that are applied at most once, and that say so when their outcome is unknown. */
 
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import type { NodeContent } from '../arguments.ts';
 import type { ZooKeeper } from '../zooKeeper.ts';
-import { type AbortOptions, hasCode, readSignal, retry } from './retry.ts';
+import { type AbortOptions, readSignal, retry } from './retry.ts';
 
 /** A write was interrupted, and may or may not have been applied. Repeating it could apply it twice. */
 export class UnknownOutcomeError extends Error {

@@ -1,8 +1,8 @@
 /** Waits for watches. A watcher is not called when its session expires, so every wait also follows the client's state. */
 
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import type { Watcher, ZooKeeper } from '../zooKeeper.ts';
-import { abortable, type AbortOptions, nullOn, readSignal, retry } from './retry.ts';
+import { abortable, type AbortOptions, readSignal, retry } from './retry.ts';
 
 /** Wakes a loop. A notification that arrives while the loop is busy is kept for its next `wait`. */
 export class Wakeup {

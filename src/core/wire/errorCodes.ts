@@ -58,9 +58,20 @@ export class KeeperError extends Error {
   }
 }
 
-/** Whether `error` is a `KeeperError` with this code. */
-export const hasCode = (error: unknown, code: number): error is KeeperError =>
-  error instanceof KeeperError && error.code === code;
+/**
+ * Whether `error` is a `KeeperError` with one of these codes. Compares the code rather than the
+ * class, because a recipe's client may come from another bundle or frame.
+ */
+export const hasCode = (error: unknown, ...codes: readonly number[]): error is KeeperError =>
+  codes.some((code) => code === Reflect.get(Object(error), 'code'));
+
+/** For `promise.catch()`: turns the errors with these codes into null, and rethrows the others. */
+export const nullOn =
+  (...codes: readonly number[]) =>
+  (error: unknown): null => {
+    if (hasCode(error, ...codes)) return null;
+    throw error;
+  };
 
 /**
  * Creates the error that a server throws to reject a request. The client receives only the code. No

@@ -56,7 +56,7 @@ export function tryLock(file: string): number | null {
     if (isOwnerRunning(found) ?? ageMsOf(found) <= STALE_AFTER_MS) return null;
     removeStaleLock(file, found);
   }
-  const descriptor = nullOn(['EEXIST'], () => openSync(file, 'wx'));
+  const descriptor = nullOnErrno(['EEXIST'], () => openSync(file, 'wx'));
   if (descriptor === null) return null;
   try {
     writeOwner(descriptor);
@@ -78,7 +78,7 @@ function writeOwner(descriptor: number): void {
     inode: String(fstatSync(descriptor, { bigint: true }).ino),
   };
   const text = JSON.stringify(owner);
-  const writtenBytes = nullOn(['ENOSPC', 'EDQUOT'], () => writeSync(descriptor, text, 0));
+  const writtenBytes = nullOnErrno(['ENOSPC', 'EDQUOT'], () => writeSync(descriptor, text, 0));
   if (writtenBytes !== Buffer.byteLength(text)) ftruncateSync(descriptor, 0);
 }
 
@@ -95,7 +95,7 @@ export function touchLock(descriptor: number, failed: (error: Error) => void): v
 export function unlock(file: string, descriptor: number): void {
   try {
     // A file that cannot be removed is stale once it is closed.
-    nullOn(['EROFS', 'EACCES', 'EPERM', 'EIO'], () => {
+    nullOnErrno(['EROFS', 'EACCES', 'EPERM', 'EIO'], () => {
       if (isOpenAs(file, descriptor)) rmSync(file, { force: true });
     });
   } finally {
@@ -105,9 +105,9 @@ export function unlock(file: string, descriptor: number): void {
 
 /** Opens nothing, so that a server that has run out of descriptors keeps its lock. */
 export function isOpenAs(file: string, descriptor: number): boolean {
-  const stats = nullOn(['ENOENT', 'ENOTDIR'], () => statSync(file, { bigint: true }));
+  const stats = nullOnErrno(['ENOENT', 'ENOTDIR'], () => statSync(file, { bigint: true }));
   // NFS reports a file that another machine has deleted as stale.
-  const open = nullOn(['ESTALE', 'ENOENT'], () => fstatSync(descriptor, { bigint: true }));
+  const open = nullOnErrno(['ESTALE', 'ENOENT'], () => fstatSync(descriptor, { bigint: true }));
   return stats !== null && open !== null && isSameFile(stats, open);
 }
 
@@ -124,7 +124,7 @@ export function removeStaleLock(file: string, stale: FoundLock): void {
 }
 
 export function readLock(file: string): FoundLock | null {
-  const descriptor = nullOn(['ENOENT', 'ENOTDIR'], () => openSync(file, 'r'));
+  const descriptor = nullOnErrno(['ENOENT', 'ENOTDIR'], () => openSync(file, 'r'));
   if (descriptor === null) return null;
   try {
     const text = readFileSync(descriptor, 'utf8');
@@ -150,10 +150,10 @@ export function isOwnerRunning({ owner, stats }: FoundLock): boolean | null {
   if (!isAlive(pid)) return false;
   if (typeof descriptor !== 'number') return pid === process.pid ? false : null;
   if (pid === process.pid) {
-    const open = nullOn(['EBADF'], () => fstatSync(descriptor, { bigint: true }));
+    const open = nullOnErrno(['EBADF'], () => fstatSync(descriptor, { bigint: true }));
     return open !== null && isSameFile(open, stats);
   }
-  const isOpen = nullOn(NO_PROC_ACCESS, () => {
+  const isOpen = nullOnErrno(NO_PROC_ACCESS, () => {
     // /proc may belong to another pid namespace, or hide other users' processes.
     const isVisible = readlinkSync('/proc/self') === `${process.pid}` && existsSync(`/proc/${pid}`);
     if (!isVisible) return null;
@@ -184,7 +184,7 @@ const NO_PROC_ACCESS = ['ENOENT', 'EACCES', 'EPERM', 'ESRCH', 'ERR_ACCESS_DENIED
 
 /** Null except on Linux. */
 const pidNamespace = (): string | null =>
-  nullOn(NO_PROC_ACCESS, () => {
+  nullOnErrno(NO_PROC_ACCESS, () => {
     const bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     return `${bootId} ${readlinkSync('/proc/self/ns/pid')}`;
   });
@@ -200,7 +200,7 @@ function isOwner(value: unknown): value is Owner {
 }
 
 /** Returns null if `work` fails with one of these system errors. */
-function nullOn<T>(codes: readonly unknown[], work: () => T): T | null {
+function nullOnErrno<T>(codes: readonly unknown[], work: () => T): T | null {
   try {
     return work();
   } catch (error) {

@@ -12,7 +12,7 @@ import type { RoomSecret } from '../membership/invites/roomLink.ts';
 import { newId } from '../membership/signalling/signalling.ts';
 import { votingSecret } from '../membership/invites/votingRight.ts';
 import { generateDigest } from '../../core/tree/passwordDigest.ts';
-import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { NodeFollower } from './nodeFollower.ts';
 import { AUDIENCE_PATH, COUNTER_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
 import { deleteEndedAnswers, deletePolls, type Leftover } from './deletePolls.ts';
@@ -122,8 +122,7 @@ export class Asker {
     await Promise.all([this.loaded, this.open()]);
     if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
     await this.#publish(this.#createQuestion(draft)).catch((error: unknown) => {
-      if (!hasCode(error, ErrorCode.BadVersion) && !hasCode(error, ErrorCode.NodeExists))
-        throw error;
+      if (!hasCode(error, ErrorCode.BadVersion, ErrorCode.NodeExists)) throw error;
       throw new PollConflictError('Another tab has changed the poll.', { cause: error });
     });
   }
@@ -161,7 +160,7 @@ export class Asker {
   /** Removes the question from every page, unless another question has replaced it. */
   async clear(): Promise<void> {
     if (this.question === null) return;
-    await ignoreError(ErrorCode.BadVersion, this.#zk.setData(QUESTION_PATH, '', this.#version));
+    await this.#zk.setData(QUESTION_PATH, '', this.#version).catch(nullOn(ErrorCode.BadVersion));
   }
 
   /**
@@ -277,15 +276,7 @@ export class Asker {
   async #ensure(path: string, text: string): Promise<void> {
     // A refused create would take a zxid, and appear in every log.
     if ((await this.#zk.exists(path)) !== null) return;
-    await ignoreError(ErrorCode.NodeExists, this.#zk.create(path, text));
-  }
-}
-
-/** Ignores an error with this code, which means that another page made the change first. */
-async function ignoreError(code: number, promise: Promise<unknown>): Promise<void> {
-  try {
-    await promise;
-  } catch (error) {
-    if (!hasCode(error, code)) throw error;
+    // Another page may have created it in the meantime.
+    await this.#zk.create(path, text).catch(nullOn(ErrorCode.NodeExists));
   }
 }

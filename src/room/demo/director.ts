@@ -1,10 +1,10 @@
 /** Starts, follows, steers and removes the demo. Every page has one, with a session that can move between servers. */
 
 import { watchTree } from '../../client/recipes/cache.ts';
-import { hasCode, nullOn, retry } from '../../client/recipes/retry.ts';
+import { retry } from '../../client/recipes/retry.ts';
 import { Op, type ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock, Timer } from '../../core/ports/clock.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { NO_JOBS } from './jobs.ts';
 import {
   COLOUR,

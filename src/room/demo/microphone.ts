@@ -4,11 +4,11 @@
  */
 
 import { join, leave, listContenders, type Queue } from '../../client/recipes/queue.ts';
-import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { retry } from '../../client/recipes/retry.ts';
 import { Wakeup } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { MICROPHONE } from '../../events/recording/index.ts';
 
 /** How long a phone keeps the microphone if others are waiting. */

@@ -1,11 +1,11 @@
 /** Gives a worker or a phone one demo session after another, until the demo stops. */
 
-import { hasCode, retry } from '../../client/recipes/retry.ts';
+import { retry } from '../../client/recipes/retry.ts';
 import { type Session, ZooKeeper } from '../../client/zooKeeper.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import type { Address } from '../../core/ports/network.ts';
 import type { World } from '../../core/ports/world.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { COLOUR, DEMO_PATH } from '../../events/recording/index.ts';
 
 export const SESSION_TIMEOUT_MS = 10_000;

@@ -1,11 +1,11 @@
 /** A worker of the demo. Paths are relative to /demo. */
 
 import { withLock } from '../../client/recipes/lock.ts';
-import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { retry } from '../../client/recipes/retry.ts';
 import { waitForDeletion } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { addJob, readJobs } from './jobs.ts';
 import { COLOUR, JOBS, LOCK, WORKERS } from '../../events/recording/index.ts';
 import { decodeText } from './layout.ts';

@@ -1,11 +1,11 @@
 /** Runs the worker beside one voter: paces it, publishes its state for the pages, and audits its jobs. */
 
-import { nullOn, retry } from '../../client/recipes/retry.ts';
+import { retry } from '../../client/recipes/retry.ts';
 import { Wakeup } from '../../client/recipes/waiting.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Stat } from '../../core/wire/dataRecords.ts';
-import { ErrorCode } from '../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../core/wire/errorCodes.ts';
 import { type Acknowledgement, findJobProblem, identifyCounter } from './jobs.ts';
 import { JOBS, LOCK, PROBLEM, WORKERS } from '../../events/recording/index.ts';
 import { Participant } from './participant.ts';

@@ -2,7 +2,7 @@
 
 import type { CachedTree } from '../../../src/client/recipes/recipes.ts';
 import type { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import { hasCode } from '../../../src/core/wire/errorCodes.ts';
+import { hasCode, nullOn } from '../../../src/core/wire/errorCodes.ts';
 import { electionProgram } from './electionProgram.ts';
 import { lockProgram } from './lockProgram.ts';
 import { clientsThatStay, type RecipeProgram, textOf } from './support.ts';
@@ -21,9 +21,7 @@ const retryProgram: RecipeProgram = async (context, { retry, waitForDeletion }) 
     if (!isDeleting) await retry(() => zk.setData('/barrier', 'changed'));
     await sleep(random(0, 100));
     isDeleting = true;
-    await retry(() => zk.delete('/barrier')).catch((error) => {
-      if (!hasCode(error, ErrorCode.NoNode)) throw error;
-    });
+    await retry(() => zk.delete('/barrier')).catch(nullOn(ErrorCode.NoNode));
   });
 };
 

@@ -4,7 +4,6 @@ import type { WatchedEvent, ZooKeeper } from '../../../client/zooKeeper.ts';
 import { findForbiddenCharIndex } from '../../../core/tree/paths.ts';
 import type { ReconfigRequest } from '../../../core/wire/clientRequests.ts';
 import type { ACL } from '../../../core/wire/dataRecords.ts';
-import { hasCode } from '../../../core/wire/errorCodes.ts';
 import type { Refusal } from '../../../room/membership/seats/voterChange.ts';
 import { parseAcl } from '../../base/util/acl.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
@@ -126,14 +125,4 @@ export function aclOf(list: string, printStderr: (line: string) => void): readon
     if (entry === null) printStderr(`${text} does not have the form scheme:id:perm`);
     return entry === null ? [] : [entry];
   });
-}
-
-/** Resolves with null if `request` fails with this error code. */
-export async function nullOn<T>(code: number, request: Promise<T>): Promise<T | null> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCode(error, code)) return null;
-    throw error;
-  }
 }

@@ -3,7 +3,7 @@
 import { assert } from '../../../core/base/assert.ts';
 import { CreateMode } from '../../../core/wire/createModes.ts';
 import { OPEN_ACL_UNSAFE } from '../../../core/wire/dataRecords.ts';
-import { ErrorCode, hasCode } from '../../../core/wire/errorCodes.ts';
+import { ErrorCode, hasCode, nullOn } from '../../../core/wire/errorCodes.ts';
 import { keeperError } from '../../../core/wire/errorMeanings.ts';
 import { AddWatchMode, WatcherType } from '../../../core/wire/watchTypes.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
@@ -16,7 +16,6 @@ import {
   command,
   type CommandContext,
   javaNumber,
-  nullOn,
   pathOf,
   versionOf,
 } from './command.ts';
@@ -56,7 +55,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       async ({ client }, { rest: [scheme = '', auth = null] }) => {
         // After a failed authentication the server closes the connection, which the console
         // reports.
-        await nullOn(ErrorCode.AuthFailed, client.addAuth(scheme, auth));
+        await client.addAuth(scheme, auth).catch(nullOn(ErrorCode.AuthFailed));
       },
     ),
   ],

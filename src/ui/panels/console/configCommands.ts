@@ -1,9 +1,9 @@
 /** The console's commands about the ensemble's configuration: `config` and `reconfig`. */
 
 import type { ReconfigRequest } from '../../../core/wire/clientRequests.ts';
-import { ErrorCode, KeeperError } from '../../../core/wire/errorCodes.ts';
+import { ErrorCode, KeeperError, nullOn } from '../../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../../core/wire/utf8.ts';
-import { type CommandContext, command, nullOn } from './command.ts';
+import { type CommandContext, command } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 import { reconfigErrorText, statLines } from './printing.ts';
 
@@ -97,7 +97,7 @@ async function sendReconfig(
     client.sync('/').then(() => client.getConfig());
   // A server that gets a new role or leader disconnects its clients for a moment.
   for (let count = 0; count < MAX_READ_RETRY_COUNT; count++) {
-    const reply = await nullOn(ErrorCode.ConnectionLoss, read());
+    const reply = await read().catch(nullOn(ErrorCode.ConnectionLoss));
     if (reply !== null) return reply;
   }
   throw new CommandError(

@@ -12,11 +12,11 @@ import {
   type StatsTrack,
   statValue,
 } from '../../../core/tree/statsTrack.ts';
-import { ErrorCode } from '../../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../../core/wire/errorCodes.ts';
 import { decodeUtf8 } from '../../../core/wire/utf8.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
 import { listSubtree } from '../data/subtree/subtree.ts';
-import { validatePath, type CommandContext, command, javaNumber, nullOn } from './command.ts';
+import { validatePath, type CommandContext, command, javaNumber } from './command.ts';
 import { type Arguments, CommandError } from './commandLine.ts';
 
 /** The field in a quota's text for each option letter. */
@@ -126,7 +126,7 @@ async function checkNoneAbove(client: ZooKeeper, path: string): Promise<void> {
 /** Creates the parents of the quota's two znodes. */
 async function createParents(client: ZooKeeper, path: string): Promise<void> {
   for (const parent of [...ancestorsOf(path), path]) {
-    await nullOn(ErrorCode.NodeExists, client.create(`${QUOTA_ZOOKEEPER}${parent}`));
+    await client.create(`${QUOTA_ZOOKEEPER}${parent}`).catch(nullOn(ErrorCode.NodeExists));
   }
 }
 
@@ -185,7 +185,7 @@ async function removeQuota(client: ZooKeeper, path: string): Promise<void> {
 
 /** Null if the znode does not exist. */
 async function storedTrack(client: ZooKeeper, path: string): Promise<StatsTrack | null> {
-  const found = await nullOn(ErrorCode.NoNode, client.getData(path));
+  const found = await client.getData(path).catch(nullOn(ErrorCode.NoNode));
   return found === null ? null : parseStatsTrack(found.data);
 }
 

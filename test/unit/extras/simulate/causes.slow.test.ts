@@ -1,8 +1,8 @@
 /** An account names the cause: the lagging server, the blocking znode, or the session. */
 
 import { expect, test } from 'vitest';
+import { nullOn } from '../../../../src/core/wire/errorCodes.ts';
 import { retry } from '../../../../src/client/recipes/recipes.ts';
-import { nullOn } from '../../../../src/client/recipes/retry.ts';
 import type { Program } from '../../../../src/extras/simulate/program.ts';
 import type { Failure } from '../../../../src/extras/simulate/results.ts';
 import { sampleSize } from '../../seed.ts';

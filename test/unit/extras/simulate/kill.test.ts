@@ -2,9 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { joinGroup, retry } from '../../../../src/client/recipes/recipes.ts';
-import { nullOn } from '../../../../src/client/recipes/retry.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
-import { ErrorCode } from '../../../../src/core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../../../src/core/wire/errorCodes.ts';
 import type { ClientContext, Program } from '../../../../src/extras/simulate/program.ts';
 import { failureOf, passOf } from './helpers.ts';
 

@@ -3,7 +3,7 @@
 import type { CreateOptions, ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { describeInvalidPath } from '../../../../core/tree/paths.ts';
 import { CreateMode, isSequential } from '../../../../core/wire/createModes.ts';
-import { ErrorCode, hasCode } from '../../../../core/wire/errorCodes.ts';
+import { ErrorCode, nullOn } from '../../../../core/wire/errorCodes.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
 import { describeError, isConnectionLoss, isNoAuth } from '../../../views/znodes/problemText.ts';
@@ -48,9 +48,7 @@ export class Creation {
     let isSent = false;
     try {
       for (const parent of await findMissingParents(client, path, this.#isSequential)) {
-        await client.create(parent).catch((error: unknown) => {
-          if (!hasCode(error, ErrorCode.NodeExists)) throw error;
-        });
+        await client.create(parent).catch(nullOn(ErrorCode.NodeExists));
       }
       seenZxid = client.lastZxid;
       isSent = true;

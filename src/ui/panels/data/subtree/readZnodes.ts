@@ -1,12 +1,13 @@
 /** Reads the present state of some paths, or of a whole subtree. */
 
+import { ErrorCode, nullOn } from '../../../../core/wire/errorCodes.ts';
 import type { ZooKeeper } from '../../../../client/zooKeeper.ts';
 import { parentPath } from '../../../../core/tree/paths.ts';
 import type { ACL } from '../../../../core/wire/dataRecords.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { eachOf, type LongWork, withoutProgress } from '../../../base/scheduling/longWork.ts';
 import { isNoAuth } from '../../../views/znodes/problemText.ts';
-import { listNextLevel, nullIfMissing } from './subtree.ts';
+import { listNextLevel } from './subtree.ts';
 
 /**
  * An existing znode. `value` or `access` is null if the ACL hides it from this tab. Each version
@@ -56,7 +57,9 @@ export async function readZnodes(
   for (const path of paths) (levels[path === '/' ? 0 : path.split('/').length] ??= []).push(path);
   for (const level of Object.values(levels)) {
     await eachOf(level.filter(mayExist), withoutProgress(work), async (path) => {
-      const found = await nullIfMissing(readZnode(client, path, known.get(path)?.value ?? null));
+      const found = await readZnode(client, path, known.get(path)?.value ?? null).catch(
+        nullOn(ErrorCode.NoNode),
+      );
       if (found !== null) znodes.set(path, found);
     });
   }
@@ -103,7 +106,9 @@ export async function readTree(
     const progress = (): void => work.progress(znodes.size);
     const wanted = level.filter((path) => !skipped.has(path));
     await eachOf(wanted, { ...work, progress }, async (path) => {
-      const replies = await nullIfMissing(Promise.all([client.getData(path), client.getACL(path)]));
+      const replies = await Promise.all([client.getData(path), client.getACL(path)]).catch(
+        nullOn(ErrorCode.NoNode),
+      );
       if (replies === null) return;
       const [value, access] = replies;
       znodes.set(path, { value, access: accessOf(access) });
