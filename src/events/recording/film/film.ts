@@ -12,10 +12,7 @@ import { type SessionId, sessionIdToString, type Sid, sid } from '../../../core/
 import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 import { type ClientNames, type NamedRecord, nameRecord } from './clientNames.ts';
 
-/**
- * The format of a film without named clients. Such films are still written in this format, so that older versions can
- * play them.
- */
+/** Only read. Earlier versions wrote it for a film without named clients. */
 const FIRST_FORMAT = 1;
 /** Adds `clients` to the header: the name of each named session, by its id in hex. */
 const NAMED_FORMAT = 2;
@@ -45,11 +42,7 @@ export function formatFilmHeader({ clientNames, ...head }: FilmHeader): string {
   const clients = [...(clientNames ?? [])].map(
     ([id, name]) => [sessionIdToString(id), name] as const,
   );
-  return JSON.stringify(
-    clients.length === 0
-      ? { film: FIRST_FORMAT, ...head }
-      : { film: NAMED_FORMAT, ...head, clients: Object.fromEntries(clients) },
-  );
+  return JSON.stringify({ film: NAMED_FORMAT, ...head, clients: Object.fromEntries(clients) });
 }
 
 /** Serializes a record as one line. Returns null if the event is too large for the format. */

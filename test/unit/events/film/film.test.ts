@@ -62,12 +62,17 @@ describe('a film with named clients', () => {
     expect(namesIn(lines)).toEqual(['"a" <b>', undefined]);
   });
 
-  test('is written as before if there are none, and that format opens', () => {
-    const lines = [...recorder.lines({ ...head, clientNames: new Map() })];
-    expect(lines[0]).toBe(
-      '{"film":1,"title":"keeps the lock","voterCount":3,"self":2,"missedCount":0}',
-    );
+  test('has format 2 even if there are none', () => {
+    const lines = [...recorder.lines(head)];
+    expect(lines[0]).toMatch(/^\{"film":2,/);
     expect(namesIn(lines)).toEqual([undefined, undefined]);
+  });
+
+  test('opens in format 1, which has none', () => {
+    const [, ...events] = recorder.lines(head);
+    const header = '{"film":1,"title":"keeps the lock","voterCount":3,"self":2,"missedCount":0}';
+    expect(readFilm([header, ...events].join('\n'))).toMatchObject(head);
+    expect(namesIn([header, ...events])).toEqual([undefined, undefined]);
   });
 
   test('skips names that it cannot read', () => {
