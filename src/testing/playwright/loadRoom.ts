@@ -2,7 +2,7 @@
 
 import type { Page, Response } from '@playwright/test';
 import { errorMessage } from '../../core/base/errors.ts';
-import { evaluate } from './evaluate.ts';
+import { evaluate } from './adapter.ts';
 import { explainTimeout } from './pageText.ts';
 import { within } from './within.ts';
 

@@ -2,7 +2,7 @@
 
 import type { BrowserContext } from '@playwright/test';
 import { voterSids } from '../../room/membership/seats/seats.ts';
-import { keepRealTime } from './realTime.ts';
+import { keepRealTime } from './adapter.ts';
 import type { RoomTabs } from './roomTabs.ts';
 import type { TabEnsembleOptions } from './tabOptions.ts';
 import { status } from './tabs.ts';

@@ -2,7 +2,7 @@
 
 import type { Frame, Page } from '@playwright/test';
 import { withStackOf } from '../shared/waits.ts';
-import { evaluate } from './evaluate.ts';
+import { evaluate } from './adapter.ts';
 import { within } from './within.ts';
 
 const READ_TIMEOUT_MS = 1_000;

@@ -4,6 +4,7 @@
  */
 
 import type { Browser, BrowserContextOptions, BrowserType } from '@playwright/test';
+import { completeNewContexts, interceptLaunches } from './adapter.ts';
 
 /** Chromium's rule that sends loopback requests to the proxy. */
 const PROXY_LOOPBACK = '<-loopback>';
@@ -57,36 +58,20 @@ export class ProxyBypass {
 
   /** Completes the options of the browser's new contexts. Returns a function that undoes it. */
   applyTo(browser: Browser, launchProxy: Proxy): () => void {
-    // The private one creates the context that VS Code's "Show browser" reuses.
-    const originals = ['newContext', '_newContextForReuse'].flatMap((name) => {
-      const create: unknown = Reflect.get(browser, name);
-      if (typeof create !== 'function') return [];
-      Reflect.set(browser, name, (options = {}) =>
-        create.call(browser, this.complete(options, launchProxy)),
-      );
-      return [[name, create]];
-    });
-    return () => void Object.assign(browser, Object.fromEntries(originals));
+    return completeNewContexts(browser, (options) => this.complete(options, launchProxy));
   }
 
   /** Does the same for every browser that is launched. `defaultProxy` is that of `launchOptions`. */
   applyToLaunches(type: BrowserType, defaultProxy: Proxy): () => void {
-    const { launch, launchPersistentContext } = type;
-    type.launch = async (options) => {
-      const browser = await launch.call(type, options);
-      this.applyTo(browser, { proxy: defaultProxy, ...options }.proxy);
-      return browser;
-    };
-    type.launchPersistentContext = (folder, options = {}) =>
-      launchPersistentContext.call(
-        type,
-        folder,
+    return interceptLaunches(type, {
+      launched: (browser, options) =>
+        void this.applyTo(browser, { proxy: defaultProxy, ...options }.proxy),
+      completePersistent: (options) =>
         this.complete(
           options,
           'proxy' in options ? undefined : defaultProxy,
           type.name() === 'chromium',
         ),
-      );
-    return () => void Object.assign(type, { launch, launchPersistentContext });
+    });
   }
 }

@@ -1,6 +1,6 @@
 /** Brings a shared room back to the state in which a test expects it. See `TabEnsemble.reset`. */
 
-import { evaluate } from './evaluate.ts';
+import { evaluate } from './adapter.ts';
 import { isFrozen, thaw } from './frozenTab.ts';
 import type { RoomTabs } from './roomTabs.ts';
 import type { TabEnsembleOptions } from './tabOptions.ts';

@@ -1,6 +1,6 @@
 /** Sends a test's faults and settings to its room, through one of the tabs, once the room is ready for them. */
 
-import { evaluate } from './evaluate.ts';
+import { evaluate } from './adapter.ts';
 import { assessReadiness, expectsLeader, type Needs, readNeeds } from './readiness.ts';
 import { agreesOnVoters, findQuorum, type RoomState } from './roomState.ts';
 import type { RoomTabs } from './roomTabs.ts';

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { firefox } from '@playwright/test';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveCommand } from '../../../../scripts/setup/programs.mjs';
-import { completeConnection, completeLaunches } from '../../../../src/testing/playwright/launch.ts';
+import { completeConnection } from '../../../../src/testing/playwright/adapter.ts';
+import { completeLaunches } from '../../../../src/testing/playwright/launch.ts';
 
 const FIXTURES = new URL('../../../../src/testing/playwright/fixtures.ts', import.meta.url);
 
