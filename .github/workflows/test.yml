@@ -38,7 +38,7 @@ jobs:
         include:
           - {
               name: checks,
-              suites: 'svelte,format,tsc,imports,unused,compat,compat-css,size,sim-rooms,unit-slow',
+              suites: 'svelte,format,imports,unused,compat,compat-css,size,sim-rooms,unit-slow',
             }
           - { name: durability, suites: 'durability,network' }
           - { name: rooms-1, suites: 'rooms --shard=1/3' }

@@ -58,9 +58,9 @@ const TABLE = {
   ),
   // svelte-check stays at 4.7. For TypeScript 7, 4.8 needs another package, and rewrites Svelte's installed types.
   types: check(
-    'the types of TypeScript and Svelte files',
+    'the types of the code for browsers, with Svelte files, against their older library',
     QUICK,
-    'svelte-check --tsgo --tsconfig tsconfig.json --fail-on-warnings',
+    'svelte-check --tsgo --tsconfig tsconfig.browser.json --fail-on-warnings',
   ),
   core: check(
     'that the core uses no DOM or Node API',
@@ -81,7 +81,7 @@ const TABLE = {
   format: check('the formatting', GATE, 'oxfmt --check'),
   tsc: check(
     'the types as npx tsc and editors see them, without those of Svelte files',
-    GATE,
+    QUICK,
     'node node_modules/@typescript/native/bin/tsc --noEmit',
   ),
   imports: check(

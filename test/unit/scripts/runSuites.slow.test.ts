@@ -113,15 +113,16 @@ test('npm test ends with the count, time and purpose of each suite', () => {
     SUITES.find((suite) => suite.name === name)?.purpose,
   ];
   const time = expect.stringMatching(/^\d+\.\d s$/);
-  const lines = stdout.trimEnd().split('\n').slice(-7);
+  const lines = stdout.trimEnd().split('\n').slice(-8);
   expect(lines.map((line) => line.split(/ {2,}/))).toEqual([
     row('unit-fast', '10 passed', time),
     row('journey', 'not run'),
     row('lint', '1 of 1 FAILED', time),
     row('types', '1 passed', time),
     row('core', '1 passed', time),
+    row('tsc', '1 passed', time),
     [''],
-    ['12 passed, 2 failed'],
+    ['13 passed, 2 failed'],
   ]);
 });
 
