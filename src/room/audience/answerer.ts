@@ -56,9 +56,12 @@ export class Answerer {
   #question: PollQuestion | null = null;
   #questionZxid = 0n;
   #questionVersion = -1;
-  /** Why the leader has not taken `given`. */
+  /** Why the leader has rejected the answer in `given`, or null if it has not. */
   #refusal: 'full' | 'refused' | null = null;
-  /** When the demo last moved on to another suggestion. */
+  /**
+   * The zxid at which the demo last moved to its next step. A finished poll that is older than this
+   * is hidden.
+   */
   #stepZxid = 0n;
 
   /**
@@ -96,8 +99,8 @@ export class Answerer {
   }
 
   /**
-   * Null until a question is asked, and after it is cleared. Also null once the question has an
-   * outcome and the demo has moved on to the next suggestion.
+   * Null until a question is asked, and after it is cleared. Also null once the poll has finished
+   * and the demo has moved to its next step.
    */
   get question(): PollQuestion | null {
     return this.#question?.outcome && this.#questionZxid < this.#stepZxid ? null : this.#question;
@@ -201,7 +204,10 @@ export class Answerer {
     return new TextDecoder().decode(data ?? new Uint8Array());
   }
 
-  /** Whether the leader would refuse another answer with its receipt. */
+  /**
+   * Whether the poll has no room for another answer. Each answer takes two znodes: the answer
+   * itself and its receipt.
+   */
   async #isFull(question: PollQuestion): Promise<boolean> {
     const parent = await this.#zk.exists(answersPath(question));
     return (parent?.numChildren ?? 0) + 2 > MAX_CHILD_COUNT;

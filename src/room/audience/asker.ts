@@ -31,8 +31,8 @@ export type QuestionDraft = Pick<PollQuestion, 'text' | 'options' | 'leaderAfter
 export class PollConflictError extends Error {}
 
 /**
- * The leader's page settles a question first. The other pages wait for this delay, staggered by
- * sid, and settle the question only if it is still open.
+ * The leader's page gets the first chance to close a poll. The other pages wait for this delay,
+ * staggered by sid, and close the poll only if it is still open.
  */
 const FALLBACK_DELAY_MS = 2_000;
 const FALLBACK_STEP_MS = 250;
@@ -54,16 +54,25 @@ export class Asker {
   readonly #follower: NodeFollower;
   readonly #stopListening: () => void;
   #tally: AnswerTally | null = null;
-  /** The latest leaders, oldest first. Another election can end before a question is settled. */
+  /**
+   * The latest leaders, oldest first. One is not enough, because a second election can end before a
+   * "who will lead next?" poll is closed.
+   */
   #leaders: readonly { readonly sid: number; readonly epoch: number }[] = [];
-  /** How long this page waits for another page to settle a question about the latest leader. */
+  /**
+   * After an election, how long this page waits for another page to close the "who will lead next?"
+   * poll. Zero in the leader's page.
+   */
   #delayMs = 0;
   #fallback: Timer | null = null;
-  /** The question that this page is settling or has settled. Its znode is read again only afterwards. */
+  /**
+   * The id of the question that this page is closing or has closed. It prevents a second attempt
+   * while `question` still shows the poll as open.
+   */
   #settledId: string | null = null;
   /**
-   * An open question inherited from the room that this room was restored from. Our secret cannot
-   * read its answers.
+   * An open question that came with a backup of another room. This room's secret cannot read the
+   * answers to it.
    */
   #inherited: PollQuestion | null = null;
   /** The version of the question's znode, or -1 if the znode does not exist. */
@@ -118,7 +127,7 @@ export class Asker {
 
   /** @throws PollConflictError instead of replacing an open poll, or a question that this page has not seen */
   async ask(draft: QuestionDraft): Promise<void> {
-    // Unlike `loaded`, `open` rejects if the session ends.
+    // Waiting for `loaded` alone could hang if the session ends. `open` rejects in that case.
     await Promise.all([this.loaded, this.open()]);
     if (this.question?.outcome === null) throw new PollConflictError('Another poll is open.');
     await this.#publish(this.#createQuestion(draft)).catch((error: unknown) => {
@@ -164,7 +173,7 @@ export class Asker {
   }
 
   /**
-   * Deletes the polls' znodes, including the counter. Resolves with the top znodes that could not
+   * Deletes the polls' znodes, including the counter. Resolves with the root znodes that could not
    * be deleted.
    */
   async remove(): Promise<readonly Leftover[]> {
@@ -188,7 +197,11 @@ export class Asker {
     this.#tally?.stop();
   }
 
-  /** The result of a question that a page has started to close, or of "who will lead next?" once that is known. */
+  /**
+   * Returns the correct option if the poll is ready to be closed, and otherwise null. A poll is
+   * ready if a page has started to close it, or if it asks "who will lead next?" and that leader is
+   * now known.
+   */
   #findDecision({ closing, leaderAfter }: PollQuestion): PollQuestion['closing'] {
     if (closing !== null || leaderAfter === null) return closing;
     const next = this.#leaders.find(({ epoch }) => epoch > leaderAfter.epoch);

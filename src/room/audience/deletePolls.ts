@@ -5,7 +5,10 @@ import { ErrorCode, hasCode } from '../../core/wire/errorCodes.ts';
 import { ANSWERS_PREFIX, AUDIENCE_PATH, QUESTION_PATH } from '../../events/recording/index.ts';
 import { answersPath, readQuestion } from './question.ts';
 
-/** The top znode of the first format. Its ACL lets only the speaker of the room that created it delete anything. */
+/**
+ * The root znode of polls in their first storage format. Its ACL allows deletion only to the
+ * speaker of the room that created the znode.
+ */
 const FIRST_FORMAT_PATH = '/hall';
 const OWN_CHILD = /^(question|counter|answers-[0-9a-f]{32})$/;
 
@@ -24,7 +27,10 @@ export async function deleteEndedAnswers(zk: ZooKeeper): Promise<void> {
     if (path.startsWith(ANSWERS_PREFIX) && path !== openPath) await deleteWithChildren(zk, path);
 }
 
-/** A top znode that remains, because its ACL names another room's speaker, or because a user has added znodes to it. */
+/**
+ * A root znode of the polls that could not be deleted. Either its ACL names another room's speaker,
+ * or a user has added znodes below it.
+ */
 export interface Leftover {
   readonly path: string;
   readonly cause: 'otherRoom' | 'otherZnodes';
@@ -48,7 +54,8 @@ async function deleteFirstFormat(zk: ZooKeeper, speaker: string): Promise<readon
 
 async function deleteTop(zk: ZooKeeper, top: string): Promise<readonly Leftover[]> {
   const { children } = await zk.getChildren(top);
-  // The question goes first. Without it no phone answers, and no page recreates the answers' parent.
+  // Delete the question first. Once it is gone, no phone answers, and no page recreates the
+  // answers' parent znode.
   const names = children
     .filter((name) => OWN_CHILD.test(name))
     .sort()

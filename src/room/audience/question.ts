@@ -19,7 +19,7 @@ import {
 import { tryParseJson } from '../../core/base/json.ts';
 import { ANSWERS_PREFIX } from '../../events/recording/index.ts';
 
-/** The data of the polls' top znode. The number is the version of their format. */
+/** The data of the polls' root znode. The number is the version of the polls' storage format. */
 export const POLLS_MARK = 'Tabkeeper polls 2';
 
 /** Maximum number of answers and receipts in one poll, which is enough for 1,000 phones. */
@@ -39,8 +39,8 @@ export interface PollQuestion {
   /** Set if the question asks which server will lead after `epoch`. `sids` holds the server id for each option. */
   readonly leaderAfter: { readonly epoch: number; readonly sids: readonly number[] } | null;
   /**
-   * The question was open in the room that this room was restored from. It is being asked again,
-   * without the old answers.
+   * The question is being asked again, without its old answers. This happens when a backup with an
+   * open poll is restored into another room.
    */
   readonly isRepeated?: boolean | undefined;
   /** Set while the answers are counted for the last time. Phones can no longer answer then. */
@@ -63,9 +63,9 @@ export const answersPath = ({ id }: Pick<PollQuestion, 'id'>): string => ANSWERS
 export const ANSWER_NAME = /^[0-9a-f]{32}$/;
 
 /**
- * An answer is persistent so that it outlives its session, and therefore has no owner. It is
- * created together with a receipt: an ephemeral sibling with this suffix. The receipt shows the
- * leader that the session has answered.
+ * The suffix of a receipt: an ephemeral znode that is created together with an answer. The answer
+ * is persistent, so it does not record which session created it. The receipt does, which lets the
+ * leader reject a second answer from that session.
  */
 export const RECEIPT_SUFFIX = '-receipt';
 

@@ -27,8 +27,10 @@ const DIGEST_ID = /^(speaker|[0-9a-f]{32}):[A-Za-z0-9+/]{27}=$/;
 /**
  * `readRights` returns null in a room without roles.
  *
- * Addresses in a room come from peer links, not from the bytes on them. A server's word on its client counts only if
- * that server is an editor itself, so nothing that a viewer's observer forwards can add a right.
+ * A client cannot forge its address, because addresses come from the peer link and not from the
+ * data sent over it. A learner does report its client's address itself, so the leader trusts that
+ * address only if the learner may edit too. A viewer's observer therefore cannot give its clients
+ * extra rights.
  */
 export const createViewerPolicy =
   (readRights: () => WriteRights | null): WritePolicy =>

@@ -1,13 +1,18 @@
 /**
- * How long the room waits for an order or for storage. A wait continues while the other members are in contact, up to a
- * maximum, so a slow machine delays a command but does not fail it. Each maximum exceeds the sum of the waits inside it.
+ * Timeouts for orders and for storage. A wait continues, up to a maximum, while the other members
+ * are in contact. So a slow machine delays a command but does not fail it. If one step includes
+ * other waits, its maximum exceeds their sum.
  *
- * Claims and grants keep their own limits, because the seat rules depend on them. So do ZooKeeper's timeouts.
+ * The timeouts for claiming and granting seats are defined elsewhere, because the seat rules depend
+ * on them. ZooKeeper's own timeouts are separate too.
  */
 
 /** A member is out of contact after this long without a keep-alive or a message. It equals a room's `syncLimit`. */
 export const LOST_CONTACT_MS = 10_000;
-/** A lasting fault waits only this long for an observer whose link is silent. Viewers' devices sleep all the time. */
+/**
+ * How long the sender of a lasting fault waits for an observer whose peer link is silent. The wait
+ * is short, because viewers' devices are often asleep.
+ */
 export const SLEEPING_OBSERVER_MS = 2_000;
 /** Signalling loses messages while it reconnects, so an unanswered request is repeated this often. */
 export const REPEAT_MS = 3_000;

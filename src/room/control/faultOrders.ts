@@ -38,7 +38,10 @@ export class FaultOrders {
     this.#parts = parts;
   }
 
-  /** Ends the crashes and cuts that were injected with `isDemo`, from whichever tab. Resolves like {@link give}. */
+  /**
+   * Ends the crashes and client cuts that the demo has injected, no matter which tab sent them.
+   * Resolves like {@link give}.
+   */
   async endDemoFaults(listed: readonly RoomFault[]): Promise<string | null> {
     const faults = listed.flatMap(({ isDemo, active }) => (isDemo === true && active) || []);
     if (faults.length === 0) return null;
@@ -111,7 +114,8 @@ export class FaultOrders {
       },
       ask: async (sid, isCheck) => {
         const tab = mapTabs(this.#world).get(sid);
-        // A server that is away gets a shared fault when it returns.
+        // An absent server is no error for a signed, lasting fault. The server receives that fault
+        // when it returns.
         const mayBeAway = command !== null && !isCheck;
         if (tab === undefined) {
           return mayBeAway || fault.verb === 'break'

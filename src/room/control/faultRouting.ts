@@ -7,7 +7,10 @@ import type { SharedFaults } from './sharedFaults.ts';
 interface Delivery {
   /** Whether the leader must confirm that the fault's session is open. */
   readonly checksSession: boolean;
-  /** `isCheck`: the fault depends on this server's answer. */
+  /**
+   * Sends the order to one server. If `isCheck` is true, a refusal from this server cancels the
+   * fault for all servers.
+   */
   ask(sid: number, isCheck: boolean): Promise<string | null>;
   /** Called once the fault can no longer be refused for the room as a whole. */
   accepted(): void;

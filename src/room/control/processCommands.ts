@@ -50,9 +50,11 @@ export class ProcessCommands {
   }
 
   /**
-   * Returns whether the Heal may act. A Heal is never refused, so only a later command that took
-   * effect overrides it. A Heal acts only once, although it arrives both as an order and as an
-   * announcement. For an announcement, `givenAtMs` is the latest time at which the Heal can have
+   * Returns whether the Heal may act on the server's process. A later command cancels the Heal only
+   * if that command took effect.
+   *
+   * The same Heal arrives twice, as a direct order and as an announcement to all members, but it
+   * acts only once. For an announcement, `givenAtMs` is the latest time at which the Heal can have
    * been issued, on our wall clock.
    */
   admitHeal(heal: CommandId, givenAtMs = Infinity): boolean {

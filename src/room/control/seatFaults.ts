@@ -1,6 +1,7 @@
 /**
- * Enforces the faults of one server in a room: its part of the shared faults, and those of its process, which end with
- * the tab. Every fault expires, so that a forgotten one cannot ruin a room.
+ * Enforces the faults of one server in a room. Network, disk and clock faults are shared by all
+ * members. Process faults, such as a crash, are local and end with the tab. Every fault expires, so
+ * that a forgotten fault cannot ruin a room.
  */
 
 import { FaultError, readFault } from '../../faults/fault.ts';

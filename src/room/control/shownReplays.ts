@@ -1,6 +1,8 @@
 /**
- * **Show to guests**: which replay a tab with full control is showing, and at which step. Only a signed reference is sent,
- * and each guest builds the replay from its own events. A show ends with its tab, so nothing is stored or forwarded.
+ * Implements **Show to guests**, with which a tab that has full control presents a replay to the
+ * others. The tab sends only a signed reference to the replay and its current step. Each guest
+ * builds the replay from its own events. The presentation (a "show") ends with that tab, so nothing
+ * is stored or forwarded.
  */
 
 import { tryParseJson } from '../../core/base/json.ts';
@@ -27,15 +29,15 @@ const MAX_SERVER_COUNT = 255;
 
 interface Version {
   /**
-   * The tab that signed the message. No other tab can resend the message, so an old show cannot be
-   * revived.
+   * The tab that signed the message. The message is accepted only from that tab, so no other tab
+   * can revive an old presentation by resending it.
    */
   readonly tab: TabId;
   /** Counts that tab's messages. */
   readonly number: number;
-  /** The number of the message that started this show. */
+  /** The number of the message that started this presentation. */
   readonly startNumber: number;
-  /** Null once the show has ended. */
+  /** Null once the presentation has ended. */
   readonly replay: ReplayReference | null;
 }
 
@@ -71,9 +73,11 @@ export class ShownReplays {
   readonly #world: Pick<ControlWorld, 'tab' | 'roster'>;
   readonly #listeners = new Set<() => void>();
   #own: { readonly version: Version; readonly text: string } | null = null;
-  /** The latest version from each tab. The show that started last is at the end. */
+  /**
+   * The latest message from each presenting tab. The presentation that started last is at the end.
+   */
   readonly #received = new Map<TabId, Version>();
-  /** The state of each member's connection when it was last sent our show. */
+  /** For each member, the state of its connection when we last sent it our presentation. */
   readonly #connections = new WeakMap<RosterEntry, string>();
 
   constructor(room: string, key: ControlKey | null, world: Pick<ControlWorld, 'tab' | 'roster'>) {
@@ -117,7 +121,10 @@ export class ShownReplays {
     this.#notify();
   }
 
-  /** Also repeats the end of a show, which the member may have missed. */
+  /**
+   * Sends our presentation to the tab. If the presentation has ended, sends that fact, because the
+   * tab may have missed it.
+   */
   sendTo(tab: TabId): void {
     if (this.#own !== null) this.#world.roster.sendControl(tab, this.#own.text);
   }
@@ -132,7 +139,10 @@ export class ShownReplays {
     this.#notify();
   }
 
-  /** Sends our show to each member that is new, or that may have missed a step while it slept or its signalling was down. */
+  /**
+   * Sends our presentation to each new member. Also resends it to members that may have missed a
+   * step while they slept or had no signalling.
+   */
   membersChanged(): void {
     const { members } = this.#world.roster;
     for (const member of this.#own === null ? [] : members.values()) {

@@ -68,7 +68,10 @@ export class SignedOrders {
     this.#conditions = new Conditions(world.clock);
   }
 
-  /** `to` is null for this member. `isAsleep` ends the wait early, once nobody needs that member's answer. */
+  /**
+   * Sends an order and waits for the answer. A null `to` means this member itself. The wait ends
+   * early if `isAsleep` returns true.
+   */
   async send(
     to: TabId | null,
     order: UnsignedOrder,

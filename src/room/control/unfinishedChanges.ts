@@ -1,6 +1,7 @@
 /**
- * Tracks the voters of changes that may still take effect. A server that has logged such a change needs a majority of
- * those voters for its next election, so they must keep their data too.
+ * Tracks the proposed voters of reconfigurations that may still take effect. A server that has
+ * logged such a proposal needs a majority of the proposed voters for its next election. So a wipe
+ * must leave a majority of those voters with their data too.
  */
 
 import type { RosterEntry } from '../membership/seats/roster.ts';
@@ -17,7 +18,7 @@ export class UnfinishedChanges {
    * reporting, because the change is still on that server's disk.
    */
   readonly #logged = new Map<number, VoterSet>();
-  /** The changes that we, as the leader, are about to propose or have proposed. */
+  /** The proposed voters of each reconfiguration that our server, as the leader, has started. */
   readonly #intended = new Set<VoterSet>();
   readonly #reported = new WeakMap<RosterEntry, readonly VoterSet[]>();
   /**
@@ -34,8 +35,8 @@ export class UnfinishedChanges {
   }
 
   /**
-   * The changes that this member knows first-hand. Only these are reported to others. Otherwise
-   * members would keep a finished change alive by echoing it to each other.
+   * The unfinished reconfigurations that this member knows first-hand. Only these are reported to
+   * others. Otherwise members would keep a finished one alive by echoing it to each other.
    */
   get own(): readonly VoterSet[] {
     const sets = [...this.#intended, ...this.#logged.values()];

@@ -1,4 +1,7 @@
-/** Starts, follows, steers and removes the demo. Every page has one, with a session that can move between servers. */
+/**
+ * Starts, controls and removes the demo, and watches its state. Every page has a director, whose
+ * session can move between servers.
+ */
 
 import { watchTree } from '../../client/recipes/cache.ts';
 import { retry } from '../../client/recipes/retry.ts';
@@ -101,7 +104,7 @@ export class Director {
     return hasMoved;
   }
 
-  /** Ends a phone's turn, given its znode. */
+  /** Ends a phone's turn with the microphone by deleting its znode in the queue. */
   skip(path: string): Promise<void> {
     return this.#request((zk) => zk.delete(path).catch(nullOn(ErrorCode.NoNode)));
   }

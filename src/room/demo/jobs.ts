@@ -11,7 +11,7 @@ export interface Jobs {
   readonly done: number;
   /** Each worker's latest job. */
   readonly last: Readonly<Record<string, unknown>>;
-  /** The count with which the znode was created, if it was imported. */
+  /** The job count that the counter znode started with, if the znode was imported. */
   readonly imported?: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * A phone's turn with the microphone, which is a lock with the queue of `withLock`. Unlike that recipe, it can continue
- * with the znode of a resumed session, and it reports its position.
+ * A phone's turn with the demo's microphone. The microphone is a lock whose queue has the same
+ * znodes as the `withLock` recipe. Unlike that recipe, this code can reuse the znode of a resumed
+ * session, and it reports the phone's position in the queue.
  */
 
 import { join, leave, listContenders, type Queue } from '../../client/recipes/queue.ts';

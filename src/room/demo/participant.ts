@@ -1,4 +1,7 @@
-/** Gives a worker or a phone one demo session after another, until the demo stops. */
+/**
+ * Runs a demo client (a worker or a phone) in a ZooKeeper session. Opens a new session whenever one
+ * ends, until the demo stops.
+ */
 
 import { retry } from '../../client/recipes/retry.ts';
 import { type Session, ZooKeeper } from '../../client/zooKeeper.ts';
@@ -83,7 +86,8 @@ export class Participant {
     try {
       await new Promise<void>((resolve, fail) => void this.#role.run(zk, fail).then(resolve, fail));
     } catch (error) {
-      // Stopping the demo deletes the colour, which fails the read that follows its watch.
+      // Stopping the demo deletes the colour znode. Its watch then fires and the next read fails,
+      // which is not a real error.
       if (!(await hasEnded())) throw error;
       this.stop();
     }

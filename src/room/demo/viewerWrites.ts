@@ -9,7 +9,10 @@ import { Perms } from '../../core/wire/dataRecords.ts';
 import { COLOUR, DEMO_PATH, MICROPHONE, WORKERS } from '../../events/recording/index.ts';
 import { decodeText, DEMO_MARK, isPhoneName } from './layout.ts';
 
-/** As `withLock` names its znodes, before the server appends the number. */
+/**
+ * Matches the name that `withLock` gives a lock znode, without the sequence number that the server
+ * appends.
+ */
 const LOCK_NAME = /^_c_[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}-lock-$/;
 
 export function isDemoWrite(

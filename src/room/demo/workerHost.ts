@@ -13,7 +13,10 @@ import { readStatus, type WorkerStatus } from './snapshot.ts';
 import { runWorker } from './worker.ts';
 
 const JOB_INTERVAL_MS = 1_500;
-/** How long the leader's worker lets the others go first. A voter in a Node process has no worker. */
+/**
+ * How long the worker in the leader's tab waits for another worker to take the lock first. The wait
+ * is limited because there may be no other worker: voters in Node processes have none.
+ */
 const HEAD_START_MS = 5_000;
 const NAMES = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank', 'Grace'];
 
@@ -43,7 +46,7 @@ export interface WorkerWorld {
   open(): ZooKeeper;
   /** The server of the latest connection. */
   server(): number;
-  /** Whether its own server is the leader, and another voter is running. */
+  /** Whether this tab's server is the leader, and another voter is running. */
   leadsOthers(): boolean;
   changed(): void;
 }
@@ -115,8 +118,8 @@ export function startWorker(world: WorkerWorld): Participant {
 }
 
 /**
- * Lets another worker take the lock first. Closing the leader's tab also stops its worker, and if
- * that worker held the lock, the election would appear to have moved the lock.
+ * Lets another worker take the lock first. Closing the leader's tab also stops the worker in that
+ * tab. If that worker held the lock, the audience would think that the election had moved the lock.
  */
 async function waitForContender(zk: ZooKeeper, clock: Clock): Promise<void> {
   const wakeup = new Wakeup();
@@ -128,8 +131,8 @@ async function waitForContender(zk: ZooKeeper, clock: Clock): Promise<void> {
 }
 
 /**
- * Marks the entry of the worker that this tab ran before a reload. Only this tab can notify the
- * other pages that the previous worker is gone.
+ * Marks the znode of the worker that this tab ran before a reload as abandoned. The other pages
+ * cannot tell that the worker is gone, because its session has not expired yet.
  */
 async function markAbandoned(zk: ZooKeeper, entry: string, home: number): Promise<void> {
   const found = await zk.getData(entry).catch(nullOn(ErrorCode.NoNode));

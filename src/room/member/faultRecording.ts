@@ -1,4 +1,7 @@
-/** Adds a room's faults to this member's events, and the timeouts of its links to members that have gone quiet. */
+/**
+ * Adds two things to this member's events: the room's faults, and the timeouts of peer links that
+ * have gone silent.
+ */
 
 import { type Sid, sid as sidOf } from '../../core/wire/ids.ts';
 import { findHalt } from '../../events/recording/index.ts';

@@ -209,7 +209,8 @@ export class HostedRun implements ServerParts {
       this.#isPollDue = false;
       const before = this.#lastStatus;
       this.reportStatus();
-      // A single server sends no packets that would reveal its writes.
+      // Keep polling a server that has no connections to other servers. It sends no packets, so no
+      // packet event would trigger a report after a write.
       const isAlone = before?.serving === true && before.outline?.connections.length === 0;
       if (isAlone || this.#lastStatus !== before) this.#pollSoon();
     });

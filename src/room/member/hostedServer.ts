@@ -59,7 +59,7 @@ export class HostedServer implements MemberServer {
     this.#ticking = this.#clock.after(TICK_MS, tick);
   }
 
-  /** Ends the ticks. */
+  /** Stops the periodic timer that calls the handler's `tick`. */
   close(): void {
     this.#ticking?.cancel();
   }
@@ -137,8 +137,8 @@ export class HostedServer implements MemberServer {
       clock: this.#clock,
       random: this.#random,
       faults,
-      // A viewer's server never leads, but it must refuse writes too. Otherwise its events would
-      // repeat the requests of the viewer's own page.
+      // A viewer's server never leads, but it refuses writes too. If it forwarded them, the content
+      // of the viewer's rejected writes would appear in its events.
       writePolicy: (...write) => !isReadOnlyViewer() && policy(...write),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,

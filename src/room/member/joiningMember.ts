@@ -70,7 +70,7 @@ export class JoiningMember {
     return this.session.join(request, isNewRoom);
   }
 
-  /** The caller then starts the server. */
+  /** Creates the member for a claimed seat. It does not start the server; the caller does that. */
   occupy(seat: ClaimedSeat, platform: SeatPlatform): SeatedMember {
     return (this.#seated = new SeatedMember(seat, this.#parts, platform));
   }

@@ -81,7 +81,10 @@ export class LastReports {
     this.#reports.set(known.sid, { ...known, logEnd: { ...known.logEnd, hasUpTo } });
   }
 
-  /** Adds what is known of a voter that this tab does not hear. */
+  /**
+   * Fills in the last known report of a voter that this tab cannot hear. Other members are returned
+   * unchanged.
+   */
   complete(member: Member): Member {
     const report = this.#reports.get(Number(member.sid));
     return report === undefined || isHeard(member)
@@ -89,7 +92,7 @@ export class LastReports {
       : { ...member, ...report, sid: member.sid };
   }
 
-  /** The reports of the voters that do not run, for a tab that opens later. */
+  /** Serializes the last reports of the voters that are not running, for a tab that opens later. */
   toJson(): unknown {
     const stopped = this.#voters.filter(({ state }) => state === null);
     return reportsField.write(stopped.flatMap(({ sid }) => this.#reports.get(Number(sid)) ?? []));
@@ -145,7 +148,8 @@ function boundByLeader(sid: number, leader: Member | undefined, kept: Zxid | nul
 function findLogged({ loggedZxid, isLoading, epoch }: Member, known: LastReport | undefined): Zxid {
   const before = known?.logEnd.hasUpTo ?? NO_ZXID;
   if (loggedZxid === null || isLoading === true) return before;
-  // A log only grows while its server serves in one epoch.
+  // Keep the earlier, higher zxid only within one epoch. A log never shrinks while its server
+  // serves in the same epoch, but a new leader may truncate it.
   return maxZxid(loggedZxid, known?.lastRole?.epoch === epoch ? before : NO_ZXID);
 }
 

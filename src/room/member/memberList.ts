@@ -16,8 +16,8 @@ import type { RoomRight } from '../membership/invites/roomLink.ts';
 import type { VoterDevices } from './voterDevices.ts';
 
 /**
- * Other members notice a departure slightly earlier or later than this tab. A peer link that they
- * report to a departed voter therefore counts only after this delay.
+ * Other members may notice a voter's departure slightly later than this tab. So if they still
+ * report a peer link to that voter, the report is believed only after this delay.
  */
 const LINK_REPORT_LAG_MS = 4_000;
 
@@ -91,7 +91,8 @@ export class MemberList {
   findUnmetVoters(nowMs: number): boolean {
     const { roster, links } = this.#session;
     const here = this.#listPresent();
-    // The tab of a stopped or frozen server reports no links, so its last list may be from before the departure.
+    // Ignore the links of a stopped or frozen server. Its tab no longer reports them, so its last
+    // list may be from before the voter left.
     const isLinked = (sid: number): boolean =>
       [...here.values()].some(
         ({ tab, state }) =>

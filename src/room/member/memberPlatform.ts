@@ -34,7 +34,10 @@ export interface MemberServer {
   setWriteRights(rights: WriteRights | null): void;
   /** Delays the messages of elections and synchronizations. */
   setSlowMotion(isOn: boolean): void;
-  /** Gives a server without a leader the room's newest configuration. An outdated one is ignored. */
+  /**
+   * Gives the room's newest configuration to a server that has no leader. The server ignores a
+   * configuration that is older than its own.
+   */
   learnMembers(members: string): void;
   /** Selects the topics to report. Per-request events are limited to about `eventsPerSecondCount` per second. */
   watch(topics: readonly ProbeTopic[], eventsPerSecondCount: number): void;
@@ -68,11 +71,17 @@ export interface DeviceStore {
 export interface SeatPlatform {
   /** Takes ownership of the seat's disk, and starts the server on it. */
   start(options: RunOptions): void;
-  /** Deletes the stopped server's files, and marks the disk so that it does not vote like a new one. */
+  /**
+   * Deletes the stopped server's files. Also marks the disk as wiped, so that the server does not
+   * vote until a leader has synchronized it.
+   */
   wipe(): Promise<void>;
   /** Loads the reconfiguration code, which a page fetches on demand. */
   loadReconfigurer(): Promise<{ readonly reconfigureRoom: typeof reconfigureRoom }>;
-  /** Whether a server that an injected full disk has stopped starts again when that fault ends. */
+  /**
+   * An injected full disk stops the server. This says whether the server restarts by itself when
+   * that fault ends.
+   */
   readonly restartsAfterFullDisk?: boolean;
   /** Replaces the random password of the server's super user. */
   readonly superPassword?: string;

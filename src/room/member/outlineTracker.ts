@@ -75,7 +75,10 @@ export class OutlineTracker {
   }
 }
 
-/** Everything before a serving server's epoch is committed, even if the epoch has no transaction yet. */
+/**
+ * Raises a committed zxid to at least the start of `epoch`. Once a server serves in an epoch, all
+ * earlier transactions are committed, even if the epoch has no transaction yet.
+ */
 function atLeastEpoch(zxid: Zxid, epoch: Epoch): Zxid {
   const start = makeZxid(epoch, 0n);
   return zxid > start ? zxid : start;

@@ -1,7 +1,8 @@
 /**
  * Protects a server that has newer writes than the rest of its room, because the other servers were
- * restored from backups. The server refuses their leader, whose epoch is older, but only until that
- * epoch catches up. The leader would then overwrite the newer writes.
+ * restored from backups. At first the server refuses their leader, whose epoch is older. But each
+ * election raises that epoch. Once it has caught up, the leader would overwrite the newer writes,
+ * so the server is stopped before then.
  */
 
 import type { Clock } from '../../core/ports/clock.ts';
@@ -12,7 +13,11 @@ import type { Roster } from '../membership/seats/roster.ts';
 import { currentReport } from '../membership/seats/rosterView.ts';
 import { isSeated } from '../membership/signalling/messages.ts';
 
-/** A deposed leader may be refused once or twice, and after a stall the reports of its followers may be outdated. */
+/**
+ * How often our server must refuse a leader before we assume that the room was restored. One or two
+ * refusals can be normal: the leader may just have been deposed, and its followers' reports may be
+ * outdated.
+ */
 const MIN_REFUSAL_COUNT = 3;
 const MIN_REFUSING_MS = 5_000;
 
@@ -76,8 +81,9 @@ export class RestoreGuard {
   }
 
   /**
-   * Whether a quorum is serving the refused epoch. A majority accepted the newer epoch of our
-   * writes, so a quorum can serve an older epoch only if servers have lost their accepted epoch.
+   * Whether a quorum is serving in the epoch that our server has refused. A majority once accepted
+   * our newer epoch. So a quorum can serve in an older epoch only if some servers have lost data,
+   * as in a restore.
    */
   #isServed({ epoch, sinceMs }: Refusals): boolean {
     const { members, voters } = this.#roster;

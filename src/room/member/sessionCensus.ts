@@ -21,7 +21,10 @@ interface Cnxn {
 export class SessionCensus {
   readonly #sid: number;
   readonly #cnxns: () => Iterable<Cnxn>;
-  /** The clients' sessions that have been connected here and have not ended, the latest at the end. */
+  /**
+   * The ids of the client sessions that have connected to this server and have not ended. The most
+   * recent is last.
+   */
   readonly #seen = new Set<SessionId>();
 
   constructor(sid: number, cnxns: () => Iterable<Cnxn>) {
@@ -64,7 +67,10 @@ export class SessionCensus {
     };
   }
 
-  /** The seat of the tab whose page has opened the connection; null for a client. */
+  /**
+   * If one of the room's own pages opened the connection, returns the sid of that page's tab.
+   * Returns null for any other client.
+   */
   #tabOf({ connection: { remoteAddress } }: Cnxn): number | null {
     return remoteAddress === remoteOf(0) ? this.#sid : parseSeatAddress(remoteAddress);
   }

@@ -239,7 +239,10 @@ class SlowedConnection implements Connection, ConnectionHandler {
   }
 }
 
-/** A preamble is written at once, so it arrives in one piece. The server rejects anything else that arrives first. */
+/**
+ * Returns the length of the preamble (version, sid and address) at the start of an election
+ * connection. The preamble is sent in one write, so it arrives in one piece.
+ */
 function measurePreamble(bytes: Uint8Array): number {
   if (bytes.length < PREAMBLE_HEAD_BYTES) return bytes.length;
   const addressBytes = new DataView(bytes.buffer, bytes.byteOffset).getUint32(

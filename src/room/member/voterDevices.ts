@@ -19,7 +19,7 @@ const entriesField = listOf(
   MAX_ENTRY_COUNT,
 );
 
-/** Entries are by disk and not by sid, since a seat can go to another device. */
+/** The devices are keyed by disk id and not by sid, because a seat can go to another device. */
 export class VoterDevices {
   readonly #store: DeviceStore | undefined;
   #devices: ReadonlyMap<DiskId, Device | undefined>;

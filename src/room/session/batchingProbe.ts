@@ -52,7 +52,10 @@ export class BatchingProbe implements Probe {
     this.#thinning = new EventSampler(eventsPerSecondCount);
   }
 
-  /** Always true for packets, because those that establish a new epoch are always reported. */
+  /**
+   * Always true for the `packet` topic. The packets that establish a new epoch are reported even if
+   * nobody has subscribed.
+   */
   watches(topic: ProbeTopic): boolean {
     return topic === 'packet' || this.#watched.has(topic);
   }

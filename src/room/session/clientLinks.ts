@@ -24,8 +24,8 @@ import { MAX_CLIENT_COUNT } from './serverSearch.ts';
 /** Maximum concurrent link setups. */
 const MAX_OPENING_COUNT = 24;
 /**
- * Maximum offers that await an answer. On a busy machine more would delay each other, until every setup also starts the
- * relay and then times out.
+ * Maximum number of WebRTC offers that await an answer. On a busy machine, more offers would delay
+ * each other. Every link setup would then try the relay as well, and finally time out.
  */
 export const MAX_UNANSWERED_COUNT = 4;
 /** An offer that is unanswered for this long no longer holds up the queue. */
@@ -208,7 +208,8 @@ export class ClientLinks {
           : makeLink(kind, id, opens, handler),
       minTimeoutMs: () => MIN_PHONE_TIMEOUT_MS,
       startsOnRelay: relay !== undefined,
-      // A program has no WebRTC.
+      // Only programs ask for a relay connection of their own. They have no WebRTC, so never
+      // upgrade their links.
       takeUpgradeTurn: () => relay !== 'own' && this.#takeUpgradeTurn(),
       newLinkId: () => this.#world.newLinkId(),
       signal: (signal) =>

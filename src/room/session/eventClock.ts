@@ -1,4 +1,7 @@
-/** The clock of a member's events. It counts from 1970, so a page and its Worker agree, but two machines do not. */
+/**
+ * The clock that timestamps a member's events. It counts from 1970, so a page and its Worker get
+ * comparable times. The clocks of two machines can still differ.
+ */
 
 import type { Clock } from '../../core/ports/clock.ts';
 

@@ -36,8 +36,9 @@ export class EventSubscriptions {
   }
 
   /**
-   * The rate limit for per-request events. It is high if this page subscribes, since it counts them; the room only
-   * displays them.
+   * The rate limit for per-request events. The limit is high if this page has subscribed, because
+   * the page counts the events. Otherwise the room's limit applies, which only has to be enough for
+   * display.
    */
   get perSecondCount(): number {
     return this.#here.length > 0 ? COUNTED_EVENTS_PER_SECOND_COUNT : this.#roomPerSecondCount;

@@ -27,7 +27,8 @@ export function findLeaderContacts({
   departures,
 }: Session): ReadonlyMap<number, NonNullable<Member['withLeader']>> {
   const contacts = new Map<number, NonNullable<Member['withLeader']>>();
-  // A leader must not count on what a former leader still reports.
+  // If our own server leads, any other member that reports LEADING is a former leader. Its list of
+  // links must not be used.
   if (roster.report?.state === 'LEADING') return contacts;
   for (const leader of roster.members.values()) {
     const report = leader.admitted ? currentReport(leader) : null;

@@ -1,8 +1,11 @@
 /**
- * Keep-alive intervals on the shared relay. At the rate used between servers, the keep-alives of
- * 200 phones would saturate a core. They can be less frequent, because the relay reports a closed
- * connection immediately. Each interval lies between two ticks, so that jitter does not matter.
- * `AdaptiveTimeout` adapts to these rates, reaching 4 s on a phone and 10 s on its server.
+ * Keep-alive intervals between a server and its phones on the shared relay. At the rate used
+ * between servers, the keep-alives of 200 phones would saturate a core. A lower rate is enough,
+ * because the relay reports a closed connection immediately.
+ *
+ * Keep-alives are sent on a 500 ms tick. Each interval lies halfway between two ticks, so that
+ * timer jitter cannot change which tick sends. At these rates, `AdaptiveTimeout` settles at 4 s on
+ * a phone and 10 s on its server.
  */
 
 /**
@@ -16,7 +19,8 @@ export const TO_PHONE_GAP_MS = 750;
  */
 export const FROM_PHONE_GAP_MS = 2_750;
 /**
- * The minimum timeout on any kind of link. A gap of 2 s silences a link for about 3.3 s. A much longer timeout would
- * cost a phone its session when its server dies.
+ * The minimum timeout of a phone's link, on any transport. It must cover a network outage of 2 s,
+ * which silences a link for about 3.3 s. It cannot be much longer, or a phone's session would
+ * expire before the phone leaves a dead server.
  */
 export const MIN_PHONE_TIMEOUT_MS = 4_000;

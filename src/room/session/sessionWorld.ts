@@ -18,8 +18,9 @@ import type { SharedSockets } from '../transport/sharedSockets.ts';
 
 export interface RoomServerHandler {
   /**
-   * Calls `identified` if the message was encrypted with this room's key, and does so before replying. A reply to an
-   * unknown sender is broadcast, and the room server does not pass broadcasts to clients.
+   * Calls `identified` if the message was encrypted with this room's key. That call must come
+   * before any reply. Otherwise the reply would be broadcast, and the room server does not pass
+   * broadcasts to clients.
    */
   received(sealed: Uint8Array, identified: (sender: TabId) => void): void;
   /** Connected to the room server, which has `peerCount` other connections in this room. */
@@ -84,8 +85,8 @@ export interface RoomSessionHandler {
   /** Whether our server may still write to its disk. */
   ownsDisk(): Promise<boolean>;
   /**
-   * This tab lost its seat: another disk or another tab of this browser has it, or the browser has moved to another
-   * history.
+   * This tab has lost its seat. Either another disk or another tab of this browser has the seat, or
+   * the browser has switched to another copy of the room.
    */
   unseated(): void;
   /** Called repeatedly while this tab waits for a seat. */

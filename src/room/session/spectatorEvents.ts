@@ -1,6 +1,6 @@
 /**
- * Decides how much a watch-only guest is sent about the other guests. Each of n guests would otherwise get every ping
- * and INFORM of all n, although its page hides them. Pure.
+ * Decides which events about other guests a watch-only guest receives. Without this filter, each of
+ * n guests would get every ping and INFORM of all n guests, although its page hides them. Pure.
  */
 
 import type { ProbeEvent } from '../../core/ports/probe.ts';

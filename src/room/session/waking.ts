@@ -93,7 +93,8 @@ export class Waking {
       const waitMs = Math.max(0, dueMs - this.#clock.now());
       this.#clock.after(waitMs, () => this.#handler.dropUnheardLinks(sinceMs, via));
     };
-    // A long sleep that has closed one WebSocket to the room server has closed those of the relayed links too.
+    // The sleep was long, and it has closed our signalling WebSocket. So the WebSockets of the
+    // relayed links are closed too, and there is no need to wait for a keep-alive.
     if (this.#sleptMs >= MAX_TIMEOUT_MS) dropAt(sinceMs, 'relay');
     // A WebRTC link can survive any sleep if its other end has slept too, as with two browsers on one laptop.
     dropAt(sinceMs + KEEP_ALIVE_WAIT_MS);

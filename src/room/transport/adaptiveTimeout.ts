@@ -52,8 +52,9 @@ export class AdaptiveTimeout {
   #heardMs = -Infinity;
   #longestPauseMs = FIRST_PAUSE_MS;
   /**
-   * The shared gap at the time when the silence started. It is stored so that the decay of the
-   * shared gap cannot bring the deadline forward.
+   * The longest keep-alive gap among this browser's tabs, as of this link's last keep-alive. That
+   * gap decays over time, so without this stored value the deadline would move closer during a
+   * silence.
    */
   #sharedPauseMs = 0;
 

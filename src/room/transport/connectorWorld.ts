@@ -16,7 +16,10 @@ export interface ConnectorWorld {
   readonly startsOnBroadcast?: boolean;
   /** Whether the first link is relayed. */
   readonly startsOnRelay?: boolean;
-  /** Whether the last link to the other tab was relayed. WebRTC then gets no head start. */
+  /**
+   * Whether the last link to the other tab was relayed. If so, the relay is tried at once, without
+   * first waiting for WebRTC.
+   */
   wasRelayed?(): boolean;
   /** Returns whether an upgrade to WebRTC may start now. By default it may. */
   takeUpgradeTurn?(): boolean;

@@ -47,7 +47,10 @@ export class MigratablePipe implements Pipe {
     closed: (reason) => this.#end(reason),
   };
 
-  /** False once a migration has started, unless the peer never joined it. */
+  /**
+   * Whether a migration can start. False after an earlier attempt, unless that attempt's new path
+   * closed before either end had switched to it.
+   */
   get canMove(): boolean {
     const move = this.#move;
     if (move === null) return !this.#over;
@@ -97,7 +100,9 @@ export class MigratablePipe implements Pipe {
     if (this.#over) return;
     this.#handler = null;
     const move = this.#move;
-    // The peer may still need our marker. It responds by closing the old path or with its own marker.
+    // If we have sent our marker and the peer's marker has not arrived, close only the new path.
+    // The old path must still deliver our marker. The peer then either closes the old path or sends
+    // its own marker.
     if (move === null || !move.left || move.followed) this.#finish();
     else move.way().close();
   }

@@ -7,7 +7,11 @@
  * network. If both keep saying so, both are running, and the link is at fault.
  */
 
-/** Just under two keep-alive intervals: the silence before a tab signals, and how long it must repeat the signal. */
+/**
+ * How long a tab must hear nothing before it says so by signalling. The other tab believes it only
+ * once the signals have continued for this long again. The value is just under two keep-alive
+ * intervals.
+ */
 export const UNHEARD_MS = 900;
 
 export class MutualSilence {

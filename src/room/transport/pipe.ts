@@ -10,9 +10,10 @@ export interface PipeHandler {
   /** Called last. Not called after our own `close`. `reason` is shown to users. */
   closed(reason: string): void;
   /**
-   * Offers the data channel to the handler, which may transfer it to a Worker and returns whether it did. If so, only
-   * `closed` is called afterwards. Called once before any message. `channel` is null if there is none; the socket may
-   * get one later by migrating to a better link.
+   * Offers the pipe's data channel to the handler, once, before any message. The handler returns
+   * true if it has transferred the channel to a Worker. After that, only `closed` is called.
+   * `channel` is null if the pipe has no data channel; it may get one later by migrating to a
+   * better link.
    */
   take?(channel: RTCDataChannel | null): boolean;
   /** The other end is listening. Only data channels report this. */

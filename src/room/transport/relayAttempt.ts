@@ -8,8 +8,9 @@ import type { NamedLink } from './replacedLinks.ts';
 import { TimedState } from './timedState.ts';
 
 /**
- * WebRTC's head start. On a LAN it connects in half this time. Two relayed round trips and an election still finish
- * within a second or two.
+ * How long WebRTC is tried alone before the relay is tried too. On a LAN, WebRTC connects in half
+ * this time. The delay is short enough that a relayed link and an election still finish within a
+ * second or two.
  */
 const START_AFTER_MS = 700;
 /** Interval between the offers of one attempt, since signals can be lost. */

@@ -15,8 +15,8 @@ export interface NamedLink {
 
 export class ReplacedLinks {
   /**
-   * Maps each link to its number of missed ticks: the ticks since its last keep-alive during which
-   * another link received a keep-alive.
+   * For each replaced link, the number of ticks in which it has been silent although another link
+   * to the same tab got a keep-alive. The link's own keep-alive resets the count.
    */
   readonly #links = new Map<NamedLink, number>();
   /** The link to which each socket's last migration was started. */
@@ -75,8 +75,9 @@ export class ReplacedLinks {
   }
 
   /**
-   * Closes the links that have no sockets left or are dead. Call once per tick. Only missed ticks count towards
-   * `timeoutMs`, because a plain timeout would misjudge a busy tab.
+   * Closes the links that have no sockets left or are dead. Call once per tick. A tick counts
+   * towards `timeoutMs` only if the other tab was heard on another link. Otherwise a busy tab,
+   * which is silent on all links, would lose a working link.
    */
   closeUnusedAndDead(timeoutMs: number): void {
     for (const [old, count] of this.#links) {

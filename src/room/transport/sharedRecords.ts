@@ -8,7 +8,7 @@ export const SHARED_RELAY = 0xffff_ffff;
 const ADDRESS_BYTES = 4;
 const ID_BYTES = 32;
 const HEADER_BYTES = 1 + ID_BYTES + 2;
-/** A quarter of what the room server accepts by default. */
+/** Maximum size of one message. It is a quarter of what the room server accepts by default. */
 const MAX_MESSAGE_BYTES = 16 * 1024;
 export const MAX_RECORD_BYTES = MAX_MESSAGE_BYTES - ADDRESS_BYTES - HEADER_BYTES;
 

@@ -35,7 +35,8 @@ export class SharedSockets {
     this.#sockets.set(link, { handler, parts: [] });
     this.#push({ kind: 'open', link });
     return {
-      // Only a link's event stream reads `bufferedBytes`, and clients receive no events.
+      // A constant is enough here. `bufferedBytes` only throttles events, and these sockets lead to
+      // clients, which receive no events.
       bufferedBytes: 0,
       send: (frame) => {
         for (let at = 0; at < frame.length; at += MAX_RECORD_BYTES) {

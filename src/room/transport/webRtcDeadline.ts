@@ -6,19 +6,22 @@ import type { ConnectorWorld, LinkUser } from './connectorWorld.ts';
 /** Timeout for a WebRTC attempt. In practice, ICE may never report a failure on its own. */
 const WEBRTC_TIMEOUT_MS = 3_000;
 /**
- * Timeout for the first attempt between servers of one browser. Tabs that open together are slow to answer, and nothing
- * waits for the attempt.
+ * Timeout for the first WebRTC attempt between servers of one browser. Tabs that open together are
+ * slow to answer. The long timeout costs nothing, because a BroadcastChannel carries the sockets
+ * meanwhile.
  */
 const STARTING_TIMEOUT_MS = 12_000;
 /**
- * Extra time that the lower sid allows a WebRTC attempt while another link is in use. The initiator may already be
- * moving sockets to it, and signals if it gives up.
+ * Extra time that the tab with the lower sid gives a WebRTC attempt while another link is in use.
+ * The other tab may already be moving sockets to the new link. If that tab gives up instead, it
+ * says so by signalling.
  */
 const INITIATOR_GRACE_MS = 10_000;
 /**
- * If ICE has not started this long after the offer was answered, tabs of one browser fall back to a BroadcastChannel.
- * With a default route WebRTC connects in 200-350 ms, including mDNS, so four times that means there is no network. A
- * late answer only means that a tab is busy.
+ * Tabs of one browser fall back to a BroadcastChannel if ICE has not started this long after the
+ * answer to the offer. With a network, WebRTC connects in 200-350 ms, including mDNS. A delay of
+ * four times that means that there is no network. The time counts from the answer, because a late
+ * answer only means that a tab is busy.
  */
 const BROADCAST_AFTER_MS = 1_200;
 

@@ -23,7 +23,10 @@ function parseUrl(text: string): URL | null {
   }
 }
 
-/** Such as `htp:/x` and `https//x`, whose first word would be taken for the host. */
+/**
+ * Matches a mistyped scheme, as in `htp:/x` and `https//x`. Without this check, the scheme would be
+ * taken for the host name.
+ */
 const MISTYPED_SCHEME = /^\s*(https?:(?!\/\/)|[a-z]+(:(?!\d|\/\/)|;?\/\/))/i;
 
 /** Like {@link toFolderUrl}, for the address that guests get. It defaults to HTTPS and must not contain a password. */

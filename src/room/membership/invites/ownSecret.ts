@@ -9,8 +9,8 @@ import type { Visit } from './visits.ts';
 import { votingSecret } from './votingRight.ts';
 
 /**
- * `right` is the right of the invite link that the tab was opened with. A URL with `&observer` is
- * watch-only even in the host's browser, unless the tab was opened with a secret.
+ * `right` comes from the invite link with which the tab was opened, and is undefined if that link
+ * had no secret. In that case a URL with `&observer` stays watch-only, even in the host's browser.
  */
 export function findOwnSecret(
   visit: Visit | null,

@@ -99,8 +99,8 @@ export function readRoomLink(text: string): RoomLink | null {
 }
 
 /**
- * Parses a link without its `sid`. A voter's `sid` would make the link invalid as long as the
- * secret is missing.
+ * Parses a link, ignoring its `sid`. A link that names a voter's `sid` but has no secret would
+ * otherwise be rejected as invalid.
  */
 export const readSeatlessLink = (text: string): RoomLink | null => readRoomLink(removeSid(text));
 
@@ -136,8 +136,8 @@ export function getRoomRight({ room, secret }: Pick<RoomLink, 'room' | 'secret'>
 }
 
 /**
- * Whether the link is what a page's address bar shows: a link to a room with rights that has
- * neither a secret nor a guest role.
+ * Whether the link looks like a URL from the address bar, where the page does not show the secret.
+ * Such a link is to a room with rights, but has no secret, `&observer` or `&audience`.
  */
 export const isBareAddress = (link: RoomLink): boolean =>
   getRoomRight(link) === 'watch' && !link.observer && !link.audience;

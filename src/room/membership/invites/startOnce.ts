@@ -1,6 +1,7 @@
 /**
- * Marks the link of a room that only its creator may start. The mark is part of the key, so every link to the
- * room has it. It is derived from the room's name, which is as secret as the key and just as hard to guess. Pure.
+ * Marks the link of a room that only its creator may start. The mark is part of the key, so every
+ * link to the room has it. The mark is derived from the room's name, which is as secret and as hard
+ * to guess as the key. Pure.
  */
 
 import { deriveSecret, utf8 } from './derive.ts';

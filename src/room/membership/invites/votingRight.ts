@@ -35,7 +35,10 @@ export class VotingRight {
     return expected === undefined || expected === proof;
   }
 
-  /** Whether that tab may have this seat. It needs a proof for the seats of the initial voters. */
+  /**
+   * Whether that tab may have this seat. An initial voter's seat requires proof of the right to
+   * vote; other seats do not.
+   */
   allows(tab: TabId, seat: Seat, proof: string | undefined): boolean {
     if (seat.kind === 'none' || seat.sid > this.#servers) return true;
     return this.isProven(tab, seat, proof);

@@ -63,8 +63,9 @@ export const formatMemberLines = (
     .map((sid) => formatSeatLine(sid, voters.includes(sid) ? 'participant' : 'observer'));
 
 /**
- * The room's members in ZooKeeper's configuration format. The server `self` is always listed, because it would not
- * start otherwise. If it was removed, the list gets the preceding version, so that the real configuration replaces it.
+ * Formats the room's members as a ZooKeeper configuration. The server `self` is always listed,
+ * because it would not start otherwise. If `self` was in fact removed, the result gets a version
+ * that is one too low. The real configuration is then newer, and replaces it.
  */
 export function formatRoomMembers(
   servers: number,

@@ -23,7 +23,7 @@ export interface RosterView {
   readonly seat: Seat;
   readonly report: ServerReport | null;
   readonly history: History | null;
-  /** Includes bindings that are still being stored. */
+  /** The disk of each seat, including entries that are still being stored. */
   readonly bindings: Bindings;
   readonly storedBindings: Bindings;
   /** The membership in the stored record. `voters` may be newer. */
@@ -39,8 +39,8 @@ export interface RosterView {
 }
 
 /**
- * Whether other tabs trust the history that we report. This requires a seat, and an invite link
- * that allows voting.
+ * Whether other tabs trust what we report about our copy of the room. This requires a seat, and an
+ * invite link that allows voting.
  */
 export const isBelieved = ({ seat, mayVote }: RosterView): boolean => isSeated(seat) && mayVote;
 
@@ -56,7 +56,10 @@ export const currentReport = (
 ): ServerReport | null =>
   member !== null && isActive(member) && member.heardMs > sinceMs ? member.state.report : null;
 
-/** Whether the server has lost its data, and casts no vote until it is synchronized. An outdated report counts too. */
+/**
+ * Whether the server has lost its data, and so casts no vote until it is synchronized. The report's
+ * age is not checked.
+ */
 export const isAbstaining = (report: ServerReport | null): boolean =>
   report !== null && zxidFromString(`0x${report.zxid}`) === SUSPECT_ZXID;
 
@@ -78,7 +81,10 @@ export const isVotingSeat = ({ servers, voters }: RosterView, sid: number): bool
 export const needsGrant = (view: RosterView, sid: number): boolean =>
   isVotingSeat(view, sid) || sid in view.bindings;
 
-/** Returns a tab of our history other than `except` that holds or claims this sid. An admitted one comes first. */
+/**
+ * Returns a tab that holds or claims this sid in our copy of the room, ignoring the tab `except`.
+ * Prefers an admitted tab.
+ */
 export function occupantOf(
   { members }: RosterView,
   sid: number,

@@ -52,7 +52,10 @@ export type TunnelStatus =
 export interface AddressCheck {
   /** Null if the address reaches this server. */
   readonly problem: string | null;
-  /** Some addresses work for guests but never for the server itself, as inside a container. */
+  /**
+   * Whether a check of this address has ever succeeded. A failure alone proves little: inside a
+   * container, for example, the server may be unable to reach an address that works for guests.
+   */
   readonly hasWorked: boolean;
   /** The problem may affect only this computer. */
   readonly isUncertain?: boolean | undefined;
@@ -60,7 +63,7 @@ export interface AddressCheck {
 
 /** The control port sends this whenever it changes. */
 export interface SharingStatus {
-  /** The likeliest first. */
+  /** This machine's addresses. The one that guests are most likely to reach comes first. */
   readonly addresses: readonly LanAddress[];
   readonly isolation?: Isolation | undefined;
   readonly lanUrl: string | null;
@@ -75,7 +78,9 @@ export interface SharingStatus {
 }
 
 export type SharingCommand =
-  /** A null address selects the likeliest one. */
+  /**
+   * With a null address, the room server picks the address that guests are most likely to reach.
+   */
   | { readonly kind: 'shareOnLan'; readonly address: string | null }
   | { readonly kind: 'setPublicUrl'; readonly url: string }
   | { readonly kind: 'checkPublicUrl' }

@@ -1,7 +1,7 @@
 /**
- * Passes the room's past from older tabs to newer tabs. The past goes only to the page's timeline,
- * never to event listeners, so a test that waits for an event sees no old events. A member without
- * a timeline does not participate.
+ * Passes the room's earlier events (its _past_) from older tabs to newer tabs. These events go only
+ * to the page's timeline, never to event listeners. So a test that waits for an event sees no old
+ * events. A member without a timeline does not participate.
  */
 
 import { readOrNull } from '../../../core/wire/fieldCodec.ts';
@@ -29,7 +29,10 @@ export class PastExchange {
     this.#fetcher = new PastFetcher(world);
   }
 
-  /** Call before subscribing to events, because the subscription carries the offer. */
+  /**
+   * Call before subscribing to other tabs' events. The subscription message also tells them that
+   * this tab can supply earlier events.
+   */
   start(store: PastStore): void {
     this.#store = store;
     this.#donor = new PastDonor(this.#world, store);
@@ -43,14 +46,14 @@ export class PastExchange {
   }
 
   /**
-   * The time, on the event clock, at which the past that this tab is loading ends. Null if no past
-   * is loading.
+   * While this tab loads the room's earlier events, the time at which it opened, on the event
+   * clock. The loaded events end there. Null if nothing is loading.
    */
   get loadingUntilMs(): number | null {
     return this.#fetcher.isLoading ? this.#fetcher.openedMs : null;
   }
 
-  /** Call for each subscription, also if it has no offer. */
+  /** Call for each subscription from another tab, even if that tab offers no earlier events. */
   offered(tab: TabId, sid: number, json: unknown): void {
     this.#fetcher.offered(tab, sid, readOrNull(offerField, json));
   }
@@ -60,8 +63,8 @@ export class PastExchange {
     const reply = readOrNull(replyField, json);
     if (reply !== null) return this.#fetcher.received(tab, reply);
     const request = readOrNull(requestField, json);
-    // Ignore the request while this tab's own past is incomplete. The other tab inherits a past
-    // only once, and it will repeat its request.
+    // Ignore the request while this tab is still fetching earlier events itself. The other tab
+    // fetches only once, so it would keep an incomplete set. It will repeat its request.
     if (request !== null && this.#isVoter && !this.#fetcher.isPending)
       this.#donor?.asked(tab, request);
   }

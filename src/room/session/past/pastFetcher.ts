@@ -1,4 +1,7 @@
-/** Chooses a donor among the older voters' tabs, and fetches the room's past from it once. */
+/**
+ * Fetches the room's earlier events (its _past_) once, from an older voter's tab. That tab is
+ * called the _donor_.
+ */
 
 import { MAX_PART_COUNT, MAX_PAST_BYTES } from '../../../events/recording/index.ts';
 import { fromBase64Url } from '../../membership/invites/encoding.ts';
@@ -26,7 +29,7 @@ interface Candidate {
   readonly openedMs: number;
   commitCount: number;
   /**
-   * How often the candidate has timed out. A silent donor may only be frozen, so it is asked again
+   * How often this tab has failed to answer in time. It may only be frozen, so it is asked again
    * after the other candidates.
    */
   silenceCount: number;
@@ -39,7 +42,10 @@ interface Transfer {
   writtenMs: number | null;
   askedMs: number;
   heardMs: number;
-  /** The bounds of what must be added to the donor's clock. */
+  /**
+   * The lower and upper bound of the offset that converts the sending tab's times to this tab's
+   * clock.
+   */
   minShiftMs: number;
   maxShiftMs: number;
 }
@@ -48,7 +54,7 @@ export class PastFetcher {
   readonly openedMs: number;
   readonly #world: PastWorld;
   readonly #candidates = new Map<TabId, Candidate>();
-  /** The tabs that have made an offer, or shown that they have none. */
+  /** The tabs that have said whether they can supply earlier events. */
   readonly #heard = new Set<TabId>();
   #isLoading: boolean;
   #store: PastStore | null = null;
@@ -63,14 +69,14 @@ export class PastFetcher {
   }
 
   /**
-   * True until this tab has the past, or no longer expects a past. It never becomes true again, and
-   * is never true in a new room.
+   * True until this tab has the room's earlier events, or has stopped expecting them. It never
+   * becomes true again, and is never true in a new room.
    */
   get isLoading(): boolean {
     return this.#isLoading;
   }
 
-  /** Whether this tab expects to inherit a past soon. */
+  /** Whether this tab expects to receive the room's earlier events soon. */
   get isPending(): boolean {
     if (this.#stage !== 'fetching') return this.#stage === 'merging';
     return this.#chooseDonor()?.silenceCount === 0;
@@ -130,9 +136,10 @@ export class PastFetcher {
   }
 
   /**
-   * Prefers a donor in this browser, because only such a donor passes on values. Next prefers more
-   * commits, because a tab that was frozen or offline has fewer. A follower wins a tie, because a
-   * busy leader's page would delay the whole room.
+   * Chooses the tab from which to fetch earlier events. Tabs that have timed out come last. Then
+   * prefers a tab of this browser, because only such a tab includes znode values. Next prefers more
+   * commits, because a tab that was frozen or offline has seen fewer. A follower wins a tie,
+   * because a busy leader's page would delay the whole room.
    */
   #chooseDonor(): Candidate | undefined {
     const world = this.#world;
@@ -201,8 +208,8 @@ export class PastFetcher {
   }
 
   /**
-   * Returns the transfer's timeout. It is short if the request could not be sent because the
-   * donor's link is down, and another donor has not failed yet.
+   * Returns the transfer's timeout. The timeout is short if the link to the chosen tab is down, and
+   * there is another tab to ask that has not failed yet.
    */
   #findTimeoutMs({ donor, askedMs }: Transfer): number {
     const hasOther = [...this.#candidates.values()].some(
