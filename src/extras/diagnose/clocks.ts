@@ -13,8 +13,9 @@ import type { ServerLane, FactWithFile } from './lanes.ts';
  */
 const FASTEST_MS = 500;
 /**
- * A range based on one direction is only a guess. It is ranked as if it were this wide, so that the
- * bounds from a quick exchange in both directions take precedence.
+ * Messages in only one direction give just one bound on a clock offset, so the other bound is a
+ * guess. Such a range is ranked as if it were this wide. A quick exchange in both directions then
+ * takes precedence.
  */
 const ONE_WAY_WIDTH_MS = 2_000;
 /** The longest time that a partition or a pause is assumed to hold a message. Time zones differ by more. */
@@ -31,12 +32,12 @@ interface Limits {
   readonly fromMs: number;
   readonly toMs: number;
   /**
-   * If messages in only one direction were used, the bound that they prove. The other bound is
-   * assumed.
+   * Set if only messages in one direction were used. It names the bound that those messages prove;
+   * the other bound is a guess.
    */
   readonly onlyProven?: 'from' | 'to';
   /**
-   * A delay would explain these messages as well as a clock offset, so any other evidence ranks
+   * The apparent clock offset may really be a network delay. Any other evidence therefore ranks
    * higher.
    */
   readonly mayBeDelay?: boolean;
@@ -48,8 +49,9 @@ function widthOf({ fromMs, toMs, onlyProven, mayBeDelay }: Limits): number {
 }
 
 /**
- * Whether `limits` should replace the current estimate. If both are guesses from one direction, the
- * new guess wins when the current estimate implies that a message arrived before it was sent.
+ * Whether `limits` should replace the current estimate. Normally the narrower range wins. If both
+ * come from messages in one direction only, `limits` wins when the current estimate is impossible:
+ * a message would have arrived before it was sent.
  */
 function isBetter(limits: Limits, own: Estimate, known: Estimate): boolean {
   if (limits.onlyProven === undefined || own.widthMs !== ONE_WAY_WIDTH_MS)
@@ -141,8 +143,8 @@ function limitsOfSent(known: readonly Mark[], other: readonly Mark[]): Limits | 
   const toMs = (outgoing[0]?.lagMs ?? Infinity) + LINE_DELAY_MS;
   const fromMs = -(incoming[0]?.lagMs ?? Infinity) - LINE_DELAY_MS;
   if (toMs === Infinity && fromMs === -Infinity) return null;
-  // Wide bounds mean that one direction was delayed. Their midpoint would be off by half of that
-  // delay, so use only the prompt direction.
+  // Wide bounds mean that the messages in one direction were delayed. The midpoint would then be
+  // off by half of that delay, so use only the direction that was not delayed.
   const isOnlyPrompt = (messages: readonly Message[], opposite: readonly Message[]): boolean =>
     toMs - fromMs > ONE_WAY_WIDTH_MS && werePrompt(messages) && !werePrompt(opposite);
   if (toMs === Infinity || isOnlyPrompt(incoming, outgoing)) {
@@ -156,16 +158,19 @@ function limitsOfSent(known: readonly Mark[], other: readonly Mark[]): Limits | 
   return fromMs <= toMs ? { fromMs, toMs } : { fromMs: toMs, toMs: fromMs };
 }
 
-/** A vote that a partition held for 20 s looks like an offset of 20 s. */
+/**
+ * Whether the messages' lag may be a network delay and not a clock offset. For example, a vote that
+ * a partition held for 20 s looks like an offset of 20 s.
+ */
 function mayHaveBeenHeld(messages: readonly Message[]): boolean {
   const lagMs = messages[0]?.lagMs ?? 0;
   return lagMs > ONE_WAY_WIDTH_MS && lagMs <= MAX_DELAY_MS && !werePrompt(messages);
 }
 
 /**
- * Whether there is evidence that the fastest messages were not held up. A sync is such evidence,
- * because it answers a handshake that has just succeeded. So is the same lag at two different
- * times, because held messages arrive together.
+ * Whether there is evidence that the network did not delay the fastest messages. Two things count.
+ * One is a synchronization message, because it answers a handshake that has just succeeded. The
+ * other is the same lag at two different times, because delayed messages would arrive together.
  */
 function werePrompt(messages: readonly Message[]): boolean {
   const [fastest] = messages;
@@ -210,8 +215,8 @@ function messagesBetween(from: readonly Mark[], to: readonly Mark[]): readonly M
 }
 
 /**
- * Returns the first time of each key. Votes are resent, but the first copy cannot arrive before the
- * first one was sent.
+ * Returns the earliest time for each message. A vote can be sent many times, but its first arrival
+ * cannot precede its first sending.
  */
 function firstTimes(marks: readonly Mark[], wanted: Mark['end']): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
@@ -244,7 +249,8 @@ function markOf({ event, timeMs }: FactWithFile, myid: number | null): Mark | nu
       if (event.state !== 'LOOKING') return null;
       const { peer, round, vote } = event;
       const key = `vote ${peer} ${round} ${vote.leader} ${vote.zxid} ${vote.peerEpoch}`;
-      // A server sends its vote to itself as well.
+      // A server also sends its vote to itself. So the line about receiving its own vote shows when
+      // the vote was sent.
       return { key, end: Number(peer) === myid ? 'sent' : 'received', timeMs };
     }
     case 'syncSent':

@@ -56,8 +56,9 @@ function timeOf(
     return stamp.localMs - (isZoned ? (stamp.zoneMinutes ?? 0) : zoneMinutes) * MINUTE_MS;
   }
   if (uptimeMs === null) return null;
-  // Each JVM start opens a new GC log, so use the latest start that puts the pause before the end
-  // of the server's log.
+  // The pause has only the JVM's uptime, so find the server start that it counts from. Each start
+  // opens a new GC log. Use the latest start that puts the pause before the end of the server's
+  // log.
   const lastMs = Math.max(...lane.parts.map(({ source }) => source.lastMs));
   const start = lane.facts.findLast(
     ({ event, timeMs }) => event.type === 'started' && timeMs - JVM_STARTUP_MS + uptimeMs <= lastMs,

@@ -396,8 +396,8 @@ const TABLE = {
     remedy:
       'Check that more than half of the servers run, have the same server.N lines and can reach each other.',
   },
-  // A server that stops aborts its handshakes. Up to 1.11.0, a Tabkeeper server also aborted a
-  // handshake if its peer had dialled first.
+  // Only `possible`, because a server that stops also aborts its handshakes. Up to 1.11.0, a
+  // Tabkeeper server did so too if its peer had dialled first.
   cutHandshake: {
     kind: 'wrongProtocol',
     certainty: 'possible',
@@ -430,7 +430,8 @@ const TABLE = {
     kind: 'failedSync',
     certainty: 'likely',
     basis: 'guess',
-    // No data is transferred before the epoch is agreed, so a longer timeout would only prolong the outage.
+    // The remedy does not suggest a longer timeout. No data is transferred before the epoch is
+    // agreed, so waiting longer would only prolong the outage.
     patterns: [/Timeout while waiting for epoch/],
     title: '{servers} won the election, but too few followers connected and accepted its epoch.',
     cause:
@@ -488,7 +489,8 @@ const TABLE = {
     cause: 'An epoch holds about four billion transactions. Then the leader steps down by design.',
     remedy: 'Write less, or restart the leader at a quiet time before the counter runs out.',
   },
-  // Every `join` process logs this warning, even a process whose own data is not affected.
+  // Every `tabkeeper join` process in the room logs this warning, even if its own data is not
+  // affected.
   roomDivergence: {
     kind: 'damagedData',
     certainty: 'likely',
@@ -529,7 +531,7 @@ const TABLE = {
   serverLagging: {
     kind: 'clientAhead',
     certainty: 'likely',
-    // Both zxids have the same epoch.
+    // The backreference matches only if the client's zxid and the server's have the same epoch.
     patterns: [/^Refusing session.{0,200} seen zxid 0x(\w{1,8})\w{8} our last zxid is 0x\1\w{8}\b/],
     tolerated: 'briefly',
     title: '{servers} lagged behind and refused clients that had seen later writes.',
@@ -605,7 +607,8 @@ const TABLE = {
   tlsUnfinished: {
     kind: 'failedTls',
     certainty: 'possible',
-    // Every other reason for which Tabkeeper refuses a client has its own row or pattern.
+    // `Refused a client at` can be matched this broadly because each of Tabkeeper's other reasons
+    // for refusing a client has its own row or pattern.
     patterns: [
       /^Unsuccessful handshake with session|^Closed an HTTPS connection from |^Refused a client at /,
     ],

@@ -162,7 +162,10 @@ export interface Cause {
   readonly evidence: readonly Clue[];
   /** The ensemble has recovered by itself, so this cause is listed after all others. */
   readonly isRecovered?: true;
-  /** The server that did not come back only stopped responding, so it may be frozen. */
+  /**
+   * The lost server stopped responding but did not close its connections. It may be frozen and not
+   * stopped.
+   */
   readonly isSilent?: true;
   /** Evidence against it. */
   readonly against: readonly Clue[];

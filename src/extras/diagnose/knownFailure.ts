@@ -26,8 +26,9 @@ export interface KnownFailure {
    */
   readonly tolerated?: 'once' | 'briefly' | 'ifRecovered' | 'rarely' | 'whileJoining';
   /**
-   * A scanner or health check can also cause this refusal. A pattern limits that to the matching
-   * messages. Such a refusal counts as the refusal of a peer only if it names a member or repeats.
+   * Set if a port scanner or health check can also cause this refusal. If the value is a pattern,
+   * that applies only to the matching messages. Such a refusal is attributed to a peer only if it
+   * names a member or repeats.
    */
   readonly scannerCanCause?: true | RegExp;
   /**

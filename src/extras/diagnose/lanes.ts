@@ -47,7 +47,10 @@ export interface ServerLanes {
   readonly lanes: readonly ServerLane[];
   /** Maps the index of each duplicate file to the index of the original. */
   readonly repeated: ReadonlyMap<number, number>;
-  /** Maps the index of each file that was taken for a copy, but may be another server's log, to the original's path. */
+  /**
+   * The files that were skipped as duplicates, but may really be another server's log. Maps each
+   * file's index to the path of the file that it seems to duplicate.
+   */
   readonly doubtful: ReadonlyMap<number, string>;
 }
 
@@ -70,9 +73,12 @@ const MAX_NEIGHBOUR_COUNT = 32;
 
 interface OpenLane {
   readonly parts: LogPart[];
-  /** The parts that may overlap the next one. */
+  /** This server's latest log files. Only these can overlap in time with the next file. */
   recent: readonly LogPart[];
-  /** A server's address may change but its port rarely does, and servers on one machine use different ports. */
+  /**
+   * The election port distinguishes servers with the same id. A server's address may change, but
+   * its port rarely does, and servers on one machine use different ports.
+   */
   electionPort: string | null;
 }
 
@@ -110,7 +116,8 @@ export function groupIntoLanes(parts: readonly LogPart[], largeIds: LargeIds): S
   let free = highestSid(parts, ({ type }) => type === 'vote');
   const highestMentioned = highestSid(parts, () => true);
   const lanes = sorted.flatMap(({ myid, lanes: own }) => {
-    // Do not give a log without an id the number of a server that any log mentions.
+    // A log without a server id gets an unused number. That number must be above every id that any
+    // log mentions.
     if (myid === null) free = Math.max(free, highestMentioned);
     return own.map((each, at) =>
       laneOf(each, myid, myid !== null && at === 0 ? myid : ++free, own.length > 1, largeIds),
@@ -141,8 +148,10 @@ function findDoubtful(
 }
 
 /**
- * Finds logs that have no id and contain only failed starts, and maps their files to the log with
- * the matching name. Kafka's script overwrites `zookeeper.out` at each start, so an earlier attempt
+ * Finds logs that have no server id and contain only failed starts. Each is assigned to the server
+ * whose log has the matching name.
+ *
+ * For example, Kafka's script overwrites `zookeeper.out` at each start, so an earlier failed start
  * appears only in a rotated `server.log`. Sharing a folder is not enough: `zk2.log` next to
  * `zk1.log` is from another server, whose myid file may be missing.
  */
@@ -182,8 +191,9 @@ const withOnlyWarnings = (part: LogPart): LogPart => ({
 });
 
 /**
- * Splits logs with the same id into one list per server. `parts` must be sorted by time. Every copy
- * is recorded in `repeated`, even a copy whose later lines are added to a lane.
+ * Splits logs with the same server id into one list per server. `parts` must be sorted by time.
+ * Every duplicate file is recorded in `repeated`, even if it continues beyond the original and
+ * those extra lines are used.
  */
 function splitByServer(parts: readonly LogPart[], repeated: Map<number, number>): LogPart[][] {
   const lanes: OpenLane[] = [];
@@ -283,7 +293,8 @@ function assignMyids(files: readonly LogPart[]): readonly (readonly [LogPart, nu
     const { chosenMyid, source } = part;
     if (chosenMyid !== null || source.myid !== 0 || Number.isNaN(standaloneStartMs(part)))
       return [part, chosenMyid ?? source.myid ?? shared];
-    // A standalone server without a myid calls itself 0. A later file may have the id that it was given.
+    // A standalone server without a myid logs its id as 0. If it was given an id afterwards, take
+    // that id from a later file.
     const [later = 0, other] = [...lastStarts].flatMap(([myid, firstMs]) =>
       myid !== null && myid !== 0 && firstMs >= source.lastMs ? myid : [],
     );
@@ -320,10 +331,12 @@ function findLogsOfOutputs(parts: readonly LogPart[]): ReadonlyMap<LogPart, LogP
 }
 
 /**
- * Maps the files of a log without an id to a file of another log with the same lines, such as
- * Kafka's `server.log` and `zookeeper.out`. Members of an ensemble also log identical lines, for
- * example about a new session. So two logs count as copies only if one is from a standalone server,
- * or is console output in the other's folder.
+ * Finds logs without a server id that duplicate another log, such as Kafka's `server.log` and
+ * `zookeeper.out`. Maps their files to a file of the original.
+ *
+ * Identical lines are not enough, because members of an ensemble also log identical lines, for
+ * example about a new session. So one of the two logs must be from a standalone server, or be
+ * console output in the other log's folder.
  */
 function findCopies(
   parts: readonly LogPart[],
@@ -414,7 +427,8 @@ const byTime = (one: LogPart, other: LogPart): number =>
 
 /** Whether the times of two logs allow that they come from the same server. */
 function canBeOneServer(one: LogPart, other: LogPart): boolean {
-  // Without dates, the logs of two days look as if they were written at the same time.
+  // Without dates, an overlap proves nothing. Logs from two different days would look as if they
+  // were written at the same time.
   if (one.source.missingDate === 'date' || other.source.missingDate === 'date') return true;
   // The log of an idle standalone server is so short that the overlap cannot distinguish two
   // servers. Compare their start times too.

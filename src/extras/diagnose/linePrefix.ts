@@ -71,8 +71,8 @@ function parseTimedPrefix(text: string): Prefix | null {
   if (stream !== null) {
     return { ...prefix, isPartial: stream[1] === 'P', end: CONTAINER_STREAM.lastIndex };
   }
-  // Nanoseconds indicate `docker logs -t`, which adds no host or program. Text such as
-  // `Caused by: ` must not be mistaken for them.
+  // A timestamp with nanoseconds comes from `docker logs -t`, which adds no host or program name.
+  // Do not look for those names then, or text such as `Caused by: ` could be mistaken for one.
   const hasNanoseconds = /\.\d{9}/.test(text.slice(0, timestamp.end));
   const sender = before.endsWith('>1 ') ? STRUCTURED_SYSLOG : HOST_AND_PROGRAM;
   const origin = hasNanoseconds ? undefined : matchAt(sender, text, timestamp.end)?.[1];
@@ -85,8 +85,9 @@ function parseTimedPrefix(text: string): Prefix | null {
 const DIGITS = /\d+/y;
 
 /**
- * Returns the length of a prefix of `text` that is like the `known` one, or 0. Numbers may differ, except in the name
- * of the origin. `grep -A` writes `-` in place of `:`.
+ * If `text` starts with a prefix like `known`, returns that prefix's length, and otherwise 0.
+ * Numbers may differ, except within `origin`. A `-` may replace a `:`, because `grep -A` writes
+ * that on context lines.
  */
 export function matchKnownPrefix(text: string, known: string, origin: string): number {
   let at = 0;

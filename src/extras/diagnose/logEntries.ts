@@ -106,7 +106,10 @@ export class EntryJoiner {
     for (const origin of this.#origins.values()) this.#open(origin, null);
   }
 
-  /** Some prefixes, such as a pod's bare name, are recognizable only before a timestamp, which a stack trace lacks. */
+  /**
+   * Removes a prefix that earlier entries had from a line of a stack trace. Some prefixes, such as
+   * a pod's bare name, can be recognized only before a timestamp, and these lines have none.
+   */
   #withoutKnownPrefix(line: LogLine, original: string): LogLine {
     if (line.isPartial || (line.record !== null && !isTraceLine(line.record.message))) return line;
     const text = withoutColours(original);

@@ -57,7 +57,10 @@ type StartEvent =
   | { readonly type: 'stopped'; readonly reason: string };
 
 type ElectionEvent =
-  /** `leader` is set if the line names the leader. Unless `isElected` is set, a reconfiguration chose it. */
+  /**
+   * `leader` is set if the line names the leader. If `isElected` is absent, that leader was chosen
+   * by a reconfiguration and not by an election.
+   */
   | {
       readonly type: 'state';
       readonly state: ServerState;
@@ -157,7 +160,10 @@ type MachineEvent =
   | { readonly type: 'outOfMemory'; readonly message: string };
 
 type SnapshotEvent =
-  /** `isNewDirectory`: there was not even the empty snapshot that every start leaves. */
+  /**
+   * `isNewDirectory`: the data directory had no snapshot. Every start writes one, so the directory
+   * is new or has been emptied.
+   */
   | { readonly type: 'loaded'; readonly zxid: Zxid; readonly isNewDirectory?: true }
   /** `zxid` is that of the file's first transaction. */
   | { readonly type: 'logCreated'; readonly zxid: Zxid }

@@ -57,9 +57,9 @@ function identityOf({ event }: LogFact): string | null {
 }
 
 /**
- * Whether two logs with identical lines could still come from two standalone servers. Such servers
- * log identical lines if they start within the same second, unless the timestamps have milliseconds
- * or a session is logged, since session ids contain milliseconds.
+ * Whether two logs with identical lines could still come from two different standalone servers.
+ * That is possible if the timestamps have only whole seconds, and both servers started in the same
+ * second. A shared session id rules it out, because session ids contain milliseconds.
  */
 export function mayBeTwins(one: readonly LogFact[], other: readonly LogFact[]): boolean {
   const isCoarseStart = (facts: readonly LogFact[]): boolean =>

@@ -65,7 +65,8 @@ export function parseLogLine(
     }
     parsed.record = parseTextLayout(text, parsed.collectedAt !== null);
     const inner = parsed.record?.message ?? '';
-    // Some collectors give every line a time and a level of their own.
+    // Some log collectors put their own time and level before each line. If the message is itself a
+    // complete log line, parse that instead.
     if (/^\d{4}-/.test(inner) && parseTextLayout(inner, false) !== null) {
       parsed.text = text.slice(text.lastIndexOf(inner));
       continue;

@@ -205,7 +205,10 @@ class SourceReader {
   #firstMs = Infinity;
   #lastMs = -Infinity;
   #isZoned = false;
-  /** The id in the last line that started a member of an ensemble. */
+  /**
+   * The server id in the latest start-up line of an ensemble member. Null until the log has such a
+   * line.
+   */
   #memberMyid: LoggedId | null = null;
   #entryCount = 0;
 
@@ -331,7 +334,8 @@ class SourceReader {
     const isSearching = this.#entryCount <= MAX_SEARCHED_ENTRIES || this.#myids.size === 0;
     const named = isSearching ? findMyid(entry) : entry.myid;
     if (named !== null && MEMBER_START.test(entry.message)) {
-      // A standalone server without a myid calls itself 0, and gets its id when it joins an ensemble.
+      // A standalone server without a myid logs its id as 0. Once it starts as an ensemble member
+      // with a real id, forget the 0, or the log would seem to mix two servers.
       if (this.#memberMyid === null && named !== 0) this.#myids.delete(0);
       this.#memberMyid = named;
     }

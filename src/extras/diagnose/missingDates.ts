@@ -107,7 +107,10 @@ function shiftToYear(log: DatedSpan, year: number, reference: DatedSpan = log): 
   return shifts.reduce((best, each) => (distanceMs(each) < distanceMs(best) ? each : best));
 }
 
-/** Logs are usually collected at the same time, so only the days that put their ends close together are tried. */
+/**
+ * Returns the shift, in whole days, that makes `log` overlap most with `reference`. Logs are
+ * usually collected at the same time, so only shifts that put their ends close together are tried.
+ */
 function shiftToOverlap(log: DatedSpan, reference: DatedSpan): number {
   const nearestMs = roundToDays(reference.lastMs - log.lastMs);
   const overlapMs = (shiftMs: number): number =>

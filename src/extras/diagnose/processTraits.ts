@@ -20,7 +20,10 @@ const KAFKA_LOGGER = /^(?:kafka\.|org\.apache\.kafka\.|state\.change\.logger$)/;
 const KAFKA_MESSAGE = / \((?:org\.apache\.)?kafka\.[\w.$]+(?::\d+)?\)$/;
 const CLIENT_MESSAGE =
   /^(?:Client environment:|Initiating client connection|Opening socket connection to server|Session establishment complete|Client session timed out|Session 0x\w+ for se)/;
-/** A member, or a standalone server, has opened its client ports by the time it logs this. */
+/**
+ * Matches lines that a server logs only after it has opened its client ports. One is for an
+ * ensemble member, and the other for a standalone server.
+ */
 const PORTS_OPENED = /^(?:LOOKING$|Using checkIntervalMs=)/;
 
 export class ProcessTraits {
@@ -28,13 +31,17 @@ export class ProcessTraits {
   #hasClientLines = false;
   #awaitsClientPort = false;
 
-  /** An application that embeds a server has both kinds of line, and counts as a server. */
+  /**
+   * Whether a client application wrote the log. An application that embeds a server logs both
+   * client and server lines, and counts as a server.
+   */
   get isClient(): boolean {
     return this.#hasClientLines && !this.#hasServerLines;
   }
 
   add({ logger, message, myid, thread }: LogEntry): void {
-    // The port may still come from the server.N line, or be a secure one.
+    // A missing `clientPort` is not yet an error. The port may still come from the server.N line,
+    // or be a secure port.
     if (message === 'clientPort is not set') this.#awaitsClientPort = true;
     else if (message.startsWith('binding to port')) this.#awaitsClientPort = false;
     this.#hasServerLines ||=

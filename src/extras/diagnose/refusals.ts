@@ -25,7 +25,8 @@ export const REFUSALS = {
       'A certificate is missing, expired, untrusted or issued for another host name, or the two ends share no TLS version or cipher suite.',
     remedy: 'The line has the reason. Compare the ssl.quorum.* settings and stores on all servers.',
   },
-  // Apache ZooKeeper's accepting end logs no reason, only that TLS has closed the socket.
+  // Apache ZooKeeper logs no reason when an incoming TLS handshake fails. It logs only that the
+  // socket is closed.
   peerHandshake: {
     kind: 'failedTls',
     certainty: 'likely',

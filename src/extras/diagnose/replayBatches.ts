@@ -588,7 +588,10 @@ class ServerReplay {
     }
   }
 
-  /** Every server logs each new session. The event goes to the client's own server, if its log is present. */
+  /**
+   * Every server logs each new session, but the replay needs only one event. If we have the log of
+   * the client's own server, only that server emits the event.
+   */
   #sessionOpened({
     sessionId,
     timeoutMs,
@@ -611,7 +614,10 @@ const logged = (weight: LogImportance, text: string): ProbeEvent => ({
   text,
 });
 
-/** Tabkeeper's reason for a lost connection, in place of the Java exception that it was translated to. */
+/**
+ * Returns the event with Tabkeeper's original reason for a lost connection. Parsing had translated
+ * that reason into a Java exception, which the replay should not show.
+ */
 function withOwnReason({ event, original }: FactWithFile): LogEvent {
   const isLoss =
     event.type === 'notReached' || event.type === 'leaderLost' || event.type === 'learnerLost';

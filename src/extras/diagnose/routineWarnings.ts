@@ -28,8 +28,8 @@ const ROUTINE: readonly RegExp[] = [
   /: admin\.serverPort opens the AdminServer, /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
-  // The repeated messages are evaluated separately. They may be harmless, such as frequent
-  // snapshots.
+  // These lines only say that other messages were repeated. The repeated messages are evaluated
+  // themselves, and may be harmless, such as frequent snapshots.
   /^Suppressing repeated messages for a minute/,
   /^Refused \d+ more connections for similar reasons$/,
   // Tabkeeper's notes on what went as planned.

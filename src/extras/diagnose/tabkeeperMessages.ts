@@ -246,8 +246,9 @@ const CONFIGURATION_WARNING =
   /^(?:configuration|\S*[./\\]\S*|.*\.(?:cfg|conf|properties)|.*, line \d+): /;
 
 /**
- * Translates a message by its logger. The process exits after every error from the `tabkeeper`
- * logger, and the `room` logger's warnings use the page's wording.
+ * Translates a message that matches no pattern, based on its logger. An error from the `tabkeeper`
+ * logger always means that the process exits. Warnings from the `room` logger are written for the
+ * page, so they are passed on under one generic message.
  */
 function translateByLogger({ logger, level, message }: LayoutRecord): Translation | null {
   if (logger === 'tabkeeper' && level === 'error')
@@ -259,7 +260,10 @@ function translateByLogger({ logger, level, message }: LayoutRecord): Translatio
     : null;
 }
 
-/** Whether the server's own code ended the process, which it can do long after its start. */
+/**
+ * Whether the line says that the server stopped itself because of an error. That can happen long
+ * after its start.
+ */
 export const isErrorStop = (original: string | undefined): boolean =>
   original?.startsWith('Stopped after an error: ') === true;
 

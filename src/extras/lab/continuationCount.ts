@@ -1,4 +1,7 @@
-/** Chooses how many continuations to simulate for one query. Pure. */
+/**
+ * Chooses how many continuations (possible futures of a run) to simulate for one "What if?"
+ * question. Pure.
+ */
 
 import type { ContinuationFault } from './continuations.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Simulates continuations of a run from one position, each with a different seed. The simulator's state cannot
- * be copied, so each continuation replays the run and then reseeds. Continuations after a power cut depend only on the disks, and
- * share one replay.
+ * Simulates _continuations_ of a run: possible futures from one position, each with a different
+ * seed. The simulator's state cannot be copied, so each continuation replays the run and then
+ * reseeds. Continuations after a power cut depend only on the disks, and share one replay.
  */
 
 import type { Sid } from '../../core/wire/ids.ts';

@@ -23,7 +23,10 @@ export interface DurabilityCurves {
   readonly earlyReplyCount: number;
   /** The leader refuses the write in some continuations, and accepts it in none. */
   readonly isRefused: boolean;
-  /** A later fault of the run loses the write, after it has reached enough disks. */
+  /**
+   * The write had reached enough disks to be durable, but a later fault in the run, such as a wipe,
+   * lost it.
+   */
   readonly isLostLater: boolean;
 }
 

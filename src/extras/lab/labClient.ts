@@ -80,8 +80,8 @@ export class LabClient {
   readonly #modes: ServerModes;
   #server: number;
   /**
-   * True while the client is on the server that the user chose. It then accepts a read-only server, even if another
-   * server accepts writes.
+   * True until the client fails over from the server that the user chose. While it is true, the
+   * client accepts a read-only server, even if another server accepts writes.
    */
   #isPinned = true;
   /** Closes the connection if nothing arrives, for example because the server lost power. */

@@ -98,8 +98,9 @@ export class LabFaults {
         this.#stopping.add(server);
         return ensemble.requestStop(server, () => this.#finishStop(server));
       case 'wipe':
-        // Unlike outside the lab, a wipe powers the server off without closing its connections. Solutions to the
-        // `lost-write` challenge rely on the other servers not noticing.
+        // In the lab, a wipe powers the server off without closing its connections; elsewhere they
+        // are closed. Solutions to the `lost-write` challenge rely on the other servers not
+        // noticing the wipe.
         if (machine.world !== null) this.#changeProcess(server, 'powerOff');
         ensemble.invariants.diskWiped(machine.sid);
         return machine.disk.wipe();

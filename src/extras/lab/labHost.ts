@@ -34,8 +34,8 @@ const SLICE_COUNT = 500;
 const MAX_BATCH_COUNT = 16 * SLICE_COUNT;
 
 /**
- * Pings are reported only within this window before the requested time. Normal playback never requests a time this far
- * ahead, so only long seeks drop pings.
+ * Only pings within this time before the end of a requested period are sent to the page. Normal
+ * playback requests much shorter periods, so pings are dropped only in a long seek.
  */
 const PING_WINDOW_MS = 120_000;
 
@@ -159,11 +159,20 @@ export class LabHost {
   readonly #emit: (reply: LabReply) => void;
   readonly #defer: (task: () => void) => void;
   #recorder: Recorder | null = null;
-  /** A silent copy of the recorder's run, in which the next command will execute. */
+  /**
+   * A second simulation of the run, which stays at the moment shown and reports no events. The next
+   * command executes in it.
+   */
   #standby: Recorder | null = null;
-  /** The position to which the standby should advance, or null once it is there. */
+  /**
+   * The position to which the second simulation (`#standby`) should advance, or null once it is
+   * there.
+   */
   #expected: RunPosition | null = null;
-  /** A command that waits for the standby to reach its position. */
+  /**
+   * A command that waits until the second simulation (`#standby`) has reached the command's
+   * position.
+   */
   #command: CommandRequest | null = null;
   /** Whether the recorder has yet to reach `#untilMs` and report that. */
   #isRecording = false;
@@ -184,8 +193,8 @@ export class LabHost {
       case 'execute':
         if (this.#standby?.playback.hasPassed(request.position) === true) this.#standby = null;
         this.#command = request;
-        // Set the target now and not when the command executes, because the page may raise it with `playUntil` in
-        // between.
+        // Set the target time now, and not when the command executes. The page may raise the target
+        // with `playUntil` in between, and that must not be overwritten.
         this.#untilMs = request.position.timeMs + request.aheadMs;
         break;
       case 'prepare':

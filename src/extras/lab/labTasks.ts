@@ -55,8 +55,9 @@ export class LabTasks {
   }
 
   /**
-   * Compares the servers' trees at `position`. `change` says what differs from the previous call, which saves copying
-   * and replaying: the whole run, only its commands, or null for nothing.
+   * Compares the servers' trees at `position`. `change` is what has changed since the previous
+   * call: the whole run, only its commands, or null for nothing. Sending only the change avoids
+   * copying and replaying the run.
    */
   treesAt(change: RunChange, position: RunPosition): ServerTreeComparison {
     return this.#readerAfter(change).at(position);

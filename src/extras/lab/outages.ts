@@ -32,7 +32,8 @@ export function* measureLongestOutageMs(
     }
     const doneCount = playback.position.commandCount;
     if (doneCount >= commandCount && time.nextEventMs() > endMs) break;
-    // Step by one command or event, so that a pause is measured from its cause.
+    // Play only one command or event at a time, so that an outage is measured from the exact step
+    // that caused it.
     playback.playTo({ eventCount: 0, commandCount: doneCount + 1, timeMs: 0 }, 1);
     if (stepCount % SLICE_COUNT === 0) yield null;
   }

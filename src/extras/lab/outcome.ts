@@ -19,8 +19,9 @@ export interface RunOutcome {
   /** The longest time without a leader, after the first election. */
   readonly outageMs: number;
   /**
-   * The most recently written znode, as read by a client. Null if there was no write, no server replies, or a sequential
-   * create got no reply, so that its path is unknown.
+   * The most recently written znode, as read by a client. Null if there was no write, or if no
+   * server replies. Also null if the znode's path is unknown, because a sequential create got no
+   * reply.
    */
   readonly node: ReadNode | null;
 }

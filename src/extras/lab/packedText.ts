@@ -27,7 +27,8 @@ export async function compressForLink(text: string): Promise<string> {
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   const encoded = toBase64Url(bytes);
   if (!/[-_]$/.test(encoded)) return encoded;
-  // Base64url can end in `-` or `_` only if the byte count is a multiple of 3, so prepend five bytes.
+  // Base64url can end in `-` or `_` only if the byte count is a multiple of 3. Prepending an empty
+  // block of five bytes changes the count but not the text.
   return toBase64Url(Uint8Array.from([...EMPTY_BLOCK, ...bytes]));
 }
 

@@ -196,7 +196,8 @@ const MAX_RESOLVED_EVENTS_COUNT = 50_000;
  */
 export function resolvePositions(run: Run): Run {
   if (run.commands.every(({ eventCount }) => eventCount !== UNRESOLVED_EVENT_COUNT)) return run;
-  // Subscribes to all events, which warms up the JIT for the playback that follows.
+  // The listener subscribes to all events although it ignores them. This warms up the JIT compiler
+  // for the playback that follows.
   const playback = new Playback(run, { record: () => {}, client: () => {} });
   const end: RunPosition = { eventCount: 0, commandCount: run.commands.length, timeMs: 0 };
   playback.playTo(end, MAX_RESOLVED_EVENTS_COUNT);

@@ -39,7 +39,7 @@ export function restartFromDisks(
   return { world, ensemble, leader: servingLeader(ensemble), outageMs: time.nowMs };
 }
 
-/** Returns every smallest majority of the world's current voters. */
+/** Returns every group of current voters that is just large enough to be a majority. */
 export function listSurvivorGroups({ members }: LabWorld): readonly (readonly number[])[] {
   const voters = [...members.votingMembers.keys()].map(Number).sort((a, b) => a - b);
   return listMinimalMajorities(voters.length).map((group) =>

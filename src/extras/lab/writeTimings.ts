@@ -14,7 +14,10 @@ import { restartFromDisks, listSurvivorGroups } from './powerCut.ts';
 
 /** How long to wait for a reply. It may never arrive, for example if the server is partitioned. */
 const WRITE_TIMEOUT_MS: Readonly<Record<Pace, number>> = { quick: 1_000, real: 10_000 };
-/** Number of majorities to try per seed. Each seed needs a replay of the run, which is the main cost. */
+/**
+ * How many different surviving majorities to try with each seed. Each new seed needs a replay of
+ * the run, which is the main cost.
+ */
 const GROUPS_PER_SEED_COUNT = 3;
 const FIRST_SALT = 'seed0';
 
@@ -44,8 +47,8 @@ export function* measureWriteTimings({
   count,
 }: WriteTimingQuery): Generator<WriteTiming | null, void> {
   if (run.commands[at] === undefined) throw new RangeError(`the run has no command ${at}`);
-  // Check the whole run for a loss of the write, because a trace ends soon after the reply and so misses later
-  // faults.
+  // Check separately whether the write is lost by the end of the run. `traceWrite` stops soon after
+  // the reply, so it misses later faults.
   const isLost = at < run.commands.length - 1 && (yield* isLostInRun(run, at));
   let trace = yield* traceWrite(run, at, FIRST_SALT);
   const groups = listSurvivorGroups(trace.world);
@@ -95,7 +98,8 @@ function* traceWrite(run: Run, at: number, salt: string): Generator<null, WriteT
   const { world } = playback;
   const { time } = world;
   const sentMs = time.nowMs;
-  // One trace keeps the run's own timing, so that the result never contradicts the run.
+  // The first trace is not reseeded. It keeps the run's own timing, so that the results include
+  // what the user has seen.
   if (salt !== FIRST_SALT) world.reroll(salt);
   const changed = watchDisks(world);
   let disks = world.durableDisks();

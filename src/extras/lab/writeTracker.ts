@@ -42,7 +42,10 @@ export class WriteTracker implements LabListener {
     return this.#outcome;
   }
 
-  /** Whether the client got an error, or a disk has the error that the leader logged in place of the write. */
+  /**
+   * Whether the write was rejected. Either the client got an error, or a server's log has an error
+   * transaction in place of the write.
+   */
   isRefused(ensemble: SimEnsemble): boolean {
     const id = this.#id;
     return (

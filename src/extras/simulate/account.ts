@@ -59,7 +59,10 @@ export interface AccountInput {
   readonly decisive?: DecisiveSteps;
 }
 
-/** Calls and notes that the caller wants in the account, in addition to the steps that `buildAccount` selects. */
+/**
+ * Extra calls and notes to include in a failure's account (its numbered explanation), in addition
+ * to the steps that `buildAccount` selects.
+ */
 export interface DecisiveSteps {
   readonly calls: readonly Call[];
   readonly notes: readonly (Moment & { readonly text: string })[];
@@ -107,8 +110,9 @@ export function buildAccount(input: AccountInput): AccountStep[] {
 }
 
 /**
- * Returns the last call whose list of znodes was reversed, with a note that explains the order. A call of the client
- * that failed is preferred.
+ * Explains a failure in a run that reverses lists of children (`reverseChildren`). Returns the last
+ * call that got a reversed list, with a note about the order. A call by the client that failed is
+ * preferred.
  */
 export function explainReversal({ reversedLists }: Trace, verdict: Verdict): DecisiveSteps {
   const earlier = reversedLists.filter(({ end }) => end !== null && end.order <= verdict.order);
@@ -178,8 +182,8 @@ function triggerSteps(fault: TracedFault, { trace, verdict }: AccountInput): Ste
 }
 
 /**
- * Whether a change of a session belongs in the account. A client that opens its own sessions may never use the
- * session that it was given, and the expiry of that unused session is left out.
+ * Whether a session's expiry or restart is worth mentioning in the explanation of a failure. An
+ * expiry is not if the client never used that session, because it opened sessions of its own.
  */
 function isNotable(change: SessionChange, trace: Trace): boolean {
   if (change.type !== 'expired') return change.type === 'restarted';
@@ -209,8 +213,8 @@ function sessionStep(change: SessionChange, trace: Trace): Step {
 }
 
 /**
- * Returns a step that names the znode that blocks the clients, unless a final step already says that a client waits
- * for that znode.
+ * Returns a step that names the znode on which the clients are blocked. Returns no step if one of
+ * the `final` steps already names that znode.
  */
 function blockerSteps(
   { trace, verdict, znodes, owners }: AccountInput,

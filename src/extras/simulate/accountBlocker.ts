@@ -8,8 +8,8 @@ import { isStuck } from './verdicts.ts';
 /** How many of each client's last requests to examine. This is enough to cover one round of a retry loop. */
 const RECENT_CALL_COUNT = 6;
 /**
- * A znode counts as a blocker once it has been in the way for this long, or for half the run. Before that, its owner
- * may simply be holding a lock for its normal turn.
+ * A znode is reported as blocking the clients once it has done so for this long, or for half the
+ * run. Before that, its owner may simply be holding a lock for a normal length of time.
  */
 const BLOCKED_MS = 30_000;
 

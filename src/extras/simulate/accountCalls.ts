@@ -12,8 +12,8 @@ import {
 import { isStuck } from './verdicts.ts';
 
 /**
- * How many calls to show after a fault: `REACTION_COUNT` of the affected client, and `MEANWHILE_COUNT` of the other
- * clients.
+ * How many calls to show after a fault. `REACTION_COUNT` applies to the affected client's calls,
+ * and `MEANWHILE_COUNT` to the other clients' calls.
  */
 const REACTION_COUNT = 3;
 const MEANWHILE_COUNT = 2;

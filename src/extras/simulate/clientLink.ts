@@ -111,7 +111,8 @@ export class ClientLink implements Network {
       });
     }
     const close = (): void => {
-      // Across a cut link, the server does not learn that the client has given up.
+      // If the link is cut, leave the server's end open. The server cannot learn that the client
+      // has closed the connection.
       if (!socket.isCut) socket.real?.destroy();
       socket.isCut = true;
       if (this.#socket === socket) this.#socket = null;

@@ -1,7 +1,9 @@
 /**
- * Makes followers apply commits late, as Apache ZooKeeper's do when their `CommitProcessor` has a backlog. They still
- * acknowledge proposals, answer pings, accept clients and serve reads. A slow link would not do: it also delays the
- * leader's answer when a client reconnects, so that client would never see stale data.
+ * Makes followers apply commits late, as in Apache ZooKeeper when the `CommitProcessor` has a
+ * backlog. The followers still acknowledge proposals, answer pings, accept clients and serve reads.
+ *
+ * A slow link cannot produce this. It would also delay the leader's answer when a client
+ * reconnects, so that client would never see stale data.
  */
 
 import type { ConnectionHandler } from '../../core/ports/network.ts';
@@ -16,7 +18,10 @@ import { concat, MessageBuffer } from './messageBuffer.ts';
  */
 const DELAYED: ReadonlySet<number> = new Set([PacketType.COMMIT, PacketType.SYNC]);
 
-/** A packet's type, zxid and data length precede its data. The count of its `authinfo` follows, and is -1 or 0. */
+/**
+ * The size of the fields before a packet's data: its type, zxid and data length. After the data
+ * comes the number of `authinfo` entries, which is -1 or 0.
+ */
 const HEAD_BYTES = 16;
 const TAIL_BYTES = 4;
 
@@ -47,8 +52,8 @@ export class LaggingConnection implements ConnectionHandler {
   #packets: MessageBuffer | null = null;
   #held: Packet[] | null = null;
   /**
-   * Commits with a lower zxid are not held. Null while the lag waits for the proposal of the next write, whose zxid
-   * this becomes.
+   * The zxid of the first commit to hold back. Null if the lag starts at the next write and that
+   * write's proposal has not arrived yet.
    */
   #firstHeldZxid: bigint | null = 0n;
   #receivedBytes = 0;
@@ -82,8 +87,9 @@ export class LaggingConnection implements ConnectionHandler {
   }
 
   /**
-   * Converts a packet's offset in the stream that the follower read to its offset in the stream that the leader sent.
-   * A lag reorders the packets, and a film pairs each sent packet with its receipt by this offset.
+   * A lag reorders the leader's packets, so a packet's offset as the follower read it can differ
+   * from its offset as the leader sent it. This returns the offset as sent. A recording needs it to
+   * match each received packet with the sent one.
    */
   sentOffset(offsetBytes: number): number {
     return this.#sentOffsets.get(offsetBytes) ?? offsetBytes;

@@ -16,8 +16,8 @@ const CRASH_DELAY_MS = 2;
 /** The stage of a request at which a fault starts. */
 type RequestStage = 'sending' | 'replying' | 'delivered';
 /**
- * The stage of any call. Null is the start of a sleep or of a remote call, and `applied` means that the remote
- * service has handled the call.
+ * The point in a call at which a fault can start. Null is the start of a sleep or of a remote call.
+ * `applied` means that the remote service has handled the call.
  */
 type Stage = RequestStage | 'applied' | null;
 
@@ -81,7 +81,10 @@ export class FaultInjector {
     return this.#connectionsOf(server)?.get(connection)?.sentOffset(offsetBytes) ?? offsetBytes;
   }
 
-  /** Injects the faults that are aimed at this call. */
+  /**
+   * Called when a call reaches a stage. Injects the faults that the schedule places at that call
+   * and stage.
+   */
   reached(call: Call, stage: Stage): void {
     for (const fault of this.#faults) {
       const { at, client, kind } = fault;

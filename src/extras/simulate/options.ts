@@ -14,7 +14,7 @@ import { DEFAULT_FAULT_KINDS, FAULT_KINDS, MAX_SEED } from './schedules.ts';
 const NUMBERS = {
   runs: { min: 1, max: 10_000_000, default: 100 },
   seed: { min: 0, max: MAX_SEED, default: 1 },
-  // The limits of a server with the default tickTime.
+  // The session timeouts that a server with the default tickTime accepts.
   sessionTimeoutMs: { min: 4_000, max: 40_000, default: 10_000 },
   timeLimitMs: { min: 1, max: 86_400_000, default: 600_000 },
 } as const;

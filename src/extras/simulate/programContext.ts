@@ -40,8 +40,8 @@ export function createProgramContext(run: Run): ProgramContext {
       const results = await Promise.all(
         names.map((name, index) => runClient(run, name, index, client)),
       );
-      // Return from a task of the program's process. Otherwise the code after `await clients()` would run as part of
-      // the last client's process.
+      // Wait for a task of the program's own process before returning. Otherwise the code after
+      // `await clients()` would count as part of the client that finished last.
       await program.wait(0);
       return results;
     },
@@ -71,9 +71,10 @@ function createHelpers(run: Run, actor: Actor): Helpers {
         throw wrongArgument('the argument of sleep()', 'a number of milliseconds', durationMs);
       }
       const { owner, program, caller, faults } = run;
-      // Decide whether the program itself is sleeping, and not a client that uses the program's `sleep`. `caller` can
-      // be a client merely because that client woke the program. But while the program waits for `admin`, such a
-      // caller really is a client.
+      // A client may call the program's `sleep`, so work out whether the program itself is
+      // sleeping. `caller` alone does not tell: it also names a client that has merely woken the
+      // program. But while the program is waiting for `admin()`, a client in `caller` really is the
+      // caller.
       const isOfProgram = actor === program && (caller === program || faults.adminCount === 0);
       return actor.call('sleep', 'sleep', null, [durationMs], (call) => {
         run.faults.reached(call, null);
@@ -169,8 +170,8 @@ async function admin<Result>(run: Run, task: (zk: ZooKeeper) => Result): Promise
     }
   } finally {
     faults.adminCount--;
-    // Return from a task of the caller's process, so that the code after `await admin()` runs as that process. The
-    // caller may be a client.
+    // Wait for a task of the caller's process before returning, so that the code after `await
+    // admin()` counts as part of that process. The caller may be a client.
     await caller.wait(0);
   }
 }

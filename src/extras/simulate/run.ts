@@ -28,8 +28,9 @@ const MAX_CALL_COUNT = 20_000;
 const MAX_IMMEDIATE_COUNT = 5_000;
 const MAX_CLOCK_READ_COUNT = 1_000_000;
 /**
- * A program is deadlocked after this much silence plus a session timeout. By then, abandoned sessions have expired and
- * the leader has checked for empty containers.
+ * A program counts as deadlocked once it has done nothing for this long plus a session timeout. By
+ * then, abandoned sessions have expired and the leader has checked for empty containers, so nothing
+ * else can wake it.
  */
 const DEADLOCK_SILENCE_MS = 65_000;
 
@@ -55,8 +56,9 @@ export class Run {
   readonly program: Actor;
   readonly clients = new Map<string, Actor>();
   /**
-   * The clients that have started since the program last awaited `sleep` or `stopFaults`, each with the site of its
-   * `clients()` call. If one of them is still running when the program returns, an `await` is probably missing.
+   * The clients that were started after the program last awaited `sleep` or `stopFaults`. Each maps
+   * to the stack trace of its `clients()` call. If one of them is still running when the program
+   * returns, an `await` is probably missing.
    */
   readonly unattended = new Map<string, unknown>();
   readonly sessions = new Map<SessionId, TracedSession>();

@@ -27,7 +27,7 @@ export const DEFAULT_FAULT_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
 );
 
 const MAX_FAULTS_PER_RUN = 5;
-/** One in this many schedules aims at a stale read. */
+/** One in this many random schedules is designed to cause a stale read. */
 const STALE_READ_EVERY = 4;
 /** Longer than `syncLimit` and a tick, so that the ensemble always reacts to a partition. */
 const PARTITION_MS = 15_000;
@@ -80,7 +80,10 @@ export class Schedules {
     ]);
   }
 
-  /** Every single fault at every call, with the seed of the run without faults. */
+  /**
+   * Returns all schedules with exactly one fault: each kind of fault at each call. They use the
+   * seed of the run without faults, so that the same calls occur.
+   */
   singleFaults(): readonly Schedule[] {
     const schedules: Schedule[] = [];
     let groups = this.#groups;
@@ -97,7 +100,10 @@ export class Schedules {
     return schedules;
   }
 
-  /** A new seed with a few faults, each aimed at a call or placed at a random time. */
+  /**
+   * Returns a random schedule: a new seed and a few faults. Each fault is placed at a call or at a
+   * random time.
+   */
   next(): Schedule {
     const random = this.#random;
     const seed = random.uint32();
@@ -172,8 +178,8 @@ export class Schedules {
       return this.#random.integer(usualMs, 1.5 * usualMs);
     }
     if (kind === 'pause') return this.#random.integer(1, usualMs);
-    // A long outage would expire the session. So unless the `faults` option includes `expire`, stay well below the
-    // session timeout. A lag always does.
+    // A long outage would expire the session. So stay well below the session timeout, unless the
+    // `faults` option includes `expire`. A `lag` stays below it in any case.
     const share = this.#kinds.includes('expire') && kind !== 'lag' ? 2 : 0.4;
     return this.#random.integer(1, Math.round(share * this.#sessionTimeoutMs));
   }

@@ -22,12 +22,16 @@ import type { Verdict } from './trace.ts';
 import { isStuck, NONDETERMINISTIC, realIo } from './verdicts.ts';
 
 /**
- * All single faults are tried if that takes less than `WHOLE_SWEEP_SHARE` of the runs. Otherwise they get only
- * `PARTIAL_SWEEP_SHARE`. The remaining runs go to random schedules, which find the bugs that need several faults.
+ * The search starts with the schedules that have a single fault. It tries all of them if they need
+ * less than this fraction of the runs, and otherwise stops at `PARTIAL_SWEEP_SHARE`. The remaining
+ * runs use random schedules, which find the bugs that need several faults.
  */
 const WHOLE_SWEEP_SHARE = 0.9;
 const PARTIAL_SWEEP_SHARE = 2 / 3;
-/** At most this share of the runs looks for a client that misses another's write. */
+/**
+ * At most this fraction of the runs tries to cause a stale read, in which one client does not see
+ * another client's write.
+ */
 const STALE_READ_SHARE = 0.3;
 /**
  * How long to wait in real time after a run got stuck. If the program resumes meanwhile, it was waiting for something
@@ -102,8 +106,9 @@ class Search {
     for (let count = 0; this.#runs < runs; count++) {
       const staleRead = this.#runs < staleReadEnd ? staleReads.next() : null;
       const drawn = staleRead ?? schedules.next();
-      // Reverse the lists in every second run. A random choice would change the later random schedules, and a program
-      // that sorts its lists should get the same runs with and without this option.
+      // Reverse the lists of children in every second run. Choosing at random would consume random
+      // numbers and so change the later schedules. A program that sorts its lists should get the
+      // same runs with and without this option.
       const isReversed = this.#settings.mayReverseChildren && count % 2 === 0;
       const schedule = isReversed ? ({ ...drawn, reverseChildren: true } as const) : drawn;
       const run = await this.#try(schedule, 'schedules');
@@ -200,7 +205,7 @@ class Search {
   }
 }
 
-/** The run's schedule without the faults whose moment never came. */
+/** Returns the run's schedule without the faults that were never injected. */
 function injectedPart({ schedule, trace }: Run): Schedule {
   const injected = new Set(trace.faults.map(({ scheduled }) => scheduled));
   return { ...schedule, faults: schedule.faults.filter((fault) => injected.has(fault)) };

@@ -1,6 +1,7 @@
 /**
- * Aims a lag at each write that another client then reads without `sync`. That read is stale only if its client uses
- * another follower than the writer, which depends on the seed. So seeds are tried until one does. Pure.
+ * Tries to cause stale reads. For each write that another client reads without `sync`, it makes the
+ * followers lag from that write on. The read is stale only if the reader uses another follower than
+ * the writer. That depends on the seed, so several seeds are tried. Pure.
  */
 
 import { SimRandom } from '../../platform/sim/simRandom.ts';
@@ -21,8 +22,8 @@ interface Candidate {
   readonly write: Target;
   readonly read: Call;
   /**
-   * The clients that may make the write. Which client does can depend on the seed, for example if the first to
-   * connect becomes the writer.
+   * The clients that may make the write. The writer can depend on the seed, for example if it is
+   * the first client to connect.
    */
   readonly writers: readonly string[];
   attemptCount: number;
@@ -51,8 +52,8 @@ export class StaleReads {
   }
 
   /**
-   * Called after a run has passed. Drops the candidates that the run has tested: those whose reader was on a server
-   * that started to lag at the candidate's write.
+   * Called after a run has passed. Drops each pair of write and read that the run has really
+   * tested. A pair was tested if the reader's server started to lag at that write.
    */
   notePassed({ faults: [fault], statuses }: Trace): void {
     if (fault?.scheduled.kind !== 'lag') return;
@@ -88,8 +89,9 @@ const isSameCall = (one: Call, other: Call | null): boolean =>
   one.client === other?.client && one.method === other.method && one.count === other.count;
 
 /**
- * Returns the writer, and the other clients that could take its role with another seed. A client that already makes a
- * call with the same method and count is left out, since a lag aimed at that call would start at the wrong write.
+ * Returns the writer, and the other clients that could make this write with another seed. The write
+ * is identified by method and count, such as "second `setData`". A client that already makes
+ * another such call is left out, because the lag would start at that call.
  */
 function possibleWriters(write: Target, calls: readonly Call[]): string[] {
   const clients = new Set(calls.flatMap(({ client }) => client ?? []));
@@ -100,8 +102,8 @@ function possibleWriters(write: Target, calls: readonly Call[]): string[] {
 }
 
 /**
- * Finds the writes that another client reads soon afterwards without `sync`. Pairs with the same `shapeOf` give only
- * one candidate.
+ * Finds the writes that another client reads soon afterwards without `sync`. Of similar pairs of
+ * write and read (see `shapeOf`), only the first is kept.
  */
 function findCandidates(calls: readonly Call[], lagMs: number): Candidate[] {
   const candidates = new Map<string, Candidate>();

@@ -69,7 +69,7 @@ export interface TracedFault {
   readonly scheduled: ScheduledFault;
   readonly injected: InjectedFault;
   readonly order: number;
-  /** The call that triggered it. */
+  /** The call that triggered the fault. */
   readonly call: Call | null;
 }
 

@@ -10,8 +10,8 @@ import { SpanIndex } from './timeSearch.ts';
 const MEGABYTE = 1_000_000;
 const SHOWN_PATHS = 5;
 /**
- * A smaller request length starts with a zero byte, so it cannot be a misread TLS handshake or text
- * protocol.
+ * Below this size, a logged request length is certainly real. Its first byte is zero, so it cannot
+ * be the start of a TLS handshake or of a text protocol, misread as a length.
  */
 const MAX_UNAMBIGUOUS_BYTES = 2 ** 24;
 
@@ -105,7 +105,8 @@ export function diagnoseExpiredSessions(
   return [
     {
       kind: 'expiredSession',
-      // The client's own server may have failed, which only that server's log can rule out.
+      // Certain only if we have every voter's log. The session may have expired because the
+      // client's server failed, and only that server's log can rule this out.
       certainty: log.lanes.length >= log.voterCountAt(log.endMs) ? 'certain' : 'likely',
       basis: 'loggedReason',
       title: `${who} expired.`,

@@ -26,9 +26,9 @@ export function findLastContacts(log: MergedLog): ReadonlyMap<number | null, num
       note(listParties(each, log), atMs);
       if (event.type === 'upToDate' || event.type === 'established') servingSinceMs = atMs;
       else if (ROLE_ENDS.has(event.type)) servingSinceMs = Infinity;
-      // A new session proves contact with the session's own server and with the leader. Date that
-      // contact earlier, because the request may have been delayed. Ignore sessions right after
-      // joining, because a server that has just joined also commits old sessions.
+      // A new session proves that the client's server and the leader were both in contact. Date
+      // that contact `syncLimit` earlier, because the request may have been delayed. Ignore
+      // sessions logged right after this server joined, because it then commits old sessions too.
       const sentMs = atMs - log.syncLimitMs;
       if (event.type !== 'sessionOpened' || sentMs <= servingSinceMs) continue;
       const parties = [log.leaderOf(lane, atMs), Number(sidOfSession(event.sessionId))];

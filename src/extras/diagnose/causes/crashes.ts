@@ -45,10 +45,12 @@ function findCrashes(lane: ServerLane, log: MergedLog): readonly Crash[] {
     const [start] = runs[at + 1] ?? [];
     const last = run.at(-1);
     if (start === undefined || last === undefined || run.some(isLoggedEnd)) return [];
-    // Consider only Tabkeeper processes that finished starting, because a server handles signals
-    // only once it is running. Only Tabkeeper's lines have an `original`.
+    // Consider only Tabkeeper processes that finished starting. Before then, a server does not
+    // handle signals, so even a requested stop looks like a crash. Only Tabkeeper's lines have an
+    // `original`.
     if (!run.some((each) => isRunning(each) && each.fact.original !== undefined)) return [];
-    // A start may have failed because the earlier process was still running.
+    // If the next start failed, do not report a crash. It may have failed because the earlier
+    // process was still running.
     const outcome = runs[at + 1]?.find((each) => isRunning(each) || isLoggedEnd(each));
     return outcome?.event.type === 'failure' ? [] : { last, start };
   });

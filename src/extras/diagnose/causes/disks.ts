@@ -20,8 +20,8 @@ const MANY_SLOW_FLUSHES = 3;
 /** Slow flushes closer together than this form one episode. */
 const BURST_GAP_MS = 5 * 60_000;
 /**
- * A flush that lasts about as long as a silence in the log was delayed by the same pause that
- * caused the silence.
+ * If a slow flush and a silence in the log agree in length to within this ratio, the process was
+ * paused. The flush then does not indicate a slow disk.
  */
 const SAME_PAUSE_FRACTION = 0.8;
 const STAGES: ReadonlySet<LogEventType> = new Set(['started', 'upToDate', 'established']);
@@ -70,7 +70,8 @@ function slowDisk(
   const isRare =
     slow.length < MANY_SLOW_FLUSHES && slow.every((each) => isHarmlessFlush(each, log));
   if (isRare && hasServed && late.length === 0) return null;
-  // A pause of the process makes a flush look slow too, but then no other thread logs during it.
+  // A paused process makes a flush look slow too. If the server logged anything during the flush,
+  // it was not paused.
   const ranMeanwhile = slow.some(
     ({ atMs, event }) =>
       firstBetween(
@@ -145,7 +146,8 @@ export function diagnoseFullDisks(log: MergedLog): readonly Cause[] {
     const { isFull, message } = first.event;
     return {
       kind: 'fullDisk',
-      // A volume may be mounted read-only by mistake.
+      // Other write errors do not prove a failed disk. For example, the volume may be mounted
+      // read-only by mistake.
       certainty: isFull ? 'certain' : 'likely',
       basis: 'loggedReason',
       title: `The disk of ${formatLaneNames([lane])} ${isFull ? 'was full' : 'failed'}.`,

@@ -85,7 +85,7 @@ const CLIENT_KINDS: readonly CauseKind[] = [
   'wrongSetting',
   'roomProblem',
 ];
-/** Server failures that an ensemble often rides out. */
+/** Server failures that an ensemble often survives without an outage. */
 const SURVIVABLE_KINDS: readonly CauseKind[] = [
   'slowDisk',
   'wrongMembers',
@@ -108,8 +108,8 @@ const COLLECT: Readonly<Partial<Record<CauseKind, string>>> = {
 
 export function findCauses(log: MergedLog): Finding {
   const { served, outages: all } = computeAvailability(log);
-  // Ignore the outage of a removed server, which need not serve. A server that never joined still
-  // counts as having an outage.
+  // A server that has been removed from the ensemble is not expected to serve, so ignore its
+  // outage. A server that never joined still counts as having an outage.
   const outages = all.filter(
     ({ lane, end, toMs }) =>
       end === 'serving' || !served.has(lane) || !log.isOutsider(lane.myid, toMs),
@@ -198,7 +198,10 @@ const rank = (found: readonly Diagnosis[], log: MergedLog, availability: Availab
       servers: [...cause.servers].sort((a, b) => a - b),
     }));
 
-/** Whether so many voters are down or without a leader at the end that the others cannot be a quorum. */
+/**
+ * Whether the ensemble has no quorum when the logs end, because too many voters are down or have no
+ * leader.
+ */
 function isNobodyServing(
   log: MergedLog,
   { outages }: Availability,
@@ -219,7 +222,8 @@ function isNobodyServing(
   const runsAlone = (lane: ServerLane): boolean =>
     !down.includes(lane) && log.of('started', lane).at(-1)?.event.isStandalone === true;
   if (log.startedLanes.some(runsAlone)) return false;
-  // One member's log may not even show that there are others.
+  // A count of one voter is unreliable here. With only one member's log, we may simply not know
+  // about the others.
   if (voterCount === 1 && !isStandalone) return false;
   const isSplit = causes.some(({ kind }) => kind === 'splitEnsemble' || kind === 'doubledId');
   if (isSplit) return down.length === log.lanes.length;

@@ -25,8 +25,8 @@ export interface Diagnosis extends Cause {
 }
 
 /**
- * A refusal explains a timeout up to this much later. The period covers `initLimit`, and the minute
- * during which repeated lines are suppressed.
+ * A logged refusal can explain a timeout that comes up to this much later. The period covers
+ * `initLimit`, and the minute during which repeated lines are suppressed.
  */
 export const REFUSAL_EFFECT_MS = 90_000;
 /** The two ends of a connection log its failure this close together. */
@@ -52,8 +52,8 @@ export function weighGuesses(
   return found.map((cause) => {
     if (cause.basis !== 'guess') return cause;
     const reasons = (cause.peerEntries ?? []).map((each) =>
-      // A health check causes refusals indefinitely, so such refusals do not explain a connection
-      // that never opened.
+      // If the connection never opened, ignore the refusals that a health check could have caused.
+      // Such refusals recur all the time, so they would seem to explain anything.
       cause.kind === 'unreachablePeer' && !wasAccepted(each) && !refusals.isBeforePeerListened(each)
         ? firmRefusals.findExplaining(each)
         : refusals.findExplaining(each),
@@ -77,8 +77,8 @@ class Refusals {
   readonly #log: MergedLog;
   readonly #outages: ReadonlyMap<ServerLane, SpanIndex<Outage>>;
   /**
-   * The refusals in order of time. Each is indexed under `keyOf` for each server involved, both
-   * with the other server and with a null peer.
+   * The refusals in order of time, keyed by `keyOf(server, peer)`. Each refusal is also stored with
+   * a null peer, for looking up entries that name no peer.
    */
   readonly #byParties = new Map<string, Occurrence[]>();
 
@@ -102,7 +102,10 @@ class Refusals {
     }
   }
 
-  /** A refusal between the server of this entry and its peer, or any peer if the entry names none. */
+  /**
+   * Finds a refusal between this entry's server and its peer that explains the entry. If the entry
+   * names no peer, a refusal with any peer counts.
+   */
   findExplaining(entry: Occurrence): Occurrence | undefined {
     const peer = this.#log.peerOf(entry);
     const { fromMs, toMs } = this.#findPeriod(entry, peer);
@@ -138,9 +141,9 @@ class Refusals {
   }
 
   /**
-   * Returns the period in which a refusal explains this entry. It spans the server's whole outage.
-   * It also spans the peer's upcoming start-up, because a peer can be refused only after it has
-   * started.
+   * Returns the period in which to search for a refusal that explains this entry. The period
+   * includes the server's whole outage. It also includes the peer's next start-up, because a peer
+   * can be refused only after it has started.
    */
   #findPeriod({ lane, atMs }: Occurrence, peer: number | null): Span {
     const own = this.#outages.get(lane)?.find(atMs);

@@ -22,7 +22,10 @@ const SAME_FAILURE_MS = 5_000;
 /** See `KnownFailure.tolerated`. */
 const BRIEF_MS = 30_000;
 const BURST_GAP_MS = 60_000;
-/** Tabkeeper logs a repeated line only this often in a minute. */
+/**
+ * Tabkeeper logs the same line at most this many times a minute. So this many copies may stand for
+ * many more.
+ */
 const FREQUENT_COUNT = 5;
 /** A server that starts connects to its peers, votes and joins its leader within this time. */
 const JOINING_MS = 10_000;

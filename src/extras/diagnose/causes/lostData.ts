@@ -24,7 +24,7 @@ export function diagnoseLostData(log: MergedLog): readonly Cause[] {
   const losses = log.lanes
     .flatMap((lane) => {
       const history = new DataHistory();
-      // A file may contain the same lines twice.
+      // Remove duplicate entries, because a file may contain the same lines twice.
       const entries = groupBy(log.entriesOf(lane), ({ atMs, fact }) => `${atMs} ${fact.text}`);
       for (const [entry] of entries) history.add(entry);
       return history.losses;
@@ -58,7 +58,8 @@ class DataHistory {
         this.#startMs = entry.atMs;
         this.#lastOfRun = this.#previous;
         break;
-      // Before 3.6, only a start's first vote or snapshot shows what it has loaded.
+      // Versions before 3.6 do not log which zxid they loaded. The first vote or snapshot after the
+      // start shows it instead.
       case 'loaded':
       case 'electionStarted':
       case 'snapshotStarted':
@@ -119,7 +120,10 @@ class DataHistory {
   }
 }
 
-/** A counter of 0 marks the start of an epoch, which is in no log. */
+/**
+ * Whether the zxid belongs to a real transaction. A zxid with counter 0 only marks the start of an
+ * epoch, and is in no transaction log.
+ */
 const isTransaction = (zxid: Zxid): boolean => zxid > 0n && counterOf(zxid) > 0n;
 
 function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
@@ -169,14 +173,15 @@ function causeOf(losses: readonly Loss[], log: MergedLog): Cause {
 }
 
 /**
- * Whether the server later followed a leader that had at least the zxid that the server had reached
- * before the loss.
+ * Whether the server got its lost data back. It did if it later followed a leader whose zxid was at
+ * least the server's own zxid before the loss.
  */
 function hasCaughtUp({ lane, atMs, before: { event } }: Loss, log: MergedLog): boolean {
   const sync = firstBetween(log.of('syncReceived', lane), atMs);
   if (sync === undefined || sync.event.zxid === null) return false;
   const reached = 'zxid' in event ? event.zxid : null;
-  // Any leader's zxid is above a standalone server's, even that of an empty leader.
+  // A zxid from a standalone server (epoch 0) cannot be compared with a leader's. Every leader's
+  // zxid is higher, even if that leader has no data.
   const isComparable = reached === null ? sync.event.zxid > 0n : epochOf(reached) > 0n;
   const hasLed = log
     .of('state', lane)

@@ -30,7 +30,10 @@ const NO_ZXID = asZxid(0n);
 interface Election extends Occurrence {
   /** The last zxid of the election's winner. */
   readonly zxid: Zxid;
-  /** The epoch that the winner established, or a lower epoch if the logs do not show it. */
+  /**
+   * The epoch that the winner established. If the logs do not show it, an earlier epoch of the
+   * winner stands in.
+   */
   readonly epoch: bigint;
   /**
    * An earlier leader had already established this epoch or a later epoch, which cannot happen with
@@ -48,12 +51,15 @@ interface Committed extends Occurrence {
   readonly wasServed: boolean;
 }
 
-/** An entry in which a server adopts a history that lacks some of the server's transactions. */
+/**
+ * A log entry in which a server loses transactions, because it synchronizes with a leader that
+ * lacks them.
+ */
 export interface Removal extends Occurrence {
   /** Null unless a committed transaction was removed. */
   readonly committed: Committed | null;
   readonly election: Election | null;
-  /** The line that names the folder with the old files. */
+  /** The log entry that names the folder in which the server saved its old files. */
   readonly kept: OccurrenceOf<'historyKept'> | null;
   /**
    * The synchronization ended before it changed the files, and no later synchronization has changed
@@ -67,7 +73,7 @@ export function listRemovals(log: MergedLog): readonly Removal[] {
   return log.lanes
     .flatMap((lane) => {
       const history = new ServerHistory(lane, log, elections);
-      // A file may contain the same lines twice.
+      // Remove duplicate entries, because a file may contain the same lines twice.
       const entries = groupBy(log.entriesOf(lane), ({ atMs, fact }) => `${atMs} ${fact.text}`);
       for (const [entry] of entries) history.add(entry);
       return [...history.removals, ...(history.attempt === null ? [] : [history.attempt])];
@@ -115,7 +121,10 @@ function warnOfLoss(attempt: Loss, log: MergedLog): Cause {
   };
 }
 
-/** What one server's log shows about the transactions that it must keep. */
+/**
+ * Follows one server's log, and tracks which committed transactions the server had and which it
+ * lost.
+ */
 class ServerHistory {
   readonly removals: Removal[] = [];
   /** The last synchronization that would have removed committed writes, had it finished. */
@@ -203,12 +212,13 @@ class ServerHistory {
   }
 
   /**
-   * Treats a transaction as committed if all the servers that established its leader's epoch have
-   * logged it. Such a transaction is in every later leader's history.
+   * Marks a transaction as committed if a quorum has logged it. The quorum checked is the set of
+   * servers that established the leader's epoch. Every later leader must have such a transaction.
    */
   #noteLoggedByQuorum(entry: Occurrence, zxid: Zxid): void {
     const log = this.#log;
-    // A leader's first followers synchronize before it establishes its epoch.
+    // Look for the `established` entry both before and after this server joined. A leader's first
+    // followers synchronize before it establishes its epoch.
     const established = [
       findLastAtOrBefore(log.of('established'), this.#joinedMs),
       firstBetween(log.of('established'), this.#joinedMs, entry.atMs),
@@ -242,7 +252,8 @@ class ServerHistory {
     { sync, zxid, logsChanges }: OccurrenceOf<'syncReceived'>['event'],
   ): void {
     const [committed, logged] = [this.#committed, this.#logged];
-    // An observer may be ahead of the follower that it synchronizes with.
+    // An observer that is ahead of its sync source has not lost data. The source may be a follower
+    // that lags behind the leader.
     const endsBefore = (last: Zxid): boolean =>
       sync !== 'DIFF' && zxid !== null && zxid < last && !this.#isObserver;
     const goesBack =
@@ -295,8 +306,8 @@ class ServerHistory {
   }
 
   /**
-   * Finds an election, since this server was last in sync, whose winner lacked `zxid` and cannot
-   * have written that transaction later.
+   * Finds an election that lost the transaction `zxid`: the winner lacked it, and cannot have
+   * written it afterwards. Searches the elections after this server was last in sync.
    */
   #findElectionWithout(zxid: Zxid, { atMs }: Occurrence): Election | null {
     const toMs = atMs + SAME_SYNC_MS;
@@ -311,7 +322,10 @@ class ServerHistory {
   }
 }
 
-/** A counter of 0 marks the start of an epoch, which is in no log. */
+/**
+ * Whether the zxid belongs to a real transaction. A zxid with counter 0 only marks the start of an
+ * epoch, and is in no transaction log.
+ */
 const isTransaction = (zxid: Zxid): boolean => zxid > 0n && counterOf(zxid) > 0n;
 
 /** Lists the elections, based on each winner's own log or on its replies to other servers. */
@@ -414,8 +428,8 @@ function listClues(loss: Loss): Cause['evidence'] {
 }
 
 /**
- * The advice is conditional because the old files may have been purged. It names a voter because an
- * observer's data cannot win an election.
+ * Advice on restoring lost writes. It says "if they still exist" because the old files may have
+ * been purged. It says "on a voter" because an observer cannot win an election.
  */
 const RESTORE =
   'If they still exist, restore only those, on a voter. Empty the other servers, and start that voter with just enough of them for a quorum.';

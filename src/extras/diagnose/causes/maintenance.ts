@@ -37,11 +37,14 @@ const LOSSES: ReadonlySet<LogEventType> = new Set([
   'leadershipEnded',
 ]);
 
-/** Whether the server is not a member at `atMs`, or is removed soon after, as when an operator stops it first. */
+/**
+ * Whether the server is not a member at `atMs`, or is removed soon afterwards. Operators often stop
+ * a server before they remove it.
+ */
 const isRetired = (myid: number | null, atMs: number, log: MergedLog): boolean =>
   log.isOutsider(myid, atMs) || log.isOutsider(myid, atMs + MAX_RESTART_MS);
 
-/** The line with which a log ends if its server was stopped on request. */
+/** Returns the log's last entry if it reports a requested shutdown, and otherwise null. */
 export function findLastShutdown(lane: ServerLane, log: MergedLog): Occurrence | null {
   const last = log.entriesOf(lane).at(-1);
   return last?.event.type === 'shutDown' ? last : null;
@@ -55,7 +58,10 @@ export const isShutDown = (log: MergedLog): boolean =>
   log.lanes.every((lane) => findLastShutdown(lane, log) !== null);
 
 export class Maintenance {
-  /** The servers whose stop is reported as a cause, or all servers if each logged a shutdown. */
+  /**
+   * The servers that are known to have stopped. Those are the servers whose stop is reported as a
+   * cause, or all servers if each logged a shutdown.
+   */
   readonly #stopped: ReadonlySet<ServerLane>;
   readonly #log: MergedLog;
   readonly #contacts: ReadonlyMap<number | null, number>;
@@ -98,7 +104,8 @@ export class Maintenance {
     this.#normalStarts = new Map(
       groupBy(normal, ({ lane }) => lane).map((own) => [own[0].lane, new SpanIndex(own)]),
     );
-    // A start excuses failed connections to its server only if that server is reached afterwards.
+    // Connections to a server that is starting are expected to fail. Accept that explanation only
+    // if the server is reached afterwards.
     const reached = starts.filter(({ lane, fromMs }) => this.lastContactMs(lane.myid) >= fromMs);
     const restarts = [...loggedRestarts(reached, log), ...inferredRestarts(log)];
     this.#restarts = new Map(
@@ -123,7 +130,8 @@ export class Maintenance {
   /** Whether a start, a stop or a reconfiguration accounts for this lost or failed connection. */
   explains(loss: Occurrence): boolean {
     const { event, lane, atMs, fact } = loss;
-    // This entry also stands for dropped entries, which were never checked.
+    // A count above 1 means that similar entries were dropped to save memory. Those cannot be
+    // checked, so they cannot be called harmless.
     if (fact.count > 1) return false;
     if (event.type === 'learnerLate')
       return isRetired(this.#log.lateLearnerOf({ ...loss, event }), atMs, this.#log);
@@ -131,8 +139,8 @@ export class Maintenance {
     if (this.#isFromReconfig(loss, peer)) return true;
     switch (event.type) {
       case 'notReached':
-        // A vote from the peer is not enough: a firewall or DNS may block only the outgoing
-        // direction.
+        // A vote from the peer does not by itself make the failed dial harmless. A firewall or DNS
+        // may block only the outgoing direction.
         return (
           this.#wasAway(peer, loss) ||
           ((CLOSED_PORT.test(event.reason) || this.#isStarting(loss)) &&
@@ -153,27 +161,33 @@ export class Maintenance {
   }
 
   /**
-   * Whether a diagnosis may blame the peer for this loss. A loss that is neither blamed on the peer
-   * nor explained is only listed as unexplained.
+   * Whether a diagnosis may blame the peer for this lost connection. It may not if normal operation
+   * explains the loss, or if the logs are inconclusive. An inconclusive loss is only listed as
+   * unexplained.
    */
   blamesPeer(loss: Occurrence): boolean {
     return !this.explains(loss) && !this.#isInconclusive(loss);
   }
 
-  /** Whether the entry would look the same if its peer, whose log is missing, were running now. */
+  /**
+   * Whether the entry fails to prove that the peer is down. This happens if the peer's log is
+   * missing, and the other logs would look the same with the peer running.
+   */
   #isInconclusive(loss: Occurrence): boolean {
     const log = this.#log;
     const { lane, event, atMs } = loss;
     const peer = log.peerOf(loss);
     if (peer === null || log.laneOf(peer) !== null || !this.#contacts.has(peer)) return false;
-    // A voter that restarts contacts no observer, and only the leader logs the return of an observer.
+    // An observer's log cannot show that a peer came back. A restarted voter does not contact
+    // observers, and only the leader logs the return of another observer.
     if (log.of('state', lane).at(-1)?.event.state === 'OBSERVING')
       return event.type !== 'notReached' || CLOSED_PORT.test(event.reason);
     if (event.type !== 'linkBroken') return false;
     if (this.#roles.get(peer) === 'observer') return true;
     const leader = log.leaderOf(lane, atMs);
     if (leader !== peer && leader !== lane.myid) return !this.#knownVoters.has(peer);
-    // A leader and its learner also have a quorum connection, which a stop would close too.
+    // A leader and its learner also have a quorum connection. If the peer had stopped, the loss of
+    // that connection would be logged too.
     const ends: readonly Occurrence[] = log.of(
       leader === peer ? 'leaderLost' : 'learnerLost',
       lane,
@@ -181,7 +195,10 @@ export class Maintenance {
     return firstBetween(ends, atMs - log.syncLimitMs) === undefined;
   }
 
-  /** Whether the ensemble is being shut down, and so many servers have stopped that this one has no quorum. */
+  /**
+   * Whether this server lost its quorum only because the whole ensemble is being shut down, and the
+   * other servers stopped first.
+   */
   isLastToStop(lane: ServerLane, atMs: number): boolean {
     const log = this.#log;
     const stopped = log.lanes.filter(
@@ -258,8 +275,9 @@ export class Maintenance {
   }
 
   /**
-   * Whether `lane` had shut down by `atMs`: its log has ended, all logs end soon after, and it did
-   * not log losing `witness` as a running server would.
+   * Whether the server `lane` had shut down by `atMs`. Its log must have ended by then, and all
+   * logs must end soon after. Also, it must not have logged losing its connection to `witness`,
+   * which would show that it was still running.
    */
   #hasShutDown(lane: ServerLane, witness: ServerLane, atMs: number): boolean {
     const log = this.#log;
@@ -317,7 +335,8 @@ function loggedRestarts(starts: readonly Outage[], log: MergedLog): readonly Res
  */
 function inferredRestarts(log: MergedLog): readonly Restart[] {
   const returns = new Map(groupBy(log.all, findReturner).map((own) => [findReturner(own[0]), own]));
-  // A leader also loses learners that keep running, so a loss that repeats is not taken for a restart.
+  // A leader can also lose a learner that keeps running. So only a single loss counts as a restart,
+  // and repeated losses do not.
   const learners = groupBy(log.of('learnerLost'), (each) => log.peerOf(each))
     .flatMap((own) => splitIntoBursts(own, MAX_RESTART_MS))
     .flatMap((burst) => (burst.length === 1 ? burst : []));
@@ -337,7 +356,10 @@ function findReturner({ event }: Occurrence): number | null {
   return event.type === 'learnerCame' ? Number(event.learner) : null;
 }
 
-/** A new process votes in round 1. An observer's rounds are not logged. */
+/**
+ * Whether the entry may show a restarted server. A new process votes in round 1. An observer's
+ * rounds are not logged, so any observer that joins may be new.
+ */
 const mayBeNewProcess = ({ event }: Occurrence): boolean =>
   event.type === 'vote'
     ? event.round === 1n

@@ -12,7 +12,10 @@ import { findLastAtOrBefore } from './timeSearch.ts';
 
 export interface MemberChange {
   readonly atMs: number;
-  /** If the membership is inferred, its version is only a sequence number, with epoch 0. */
+  /**
+   * If the membership was inferred and not logged, its `version` is not a real zxid. It is a
+   * sequence number with epoch 0.
+   */
   readonly membership: Membership;
   /** False if the logs do not show what changed. The change may then have removed any follower. */
   readonly isKnown: boolean;
@@ -32,7 +35,7 @@ const MAX_CHANGE_COUNT = 200;
 export const membershipAt = ({ initial, changes }: MemberHistory, atMs: number): Membership =>
   findLastAtOrBefore(changes, atMs)?.membership ?? initial;
 
-/** Returns null if the logs show no reconfiguration, and no server that waits for one. */
+/** Returns null if the logs show no reconfiguration, and no server that is waiting to be added. */
 export function readMemberHistory(
   entries: readonly Occurrence[],
   supportFiles: readonly OwnedSupportFile[],
@@ -61,7 +64,8 @@ function infer(
   );
   if (times.length === 0 && !hasJoiner) return null;
   const servers = collectEvidence(entries, times);
-  // An excerpt does not mention every member.
+  // The logs may be excerpts that do not mention every member. Add the missing members from the
+  // configuration files.
   for (const { parsed, dynamicVersion } of supportFiles) {
     if (parsed.kind !== 'configuration' || counterOf(dynamicVersion ?? zxid(0n)) !== 0n) continue;
     for (const [myid, line] of parsed.members) {
@@ -155,7 +159,8 @@ function fillRoles({ firstPeriod, roles }: Evidence, lastPeriod: number): readon
   for (let period = 0; period <= lastPeriod; period++) {
     const logged = roles.get(period);
     if (logged !== undefined) role = logged;
-    // ZooKeeper logs nothing when it gives a follower a vote.
+    // ZooKeeper logs nothing when it gives a follower a vote. So assume that a waiting server
+    // became a voter at the next change.
     else if (isWaiting && period > firstPeriod) role = 'voter';
     isWaiting &&= role === 'none';
     byPeriod.push(role);

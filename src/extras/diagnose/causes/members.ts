@@ -26,7 +26,8 @@ export function diagnoseDuplicateIds(log: MergedLog): readonly Cause[] {
   const doubled = [...byMyid].filter(([, firsts]) => firsts.length > 1);
   const causes = doubled.map(([myid, firsts]): Cause => ({
     kind: 'doubledId',
-    // Logs from two different ensembles would also have duplicate ids.
+    // Certain only if the two servers are shown to be in one ensemble. The logs could also come
+    // from two different ensembles.
     certainty: met.length > 0 || shareASession(firsts, log) ? 'certain' : 'likely',
     basis: 'loggedReason',
     title: `Two servers have the id ${log.formatMyid(myid)}.`,
@@ -76,8 +77,9 @@ function shareASession(firsts: readonly Occurrence[], log: MergedLog): boolean {
 }
 
 /**
- * Finds the servers that were unknown only until a reconfiguration that may have added them. In ZooKeeper, only the
- * leader logs that a server is waiting to be added.
+ * Finds the servers that their peers called unknown only because they were about to be added.
+ * ZooKeeper logs a waiting server only on the leader, so this looks for a later reconfiguration
+ * that may have added the server.
  */
 function findJoiners(log: MergedLog): ReadonlySet<bigint> {
   const lastUnknownMs = new Map(log.of('unknownPeer').map(({ event, atMs }) => [event.peer, atMs]));
@@ -159,7 +161,7 @@ export function diagnoseMemberLists(log: MergedLog): readonly Cause[] {
 
 const differingFiles = (evidence: Cause['evidence'], log: MergedLog): Cause => ({
   kind: 'wrongMembers',
-  // A file may have been edited since, or be an unused copy.
+  // Not certain, because a file may have been edited after the incident, or may be an unused copy.
   certainty: 'likely',
   basis: 'loggedReason',
   title: DIFFERENT_LISTS,

@@ -43,7 +43,7 @@ const LEADER_ONLY_EVENTS: ReadonlySet<LogEventType> = new Set([
 
 export class MergedLog {
   readonly lanes: readonly ServerLane[];
-  /** The lanes, excluding servers that failed on every start. */
+  /** Each server's joined logs, except for servers whose every start failed. */
   readonly startedLanes: readonly ServerLane[];
   readonly supportFiles: readonly OwnedSupportFile[];
   /** The ended sessions found in the transaction logs; empty if there are no such logs. */
@@ -114,7 +114,7 @@ export class MergedLog {
     this.#byLeaders = this.all.filter(({ event }) => LEADER_ONLY_EVENTS.has(event.type));
     this.#byLane = new Map(groupBy(this.all, ({ lane }) => lane).map((own) => [own[0].lane, own]));
     this.silences = lanes.flatMap((lane) =>
-      // A file that contains the same lines twice repeats their silences.
+      // Remove duplicate silences. They occur if a file contains the same lines twice.
       groupBy(lane.silences, ({ fromMs, toMs }) => `${fromMs} ${toMs}`).map(([silence]) => ({
         lane,
         fromMs: silence.fromMs + offsetOf(lane),
@@ -287,7 +287,8 @@ export class MergedLog {
         if (leader !== null) leaders.push({ atMs, leader: Number(leader) });
       } else if (event.type === 'leaderLost') {
         this.#lostLeaders.set(fact, leaders.at(-1)?.leader);
-        // An observer's next election may have no `electionStarted` entry.
+        // Reset the votes here too, because an observer's next election may have no
+        // `electionStarted` entry.
         votes = new Map();
       }
     }
@@ -318,7 +319,10 @@ export class MergedLog {
     return (this.#lanesByMyid.get(myid)?.length ?? 0) > 1;
   }
 
-  /** The id as the logs have it. */
+  /**
+   * Formats the server's real id. For a very large id, that differs from the small stand-in that
+   * the analysis uses.
+   */
   formatMyid(myid: number | bigint): string {
     return String(this.#largeIds.get(Number(myid)) ?? myid);
   }

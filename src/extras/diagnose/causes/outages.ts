@@ -68,7 +68,8 @@ export function computeAvailability(log: MergedLog): Availability {
       const isServing =
         READY.has(event.type) ||
         (isOld && event.type === 'syncReceived') ||
-        // Other threads finish their work after the server has stopped serving.
+        // Session activity during an election does not count. It comes from threads that finish
+        // their work after the server has stopped serving.
         (SESSION_WORK.has(event.type) && !isLooking);
       if (isServing) {
         served.add(lane);

@@ -16,7 +16,8 @@ export function diagnoseLockConflicts(log: MergedLog): readonly Cause[] {
   for (const back of log.of('sessionGone')) {
     const end = expired.get(back.event.sessionId);
     if (end === undefined || end.atMs > back.atMs) continue;
-    // A client may try several servers, and learns of the expiry from the first.
+    // A client may try several servers, and each logs the expired session. Use only the first
+    // entry, which is when the client learned of the expiry.
     expired.delete(back.event.sessionId);
     for (const successor of successors.get(back.event.sessionId) ?? []) {
       if (end.atMs + successor.afterMs < back.atMs) causes.push(lockConflict(end, successor, back));
@@ -30,8 +31,8 @@ function lockConflict(
   { path, successorPath, successorSession, afterMs }: Successor,
   back: OccurrenceOf<'sessionGone'>,
 ): Cause {
-  // The leader logs the expiry and writes its transaction at the same time, so a relative time
-  // works in any time zone.
+  // Add the delay to the time of the expiry's log line, which is written together with the expiry's
+  // transaction. This works without knowing the log's time zone.
   const successorMs = expired.atMs + afterMs;
   const isSamePath = path === successorPath;
   const lock = isSamePath ? path : path.slice(0, path.lastIndexOf('/')) || '/';

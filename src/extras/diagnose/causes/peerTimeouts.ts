@@ -78,7 +78,10 @@ export function diagnosePeerTimeouts(log: MergedLog): readonly Cause[] {
   ];
 }
 
-/** Adds the timeouts that a reported pause caused to its evidence. */
+/**
+ * Adds evidence to a pause that the server itself reported: the timeouts that other servers logged
+ * about that server.
+ */
 function withSigns(seen: Cause, silent: readonly Cause[]): Cause {
   const signs = silent.filter(({ servers }) => seen.servers.some((each) => servers.includes(each)));
   return {
@@ -107,7 +110,10 @@ function findTimeouts(log: MergedLog): readonly PeerTimeout[] {
   );
 }
 
-/** What `classify` looks up in the log of the server that a timeout is about. */
+/**
+ * An index of one server's log. `classify` uses it to see what that server did when a peer timed
+ * out waiting for it.
+ */
 interface LaneIndex {
   /** The entries about lost leaders and learners, by the peer's `myid`. */
   readonly losses: ReadonlyMap<number | null, readonly Occurrence[]>;
@@ -138,7 +144,8 @@ function classify(
   const next = firstBetween(log.entriesOf(other), atMs + NOTICE_MS + 1);
   const losses = index?.losses.get(timeout.by.myid) ?? [];
   const noticed = firstBetween(losses, atMs - NOTICE_MS, atMs + NOTICE_MS) ?? null;
-  // If a late learner notices the disconnect immediately, the network was working.
+  // Both ends noticed the loss at the same time, which normally indicates a partition. But if the
+  // learner was only slow to acknowledge, its prompt reaction shows that the network was working.
   if (noticed !== null)
     return { ...verdict, kind: timeout.isLate ? 'explained' : 'cutLink', noticed };
   const silence = index?.silences.covering(atMs - 1, atMs + NOTICE_MS + 1);
@@ -152,7 +159,8 @@ function classify(
 /** Groups the verdicts of one kind by the server that timed out and by episode. */
 function groupsOf(verdicts: readonly Verdict[], kind: Verdict['kind']): readonly Verdict[][] {
   const groups: Verdict[][] = [];
-  // Open groups, each with the time of its latest timeout per unresponsive peer.
+  // The groups that can still grow. Each records, for every unresponsive peer, the time of the
+  // latest timeout.
   let open: { readonly verdicts: Verdict[]; readonly lastMs: Map<number | null, number> }[] = [];
   for (const verdict of verdicts) {
     if (verdict.kind !== kind) continue;
@@ -191,7 +199,8 @@ function pauseCause(group: readonly Verdict[], log: MergedLog): Cause | null {
   const timeouts = group.map(({ timeout }) => timeout);
   // An idle server logs nothing either, so the pause may have started long after its last line.
   const fromMs = Math.max(silence.fromMs, lastHeard(timeouts, log));
-  // A partitioned server times out too, whereas a paused one finds its connections already closed.
+  // Only a closed connection proves a pause. A paused server finds its connections already closed
+  // when it resumes, whereas a partitioned server logs timeouts.
   const isProven =
     overdue.some((each) => each.event.type !== 'sessionExpired' && !isTimeout(each)) &&
     log.areClocksAligned([lane, ...timeouts.map(({ by }) => by)]);

@@ -19,9 +19,15 @@ import { between, SpanIndex } from './timeSearch.ts';
  * election.
  */
 const MIN_REPEAT_COUNT = 3;
-/** A server restarts its election once for each reconfiguration that it has missed, and seldom misses this many. */
+/**
+ * This many election restarts count as a loop. A healthy server restarts its election once for each
+ * reconfiguration that it has missed, and seldom misses this many.
+ */
 const MIN_LOOP_COUNT = 10;
-/** Servers wait up to a minute between votes, so an outage can outlast its cause by more than that. */
+/**
+ * How long an outage can continue after its cause has ended. It exceeds a minute, because servers
+ * wait up to a minute between votes.
+ */
 const RECOVERY_MS = 90_000;
 /** Servers that have both been looking for a leader for this long have dialled each other several times. */
 const REDIAL_MS = 3_000;
@@ -68,7 +74,8 @@ export function diagnoseUnreachablePeers(
       early.flatMap(during).length === group.length &&
       !group.some((each) => ranTogether(each, log));
     const long = outages.filter((each) => isLongOutage(each) && during(each).length > 0);
-    // Tabkeeper logs a failed dial only once, however long it keeps failing.
+    // Tabkeeper logs a failed dial only once, however long it keeps failing. So if a start-up never
+    // finished, extend the cause's time span to the end of that outage.
     const lasting = long.filter(
       (each) =>
         isStartUp(each) &&
@@ -102,7 +109,10 @@ function ranTogether(dial: Occurrence, log: MergedLog): boolean {
   return Math.min(log.endOf(peer), log.endOf(dial.lane)) - Math.max(dial.atMs, upMs) >= REDIAL_MS;
 }
 
-/** ZooKeeper 3.8 restarts its election for a later configuration even if it cannot adopt it. */
+/**
+ * Finds servers that restart their election endlessly. ZooKeeper 3.8 restarts it whenever it hears
+ * of a newer configuration, even if it cannot adopt that configuration.
+ */
 export function diagnoseConfigurationLoops(
   log: MergedLog,
   outages: readonly Outage[],
@@ -147,7 +157,10 @@ export function diagnoseMissingQuorums(
   });
 }
 
-/** The last outages of the voters whose logs end in one long election, if they are a majority. */
+/**
+ * Finds a majority of voters that are all stuck in one long election when their logs end, and
+ * returns their outages. Empty if there is no such majority.
+ */
 function findStuckMajority(log: MergedLog, outages: readonly Outage[]): readonly Outage[] {
   const looking = outages.filter(({ end, lane, entries }) => {
     const state = entries.findLast(({ event }) => event.type === 'state')?.event;

@@ -63,7 +63,8 @@ export function diagnoseOverlappingRestarts(
     lane: own[0].lane,
     spans: new SpanIndex(own),
   }));
-  // A server counts once, even if several of its own absences overlap, as in a crash loop.
+  // Keep one absence per server. A server must count only once, even if several of its absences
+  // overlap, as in a crash loop.
   const lastToEnd = new Map<ServerLane, Absence>();
   let coveredMs = -Infinity;
   const sorted = [...absences].sort((one, other) => one.fromMs - other.fromMs);
@@ -181,7 +182,8 @@ function absencesOf(
 ): readonly Absence[] {
   const own = log.entriesOf(lane);
   const silences = listSilencesByEnd(lane, log);
-  // A connection that times out may have been cut, and a failed attempt does not show when the server stopped.
+  // Only closed connections show when the server stopped. A timeout may be a network problem, and a
+  // failed dial can come long after the stop.
   const losses = failures.filter(
     (each) => each.lane !== lane && !isTimeout(each) && each.event.type !== 'notReached',
   );

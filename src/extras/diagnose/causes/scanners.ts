@@ -7,7 +7,10 @@ import { FAILURES } from '../failures.ts';
 import { computeTimeSpan, groupBy, splitIntoBursts } from './grouping.ts';
 import type { MergedLog, Occurrence } from './mergedLog.ts';
 
-/** A refused peer dials again within a minute, and Tabkeeper logs the same refusal only once a minute. */
+/**
+ * Refusals closer together than this count as repeats. The gap allows a minute for the refused peer
+ * to dial again, and another because Tabkeeper logs the same refusal only once a minute.
+ */
 const REPEAT_GAP_MS = 150_000;
 /** One scan tries both ports, or several protocols, within this time. */
 const ONE_SCAN_MS = 5_000;

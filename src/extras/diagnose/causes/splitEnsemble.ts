@@ -29,7 +29,8 @@ function diagnoseStandalone(log: MergedLog, { served }: Availability): readonly 
         (log.entriesOf(other)[0]?.atMs ?? Infinity) <= toMs &&
         log.endOf(other) + IDLE_MS >= atMs,
     );
-    // The configuration may have been edited since an earlier run.
+    // Use the configuration files as evidence only for the server's last run. They may have been
+    // edited after an earlier run.
     const isListed =
       toMs > log.endMs &&
       log.supportFiles.some(
@@ -102,7 +103,7 @@ function diagnoseSeparateQuorums(log: MergedLog): readonly Cause[] {
   ];
 }
 
-/** Until when the process that logged this entry is taken to have run. */
+/** Estimates when the process that logged this entry stopped running. */
 function endOfRun({ lane, atMs }: Occurrence, log: MergedLog): number {
   const restart = firstBetween(log.of('started', lane), atMs + 1);
   const stop = firstBetween(log.of('shutDown', lane), atMs, restart?.atMs);

@@ -68,7 +68,8 @@ function findLostServers(log: MergedLog, maintenance: Maintenance): readonly Los
   });
   return groupBy(losses, ({ myid }) => myid).flatMap((own) => {
     const contactMs = maintenance.lastContactMs(own[0].myid);
-    // A proxy with no server behind it closes connections too.
+    // Ignore a peer that has no log and was never heard from. It may never have run: a proxy with
+    // no server behind it closes connections too.
     if (own[0].lane === null && contactMs === -Infinity) return [];
     const isFinal = (each: LostServer): boolean =>
       each.noticed.atMs > contactMs &&
@@ -92,13 +93,16 @@ export const writesShutdown = (lane: ServerLane, log: MergedLog): boolean =>
   log.of('started', lane).at(-1)?.event.logsShutdown === true;
 
 function mayStillRun({ lane, noticed }: LostServer, log: MergedLog): boolean {
-  // `diagnosePeerTimeouts` names a silent server whose log is missing.
+  // A server that timed out and has no log may still be running. `diagnosePeerTimeouts` reports
+  // that case.
   if (lane === null) return isSilence(noticed);
-  // A shutdown closes the connections before the server logs its last line.
+  // A shutdown closes the connections before the server logs its last line. So allow `syncLimit`
+  // between the lost connection and the end of the log.
   if (findLastShutdown(lane, log) !== null) return log.endOf(lane) > noticed.atMs + log.syncLimitMs;
   if (log.endOf(lane) > noticed.atMs + MARGIN_MS) return true;
   if (wasRefused(noticed, lane, log)) return true;
-  // If the server were still running, it would have noticed the same loss.
+  // A server that was still running would have logged the same lost connection, or a later start or
+  // change of state.
   return between(log.entriesOf(lane), noticed.atMs - MARGIN_MS, Infinity).some(
     (each) =>
       (noticed.lane.myid !== null && findLostPeer(each, log) === noticed.lane.myid) ||
@@ -106,7 +110,10 @@ function mayStillRun({ lane, noticed }: LostServer, log: MergedLog): boolean {
   );
 }
 
-/** Whether `lane` has probably closed this election connection itself, before sending any vote. */
+/**
+ * Whether the server `lane` probably closed this election connection because it refused the peer,
+ * and not because it stopped. That requires a logged refusal, and no vote from that server.
+ */
 function wasRefused(loss: Occurrence, lane: ServerLane, log: MergedLog): boolean {
   const { event, atMs } = loss;
   if (event.type !== 'linkBroken') return false;

@@ -47,7 +47,7 @@ export function findTwoLeaders(log: MergedLog): readonly (readonly [Side, Side])
     log.lanes.flatMap((lane) => {
       const first = findLastAtOrBefore(log.of('established', lane), second.atMs);
       if (lane === second.lane || first === undefined) return [];
-      // Two servers with one id have a diagnosis of their own.
+      // Skip two servers with the same id. `diagnoseDuplicateIds` reports those.
       if (lane.myid !== null && lane.myid === second.lane.myid) return [];
       const atMs = second.atMs + log.syncLimitMs;
       const earlier = readLeadership(first, atMs, log);
@@ -123,7 +123,8 @@ function sideOf(own: Leadership, rival: Leadership, atMs: number, log: MergedLog
   const quorum = [...joined].flatMap(([myid, joinedMs]) =>
     hasLeft(myid, joinedMs) || (isReconfigured && log.lacksVote(myid, atMs)) ? [] : myid,
   );
-  // An epoch is established as soon as a quorum has acknowledged it.
+  // A leader establishes its epoch as soon as a quorum has acknowledged it. So the number of
+  // servers in that log line is the quorum size, unless the voters have changed.
   const neededCount = isReconfigured ? majorityOf(log.voterCountAt(atMs)) : event.supporters.length;
   if (neededCount === 0 || quorum.length < neededCount) return null;
   return { established, quorum, isProven: own.aliveMs >= atMs };

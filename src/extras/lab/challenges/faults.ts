@@ -42,7 +42,8 @@ function countOf(
       return command.state === 'normal' ? 0 : 1;
     case 'partition':
       return completeGroups(command.groups, servers).length - 1;
-    // Moving a client to another server breaks its connection.
+    // For an existing client, this command is a move to another server. That breaks its connection,
+    // so it counts as a fault.
     case 'client':
       return clients.has(command.client) ? 1 : 0;
     case 'start':

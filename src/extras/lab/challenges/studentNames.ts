@@ -1,6 +1,6 @@
 /**
- * Decides whether a column's title announces names, and whether a text in an untitled column is clearly a person's
- * name. Pure.
+ * Decides whether a column's title indicates a column of names, and whether a text in an untitled
+ * column is clearly a person's name. Pure.
  */
 
 /**
@@ -47,9 +47,9 @@ export function classifyTitle(title: string): TitleKind {
 const MAX_NAME_LENGTH = 80;
 const MAX_WORD_COUNT = 8;
 /**
- * The characters that a name may contain. Emoji are allowed because names from a chat can have them. Invisible
- * characters are allowed because they are escaped when printed, and so are the characters that a wrong encoding
- * produces.
+ * The characters that a name may contain. Emoji are allowed because names from a chat can have
+ * them. Invisible characters and the artefacts of a wrong encoding are allowed too. Invisible
+ * characters are escaped when printed.
  */
 const NAME_CHARACTERS = /^[\p{L}\p{M}\p{N}\p{Cf}\p{Emoji}\x80-\x9f\ufffd '’‘`´.,&+/_·・-]+$/u;
 /** The longest lowercase word that a capitalised name may contain, such as `van`, `de` or `and`. */

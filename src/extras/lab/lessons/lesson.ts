@@ -21,7 +21,10 @@ export interface LessonStep {
   readonly scene: ScriptScene;
   readonly text: readonly string[];
   readonly question: LessonQuestion | null;
-  /** The words of the `+ highlight` line. Null highlights whatever the text mentions. */
+  /**
+   * The words of the step's `+ highlight` line. If this is null, the page highlights whatever the
+   * step's text mentions.
+   */
   readonly highlight: readonly string[] | null;
   /** Classes and methods in Apache ZooKeeper, such as `Leader.tryToCommit`. */
   readonly javaNames: readonly string[];

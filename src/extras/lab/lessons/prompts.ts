@@ -7,8 +7,8 @@ import type { LessonAnswer, LessonStep } from './lesson.ts';
 export const NOT_ZOOKEEPER = 'ZooKeeper does not do this.';
 
 /**
- * Whether the answer is played on servers that break a rule of ZooKeeper. A disabled bug fix (`fix-…`) does not
- * count, because ZooKeeper really behaved that way once.
+ * Whether this is a wrong answer whose scene runs with one of ZooKeeper's rules turned off. A
+ * disabled bug fix (`fix-…`) does not count, because ZooKeeper really behaved that way once.
  */
 export const isHypothetical = ({ isRight, withoutRule }: LessonAnswer): boolean =>
   !isRight && withoutRule !== null && !withoutRule.startsWith('fix-');

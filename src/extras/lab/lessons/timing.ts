@@ -8,7 +8,10 @@ const WORDS_PER_MINUTE = 200;
 const CLICK_MS = 4_000;
 /** The time to read the headline above the cluster, once per step. */
 const HEADLINE_MS = 1_500;
-/** The share of the wrong answers that a newcomer tries before the right one. */
+/**
+ * For estimating a lesson's duration: the fraction of the wrong answers that a newcomer tries
+ * before the right one.
+ */
 const WRONG_SHARE = 1 / 3;
 /** No scene's animation takes longer than this. */
 export const MAX_ANIMATION_MS = 3_000;

@@ -4,8 +4,8 @@ import { serverList, serverListTitle } from '../../../events/narration/index.ts'
 
 export type ChangeStatus =
   /**
-   * In these states, no request has been sent. The command waits in the `awaiting…` states, and has given up in the
-   * others.
+   * In these states, no `reconfig` request has been sent. `awaitingLeader` and `awaitingSession`
+   * mean that the command is waiting. `noLeader` and `noSession` mean that it has given up.
    */
   | { readonly kind: 'awaitingLeader' | 'noLeader' | 'awaitingSession' | 'noSession' }
   | { readonly kind: 'awaitingSync' | 'notSynced'; readonly servers: readonly number[] }

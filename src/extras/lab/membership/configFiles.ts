@@ -10,7 +10,10 @@ export class ConfigFiles {
   readonly #files = new Map<number, StoredConfigs>();
   #newest: QuorumVerifier | null = null;
 
-  /** The last configuration that a server has activated or was given by hand. Null before the first leader. */
+  /**
+   * The last configuration that a server has activated, or that an offline recovery has set. Null
+   * before the first leader.
+   */
   get newest(): QuorumVerifier | null {
     return this.#newest;
   }

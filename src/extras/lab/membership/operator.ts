@@ -79,7 +79,8 @@ export class Operator {
   }
 
   #restartWith(servers: readonly number[], configFor: (server: number) => QuorumVerifier): void {
-    // `start` completes a shutdown at once. A frozen server cannot shut down, so it is resumed first.
+    // A frozen server cannot shut down, so resume it first. There is no need to wait for the
+    // shutdown, because the `start` below completes it at once.
     this.#host.inject({ verb: 'thaw', servers });
     this.#host.inject({ verb: 'stop', servers });
     for (const server of servers) {

@@ -13,7 +13,10 @@ export const MAX_SERVER_ID = 2 * MAX_SERVERS_COUNT;
 export const serversUpTo = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => index + 1);
 
-/** The servers that the command starts as non-voting followers, unless they are members. */
+/**
+ * The servers that the command adds. Any of them that is not a member yet is first started as a
+ * non-voting follower.
+ */
 export function listJoiners({ verb, members }: MembersCommand): readonly number[] {
   if (verb === 'replace') return members.slice(1);
   return verb === 'add' || verb === 'join' ? members : [];

@@ -15,7 +15,10 @@ export interface Rule {
   readonly text: string;
   /** Where Apache ZooKeeper implements it. */
   readonly zooKeeper: string;
-  /** A second safeguard that is also turned off, because it would mask the violation. */
+  /**
+   * Describes a second safeguard of ZooKeeper that is turned off along with this rule. Otherwise it
+   * would prevent the violation.
+   */
   readonly guard?: string;
   readonly voters: number;
   readonly observers?: number;

@@ -53,7 +53,10 @@ export class ZnodeWrites {
     if (this.#writes.length > MAX_WRITES_COUNT) this.#writes.shift();
   }
 
-  /** The latest write that is at or before `zxid`, or was acknowledged by `acknowledgedByMs`. */
+  /**
+   * Returns the latest write that a reply must reflect. That is a write whose zxid is at most
+   * `zxid`, or that was acknowledged no later than `acknowledgedByMs`.
+   */
   latest(zxid: Zxid, acknowledgedByMs: number): AcknowledgedWrite | undefined {
     return this.#writes.findLast((write) => write.zxid <= zxid || write.timeMs <= acknowledgedByMs);
   }

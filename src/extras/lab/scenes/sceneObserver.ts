@@ -126,7 +126,8 @@ function isHeartbeat(event: ProbeEvent): boolean {
 function applyClientEvent(client: ObservedClient, event: LabClientEvent): ObservedClient {
   switch (event.type) {
     case 'connected': {
-      // A client that has only been to a read-only server has no session yet.
+      // A session id of 0 means that the client has no session yet, because it has connected only
+      // to a read-only server.
       const sessionId = event.sessionId === 0n ? null : event.sessionId;
       return { ...client, server: event.server, sessionId, hasCrashed: false };
     }

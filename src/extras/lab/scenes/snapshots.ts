@@ -122,7 +122,8 @@ export class SnapshotRecorder {
     for (const { event } of this.#observer.records) {
       if (event.type === 'committed') this.#committed.add(event.zxid);
     }
-    // A new leader commits its whole log without an event for each write.
+    // Also count every write that a serving server has applied as committed. A new leader commits
+    // its whole log without an event for each write.
     for (const [sid, log] of this.#logs) {
       if (!this.#ensemble.serving(sid)) continue;
       const applied = this.#ensemble.memory(sid)?.lastProcessedZxid ?? 0n;
@@ -168,7 +169,8 @@ export class SnapshotRecorder {
   }
 
   #findOwner(path: string): string | null {
-    // The leader comes first, because another server may still have an earlier znode at this path.
+    // Look at the leader's tree first. Another server may still have an earlier znode at this path,
+    // with another owner.
     const owner = [this.#ensemble.leader() ?? [], this.#ensemble.sids]
       .flat()
       .map((sid) => this.#ensemble.memory(sid)?.getNode(path)?.ephemeralOwner)

@@ -72,7 +72,10 @@ const showQuorumCheck =
     return `{${formatSet(agreeing)}}: ${weigh(agreeing)} > ${half}, ${isQuorum}`;
   };
 
-/** The same voters in one group, in which server 1 has weight 3 and the others have weight 1. */
+/**
+ * Returns a weighted quorum as an example for lessons. It has the same voters in one group; server
+ * 1 has weight 3 and the others have weight 1.
+ */
 function addExampleWeights({ votingMembers }: QuorumVerifier): QuorumVerifier {
   const group = `group.1=${[...votingMembers.keys()].join(':')}`;
   const weights = votingMembers.has(sidOf(1)) ? ['weight.1=3'] : [];

@@ -73,7 +73,7 @@ const DESCRIPTIONS: readonly Description[] = [
     id: 'membership',
     task: 'Register each client as an ephemeral znode, `/members/<name>`. A client that is still running must be listed there once the faults are over.',
     hint: 'When a session expires, its ephemeral znodes are deleted and `zk` never reconnects. Open a new session with `connect()`, and register again.',
-    // `pause` is left out. It would show the same bug, with a longer account.
+    // The `pause` fault is left out. It would show the same bug, with a longer explanation.
     options: {
       faults: [
         'lostReply',
@@ -134,8 +134,9 @@ const DESCRIPTIONS: readonly Description[] = [
       { name: 'startLeading', signature: '() => void', description: 'This client now leads.' },
       { name: 'stopLeading', signature: '() => void', description: 'This client does not lead.' },
     ],
-    // `pause`, `partition` and `lag` are left out. No solution can stop a leader that is paused, or whose server
-    // still answers but is cut off from the other servers.
+    // `pause`, `partition` and `lag` are left out, because no solution could pass them. A client
+    // cannot step down as the leader while it is paused, or while its server still answers but is
+    // cut off from the other servers.
     options: { faults: ['lostReply', 'lostRequest', 'disconnect', 'expire', 'crashLeader'] },
   },
   {

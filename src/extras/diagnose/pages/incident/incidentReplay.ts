@@ -133,21 +133,28 @@ function findStartMs({ timeline }: ClusterState, { servers, span }: Cause): numb
 /** A paused server logs nothing, so its pause has to be added to the events. */
 function markPaused(cluster: ClusterState, { servers, span }: Cause): void {
   const records = servers.flatMap((server) => [
-    // Just before the cause, so that the server is already paused where the replay opens.
+    // Start the pause 1 ms early, so that the server is already drawn as paused when the replay
+    // opens at this cause.
     seatRecord(server, span.fromMs - 1, SILENT),
     seatRecord(server, span.toMs, null),
   ]);
   cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
 }
 
-/** A server that fell silent for good may be frozen, so it must not be drawn as stopped. */
+/**
+ * Draws a server that stopped responding and never returned as silent. It may be frozen, so it must
+ * not be drawn as stopped.
+ */
 function markSilent(cluster: ClusterState, { servers, span, certainty }: Cause): void {
   if (certainty === 'possible') return;
   const records = servers.map((server) => seatRecord(server, span.fromMs - 1, SILENT));
   cluster.addEvents({ sid: sid(0), records, missedCount: 0 });
 }
 
-/** Logs give only the number of voters. Takes the known servers, observers last, then unused ids for missing logs. */
+/**
+ * Guesses which servers are the voters, because the logs give only their number. Takes the known
+ * servers first, with observers last. If those are too few, fills up with unused ids.
+ */
 function guessMembership(
   known: readonly number[],
   film: Incident['film'],

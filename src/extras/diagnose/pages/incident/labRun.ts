@@ -41,7 +41,10 @@ export function buildLabRun(
   ].join('\n');
 }
 
-/** With equal logs the highest id wins, so servers with ids above the leader's start later. */
+/**
+ * Returns start commands that make `leader` win the first election, if possible. With equal logs
+ * the highest id wins, so servers with higher ids start later.
+ */
 function startCommands(voterCount: number, leader: number): readonly string[] {
   const all = Array.from({ length: voterCount }, (_, index) => index + 1);
   const quorum = majorityOf(voterCount);

@@ -94,8 +94,8 @@ type DataWrite = Extract<LabClientRequest, { op: 'create' | 'set' }>;
 /** A write is committed, but its client gets no reply. */
 export class CommittedWithoutReply implements Goal {
   /**
-   * All writes sent so far. If the same value was sent twice, the znode's value does not show which of the two writes
-   * was applied.
+   * All writes sent so far. They are kept to rule out values that were sent twice, because the
+   * znode would not show which of the two writes was applied.
    */
   readonly #asked: DataWrite[] = [];
   readonly #unknown: DataWrite[] = [];

@@ -4,7 +4,10 @@ import type { LabWorld } from '../../labWorld.ts';
 import { servingLeader } from '../../servingLeader.ts';
 import type { Goal } from '../goal.ts';
 
-/** The outage must last longer than the replacement of a crashed leader, or crashing the leader would be enough. */
+/**
+ * How long the ensemble must be without a leader. This is longer than a normal failover, so that
+ * simply crashing the leader does not solve the challenge.
+ */
 const MIN_OUTAGE_MS = 3_000;
 
 export class LeaderOutage implements Goal {

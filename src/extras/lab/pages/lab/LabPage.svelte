@@ -68,7 +68,8 @@
     if (tool === 'what-if') lab.cluster.playhead.pause();
   }
 
-  // Saves after each command. The moment shown changes with every frame, so it is saved when the page is left.
+  // Saves the run after each command. The playback position changes with every frame, so a change
+  // of position alone is saved only when the page is left.
   $effect(() => {
     if (lab.branches.all.length === 0) return undefined;
     const timer = setTimeout(() => session.save(), SAVE_DELAY_MS);

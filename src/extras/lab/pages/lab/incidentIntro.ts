@@ -1,4 +1,7 @@
-/** The headline of a run that "Try in the lab" on the Inspect page has opened. Its link ends in `&incident=<cause>`. */
+/**
+ * The headline for a run that was opened with "Try in the lab" on the Inspect page. The link to
+ * such a run ends in `&incident=<cause>`.
+ */
 
 import type { HeadlineMessage } from '../../../../events/narration/index.ts';
 

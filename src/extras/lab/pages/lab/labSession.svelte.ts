@@ -45,8 +45,8 @@ export class LabSession {
   #saved: SavedRun | null = null;
   #replaced: SavedRun | null = $state.raw(null);
   /**
-   * The branches at the time the run was opened. Any command replaces `lab.branches`, so the run is unchanged while
-   * the two are identical.
+   * The value of `lab.branches` when the run was opened. Every command replaces that object. So as
+   * long as the two are identical, the user has not changed the run.
    */
   #opened: Branches | null = $state.raw(null);
   #isExample = false;

@@ -53,7 +53,10 @@ const AHEAD_REAL_MS = 2_000;
  * because receiving a large batch takes several frames.
  */
 const REFILL_FRACTION = 0.1;
-/** Simulated time by which the Worker's standby may lag behind the latest moment shown. */
+/**
+ * The Worker keeps a second simulation at the moment shown, ready for the next command (see
+ * `labHost.ts`). It may lag behind by this much simulated time.
+ */
 const MAX_STANDBY_LAG_MS = 100;
 
 interface PendingRequest {
@@ -161,8 +164,9 @@ export class LabState {
   }
 
   /**
-   * Runs a command such as `crash 3` at the moment shown. Any later history stays in a branch of its own. Null forks
-   * the run without a command. Resolves once the command is shown, or with `error` set.
+   * Runs a command such as `crash 3` at the moment shown. If that moment is in the past, a new
+   * branch starts there and the old branch is kept. A null command only starts the branch. Resolves
+   * once the command is shown, or with `error` set.
    */
   execute(command: string | null): Promise<void> {
     return this.#enqueue(async () => {
@@ -243,7 +247,8 @@ export class LabState {
   }
 
   #prepareCommand(shownMs: number): void {
-    // While a request is pending, the moment shown belongs to a run that the Worker may have replaced.
+    // Send no position while a request is pending. The Worker may already have replaced the run
+    // that the position belongs to.
     if (this.#pending !== null || shownMs < this.#preparedMs + MAX_STANDBY_LAG_MS) return;
     this.#preparedMs = shownMs;
     this.#port.postMessage({ type: 'prepare', position: this.position });

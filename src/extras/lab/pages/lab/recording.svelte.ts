@@ -63,8 +63,9 @@ export class Recording {
   /** Converts a time on the timeline to a position, which is exact even if many events share a timestamp. */
   positionAt(timeline: Timeline, atMs: number): RunPosition {
     const position = this.#nearestPosition(timeline, atMs);
-    // The timeline spreads simultaneous events apart, so several times can belong to one position. Convert again from
-    // the time at which this position is shown, so that reopening the position shows the same state.
+    // The timeline draws simultaneous events at slightly different times, so several times can map
+    // to one position. Convert once more, from the time at which this position is drawn. Reopening
+    // the position then shows the same state.
     const shownMs = timeOfPosition(timeline, position);
     return shownMs === atMs ? position : this.#nearestPosition(timeline, shownMs);
   }
@@ -72,13 +73,15 @@ export class Recording {
   #nearestPosition(timeline: Timeline, atMs: number): RunPosition {
     const { last, next } = timeline.around(atMs);
     const [before, after] = [asLabRecord(last), asLabRecord(next)];
-    // The timeline spreads simultaneous events apart a little, which must not advance the run's clock.
+    // The timeline draws simultaneous events at slightly different times. That offset must not be
+    // added to the run's clock.
     const isBetween = next === null || atMs < next.timeMs;
     const timeMs = isBetween ? Math.max(atMs, last?.timeMs ?? 0) : (last?.timeMs ?? 0);
     // Count the simulator's events by their times, because many of them leave no record on the timeline.
     const elapsedCount = isBetween ? countLeading(this.#eventTimes, (each) => each <= timeMs) : 0;
     const commandCount = before?.commandCount ?? 0;
-    // A command runs between two events, so its record has the count of the event before it.
+    // A command runs between two events, so its record has the `eventCount` of the event before it.
+    // Unlike for an event's record, nothing has to be subtracted.
     const isCommandNext = after !== null && after.commandCount > commandCount;
     const maxCount = after === null ? Infinity : after.eventCount - (isCommandNext ? 0 : 1);
     const eventCount = Math.max(before?.eventCount ?? 0, Math.min(elapsedCount, maxCount));

@@ -30,7 +30,7 @@ const merge = (known: readonly string[], text: string | null): readonly string[]
 
 class Progress {
   readonly #lessons = new StoredSet('tabkeeper.lessons');
-  /** `id:faults` pairs. */
+  /** The solved challenges, each stored as `<challenge id>:<number of faults used>`. */
   readonly #challenges = new StoredSet('tabkeeper.challenges');
   /** Ids of the Code page's exercises. */
   readonly #exercises = new StoredSet('tabkeeper.code.1.solved');

@@ -1,6 +1,6 @@
 /**
- * Relays one client connection to a server. If the connection carries the request that the run's fault is aimed at,
- * the relay injects that fault.
+ * Relays one client connection to a server. Each run's fault targets one request. If that request
+ * arrives on this connection, the relay injects the fault.
  */
 
 import type { Socket } from 'node:net';
@@ -105,8 +105,9 @@ export class ClientRelay implements GatedRelay {
   }
 
   /**
-   * Breaks the connection instead of delivering this notification, if the run's fault is aimed at its watch. To the
-   * client, that looks the same as a change during an outage.
+   * If the run's fault targets the watch of this notification, breaks the connection instead of
+   * delivering the notification. To the client, that looks as if the znode changed while it was
+   * disconnected.
    */
   #dropsNotification(frame: Uint8Array, conversation: Conversation): boolean {
     const { log } = this.#host;
@@ -167,7 +168,8 @@ export class ClientRelay implements GatedRelay {
     const call = conversation.request(frame);
     if (this.#state !== 'forwarding') return;
     if (call === null || !log.strikes(call)) return this.#send(frame);
-    // Earlier requests are answered and later ones are lost, so that pipelining does not change the outcome.
+    // This is the fault's target. Requests before it still get their replies, and requests after it
+    // are dropped. The outcome then does not depend on how the client pipelines its requests.
     this.#state = 'losing';
     if (log.fault?.kind !== 'lostRequest') return this.#send(frame);
     this.#whenIdle(() => {

@@ -42,8 +42,8 @@ export class Conversation {
   }
 
   /**
-   * Returns the calls that have set a watch since this method last returned any. Returns none while a request is
-   * unanswered, because the client is then not yet waiting for a watch.
+   * Returns the calls that have set a watch and have not been returned before. Returns nothing
+   * while a request is unanswered, because the client is then not yet waiting for a watch.
    */
   takeNewWaits(): readonly Call[] {
     if (this.#pending.size > 0 || this.#newWatchCalls.size === 0) return [];

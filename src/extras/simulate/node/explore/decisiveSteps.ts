@@ -28,8 +28,8 @@ export function findDecisiveSteps(log: RunLog): DecisiveSteps {
   const calls = [
     ...[...lost, ...awaited].flatMap((watch) => [watch.call, changeOf(watch)]),
     later.find(({ end }) => end?.ok === false && hasCode(end.error, ErrorCode.NoAuth)),
-    // Add the last failed call of a session that was opened after the fault. Such a session gets a new client name,
-    // so the account would not list its calls as the affected client's reaction.
+    // Add the last failed call of any session that was opened after the fault. A new session gets a
+    // new client name, so its calls would not be listed with those of the affected client.
     later.findLast(({ end, session }) => end?.ok === false && (session?.order ?? 0) >= order),
   ];
   return {

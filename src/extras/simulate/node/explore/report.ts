@@ -32,7 +32,10 @@ export interface Report {
   runs: number;
   /** The number of requests in the first run. */
   requests: number;
-  /** A fault counts as `missed` if the command did not make the fault's request again in that run. */
+  /**
+   * A fault is `missed` if it could not be injected, because the command did not send the targeted
+   * request in that run.
+   */
   readonly faults: {
     possible: number;
     injected: number;

@@ -1,4 +1,6 @@
-/** Records the sessions and calls of one run, as the trace that accounts are built from. */
+/**
+ * Records the sessions and calls of one run. The explanation of a failure is built from this trace.
+ */
 
 import type { SessionEvent } from '../../../../core/ports/probe.ts';
 import { nodeClock } from '../../../../platform/node/nodeClock.ts';
@@ -31,10 +33,10 @@ export interface Session {
 export class RunLog {
   readonly trace = new Trace();
   readonly sessions = new Map<bigint, Session>();
-  /** The requests that a fault can be aimed at. */
+  /** The requests that a fault can target. */
   readonly requests: RecordedRequest[] = [];
   readonly fault: AimedFault | null;
-  /** The call that `fault` is aimed at, once it has been made. */
+  /** The call that `fault` targets. Null until the client has made that call. */
   targetCall: Call | null = null;
   lastExpiryMs = -Infinity;
   /**
@@ -130,8 +132,9 @@ export class RunLog {
   }
 
   /**
-   * Called when a client could be disconnected while it waits for the watches of these calls. Records that
-   * opportunity for the search, and returns whether this run's fault is aimed at it.
+   * Called when a client is waiting for the watches of these calls, and so could be disconnected.
+   * Records this as a place for a `disconnect` fault in later runs. Returns whether this run's
+   * fault should be injected here.
    */
   offerDisconnect(calls: readonly Call[], timing: Timing): boolean {
     // Record the opportunity only for the last call, because one disconnection affects all these watches.
@@ -139,7 +142,10 @@ export class RunLog {
     return this.fault?.timing === timing && calls.some((call) => call === this.targetCall);
   }
 
-  /** Whether the fault strikes this call itself, rather than the wait that follows it. */
+  /**
+   * Whether the run's fault is injected at this call's request or reply. False for `disconnect`,
+   * which comes later, while the client waits for the call's watch.
+   */
   strikes(call: Call): boolean {
     return call === this.targetCall && this.fault?.kind !== 'disconnect';
   }

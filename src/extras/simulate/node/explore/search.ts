@@ -32,8 +32,8 @@ const TIMEOUT_FACTOR = 3;
 const RECOVERY_MS = 5_000;
 const RERUN_COUNT = 2;
 /**
- * How often a fault is tried before it counts as missed. Whether the command makes the fault's request at all can
- * depend on timing.
+ * How often a fault is tried before it counts as missed. Whether the command sends the targeted
+ * request at all can depend on timing.
  */
 const ATTEMPT_COUNT = 2;
 
@@ -64,8 +64,9 @@ class Search {
   readonly #report = emptyReport();
   readonly #groups = new Map<string, Promise<Failure>>();
   /**
-   * The path patterns that occurred in every run without a fault. Any other pattern contains something random, so its
-   * faults are aimed by method instead.
+   * The path patterns that occurred in every run without a fault. Any other pattern contains
+   * something random, and would not match in the next run. Such a request is identified without its
+   * path, for example as "the session's second `create`".
    */
   #stablePatterns: ReadonlySet<string | null> | null = null;
   #control: Promise<unknown> | null = null;
@@ -171,8 +172,8 @@ class Search {
     const confirmed = this.#confirm(fault, result, run);
     this.#groups.set(key, confirmed);
     const failure = await confirmed;
-    // Start no group for a failure that did not repeat. A later fault may cause the same failure reliably, and should
-    // then get its own account.
+    // If the failure did not repeat, do not merge later identical failures into it. A later fault
+    // may cause the same failure reliably, and should then be reported separately.
     if (failure.repeated === 0) this.#groups.delete(key);
     this.#report.failures.push(failure);
     this.#listener.found(failure);

@@ -1,8 +1,9 @@
 /**
  * Identifies a request across runs, and plans the faults of a search. Pure.
  *
- * Session ids, the order of connections and parts of paths change from run to run. So a target reads "the first session
- * to send its second `create` of `/lock/*`".
+ * Session ids, the order of connections and parts of paths change from run to run. So a request is
+ * identified by a description (a _target_), such as "the first session to send its second `create`
+ * of `/lock/*`".
  */
 
 import { shorten } from '../../formatValue.ts';
@@ -18,7 +19,10 @@ export const FAULT_KINDS = [
 ] as const satisfies readonly FaultKind[];
 export type ExploreFaultKind = (typeof FAULT_KINDS)[number];
 
-/** Whether the change that a disconnected client waits for comes during its outage or after it. */
+/**
+ * A `disconnect` fault hits a client that is waiting for a watch. The watched znode then changes
+ * either `during` the outage or `after` it.
+ */
 const TIMINGS = ['after', 'during'] as const;
 export type Timing = (typeof TIMINGS)[number];
 
@@ -44,11 +48,14 @@ export interface RecordedRequest {
   readonly isWrite: boolean;
   readonly byPath: Target;
   /**
-   * The target without its path. It is used if the path has a random part that {@link maskGenerated} does not
-   * recognise.
+   * Identifies the request by its operation and count alone, such as "the session's second
+   * `create`". Used if the path has a random part that {@link maskGenerated} does not recognise.
    */
   readonly byMethod: Target;
-  /** The disconnections that were possible while the client waited for this request's watch. */
+  /**
+   * The kinds of `disconnect` fault that could have been injected while the client waited for this
+   * request's watch.
+   */
   readonly timings?: ReadonlySet<Timing>;
 }
 

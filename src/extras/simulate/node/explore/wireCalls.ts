@@ -1,4 +1,6 @@
-/** Decodes requests and replies into the terms that accounts use. Pure. */
+/**
+ * Decodes requests and replies into the calls and results that a failure's explanation shows. Pure.
+ */
 
 import { readSetDataRequest } from '../../../../core/wire/clientRequests.ts';
 import {
@@ -70,8 +72,9 @@ function decodeBody(type: number, method: string, body: JuteReader): DecodedRequ
     case OpCode.exists:
     case OpCode.getData: {
       const subject = body.string();
-      // Curator reads the configuration in the background. Those reads get their own method name, so that they do not
-      // shift the count by which a fault finds its `getData`.
+      // Curator reads the configuration in the background. Record those reads as `getConfig`. A
+      // fault targets, say, the third `getData`, and these reads must not change which call that
+      // is.
       const isConfig = type === OpCode.getData && subject === CONFIG_PATH;
       return {
         method: isConfig ? 'getConfig' : method,

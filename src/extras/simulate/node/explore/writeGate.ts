@@ -52,8 +52,9 @@ export class WriteGate {
 
   holdFor(session: Session): void {
     this.#absent = session;
-    // Hold writes for at most a quarter of any session's timeout. A client's pings queue behind its held write, and
-    // it would give up a third of its timeout after a ping is due.
+    // Hold writes for at most a quarter of the shortest session timeout. A client's pings queue
+    // behind its held write. If a ping goes unanswered for a third of the timeout, the client
+    // disconnects.
     const limitsMs = [...this.#log.sessions.values()].map(({ timeoutMs }) => timeoutMs / 4);
     this.#openAfter(Math.min(MAX_HOLD_MS, ...limitsMs));
   }

@@ -42,8 +42,9 @@ export class CodeSession {
   /** The starter code, or the code from the link. No draft is stored while `code` equals it. */
   readonly #original: string;
   /**
-   * The stored draft that `code` is based on. Saving may overwrite this text, but keeps any other stored text as an
-   * earlier draft.
+   * The stored draft that `code` was edited from. Saving overwrites the stored text only if it
+   * still equals this. Otherwise another tab has changed it, and that text is kept as an earlier
+   * draft.
    */
   #base: string | null;
   readonly #sandbox: Sandbox;

@@ -14,8 +14,8 @@ const lastExercise = storedText(`${PREFIX}last`);
 /** Set while code runs. It is in `sessionStorage`, which belongs to one tab and survives that tab's crash. */
 const runningMark = storedText(`${PREFIX}running`, 'sessionStorage');
 /**
- * The key of an earlier format, which stored the edits to only one link's code: the link's content, a line break and
- * the code.
+ * The storage key of an older format, which kept the edits for only one shared link. Its value is
+ * the link's content, a line break, and the edited code.
  */
 const onlySharedDraft = storedText(`${PREFIX}shared`);
 

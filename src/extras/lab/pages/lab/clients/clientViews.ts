@@ -103,7 +103,10 @@ export const clientsUnderLoad = (commands: readonly string[]): readonly string[]
 export const frozenClients = (commands: readonly string[]): readonly string[] =>
   findClients(commands, 'freezeClient', ['thawClient']);
 
-/** The clients that got the command `on`, and none of `off` after it. */
+/**
+ * Lists the clients that are in a state that the verb `on` starts and the verbs `off` end. For
+ * example, a client is frozen from `freezeClient` until `thawClient`.
+ */
 function findClients(
   commands: readonly string[],
   on: EnsembleCommand['verb'],

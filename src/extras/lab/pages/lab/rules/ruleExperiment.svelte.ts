@@ -154,7 +154,8 @@ export class RuleExperiment {
 
   skipToResult(): void {
     const { lab } = this.#session;
-    // The timeline spreads simultaneous events apart, so the exact end could map to an earlier position.
+    // Go 1 ms past the end. The timeline draws simultaneous events slightly later than they
+    // happened, so the exact end could miss the last ones.
     lab.show(getRunEndMs(lab.run) + 1);
   }
 

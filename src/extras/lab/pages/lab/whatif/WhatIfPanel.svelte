@@ -31,8 +31,8 @@
   );
 
   /**
-   * The slider stops this long after the write's command. At an earlier moment, the chart would switch to the
-   * previous write.
+   * The slider's leftmost position is this long after the write's command. At an earlier moment,
+   * the chart would switch to the previous write.
    */
   const AFTER_REQUEST_MS = 0.01;
   const FAULTS: readonly (readonly [ContinuationFault, string])[] = [

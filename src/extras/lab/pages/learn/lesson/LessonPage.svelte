@@ -39,7 +39,10 @@
 
   const { lesson, entry, fragment, stepIndex, isEmbedded }: Props = $props();
 
-  /** The window height that the logs need below the cluster: a base, plus a row and a part of the diagram for each voter. */
+  /**
+   * The window height needed to show the logs below the cluster is this base, plus `VOTER_REM` for
+   * each voter. Each voter adds a row of the logs and enlarges the diagram.
+   */
   const LOGS_BASE_REM = 23;
   const VOTER_REM = 3;
   /** The window size that a processor chain needs below the cluster. */

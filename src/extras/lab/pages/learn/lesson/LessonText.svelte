@@ -20,7 +20,8 @@
   );
 
   const parsed = $derived.by(() => {
-    // A term links to its definition once, and not at all where the text defines it.
+    // Only a term's first use links to its definition. A term that this text defines itself, in
+    // bold, gets no link.
     const linked = paragraphs
       .flatMap((text) => text.match(/\*\*[^*]+\*\*/g) ?? [])
       .flatMap((bold) => splitAtTerms(`a ${bold.slice(2, -2)}`).map(({ term }) => term));

@@ -42,8 +42,8 @@ export interface Score {
  */
 const MAX_FRAME_MS = 250;
 /**
- * After a wrong answer, Next is disabled for at least this long. The reader may already be about to press "Run it and
- * see".
+ * After a wrong answer, Next is disabled for at least this long. The reader may already be about to
+ * click "Run it and see", and that click must not skip the answer's scene.
  */
 const REACTION_MS = 1_500;
 
@@ -95,7 +95,10 @@ export class LessonState {
     return findFaultPrompt(next);
   }
 
-  /** Whether the picture has moved on from the question, to play the chosen answer. */
+  /**
+   * Whether the cluster view shows the scene of the chosen answer, and no longer the scene of the
+   * question.
+   */
   get isShowingAnswer(): boolean {
     return this.answer !== null && this.answer.scene.length > 0;
   }
@@ -247,7 +250,8 @@ export class LessonState {
   #enter(scene: PlayedScene, previous: PlayedScene | undefined, animate: boolean): void {
     const lab = this.#lab;
     const { playhead } = lab.cluster;
-    // The timeline spreads out simultaneous events, so only the lab knows the exact time of a position.
+    // The timeline draws simultaneous events at slightly different times. So show the position in
+    // the lab, and read its exact time from the playhead.
     lab.show(previous?.end ?? 0);
     const fromMs = playhead.atMs;
     lab.show(scene.end);

@@ -23,7 +23,10 @@ export interface ClientMoment extends ClientMark {
 
 const isOpen = ({ toMs }: Wait, atMs: number): boolean => toMs === null || toMs > atMs;
 
-/** The call that has just failed, or else the newest open call, or else the newest open watch. */
+/**
+ * Returns what to show a client as waiting for: the call that has just failed, or else the newest
+ * pending call, or else the newest pending watch.
+ */
 function findWait(waits: readonly Wait[], atMs: number): Wait | undefined {
   return (
     waits.findLast(({ toMs, error }) => toMs === atMs && FAULT_ERRORS.has(error)) ??

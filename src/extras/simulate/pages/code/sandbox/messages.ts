@@ -34,7 +34,7 @@ export interface Problem {
   readonly line: number | null;
 }
 
-/** An entry of the simulator's results, with a line in place of its `source`. */
+/** An entry of the simulator's results, with a line number in place of its `source` field. */
 type WithLine<Entry> = Omit<Entry, 'source'> & { readonly line: number | null };
 
 export type Step = Omit<WithLine<Results.AccountStep>, 'number'>;
