@@ -42,7 +42,8 @@ export function findHalt(active: readonly ActiveFault[], server: number): Halt |
 }
 
 /**
- * Whether a room's command resets or heals the link to a crashed server. Such a command is only a part of the crash.
+ * Whether a room's command breaks or releases a link to a crashed server. Such a command is a side
+ * effect of the crash, not a separate fault.
  */
 export function isOnDeadLink(event: ProbeEvent): boolean {
   if (event.type !== 'deed') return false;

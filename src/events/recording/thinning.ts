@@ -32,7 +32,7 @@ export function isRare(event: ProbeEvent): boolean {
     case 'request':
       return false;
     case 'room':
-      // Seats change with every write, since they contain each server's zxid.
+      // Seat events are not rare. They contain each server's zxid, so they change with every write.
       return event.type !== 'seat';
     default:
       return true;
@@ -62,9 +62,9 @@ const WINDOW_MS = 250;
 /** Maximum sampling step: at least one in this many transactions is sent. */
 const MAX_STEP = 4096n;
 /**
- * The number of transactions that are sent regardless of their rate. The allowance is renewed once per
- * `BURST_PERIOD_MS`, while no sampling is in effect. It exists because one click can cause dozens of transactions, as
- * when the demo's clients connect.
+ * The number of transactions that are sent without sampling, however fast they come. One click can
+ * cause dozens of transactions, as when the demo's clients connect. The allowance is renewed once
+ * per `BURST_PERIOD_MS`, while no sampling is in effect.
  */
 const BURST_TXN_COUNT = 100;
 const BURST_PERIOD_MS = 10_000;

@@ -57,7 +57,10 @@ export function ballotBoxAfter(box: BallotBox, { sid, event }: ProbeRecord): Bal
   return { round: isNewRound ? event.round : box.round, votes, ballots };
 }
 
-/** Returns the ballots that the event itself names. Used for text logs and older films, which have no `recvset`. */
+/**
+ * Returns the ballots that can be read from this event alone, as `[voter, candidate]` pairs. Text
+ * logs and older recordings need this, because their events have no `recvset`.
+ */
 function namedBallots(event: ElectionEvent, self: Sid, round: bigint | null): [number, number][] {
   if ('supporters' in event) return ballotsFor(event.vote, event.supporters);
   if (event.type === 'voteChanged' && event.vote.leader !== self)

@@ -128,7 +128,8 @@ export function withLatecomer(
     latecomers.some((each) => each.sid === sid) ||
     own.peerEpoch >= (epoch ?? Infinity);
   if (isKnown) return election;
-  // The previous leader does not count as a better candidate in the election that its own loss caused.
+  // Suppose the leader crashes, and comes back after its successor has won. It may have the better
+  // log, but it is not reported as a better candidate, because its crash caused the election.
   const wasLost = election.isFailover && sid === election.previousLeader;
   const wasBetter = !wasLost && bestFirst(own, winner) < 0;
   return { ...election, latecomers: [...latecomers, { ...decision, sid, wasBetter }] };

@@ -15,8 +15,8 @@ export const MAX_NOTICE_MS = 30_000;
  */
 const MAX_AFTERMATH_MS = 2_500;
 /**
- * The shortest wait that matters. A shorter time from a fault to its first effect gets no step, and a shorter link
- * delay causes no election.
+ * The shortest delay that matters. A replay shows no waiting step if a fault takes effect sooner
+ * than this. A link that is slowed by less is not considered the cause of an election.
  */
 export const MIN_WAIT_MS = 500;
 
@@ -49,7 +49,10 @@ function findLinkEffect(
   }
 }
 
-/** The servers whose loss ended the role: the leader, or the followers that a leader last had a quorum with. */
+/**
+ * Lists the servers whose loss made a server give up its role. For a learner, that is its leader.
+ * For a leader, it is the followers that formed its last quorum.
+ */
 function findLostPeers(inRole: readonly Entry[], looking: Entry): readonly number[] {
   const {
     record: { event },
@@ -109,8 +112,8 @@ export function findCause(entries: readonly Entry[], outages: Outages, looking: 
         isFault && entry.atMs > rejoinedMs && findEndMs(entry) > looking.atMs - MAX_AFTERMATH_MS
       );
     });
-    // A timeout counts from the start of the silence, so its cause is the first lasting fault, whatever faults
-    // followed.
+    // If the server timed out, blame the first fault that is still active. That fault started the
+    // silence, and later faults did not restart the timeout.
     const silencing = faults.find(
       (fault) => commandOf(fault)?.verb !== 'slow' && findEndMs(fault) === Infinity,
     );

@@ -12,11 +12,13 @@ import type { Timeline } from '../timeline/timeline.ts';
 type LeaderLoss = Extract<StateCause, { kind: 'leaderLost' }>;
 
 /**
- * Dates an election whose leader's events are missing. The only evidence is a follower that caught up at `syncedMs`,
- * possibly after the epoch's first writes or joins, so the election is moved before those.
+ * Estimates the time of an election when the leader's own events are missing. The only evidence is
+ * a follower that caught up at `syncedMs`. If the epoch had a write or a catch-up before then, the
+ * election is placed just before that event.
  *
- * Returns null if the election could have happened at any earlier time. That is the case if the first known event of
- * the epoch is a join, or if a fault or departure is recorded earlier and none of `entries` is the loss of a leader.
+ * Returns null if the election may have happened much earlier. There are two such cases. In one,
+ * the epoch's first known catch-up is a server joining a leader that already served. In the other,
+ * a fault or departure was recorded earlier, but no event in `entries` shows a lost leader.
  */
 export function dateBeforeItsEffects(
   { commits, notable }: Timeline,
@@ -57,8 +59,9 @@ export const listLeaderLosses = (
     .filter((each) => each.wasJoining !== true && Number(each.leader) !== winner);
 
 /**
- * Whether the time from `fromMs` to `end` measures a failover: a quorum lost its leader, and no heal happened
- * meanwhile. Otherwise that time includes waiting for another server or for the network.
+ * Whether the time from `fromMs` to `end` can be reported as the duration of a failover. A quorum
+ * must have lost its leader, and no link may have been healed meanwhile. Otherwise the duration
+ * would include time spent waiting for another server or for the network.
  */
 export const isFailover = (
   losses: readonly LeaderLoss[],

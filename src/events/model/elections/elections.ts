@@ -1,6 +1,7 @@
 /**
- * Finds the elections in an event stream. Each lasts from the first server that looks for a leader when none serves,
- * until a leader is established. Also finds the servers that joined a leader later. Pure.
+ * Finds the elections in an event stream, and the servers that joined a leader later. An election
+ * starts when a server looks for a leader while no leader serves. It ends when a leader is
+ * established. Pure.
  */
 
 import type { ActiveFault, EnsembleCommand } from '../../../core/ports/command.ts';
@@ -26,7 +27,10 @@ export interface ElectionSpan {
 export interface RecordedElection extends ElectionSpan {
   /** Who voted for whom. Null unless the winner's decision is recorded. */
   readonly result: Election | null;
-  /** The `upToDate` events of the learners that belong to this election. Any other `upToDate` event ends a join. */
+  /**
+   * The `upToDate` events of the learners that caught up as part of this election. A learner that
+   * catches up at any other time counts as joining an existing leader (see `JoinSpan`).
+   */
   readonly synced: readonly Entry[];
 }
 
@@ -47,7 +51,8 @@ export function listElections(explained: readonly Entry[]): ElectionList {
   const syncs = select(explained, 'upToDate').filter(({ atMs }) => !joinEnds.has(atMs));
   const elections = findElectionSpans(explained).map((span, index, spans): RecordedElection => {
     const { epoch, untilMs } = span;
-    // An ensemble that has lost its disks uses an epoch again.
+    // An epoch number can be used twice if the ensemble has lost its disks. So collect catch-ups
+    // only until the next election with the same epoch.
     const nextMs =
       spans.find((later, at) => at > index && later.epoch === epoch)?.fromMs ?? Infinity;
     return {
@@ -81,7 +86,7 @@ function findProcessChange({
 }: Entry): readonly [Sid, 'down' | 'frozen' | 'back'] | null {
   if (event.type === 'stopped') return [sid, 'down'];
   if (event.type === 'presence' && event.state === 'here') return [event.peer, 'back'];
-  // A server that is only silent to one tab may still serve the others.
+  // Count only a real departure. A server that is silent to one tab may still serve the others.
   if (event.type === 'presence' && readDeparture(event)) return [event.peer, 'down'];
   if (event.type === 'deed' && !event.faults) return null;
   const { verb, servers: [server] = [] } = readProcessCommand(event) ?? {};
@@ -122,8 +127,8 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     return Math.min(noticedMs, ...times.filter((atMs) => atMs >= earliestMs));
   };
   /**
-   * Returns the time of the server's first event after the last fault. Used for a winner that was already LOOKING
-   * before that fault.
+   * Returns the time of the server's first event after the last fault. This dates the election if
+   * its winner was already LOOKING before that fault.
    */
   const findNextMs = (sid: Sid): number | undefined =>
     explained.find(
@@ -165,7 +170,8 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
       [leader, servedMs, fromMs] = [sid, atMs, null];
     } else if (event.type === 'upToDate') {
       noteServing(sid);
-      // The leader's own events are gone if its tab closed before this one opened.
+      // This is the first sign of the epoch, so treat it as established. The leader's own events
+      // are missing if its tab closed before this one opened.
       if (!epochs.has(event.epoch)) {
         noteServing(event.leader);
         [leader, servedMs, fromMs] = [event.leader, atMs, null];
@@ -173,7 +179,8 @@ function findElectionSpans(explained: readonly Entry[]): readonly ElectionSpan[]
     } else if (event.type === 'serving' && event.serving) noteServing(sid);
     else if (event.type === 'committed' && sid === leader) servedMs = atMs;
     else if (change === 'back') {
-      // A restarted server has no role yet, but a thawed server still has the role it had before it was frozen.
+      // Only a thaw can end the election here. A restarted server has no role yet, but a thawed
+      // server still has the role it had before it was frozen.
       away.delete(subject);
       if (readProcessCommand(event)?.verb === 'thaw' && hasQuorum(entry)) fromMs = null;
     } else if (change !== null || (event.type === 'deed' && isLinkFault(event.parsed))) {
@@ -215,7 +222,10 @@ const VOTING_EVENTS: ReadonlySet<ProbeEvent['type']> = new Set([
   'upToDate',
 ] as const);
 
-/** The election that led to each epoch, as far as its winner's decision is recorded. */
+/**
+ * Maps each epoch to the election that led to it. An epoch is left out if the winner's decision was
+ * not recorded.
+ */
 function findResults(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> {
   const facts = new EnsembleFacts();
   const elections = new Map<Epoch, Election>();
@@ -228,7 +238,10 @@ function findResults(explained: readonly Entry[]): ReadonlyMap<Epoch, Election> 
   return elections;
 }
 
-/** From a server's LOOKING state until it is in sync with a leader that was elected without it. */
+/**
+ * A join: a server finds a leader that was elected without it. The span starts when the server
+ * enters LOOKING, and ends when it is in sync with that leader.
+ */
 export interface JoinSpan {
   readonly sid: number;
   readonly fromMs: number;
@@ -238,8 +251,8 @@ export interface JoinSpan {
 }
 
 /**
- * A server that was LOOKING during an election, but learned only the result, belongs to that election if it catches up
- * within this time.
+ * How long after an election a server may catch up and still count as part of that election. This
+ * applies to a server that was LOOKING during the election, but learned only its result.
  */
 const lateLearnerMs = (wasSlowed: boolean): number =>
   1_000 + (wasSlowed ? SLOW_VOTE_MS + 6 * SLOW_MESSAGE_MS : 0);
@@ -317,14 +330,16 @@ function findJoinSpans(
       const wasCutOff =
         start?.faults.some((fault) => separates(fault, [sid, event.leader])) === true;
       const late = results.get(event.epoch)?.latecomers.find((each) => each.sid === Number(sid));
-      // In most failovers, one follower merely learns the result last. That follower belongs to the election and has no
-      // separate join.
+      // Not every latecomer is a join. In most failovers, one follower merely learns the result
+      // last, and it still belongs to the election. A latecomer joins only if it started later or
+      // was the better candidate.
       const hasMissedVote =
         (late?.hasStartedSince === true || late?.wasBetter === true) &&
         start?.supporters.includes(sid) === false;
       const followsFailover = isObserver === true && lost !== null && lost !== event.leader;
-      // A starting server can also decide using votes left over from an old election. It then looks like an elector,
-      // although the leader was already serving.
+      // A starting server can also choose its leader from votes left over from an old election. It
+      // then seems to have elected that leader. But if the leader has already committed a
+      // transaction in this epoch, it was serving before, so this is a join.
       const hadServed = committed !== undefined && epochOf(committed) === event.epoch;
       const hasVoted = results.get(event.epoch)?.voters.includes(Number(sid)) === true;
       const isJoin =

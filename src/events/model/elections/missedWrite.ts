@@ -1,4 +1,7 @@
-/** Finds the write that decided an election, because a cut link kept it from the other candidates. Pure. */
+/**
+ * Finds the write that decided an election. The winner had this write, and the other candidates
+ * missed it because their links to the old leader were cut. Pure.
+ */
 
 import type { Timeline } from '../timeline/timeline.ts';
 import { type EntryOf, select, sidOf } from '../timeline/select.ts';
@@ -14,8 +17,9 @@ export interface MissedWrite {
 }
 
 /**
- * Returns the last write that was committed shortly before the election and that cut links kept from other candidates,
- * or null.
+ * Returns the old leader's last write before the election, if that write decided the election.
+ * Returns null unless some candidates lack the write, and all of those were cut off from the old
+ * leader when it was committed.
  */
 export function findMissedWrite(
   timeline: Timeline,

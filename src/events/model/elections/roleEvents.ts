@@ -13,7 +13,7 @@ export interface RoleEvents {
   readonly byEpoch: Lists<Epoch>;
   /** The events of each join, keyed by the time at which the join ended. */
   readonly byJoinEnd: Lists<number>;
-  /** The losses of a role that belong to neither an election nor a join. */
+  /** The events in which a server loses its role outside any election or join. */
   readonly losses: readonly Explained[];
   /** The events of the servers that are not in sync yet, by server. */
   readonly searches: Lists<number>;
@@ -38,8 +38,8 @@ export function assignRoleEvents(
 ): RoleEvents {
   const joinEnds = new Set(joins.map(({ untilMs }) => untilMs));
   /**
-   * Each server's events since it was last in sync. Only the last of them shows whether they belong to an election or a
-   * join.
+   * Collects each server's events since it was last in sync. They cannot be assigned yet: only the
+   * event that ends the server's search shows whether it was an election or a join.
    */
   const searches = new Map<number, Explained[]>();
   const lastGroups = new Map<number, Explained[]>();
@@ -55,7 +55,8 @@ export function assignRoleEvents(
     elections.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs <= (untilMs ?? Infinity));
 
   /**
-   * Whether the event is reported on its own: a leader steps down, or a learner loses a leader that continues to serve.
+   * Whether the event is a lost role that is reported separately from any election. Either a leader
+   * steps down, or a learner loses contact with a leader that continues to serve.
    */
   function isLoss(entry: Entry): boolean {
     const { event } = entry.record;

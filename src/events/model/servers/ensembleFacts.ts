@@ -1,6 +1,7 @@
 /**
- * The facts that explain an ensemble's state: causes, departures, elections and synchronizations. They are checkpointed
- * with the picture, so a page keeps them however many events follow. Pure.
+ * The facts that explain an ensemble's state: causes, departures, elections and synchronizations.
+ * They are stored in the checkpoints of `EnsemblePicture`, so they remain available after their
+ * events have been evicted. Pure.
  */
 
 import type { ProbeEvent, StateCause } from '../../../core/ports/probe.ts';
@@ -41,7 +42,10 @@ export class EnsembleFacts {
   epochs: readonly { readonly epoch: Epoch; readonly leader: number }[] = [];
   /** The last transactions of the leaders that won because their log was the newest. */
   winningZxids: readonly Zxid[] = [];
-  /** The SNAPs of learners whose last zxid lay within the leader's cached log. */
+  /**
+   * The SNAPs that a leader sent although the learner's last zxid lay within the leader's cached
+   * log, where a DIFF or TRUNC is usual.
+   */
   forcedSnaps: readonly SyncChosen[] = [];
   /** The voters' synchronizations since the last command, election or start of a voter. */
   recentSyncs: readonly SyncChosen[] = [];
@@ -61,7 +65,7 @@ export class EnsembleFacts {
    * dropped by its leader.
    */
   reactionIndex = 0;
-  /** The number of events read, without details. */
+  /** The number of events read so far. Events whose weight is `detail` are not counted. */
   eventCount = 0;
 
   copy(): EnsembleFacts {

@@ -65,7 +65,10 @@ export class EnsemblePicture {
   write: WritePicture | null = null;
   /** The zxid of the last proposal, excluding session transactions and poll writes. */
   lastWrite: Zxid | null = null;
-  /** The number of such proposals that are known in the epoch of `lastWrite`. */
+  /**
+   * The number of known proposals in the epoch of `lastWrite`. Like `lastWrite`, it excludes
+   * session transactions and poll writes.
+   */
   writeCount = 0;
   news: News | null = null;
   facts = new EnsembleFacts();
@@ -79,10 +82,14 @@ export class EnsemblePicture {
   reports: RoomReports | null = null;
   /** The ACKs for the newest reconfiguration. The leader's own flush counts as one. */
   #change: Pick<WritePicture, 'zxid' | 'leader' | 'ackedBy'> | null = null;
-  /** The server whose view of the room applies to the record being read. */
+  /**
+   * The server whose tab recorded the current event. This is the viewing tab's own server, unless
+   * the event was inherited from another tab.
+   */
   #witness = 0;
   /**
-   * The servers whose last event is inherited. This tab may never get a newer one, since an observer receives no events
+   * The servers whose latest event was inherited, meaning copied from another tab's history when
+   * this tab joined. This tab may never get a newer event, because an observer receives no events
    * from other observers.
    */
   #inherited = new Set<number>();
@@ -215,7 +222,8 @@ export class EnsemblePicture {
     this.reports = reports;
     this.faults = faults;
     this.members.confirm(membership);
-    // These servers send no more events, so the membership that they reported over an earlier link is outdated.
+    // This tab gets no more events from these servers. Forget the membership that each one last
+    // reported, because nothing would ever update it.
     for (const sid of unlinked) this.members.forgetBelief(sid);
     this.links.unlinked(unlinked);
     for (const sid of [...this.seats.keys(), ...this.servers.keys()]) {
@@ -251,8 +259,9 @@ export class EnsemblePicture {
   }
 
   /**
-   * Tracks which servers are known only from the inherited past. For such an observer, a seat recorded by this tab
-   * overrides the inherited role.
+   * Tracks which servers are known only from events that were inherited from another tab. If such a
+   * server is an observer and this tab records a different state for its seat, the inherited state
+   * is discarded.
    */
   #readOrigin(record: ProbeRecord): void {
     const { event, sid } = record;
@@ -300,7 +309,8 @@ export class EnsemblePicture {
   }
 
   remove(sid: number): void {
-    // A server that has stopped by itself reports LOOKING until its process has ended.
+    // A server that has stopped by itself still reports LOOKING until its process has ended. Ignore
+    // that report, so that LOOKING is not remembered as its last role.
     const seat = this.facts.of(sid).hasStopped ? undefined : this.seats.get(sid);
     const known = [this.servers.get(sid), seat].find((each) => each?.state);
     const epoch = this.isOnlyElected(sid) ? null : (known?.epoch ?? null);
@@ -329,7 +339,8 @@ export class EnsemblePicture {
       if (event.byHand === 'freeze' || event.byHand === 'powerOff')
         this.muted.add(Number(event.peer));
       else this.muted.delete(Number(event.peer));
-      // The reports of other pages may be stale: the server may have returned since.
+      // Use only the recording tab's own report of who is present. Another tab's report may be
+      // outdated, because the server may have returned in the meantime.
       if (sid === this.#witness && !this.links.isLateKeepAlive(sid, event))
         readPresence(this, event);
       if (event.state === 'crashed') this.links.dropQueuedMessages(`${event.peer}>`, timeMs);

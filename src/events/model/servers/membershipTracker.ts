@@ -1,6 +1,6 @@
 /**
- * Follows the membership through the events of an ensemble: what each server believes, and what holds for the
- * ensemble. Where servers disagree, the newest configuration wins. Pure.
+ * Tracks an ensemble's membership from its events: the membership that each server knows, and the
+ * one that is in force. Where servers disagree, the newest configuration wins. Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -22,7 +22,10 @@ export class MembershipTracker {
   #current: Membership;
   /** False while `#current` is only an assumption. */
   #isReported = false;
-  /** The newest established epoch. A change from an earlier one has been either completed or discarded. */
+  /**
+   * The newest established epoch. A reconfiguration from an earlier epoch is no longer in flight:
+   * it has been either completed or discarded.
+   */
   #epoch = 0n;
   // These two collections are replaced on each change, so that copies of the tracker can share them.
   #beliefs: ReadonlyMap<number, Belief> = new Map();
@@ -57,7 +60,8 @@ export class MembershipTracker {
     const { observers } = this.#current;
     if (observers?.includes(sid) === true) return 'observer';
     if (this.#formerMembers.has(sid)) return 'removed';
-    // Until the observers are reported, a joiner is recognized by counting itself as a voter.
+    // If no list of observers has been reported, guess from the server's own configuration. A
+    // server that lists itself as a voter is waiting to be added, and any other is an observer.
     return observers !== null || this.knownTo(sid).isVoter(sid) ? 'none' : 'observer';
   }
 
@@ -97,8 +101,9 @@ export class MembershipTracker {
   }
 
   #readConfigs(reported: Membership): void {
-    // Version 0 is a room's initial voters or a joining server's own list, and is never adopted. A change proposed on
-    // top of version 0 is adopted.
+    // Only a higher version replaces the current membership, so version 0 never does. Version 0 is
+    // a room's initial voters, or the list that a joining server started with. A change that is
+    // proposed on top of version 0 is still adopted.
     if (reported.version < this.#current.version) return;
     const { next } = reported;
     const isOpen = next !== null && epochOf(next.version) >= this.#epoch;
@@ -109,8 +114,9 @@ export class MembershipTracker {
   }
 
   /**
-   * Reads the voters in a `state` event. They have no version, so they count only until a membership has been reported,
-   * or after an offline recovery.
+   * Reads the voters in a `state` event. That list has no version, so it is normally used only
+   * until some server has reported a membership. The exception is an offline recovery: a server
+   * leads with a voter list that was edited in its files.
    */
   #readVoters(sid: number, reported: Membership, state: ServerState): void {
     const before = this.#beliefs.get(sid);
@@ -127,7 +133,10 @@ export class MembershipTracker {
     this.#believe(sid, { membership: this.knownTo(sid), isEdited: false });
   }
 
-  /** A change survives an election only if the new leader knows it. */
+  /**
+   * Starts a new epoch. A reconfiguration in flight survives the election only if the new leader
+   * knows of it.
+   */
   #readEpoch(leader: number, epoch: bigint): void {
     if (epoch <= this.#epoch || !this.#isTrusted(leader)) return;
     this.#epoch = epoch;

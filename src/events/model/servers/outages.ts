@@ -61,8 +61,8 @@ export function findOutages(entries: readonly Entry[]): Outages {
    */
   const silences = new Map<number, Entry>();
   /**
-   * The tabs that have seen each server return since it left. The server's own events of that return may have been lost
-   * with its tab.
+   * For each server that has left, the tabs that have seen it return. This is needed because the
+   * server's own events about its return may have been lost with its tab.
    */
   const witnesses = new Map<number, Set<bigint>>();
   const late = findLateKeepAlives(entries);
@@ -112,8 +112,9 @@ export function findOutages(entries: readonly Entry[]): Outages {
       const isStart =
         event.type === 'loaded' || (event.type === 'state' && event.cause.kind === 'started');
       const report = unconfirmed.get(sid);
-      // A quorum check close to the report may really have come before it, so ignore that check. A leader that is still
-      // running will check again.
+      // A leader's quorum check after a report of its departure proves the report wrong. But the
+      // clocks differ, so a check just after the report may really have come before it. Ignore such
+      // a check: a leader that is still running will check again.
       const isCheck =
         event.type === 'pingCheck' && entry.atMs > (report?.atMs ?? -Infinity) + CLOCK_ERROR_MS;
       const isAlive = event.topic === 'election' || isCheck || event.type === 'upToDate';

@@ -35,7 +35,10 @@ export class PictureLinks {
   /** Keyed by direction, as `from>to`. */
   #cables = new Map<string, Cable>();
   #connections: PeerConnections = new Map();
-  /** The servers whose start the picture has seen, so that their events show all their connections. */
+  /**
+   * The servers whose start is among the events. Their events therefore show every connection that
+   * they have opened.
+   */
   #seenFromStart: readonly number[] = [];
 
   constructor(picture: EnsemblePicture) {
@@ -80,7 +83,10 @@ export class PictureLinks {
     this.#connections = withoutOpener(this.#connections, sid);
   }
 
-  /** The events of these servers no longer arrive. */
+  /**
+   * Call when the events of these servers no longer arrive. Their connections can then no longer be
+   * derived from events.
+   */
   unlinked(sids: ReadonlySet<number>): void {
     this.#seenFromStart = this.#seenFromStart.filter((sid) => !sids.has(sid));
   }
@@ -109,7 +115,8 @@ export class PictureLinks {
     const recorded = this.#links.get(linkKey(one, other)) ?? null;
     const reported = this.#picture.reports?.linkBetween(one, other) ?? null;
     if (reported !== null) return { ...reported, reason: recorded?.reason ?? '' };
-    // If this tab hears neither server, their link may have recovered without this tab receiving an event.
+    // If this tab hears neither server, their link may have recovered without this tab receiving an
+    // event. So report a link that was not up as unknown.
     const isOutdated =
       this.#picture.isLastKnown(one) &&
       this.#picture.isLastKnown(other) &&
@@ -127,7 +134,8 @@ export class PictureLinks {
       this.#picture.seats.get(opener)?.outline,
       this.#picture.seats.get(acceptor)?.outline,
     ];
-    // A frozen server does not notice that the other end has closed.
+    // Use the acceptor's report if the opener's is not current. For example, a frozen opener does
+    // not notice that the other end has closed the connection.
     const asksAcceptor =
       !this.#isReporting(opener) && this.#isReporting(acceptor) && other !== undefined;
     const report = asksAcceptor ? { ...other, connectionsAtMs: Infinity } : own;
@@ -139,7 +147,7 @@ export class PictureLinks {
     const ends = [one, other];
     const isDown = (sid: number): boolean =>
       !this.#picture.servers.has(sid) && (this.#picture.seats.get(sid)?.state ?? null) === null;
-    // Text logs mention only some connections.
+    // The connections are unknown for text logs, which mention only some of them.
     if (this.#picture.self === 0 && !this.#picture.isLab) return null;
     if (ends.some(isDown)) return [];
     const isKnown =
@@ -157,7 +165,10 @@ export class PictureLinks {
       .filter(({ port, opener, acceptor }) => this.connection(port, opener, acceptor) === 'open');
   }
 
-  /** Whether the picture knows all connections that the server has opened, and keeps hearing of them. */
+  /**
+   * Whether the picture has a complete and current list of the connections that this server has
+   * opened.
+   */
   #isReporting(sid: number): boolean {
     if (this.#picture.isLastKnown(sid) || findHalt(this.#picture.faults, sid) !== null)
       return false;

@@ -11,7 +11,9 @@ export function mergeRole(picture: EnsemblePicture, sid: number, seat: SeatView)
   if (server === undefined) return seat;
   server.isOutOfReach = false;
   const { state, serving, readOnly, roleChangedMs } = server;
-  // This tab's own report is never late, so it always wins. Seats in older films have no `roleChangedMs`, and win too.
+  // Prefer the events' role only if it is newer than the report. The report always wins for this
+  // tab's own server, because that report is never late. It also wins in older recordings, whose
+  // seats have no `roleChangedMs`.
   if (sid !== picture.self && state !== null && roleChangedMs > (seat.roleChangedMs ?? Infinity))
     return { ...seat, state, serving, readOnly, isLoading: false, leader: undefined };
   const hasMissedEpoch = (seat.epoch ?? 0n) > (server.epoch ?? seat.epoch ?? 0n);

@@ -17,7 +17,10 @@ export interface RoleFacts {
 
 const NO_FACTS: RoleFacts = { electionMs: null, learners: [], sync: null };
 
-/** `facts` is null until the start of a role has been seen, because the list of learners would be incomplete. */
+/**
+ * Returns the facts after `event`. They stay null until the start of a role is seen, because the
+ * list of learners would otherwise be incomplete.
+ */
 export function roleFactsAfter(facts: RoleFacts | null, event: ProbeEvent): RoleFacts | null {
   if (event.topic === 'election' && event.type === 'decided') {
     return { ...NO_FACTS, electionMs: event.tookMs, wasSlowed: event.isSlowed };

@@ -38,7 +38,10 @@ export interface ServerFacts extends Progress {
   readonly isSynced: boolean;
   /** True if the server has stopped serving, and is about to leave its current state. */
   readonly hasStoppedServing: boolean;
-  /** The leader that has established its epoch with this server's support, since this server's last change of state. */
+  /**
+   * The leader that this server helped to establish an epoch. Reset when this server changes its
+   * state.
+   */
   readonly supported: number | null;
   /** The server's candidacy in the running election. */
   readonly candidacy: Candidacy | null;

@@ -41,10 +41,13 @@ export interface ServerPicture {
   /** The server's current vote, or null outside an election. */
   vote: VoteView | null;
   box: BallotBox;
-  /** The box with which its last election ended. */
+  /** The server's ballot box at the end of its last election. */
   finalBox: BallotBox;
   finalizeWait: FinalizeWait | null;
-  /** Null if the start of its current role, or events since, were not seen. */
+  /**
+   * Details of the server's current role. Null if this page missed the start of that role, or any
+   * of the server's later events.
+   */
   role: RoleFacts | null;
   /** The server is silent or has no working link left, so this picture of it may be outdated. */
   isOutOfReach: boolean;
@@ -90,7 +93,8 @@ export function readPeer(server: ServerPicture, event: PeerEvent, timeMs: number
     case 'state':
       server.state = event.state;
       endElection(server);
-      // An election that restarts with a new configuration does not end read-only mode.
+      // A change of state ends read-only mode, unless an election merely restarts with a new
+      // configuration.
       if (event.cause.kind !== 'reconfigured') server.readOnly = false;
       if (event.state !== 'LOOKING') return;
       server.serving = false;

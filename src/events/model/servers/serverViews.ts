@@ -16,7 +16,7 @@ import type { ReportedTimeout } from './timeouts.ts';
 export interface ServerView {
   readonly sid: number;
   readonly isSelf: boolean;
-  /** `participant` for an active voter. */
+  /** `participant` if the server is a voter in the active configuration. */
   readonly kind: SeatView['kind'];
   readonly standing: Standing;
   /** A guest's observer that may only watch. The diagram has no card for it. */
@@ -77,7 +77,10 @@ export const isReadOnly = (server: ServerView, { seats }: EnsemblePicture): bool
   server.state === 'LOOKING' &&
   (server.picture?.readOnly === true || seats.get(server.sid)?.readOnly === true);
 
-/** The timeout of a learner whose leader is silent to it. Null if the leader can be heard. */
+/**
+ * Returns the timeout at which a learner will give up on a leader that it no longer hears. Returns
+ * null if the learner still hears its leader.
+ */
 export function findLeaderTimeout(
   { sid, state }: ServerView,
   servers: readonly ServerView[],

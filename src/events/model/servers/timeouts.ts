@@ -10,7 +10,9 @@ export interface Timeout {
   readonly timeoutMs: number;
 }
 
-/** `endsAtMs` is by the clock of the event that reported it. */
+/**
+ * `endsAtMs` is on the clock of the server that reported the timeout, not on the timeline's clock.
+ */
 export interface ReportedTimeout extends Timeout {
   readonly record: ProbeRecord;
 }
@@ -22,7 +24,10 @@ interface Learner {
   readonly timeoutMs: number | null;
   /** The last packet received from the master. Null unless the learner's packets are recorded. */
   readonly heard: ProbeRecord | null;
-  /** The number of the master's ping rounds since `heard` during which no fault affected the link. */
+  /**
+   * How many rounds of pings the master has sent since `heard`. Rounds during a fault of the link
+   * are not counted.
+   */
   readonly missedCount: number;
   /** The peer link's timeout. In a room, the link to a silent tab breaks before `syncLimit` expires. */
   readonly link: ReportedTimeout | null;
@@ -31,8 +36,8 @@ interface Learner {
 /** The leader reports only the sessions that expire first, and no view shows more. */
 const MAX_SESSION_COUNT = 32;
 /**
- * Ping rounds that may pass without a recorded ping, since one ping may still be in flight. More rounds mean that pings
- * arrive but are not recorded.
+ * How many ping rounds may pass without a recorded ping. One is allowed, because a ping may still
+ * be in flight. If more pass on a healthy link, the pings are arriving but are not being recorded.
  */
 const MAX_MISSED_COUNT = 1;
 
@@ -76,7 +81,10 @@ export class Timeouts {
     return link && (own !== null && own.endsAtMs < link.endsAtMs ? own : link);
   }
 
-  /** When a new leader will step down, unless a quorum takes the next step with it. */
+  /**
+   * Returns when a new leader will step down, unless a quorum completes the current step of
+   * establishing its epoch.
+   */
   ofNewLeader(sid: number): ReportedTimeout | null {
     return this.#leaders.get(sid) ?? null;
   }
@@ -133,8 +141,8 @@ export class Timeouts {
       this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
     if (!('peer' in event) || Number(event.peer) !== learner.master) return;
     if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
-      // An inherited past has the packets of writes but no pings, so an inherited packet is probably not the last that
-      // the learner received.
+      // Ignore packets that were inherited from another tab's history. That history has the packets
+      // of writes but no pings, so the learner has probably received a later packet.
       const heard = originOf(record) === undefined ? record : null;
       this.#learners.set(id, { ...learner, heard, missedCount: 0 });
     } else if (

@@ -1,6 +1,7 @@
 /**
- * Builds the snapshot of a cluster at one moment. The title, header, headline, cards, strands, advice, guide and demo read
- * only the snapshot, so they cannot contradict each other. Pure.
+ * Builds the snapshot of a cluster at one moment. Everything that describes the cluster reads only
+ * this snapshot: the title, header, headline, server cards, drawn connections, advice, guide and
+ * demo. So they cannot contradict each other. Pure.
  */
 
 import type { RuleId } from '../../../core/base/ruleSwitches.ts';
@@ -60,7 +61,7 @@ export interface ClusterSnapshot<Room extends LiveRoom = LiveRoom> {
   readonly isSlowed: boolean;
   /** In a room: a new leader that has waited a while for its supporters, and steps down at this timeout. */
   readonly stalledLeader: LeaderWait | null;
-  /** The details: votes, connections, timeouts, faults and the latest news. */
+  /** The underlying details: votes, connections, timeouts, faults and the latest notable change. */
   readonly picture: EnsemblePicture;
   readonly txnLogs: TxnLogs;
   readonly writes: Writes;
@@ -75,7 +76,10 @@ export interface Moment {
   readonly atMs: number;
   /** The server of the viewing tab, or 0. */
   readonly self: number;
-  /** The tab joined the room later, so it has only a part of the events. */
+  /**
+   * True if this moment lies before the tab joined the room. The tab has only some of the events of
+   * that time.
+   */
   readonly isBeforeJoining?: boolean;
 }
 
@@ -135,7 +139,7 @@ export function buildSnapshot(
   const voters = servers.filter(({ sid }) => membership.allVoters.includes(sid));
   const situation = classify(voters, sources);
   const leader = situation.kind === 'leading' ? situation.leader : null;
-  // A server with an empty disk runs, but may not vote.
+  // Leave out servers that have lost their data. They run, but may not vote.
   const voting = voters.filter(
     (one) => isUp(one) && picture.seats.get(one.sid)?.zxid !== SUSPECT_ZXID,
   );

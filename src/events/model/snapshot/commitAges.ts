@@ -39,7 +39,10 @@ export function trackAges(
   return { due, recent: isKnown ? recent : [...recent, { zxid, dueMs: nowMs + REPORT_DELAY_MS }] };
 }
 
-/** When each server that lacks only recent commits will count as behind. */
+/**
+ * Lists the times at which servers will start to count as behind. There is one for each serving
+ * server that lacks only recent commits.
+ */
 export const listLagDeadlines = (
   servers: readonly SnapshotServer[],
   { due, recent }: CommitAges,

@@ -27,7 +27,8 @@ export function wasLeader(sid: number, before: ClusterSnapshot): boolean {
   // In a tab that has opened since the election, only the followers' events may name the leader.
   const isFollowed = servers.some((each) => each.serving && each.facts.leader === sid);
   const hasLed = state === null ? isFollowed : state === 'LEADING' && isSynced;
-  // A tab that was frozen learns only from the seat that a leader has stopped or stepped down.
+  // The seat shows that this server has stopped. A tab that was frozen missed the events, and
+  // learns of that only from the seat.
   if (seat?.presence === 'here' && seat.state === null && seat.logEnd !== undefined) return false;
   const role = seat?.state ?? server.state ?? picture.lastRoles.get(sid)?.state;
   const isLeading = (role ?? 'LEADING') === 'LEADING';
@@ -53,7 +54,8 @@ export function listRemaining(
   const others = servers.filter(({ sid }) => sid !== departed && voters.includes(sid));
   const isUnknown = ({ condition }: SnapshotServer): boolean =>
     condition === 'unknown' || condition === 'unreachable';
-  // A tab that was frozen learns of new voters only from the seats.
+  // If the seats disagree with the known voters, this tab has missed a change of voters, as a
+  // frozen tab does.
   const hasMissedChange = [...picture.seats].some(
     ([sid, { kind }]) => (kind === 'participant') !== membership.isVoter(sid),
   );

@@ -1,5 +1,6 @@
 /**
- * Tracks an action of this tab's user that no event reveals, and whether newer activity has replaced its result. Pure.
+ * Tracks an action by this tab's user that cannot be recognized from the events, such as a staged
+ * catch-up. Also decides when newer activity replaces the action's result in the headline. Pure.
  */
 
 import type { SyncMethod } from '../servers/serverFacts.ts';
@@ -13,14 +14,20 @@ export const CATCH_UP_PATH = '/catch-up';
 export type StagedScene = 'election' | SyncMethod;
 
 export type OwnAction =
-  /** This tab stages a catch-up. `hasLostWrite`: the leader has logged a write that reaches nobody else. */
+  /**
+   * This tab stages a catch-up. `hasLostWrite` is true if the leader has logged a write that no
+   * other server receives.
+   */
   | {
       readonly kind: 'catchUp';
       readonly method: SyncMethod;
       readonly learner: number;
       readonly hasLostWrite: boolean;
     }
-  /** This tab stages an election. `question`: once the write is acknowledged, the voters that lack it, and those that will crash. */
+  /**
+   * This tab stages an election. `question` is null until the staged write is acknowledged. It then
+   * lists the voters that lack the write, and the voters that will crash.
+   */
   | {
       readonly kind: 'election';
       readonly question: {
@@ -35,13 +42,15 @@ export type OwnAction =
 export interface ActionProgress {
   readonly action: OwnAction;
   /**
-   * The action's step, which never goes backwards. A catch-up goes from `up` to `down` when its learner stops, and then
-   * to `result`. An election stays at `up`. Other actions start at `result`.
+   * How far the action has got; it never goes backwards. A catch-up starts at `up`, is `down` while
+   * its learner is stopped, and reaches `result` when the learner is back. An election stays at
+   * `up`, and other actions start at `result`. `past` means that newer activity has replaced the
+   * result.
    */
   readonly step: 'up' | 'down' | 'result' | 'past';
   /**
-   * Identifies the latest news at the time when the room settled with the result. When the news changes, the step
-   * becomes `past`.
+   * A key for the cluster's state when the room first settled with the action's result. Once the
+   * cluster's key differs, as after a write or an election, the step becomes `past`.
    */
   readonly news: string | null;
 }

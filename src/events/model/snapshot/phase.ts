@@ -6,7 +6,10 @@ import type { LiveReports } from './liveReports.ts';
 import { type Condition, isUp, sidsOf, type SnapshotServer } from './servers.ts';
 
 export type Phase =
-  /** Nothing will change by itself: a leader serves everybody in reach, a majority is missing, or a fault defeats every election. */
+  /**
+   * Nothing will change by itself. Either a leader serves every server that it can reach, or a
+   * majority is missing, or a fault makes every election fail.
+   */
   | { readonly kind: 'settled' }
   /** This tab has lost contact with the room. */
   | { readonly kind: 'offline' }
@@ -42,7 +45,8 @@ export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase 
   if (self && relevant.some(({ sid }) => reports?.arrivals.get(sid)?.awaits === 'ownLink'))
     return { kind: 'reconnecting', sids: [self.sid] };
   if (!hasQuorum) {
-    // While this tab's server is serving, a silent server may only be slow.
+    // While this tab's server is serving, a silent server may only be slow. So the cluster is not
+    // settled if the silent servers would complete a quorum.
     const possible = relevant.filter((one) => isUp(one) || one.condition === 'unreachable');
     return { kind: self?.serving === true && canElect(possible, cluster) ? 'electing' : 'settled' };
   }
@@ -60,7 +64,8 @@ export function findPhase(cluster: Cluster, reports: LiveReports | null): Phase 
   const canFindLeader = (one: SnapshotServer): boolean =>
     one.state !== 'LOOKING' ||
     membership.isQuorum(sidsOf([leader, ...followers]).filter((sid) => reaches(sid, one.sid)));
-  // A new leader's report can arrive before its events, and before its first followers report that they serve.
+  // Treat the leader as new until a quorum is known to be in sync. Its report can arrive before its
+  // events, and before its first followers report that they serve.
   const synced = sidsOf([leader, ...followers].filter(({ isSynced }) => isSynced));
   const isNewLeader =
     picture.news?.kind === 'election' || (!leader.facts.isSynced && !membership.isQuorum(synced));

@@ -68,8 +68,8 @@ export function describeServers(
       ...(hasOutdatedRole && { state: null, lastState: view.state, picture: null }),
       condition,
       serving,
-      // In a live room, only `serving` counts: a synced leader always serves, and the room's events may be older than
-      // its reports.
+      // In a live room, ignore `facts.isSynced`, because the events may be older than the reports.
+      // `serving` is enough there, because a synced leader always serves.
       isSynced: serving || (isHeard && sources.reports === null && facts.isSynced),
       facts,
     };
@@ -104,7 +104,8 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   if (halt !== null) return halt === 'frozen' ? 'frozen' : 'down';
   const awaits = reports?.arrivals.get(sid)?.awaits;
   if (awaits === 'link' || (awaits === 'ownLink' && presence !== 'here')) return 'reconnecting';
-  // The server's events of a new epoch can arrive before its report does.
+  // An outdated report does not matter if the server's events show a newer epoch. They can arrive
+  // before its next report.
   const hasNewerEvents = (server.epoch ?? 0n) > (picture.seats.get(sid)?.epoch ?? Infinity);
   if (presence === 'here' && reports?.outdated.has(sid) === true && !hasNewerEvents)
     return 'unknown';
@@ -113,9 +114,9 @@ function findCondition(server: ServerView, facts: ServerFacts, sources: Sources)
   switch (presence) {
     case 'here':
       if (awaits === 'start') return 'starting';
-      // A standalone server never has a role.
+      // A standalone server serves without ever having a role, so do not treat it as down.
       if (isServing(server, picture)) return 'starting';
-      // In a room, a tab stays present after its server has been killed.
+      // In a room, a present tab whose server has no state means that the server was killed.
       if (facts.hasStopped || scene === 'room') return 'down';
       return scene === 'logs' ? 'unknown' : 'starting';
     case 'closed':

@@ -63,7 +63,8 @@ function mayReach(server: Voter, other: Voter, cluster: Cluster): boolean {
   // A server that this page cannot reach may still have a link to another server.
   if (other.condition === 'unreachable')
     return !server.isSelf && (link === 'up' || link === 'silent');
-  // Reports of links lag behind those of roles, so a server that follows or is arriving needs none.
+  // A link's state is reported later than a server's role. So a link that still looks down is
+  // ignored if `other` already follows `server`, or if either server is about to join.
   const isExpected =
     reports !== null &&
     ((other.facts.leader === server.sid && other.state === 'FOLLOWING') ||
@@ -119,9 +120,12 @@ export function classify(voters: readonly Voter[], cluster: Cluster): Situation 
 }
 
 /**
- * Returns a leader that may be unreachable only from this tab. That requires a follower that this tab hears, that still
- * serves and that has its link to the leader, and no known fault or departure that rules out a quorum. `serving` alone
- * is not enough, because a partitioned voter keeps reporting it until a timeout.
+ * Returns a leader that this tab cannot reach, but that the other servers probably can. Two things
+ * must hold. A follower that this tab hears must still be serving, with its link to the leader up.
+ * And no known fault or departure may rule out a quorum.
+ *
+ * The follower's `serving` flag alone is not enough, because a partitioned voter keeps reporting it
+ * until a timeout.
  */
 export function findUnreachedLeader(
   situation: Situation,
@@ -142,9 +146,12 @@ export function findUnreachedLeader(
 }
 
 /**
- * Returns the unreachable voters that may still complete the quorum. A muted tab has only signalling, so it can lose
- * contact with a voter whose peer links still work. Such voters count while some server is serving. If they are really
- * gone, that server soon stops serving.
+ * Returns the unreachable voters that may still complete the quorum. This applies while this tab's
+ * server is frozen or powered off. The tab then has only signalling, so it can lose contact with a
+ * voter that the other servers still reach.
+ *
+ * Such voters count only while some server is serving. If they are really gone, that server soon
+ * stops serving.
  */
 export function listUnheardVoters(
   situation: Situation,
@@ -203,7 +210,8 @@ function classifyLeader(
     canCommit(toRunning(leader), reach.map(toRunning), { reaches: () => true, isQuorum: hasQuorum })
   )
     return { kind: 'leading', leader, followers, joining, missing };
-  // A new leader's report arrives before its own events, which arrive before the events of the servers that joined it.
+  // Also count servers whose events are probably just late. A new leader's report arrives first,
+  // then its own events, and only then the events of the servers that joined it.
   const late = joining.filter(
     ({ epoch, facts }) =>
       (epoch ?? 0n) < (leader.epoch ?? 0n) &&

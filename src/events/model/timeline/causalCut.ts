@@ -34,7 +34,8 @@ export class CausalCut {
         if (event.direction === 'dialled') dials.set(`${sid}>${event.peer}`, entry);
         else if (dial !== undefined) this.#dials.set(entry, dial);
       }
-      // News about a server comes after what that server did.
+      // A report about a server, such as its departure, is ordered after that server's own earlier
+      // events.
       const isNews = event.type === 'presence' || event.type === 'seat';
       if (event.topic === 'room' && !isNews) continue;
       const previous = latest.get(isNews ? event.peer : sid);

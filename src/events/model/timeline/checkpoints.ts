@@ -68,7 +68,10 @@ export class Checkpoints<State extends Replayable<State>> {
     this.#stored = this.#stored.filter((stored) => stored.count <= count);
   }
 
-  /** Like {@link cut}, for thinned events: the checkpoint at `count` may include evicted events that came later. */
+  /**
+   * Like {@link cut}, but also drops the checkpoint at `count`. Use it where events have been
+   * evicted, because that checkpoint may include the effects of later, evicted events.
+   */
   cutThinned(count: number): void {
     if (count > 0) this.cut(count - 1);
     else this.#stored = [{ count: 0, state: this.#initial }];

@@ -12,9 +12,9 @@ import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 /** If a connection broke more than this long before a departure was reported, the departure did not cause the break. */
 export const MAX_NEWS_DELAY_MS = 3_000;
 /**
- * Replaces `MAX_NEWS_DELAY_MS` when the only evidence is a broken connection, and no events of the server show that it
- * was silent afterwards. The limit is shorter because a running leader also closes connections, when it drops a
- * follower or steps down.
+ * A shorter limit than `MAX_NEWS_DELAY_MS`, for weaker evidence: a connection broke, but no event
+ * shows that the server was silent afterwards. A running leader also closes connections, when it
+ * drops a follower or steps down.
  */
 const MAX_UNCONFIRMED_DELAY_MS = 1_000;
 
@@ -74,8 +74,8 @@ export class FailedAttempts {
 }
 
 /**
- * Orders entries by clock time. A browser's clock is coarse, so a broken connection and the report of the departure can
- * have the same time. The broken connection then comes first.
+ * Orders entries by clock time. A browser's clock is coarse, so a broken connection and the report
+ * of the departure can have the same time. In such a tie, the broken connection comes first.
  */
 const byTime = (one: Entry, other: Entry): number =>
   one.clockMs - other.clockMs || Number(isReport(one)) - Number(isReport(other));

@@ -29,7 +29,10 @@ export class EntryReader {
   /** The number of events missing since each server's last known event. */
   readonly #missedSinceLastEvent = new Map<number, number>();
   readonly #lastEvents = new Map<number, ProbeRecord>();
-  /** Entries with an explanation that later expiries may extend, by the explanation's id. */
+  /**
+   * The entries of expired sessions, by explanation id. Sessions that expire soon afterwards are
+   * added to the same explanation.
+   */
   readonly #expiries = new Map<number, Entry>();
   readonly #initialContext: EventContext;
   #context: EventContext;
@@ -142,7 +145,8 @@ export class EntryReader {
 
   #missedBefore(record: ProbeRecord): Entry['missed'] {
     const { sid: of, event } = record;
-    // Seats and faults are not part of the server's own stream, so they neither start nor end a gap.
+    // Seat and fault events are not part of the server's own event stream, so they are ignored when
+    // looking for missing events.
     if (event.type === 'seat' || isRoomFault(event)) return null;
     const sid = Number(of);
     const since = this.#lastEvents.get(sid) ?? record;

@@ -100,8 +100,9 @@ export class Explainer {
     const wasLost = this.#lostPeers.delete(pair);
     const known = this.#presence.get(peer) ?? [];
     const last = known.at(-1);
-    // A reopened tab reads the whole history of one tab and then of the next, so a duplicate can match any known
-    // report, not only the last. Older films have no tab ids, so for them only the last state is compared.
+    // Compare with every known report, not only the last. A reopened tab reads the whole history of
+    // one tab and then of the next, so duplicates can be far apart. Older recordings have no tab
+    // ids, so for them only the last state is compared.
     const isKnown =
       tab === undefined || last?.tab === undefined
         ? last?.state === state
@@ -151,6 +152,9 @@ class Expiries {
   }
 }
 
-/** Sessions whose clients left together expire within one timeout. */
+/**
+ * Whether two expiries belong together. Sessions whose clients left together expire within one
+ * timeout of each other.
+ */
 const isSoonAfter = (first: Explanation, next: Explanation, timeoutMs: number): boolean =>
   first.sid === next.sid && next.record.timeMs - first.record.timeMs < timeoutMs;

@@ -1,6 +1,7 @@
 /**
- * State for a timeline that has inherited another tab's past: where that past ends, and which explanation ids the page
- * has already shown. Pure.
+ * State for a timeline that has inherited a _past_: the earlier events that a new tab copies from
+ * another tab. Records where that past ends, and which explanation ids the page has already shown.
+ * Pure.
  *
  * Invariants:
  * - An event that the past covers is not added again. If the past has server 2's events up to sequence 40, and server 2
@@ -22,8 +23,9 @@ export const FIRST_INHERITED_ID = 2 ** 28;
 const SAME_FAULT_MS = 2_000;
 
 /**
- * Where the inherited past ends for one seat. `tab` is the seat's latest tab. `room` is the last inherited event of its
- * page, and `server` the last of its server. Both are needed because the two streams arrive interleaved.
+ * Where the inherited events end for one seat. `tab` is the seat's latest tab. A seat has two event
+ * streams, which arrive interleaved: `room` is the last inherited event from its page, and `server`
+ * is the last from its server.
  */
 interface SeatEnd {
   readonly tab?: string;
@@ -78,8 +80,8 @@ export class Inheritance {
     }
     if (sequence === 0) return !isRoomFault(event) || timeMs >= this.#handoverMs;
     const last = isOfWitness ? undefined : this.#ends.get(sid)?.[stream];
-    // If the past has no id for the seat's earlier tab, only the time shows that a low sequence number belongs to a new
-    // tab.
+    // A later time also admits the event. A new tab numbers its events from 1 again, and if the
+    // earlier tab's id is unknown, only the time tells the two apart.
     return last === undefined || sequence > last.sequence || timeMs > last.timeMs;
   }
 

@@ -3,7 +3,9 @@
 import { isRoomFault } from '../../recording/recordedFaults.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Servers that start within this time of each other count as starting together. */
+/**
+ * The room counts as older than this tab's server only if it started at least this much earlier.
+ */
 const MIN_HISTORY_MS = 1_000;
 
 /**

@@ -56,8 +56,9 @@ export class MessagePairs {
   /** The latest events in which a leader has dropped a learner, or a learner has lost its leader. */
   #drops: readonly { readonly record: ProbeRecord; readonly peer: bigint }[] = [];
   /**
-   * The `<receiver> <sender>` pairs with a packet that appears to have arrived before its sender started. If the
-   * receiver later reports that it lost the sender, the pairing may be wrong and must be redone.
+   * Marks doubtful pairings, as `<receiver> <sender>`. In each, a packet appears to have arrived
+   * before its sender started. If the receiver later reports that it lost that sender, the messages
+   * must be paired again.
    */
   readonly #earlyPairs = new Set<string>();
 
@@ -89,18 +90,20 @@ export class MessagePairs {
     timeOf: (record: ProbeRecord) => number,
   ): PairingResult {
     const unpaired = this.#unpaired.get(key);
-    // A reopened tab sends the same first messages as the seat's previous tab, whose send events are gone. Pairing a
-    // new send event with the old receive event would move everything that the receiver did since then to after the
-    // reopening.
+    // Whether the received message came from the seat's previous tab. A reopened tab sends the same
+    // first messages as that tab, whose send events are gone. Pairing a new send event with the old
+    // receive event would move all the receiver's later events to after the reopening.
     const isOfPredecessor = (sent: ProbeRecord, received: ProbeRecord): boolean => {
       const start = this.#starts.get(sent.sid)?.findLast(({ timeMs }) => timeMs <= sent.timeMs);
       if (start?.event.type !== 'loaded') return false;
       const hasRunBefore = start.event.snapshot !== null;
-      // A start without a snapshot is a first run, unless the server was wiped. A wiped server reports `SUSPECT_ZXID`.
+      // A server's first run has no predecessor. A start without a snapshot is a first run, unless
+      // the server was wiped, in which case it reports `SUSPECT_ZXID`.
       if (!hasRunBefore && start.event.zxid !== SUSPECT_ZXID) return false;
       if (hasRunBefore && timeOf(received) < timeOf(start) - MAX_EARLY_MS) return true;
-      // After a quick reload or a wipe, the gap could be clock skew. But a packet cannot arrive on a connection that
-      // its receiver had lost before it was sent.
+      // After a quick reload or a wipe, the time difference is small enough to be clock skew. So
+      // check the connection instead. If the receiver lost it after the receipt but before this
+      // send, the two events belong to different packets.
       return (
         kind !== 'vote' &&
         this.#drops.some(
@@ -201,8 +204,8 @@ function closest(
     if (kind === 'vote' && flightMs >= MAX_VOTE_FLIGHT_MS) continue;
     const distanceMs =
       Math.abs(flightMs) * (kind === 'vote' && flightMs < 0 ? EARLY_VOTE_WEIGHT : 1);
-    // A partition can delay a vote for any length of time. If an earlier copy is still unpaired, that copy explains the
-    // arrival better than a clock error of this size.
+    // Prefer an earlier copy of the vote that is still unpaired. A partition can delay a vote for
+    // any length of time, which is likelier than a clock error of this size.
     const isUnlikely = kind === 'vote' && distanceMs >= MAX_VOTE_FLIGHT_MS;
     if (isUnlikely && hasCopyBefore(row.received ?? record)) continue;
     if (distanceMs >= bestMs) continue;

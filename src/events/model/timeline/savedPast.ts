@@ -41,7 +41,8 @@ export function openSavedPast(parts: readonly Uint8Array[], saver: Saver): Timel
     const reporter = isRoomFault(record.event) ? sid(0) : record.sid;
     add({ ...record, sid: reporter, origin: { witness, offsetMs, sleptMs } }, missedCount);
   }
-  // An empty command marks the end. Only an event of the timeline's own tab relates the events' clock to the time of day.
+  // Add an empty command as the last event. The timeline needs an event from its own tab to convert
+  // event times to the time of day.
   const event = { topic: 'room', type: 'deed', command: '' } as const;
   add({ sid: sid(self), timeMs, wallTimeMs, sequence: 1, event }, 0);
   return timeline;

@@ -17,8 +17,8 @@ const MAX_REPLAY_EVENT_COUNT = 3_000;
  */
 const CHECKS_MS = 30_000;
 /**
- * For writes too old to replay, only one `flushed` and one `applied` event per server is kept for each this many
- * transactions.
+ * Writes that are too old to replay are sampled. Each server keeps one `flushed` and one `applied`
+ * event per this many transactions.
  */
 const LOG_STEP_TXN_COUNT = 10;
 const SLICE_ENTRY_COUNT = 2_000;

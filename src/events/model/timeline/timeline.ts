@@ -105,8 +105,8 @@ export class Timeline {
     this.#reader = new EntryReader(context, messages, isLab);
     this.labels = this.#reader.labels;
     this.#tracks = new TimelineTracks(new EnsemblePicture(self, isLab, membership), capacityCount, {
-      // The lab must know which events it can still undo. Only `thinnedUntilMs` records that, and evicting pings alone
-      // does not advance it.
+      // The lab does not evict pings early. It uses `thinnedUntilMs` to tell which events it can
+      // still undo, and evicting only pings would not advance that time.
       evictsPingsFirst: !isLab,
       clockMs: messages.clockMs,
       isReused: (zxid, timeMs) => this.labels.countEarlierUses(zxid, timeMs) > 0,
@@ -224,8 +224,9 @@ export class Timeline {
   }
 
   /**
-   * Like {@link localize}, for a learner's wait for its leader. Returns null if pings have been evicted since the
-   * packet that started the wait, because an evicted ping may have restarted the timeout.
+   * Like {@link localize}, for a learner's wait for its leader. Returns null if pings that came
+   * after the start of the wait may have been evicted. Such a ping would have restarted the
+   * timeout.
    */
   localizeWait(wait: ReportedTimeout | null): Timeout | null {
     const local = wait && this.localize(wait);

@@ -87,7 +87,8 @@ export class TimelineMessages {
       const { row, isPaired } = this.#pairs.join(entry.record, end, id, this.clockMs);
       entry.row = row;
       taken.add(row.id);
-      // A message is fresh only if both of its ends are, so that it is not drawn twice.
+      // A message stays in `#fresh` only if neither of its ends has been returned by `takeFresh`.
+      // Otherwise it would be animated twice.
       if (!wereFresh.has(before)) this.#fresh.delete(row);
       else if (!isPaired) this.#fresh.add(row);
     }
@@ -100,8 +101,8 @@ export class TimelineMessages {
   }
 
   /**
-   * Forgets the fresh messages before `fromMs`. A hidden page never calls `takeFresh`, so they would otherwise
-   * accumulate.
+   * Forgets the messages before `fromMs` that `takeFresh` has not returned yet. A hidden page never
+   * calls `takeFresh`, so they would otherwise accumulate.
    */
   dropFreshUntil(fromMs: number): void {
     for (const row of this.#fresh) if (row.atMs < fromMs) this.#fresh.delete(row);

@@ -1,8 +1,10 @@
 /**
- * Exports a page's timeline as a past for a new tab, and imports another tab's past into the timeline. Pure.
+ * Exports a page's earlier events (its _past_) for a new tab, and imports another tab's past into
+ * the timeline. Pure.
  *
- * Invariant: the views never see a partly imported past. The import builds a second timeline and swaps it in as its
- * last step. For example, a view that is drawn between two slices still shows only this tab's own events.
+ * Invariant: the views never see a partly imported past. The import builds a second timeline and
+ * swaps it in as its last step. For example, a view that is drawn between two slices still shows
+ * only this tab's own events.
  */
 
 import { Membership } from '../../recording/membership.ts';
@@ -90,8 +92,9 @@ export class TimelinePast {
     let events: readonly MergedEvent[] = [];
     do {
       yield* addInSlices(rebuilt, events);
-      // Give up if this tab's timeline has already been thinned. It has no room for the past, and the effects of its
-      // evicted events exist only in its checkpoints, which the rebuilt timeline lacks.
+      // Give up if this tab's timeline has already evicted events, because it then has no space for
+      // more. Rebuilding would also lose the effects of those events, which exist only in the old
+      // timeline's checkpoints.
       if (own.thinnedUntilMs > -Infinity) return;
       events = takeArrived();
     } while (events.length > SLICE_EVENT_COUNT);
@@ -151,7 +154,8 @@ const byArrival = (one: Entry, other: Entry): number => one.arrival - other.arri
 function addAll(timeline: Timeline, events: readonly MergedEvent[]): void {
   for (const { record, missedCount, wallOffset } of events)
     timeline.add({ sid: record.sid, records: [record], missedCount, wallOffset });
-  // Discard the fresh messages, because old messages must not be animated. The call also orders the added events.
+  // Discard the messages that are waiting to be animated, because they are old. The call also
+  // orders the added events.
   timeline.takeFresh();
 }
 

@@ -41,9 +41,9 @@ interface TracksOwner {
   clockMs(record: ProbeRecord): number;
   isReused(zxid: Zxid, timeMs: number): boolean;
   messageEvicted(row: MessageRow): void;
-  /** Only rare events remain before this time. */
+  /** Called after an eviction. Before `fromMs`, only rare events such as elections remain. */
   thinnedUntil(fromMs: number): void;
-  /** No events remain before this time. */
+  /** Called when all events before `fromMs` have been dropped. */
   droppedUntil(fromMs: number): void;
 }
 
@@ -109,7 +109,10 @@ export class TimelineTracks {
     return later;
   }
 
-  /** Call after removing the entries after `atMs`, if that time is in the thinned part. */
+  /**
+   * Call after removing the entries after `atMs`, if `atMs` lies in the period whose frequent
+   * events have been evicted.
+   */
   endThinnedAt(atMs: number): void {
     this.thinnedUntilMs = atMs;
     for (const checkpoints of [this.pictures, this.logs])
@@ -197,7 +200,8 @@ export class TimelineTracks {
       if (row.type === 'message' && !rowStays(row)) this.#owner.messageEvicted(row);
     this.rows = this.rows.filter(rowStays);
     for (const checkpoints of [this.pictures, this.logs]) {
-      // Compute checkpoints over the events before they are evicted, in case no view has caused that yet.
+      // Compute the checkpoints now, while the events still exist. Checkpoints are computed on
+      // demand, and no view may have asked for them yet.
       checkpoints.stateAfter(this.entries, findIndexAtTime(this.entries, fromMs));
       checkpoints.thin(this.entries, stays);
     }
@@ -226,7 +230,8 @@ export class TimelineTracks {
     if (excessCount > capacity * RARE_FRACTION) {
       this.#dropUntil(this.rows[Math.floor(excessCount / 2)]?.atMs ?? fromMs);
     }
-    // Some rare events have no row, such as the leader's periodic quorum check.
+    // Limit the entries separately from the rows, because some rare events have no row, such as the
+    // leader's periodic quorum check.
     const oldCount = findIndexAtTime(this.entries, fromMs);
     if (oldCount > capacity) this.#dropUntil(this.entries[oldCount >> 1]?.atMs ?? fromMs);
     this.#owner.thinnedUntil(fromMs);
@@ -249,8 +254,9 @@ export class TimelineTracks {
 }
 
 /**
- * Returns the entries before `beforeMs` that survive thinning, which are the rare events. Of the leader's periodic
- * quorum checks, only the first after any other rare event and one per minute survive.
+ * Returns the entries before `beforeMs` that are not evicted. These are the rare events, such as
+ * elections. The leader's periodic quorum checks are sampled: one is kept per minute, plus the
+ * first one after any other rare event.
  */
 function selectLasting(entries: readonly Entry[], beforeMs: number): ReadonlySet<Entry> {
   let checkedAtMs = -Infinity;

@@ -1,7 +1,7 @@
 /**
- * Records the last transaction before each epoch, from the servers' reports. That transaction is the same in every log
- * and at every moment, so one server's report also fills in the other servers' logs, and the logs at earlier times.
- * Pure.
+ * Records the last transaction before each epoch, from the servers' reports. That transaction is
+ * the same in every log, and never changes. So one server's report also fills in the other servers'
+ * logs, and the logs at earlier times. Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -35,7 +35,8 @@ export class EpochStarts {
     this.hasReports = true;
     const { ranges, committedZxid } = event.seat.outline;
     for (const [index, { last }] of ranges.entries()) {
-      // An epoch without transactions has no range, but a server that served in it reports its start as committed.
+      // If the newest epoch has no transactions, it has no range. Use the committed zxid then: a
+      // server that served in that epoch reports the epoch's start as committed.
       const next = ranges[index + 1]?.first ?? committedZxid;
       if (next !== undefined && isTxnZxid(last) && epochOf(next) > epochOf(last))
         this.#lastBefore.set(epochOf(next), last);

@@ -1,4 +1,7 @@
-/** Collects the evidence for the fates of writes: the leaders' commits, and where each established epoch started. Pure. */
+/**
+ * Collects the evidence for each write's fate (committed, refused or lost): the leaders' commits,
+ * and where each established epoch started. Pure.
+ */
 
 import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
 import {
@@ -75,7 +78,8 @@ export class FateTracker {
   toEvidence(logs: readonly ServerLog[], reported: EpochStarts): FateEvidence {
     const known = [...this.#established.keys(), ...logs.map(({ runs }) => epochOf(lastZxid(runs)))];
     const starts: readonly EpochStart[] = [
-      // The reports are shared by all moments, so ignore those of epochs that had not started at this moment.
+      // `reported` covers the whole timeline, so leave out the epochs that had not started yet at
+      // this moment.
       ...reported.all.filter(({ epoch }) => known.some((each) => each >= epoch)),
       ...[...this.#offers].flatMap(([epoch, after]) =>
         this.#established.has(epoch) ? { epoch, after } : [],
@@ -149,7 +153,8 @@ export class FateTracker {
     const { logEnd, truncatedTo } = this.#attempts.get(sid) ?? {};
     this.#setAttempt(sid, { syncedEpoch: epoch });
     this.#noteEstablished(epoch);
-    // Within its own epoch, a leader can truncate an outstanding proposal and then send it again.
+    // Only a TRUNC back into an earlier epoch shows that writes were lost. Within its own epoch, a
+    // leader can truncate an outstanding proposal and then send it again.
     if (truncatedTo !== undefined && epochOf(truncatedTo) < epoch)
       this.#truncations = withEntry(this.#truncations, epochOf(truncatedTo), truncatedTo);
     if (logEnd === undefined || epochOf(logEnd) >= epoch) return;

@@ -24,8 +24,8 @@ export interface ColumnOptions {
   readonly pinned?: readonly Zxid[];
   readonly kindOf?: (zxid: Zxid) => TxnKind;
   /**
-   * Whether the transaction opens or closes a session. Closing one can count as a write, but must not displace clients'
-   * writes.
+   * Whether the transaction opens or closes a session. A closed session can be shown as a write,
+   * but clients' writes have priority for the columns.
    */
   readonly isSession?: (zxid: Zxid) => boolean;
   /** Gives each hidden transaction a column of its own. The latest writes still have priority. */
@@ -46,9 +46,10 @@ const MAX_SEARCH_COUNT = 300;
 type TxnTest = (zxid: Zxid) => boolean;
 
 /**
- * Returns the columns, oldest first. Space goes, in order of priority, to the pinned transactions, the latest write,
- * the last write of each difference between the logs, and then the newest transactions. The first choice is shown even
- * if it does not fit. Writes between the chosen columns are collapsed.
+ * Returns the columns, oldest first. The available width is filled in this order: pinned
+ * transactions, the latest write, one write for each difference between the logs, and then the
+ * newest transactions. The first of these is shown even if it does not fit. Writes between two
+ * shown columns are collapsed into one column.
  */
 export function chooseColumns(
   logs: readonly ServerLog[],
@@ -114,7 +115,8 @@ function withRollbacks(
   logs: readonly ServerLog[],
   isWrite: TxnTest,
 ): readonly Zxid[] {
-  // A wiped disk also loses writes, but those remain in the other logs.
+  // A write counts as rolled back only if no log has it as committed. A wiped disk also loses
+  // writes, but those remain in the other logs.
   const isGone: TxnTest = (zxid) => !logs.some((log) => showsCommit(log, zxid));
   const losses = logs.flatMap(({ removed, removedAfter = NO_ZXID }) =>
     findLast(removed, isWrite, 1)
@@ -129,8 +131,9 @@ function withRollbacks(
 }
 
 /**
- * Returns one transaction for each set of logs that has transactions which the other logs lack. Picks the last such
- * transaction that passes the first of `tests`, or else the next test, and so on.
+ * Picks the transactions that show how the logs differ. For example, if only servers 1 and 2 have
+ * some transactions, one of those is picked. It is the newest that passes `tests[0]`; if none does,
+ * `tests[1]` is tried, and so on.
  */
 function findDifferences(logs: readonly ServerLog[], tests: readonly TxnTest[]): readonly Zxid[] {
   const all = logs.flatMap(({ runs }) => runs);
@@ -232,7 +235,8 @@ class VisibleTxns {
     const from = isOfOneEpoch ? maxZxid(after, epochStart) : after;
     const collapsed = { kind: 'collapsed', after: from, before: toZxid(last + 1n) } as const;
     if (!this.has(last) || (this.findBefore(last) ?? NO_ZXID) > after) return [collapsed];
-    // A single transaction is collapsed only if that saves much space.
+    // The range holds a single transaction. Collapse it only if that saves more than half of its
+    // width.
     const single = { kind: 'txn', zxid: last } as const;
     const { widthOf } = this.#options;
     return [2 * widthOf(collapsed) < widthOf(single) ? collapsed : single];

@@ -78,7 +78,10 @@ export function findCell(
   return { ...cell, state: !log.isServing && logs.some(isUnseen) ? 'earlier' : 'logged' };
 }
 
-/** Whether another server has a transaction in that range which `log` is known neither to have nor to lack. */
+/**
+ * Whether it is unknown if `log` has a transaction that another server has between `from` and `to`.
+ * That is so for zxids after `log.hasUpTo`, up to `log.lacksAfter`.
+ */
 const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[]): boolean =>
   log.lacksAfter !== log.hasUpTo &&
   logs.some(
@@ -86,9 +89,9 @@ const mayHave = (log: ServerLog, from: Zxid, to: Zxid, logs: readonly ServerLog[
   );
 
 /**
- * Whether to show the transaction as committed in `log`. A serving server learns of a commit from a message, so only
- * its own knowledge counts. A server that is down or electing does not track commits, so the other servers' knowledge
- * counts too.
+ * Whether to show the transaction as committed in `log`. For a serving server, only its own
+ * knowledge counts, because it must wait for the leader's COMMIT. A server that is down or electing
+ * does not track commits, so the other servers' knowledge counts too.
  */
 function isCommitted(log: ServerLog, zxid: Zxid, logs: readonly ServerLog[]): boolean {
   return (log.isServing ? [log] : logs).some((each) => showsCommit(each, zxid));

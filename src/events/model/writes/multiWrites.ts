@@ -70,7 +70,8 @@ export function peekDeletion(payload: Uint8Array): Deletion | null {
     if (!(error instanceof JuteError)) throw error;
     return paths.length > 1 ? { top: null } : null;
   }
-  // A parent can only be deleted after its children.
+  // Only the last path can be the subtree's root, because a parent must be deleted after its
+  // children.
   const last = paths.pop();
   if (last === undefined) return null;
   return { top: paths.every((path) => path.startsWith(`${last}/`)) ? last : null };

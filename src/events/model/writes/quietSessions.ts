@@ -22,14 +22,16 @@ export class QuietSessions {
   has(zxid: Zxid): boolean {
     if (!this.#writes.labels.isSession(zxid) || this.#decisive.has(zxid)) return false;
     const { label, fate } = this.#writes.writeAt(zxid, Infinity);
-    // The end of a session has a path if it deletes ephemeral znodes.
+    // A closed session's label has a path only if ephemeral znodes were deleted, which is a visible
+    // effect.
     return label?.path === null && !(fate.kind === 'lost' && fate.isRolledBack);
   }
 }
 
 /**
- * A learner whose last zxid lies within the leader's cached log gets a SNAP only because TRUNC cannot cross an epoch. The
- * first transaction of the later epoch is then the cause.
+ * Finds the transactions that forced a SNAP. If a learner's last zxid lies within the leader's
+ * cached log, the only reason for a SNAP is that TRUNC cannot cross an epoch. The cause is then the
+ * first transaction of the later epoch.
  */
 const findSnapCauses = (
   { forcedSnaps }: EnsembleFacts,

@@ -29,9 +29,15 @@ export interface TxnLabel {
   readonly path: string | null;
   /** The new value of a `set`, if it is short text. */
   readonly value: string | null;
-  /** The first member of a multi's JSON value, if it is a number, as in `done=42`. */
+  /**
+   * A short summary of the JSON that a multi's first write stores. For `{"done":42,...}` it is
+   * `done=42`. Set only if the object's first property is an integer.
+   */
   readonly excerpt?: string;
-  /** The number of a multi's operations after its first write, or of a session's further ephemeral znodes. */
+  /**
+   * For a multi, the number of operations after its first write. For a closed session, the number
+   * of ephemeral znodes that it deletes besides `path`.
+   */
   readonly laterCount?: number;
   /** Set if closing the session may delete more znodes than the label counts, because this page lacks the full list. */
   readonly mayHaveMore?: true;
@@ -45,7 +51,10 @@ export interface TxnLabel {
   readonly cause?: DeletionCause;
   /** Set for a `reconfig`. Null if what it changes is not known. */
   readonly change?: MemberChange | null;
-  /** A `reconfig` that the leader refused, and that the room then completed in another way. */
+  /**
+   * Set for a `reconfig` that the leader refused, if the room then made the same change in several
+   * steps (see `Detour`).
+   */
   readonly isAttempt?: true;
   /** `open` or `close` for a session transaction. */
   readonly session: 'open' | 'close' | null;
@@ -55,7 +64,10 @@ export interface TxnLabel {
 export interface TxnEffect {
   /** The type of the transaction's operations, or `OpCode.multi` if they may differ. */
   readonly txnType: number;
-  /** The znode written, or the root of the deleted subtree. Null if the transaction writes several other znodes. */
+  /**
+   * The znode written, or the root of the deleted subtree. Null if the transaction writes several
+   * znodes and is not the deletion of one subtree.
+   */
   readonly path: string | null;
 }
 
@@ -70,7 +82,7 @@ interface Version {
   readonly writeType?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly refused?: RefusedOp | undefined;
-  /** Set if the leader's `proposed` event is known: the paths that it lists. */
+  /** The paths that the leader's `proposed` event lists. Absent if this page lacks that event. */
   readonly proposedPaths?: readonly string[];
 }
 
@@ -229,7 +241,8 @@ export class TxnLabels {
       refused,
     }: Extract<TxnEvent, { type: 'proposed' }>,
   ): void {
-    // A follower's events can arrive before the leader's, so only a second proposal starts a new version.
+    // A `Version` may already exist for this transaction, because a follower's events can arrive
+    // before the leader's. So only a second proposal of the same zxid starts a new `Version`.
     const versions = this.#versions.get(zxid) ?? [];
     const [last, path] = [versions.at(-1), paths?.[0] ?? null];
     if (last?.proposedMs === -Infinity) {
@@ -271,13 +284,14 @@ export class TxnLabels {
     });
   }
 
-  /** Fills in what the latest version lacks. */
+  /** Adds the fields of `known` that the zxid's latest `Version` still lacks. */
   #complete(record: ProbeRecord, zxid: Zxid, known: Omit<Version, 'proposedMs'>): void {
     const versions = this.#versions.get(zxid) ?? [];
     const last = versions.at(-1);
     if (last === undefined) return this.#store(record, zxid, [{ proposedMs: -Infinity, ...known }]);
     const path = last.path ?? known.path;
-    // Other tabs send only the start of a payload, which does not show all that a multi does.
+    // Prefer a longer payload for a multi. Other tabs send only the start of a payload, which may
+    // not show all of its operations.
     const isFuller =
       last.txnType === OpCode.multi && (known.payload?.length ?? 0) > (last.payload?.length ?? 0);
     const payload = isFuller ? known.payload : (last.payload ?? known.payload);
@@ -338,8 +352,9 @@ function labelVersion(version: Version): TxnLabel {
   }
   const txn = decodePayload(payload);
   const decoded = txn?.type === OpCode.closeSession ? (txn.paths2Delete ?? []) : [];
-  // A guest inherits a `closeSession` payload with its paths removed. That payload still decodes, so fall back to the
-  // paths of the `proposed` event.
+  // When a guest copies earlier events from another tab, the paths are removed from each
+  // `closeSession` payload. The payload still decodes, but lists nothing, so fall back to the paths
+  // of the `proposed` event.
   const listed = txnType === OpCode.closeSession ? (version.proposedPaths ?? []) : [];
   const deleted = decoded.length > 0 ? decoded : listed;
   const isWhole = decoded.length > 0 || (listed.length > 0 && listed.length !== MAX_PATHS_COUNT);

@@ -1,10 +1,13 @@
 /**
- * What events and reports reveal about each server's transaction log at one moment. Pure.
+ * Reconstructs each server's transaction log at one moment, from events and reports. Pure.
  *
- * Per-write events may be missing, so the model relies on two properties of Zab instead of counting them: an epoch's
- * counter has no gaps, and a log with a transaction of epoch e starts with the history that e's leader had when it took
- * office. One zxid then determines the whole log. A room's servers report where each epoch started (`epochStarts.ts`). For
- * older films and text logs, that is inferred from the elections among the events.
+ * Per-write events may be missing, so the model does not count them. It relies on two properties of
+ * Zab. First, an epoch's counter has no gaps. Second, a log that has a transaction of epoch 3
+ * starts with the history that epoch 3's leader had when it was elected. So one zxid determines the
+ * whole log.
+ *
+ * A room's servers report where each epoch started (`epochStarts.ts`). For older recordings and
+ * text logs, that is inferred from the recorded elections.
  */
 
 import type { ProbeRecord, SeatView } from '../../../core/ports/probe.ts';
@@ -28,7 +31,10 @@ import {
 } from './logRuns.ts';
 import type { FateEvidence } from './writeFate.ts';
 
-/** Older runs are forgotten, and the log then counts as incomplete. */
+/**
+ * Maximum number of runs of consecutive zxids per log. Older runs are forgotten, and the log then
+ * counts as incomplete.
+ */
 export const MAX_RUN_COUNT = 32;
 const MAX_HISTORY_COUNT = 8;
 
@@ -80,11 +86,16 @@ export class TxnLogs {
    * writes.
    */
   #hasJoined = false;
-  /** The servers whose own events say when they serve. An observer gets only reports from other observers. */
+  /**
+   * The servers whose own events reach this tab, and show when they serve. Not all do: an observer
+   * gets reports from other observers, but no events.
+   */
   #withEvents = new Set<number>();
   /** When each server's own event last said that it had stopped serving, by its clock. */
   #stoppedMs = new Map<number, number>();
-  /** The witness of the last `seat` event. See `Origin`. */
+  /**
+   * The server whose tab recorded the last `seat` event, if that event was inherited. See `Origin`.
+   */
   #witness: number | undefined;
 
   constructor(starts = new EpochStarts()) {
@@ -138,18 +149,21 @@ export class TxnLogs {
         );
       case 'syncChosen':
         if (log.isServing && this.#starts.hasReports) {
-          // Until its first write, a leader names the start of its epoch, which is not on its disk.
+          // Until its first write, a leader reports a zxid such as 0x200000000. That marks the
+          // start of its epoch, and is not a transaction on its disk.
           const known = isTxnZxid(event.leaderZxid)
             ? this.#extend(log, event.leaderZxid, timeMs)
             : log;
           return set(commit(known, event.leaderZxid));
         }
-        // A leader that took over without an election has cast no vote that shows the end of its log.
+        // A leader's vote normally shows where its log ends. A leader that took over without an
+        // election has cast no vote, so use this event's zxid.
         if (log.isServing || !isTxnZxid(event.leaderZxid)) return;
         return set(this.#extend(log, event.leaderZxid, timeMs));
       case 'loaded': {
         const loaded = this.#reload(log, event.zxid, timeMs);
-        // The page does not know whether the transactions that it has missed were committed.
+        // If the loaded log is longer than this page knew, mark it as `earlier`. The page cannot
+        // tell whether the transactions that it missed were committed.
         const grewUnseen = this.#starts.hasReports && loaded.hasUpTo > log.hasUpTo;
         return set(grewUnseen ? { ...loaded, earlier: loaded.hasUpTo } : loaded);
       }
@@ -184,8 +198,8 @@ export class TxnLogs {
         }
         return;
       case 'seat':
-        // Inherited events came from another tab. The next witness may not hear the same servers, so forget which ones
-        // send events.
+        // Inherited events were recorded by another tab. When the recording tab changes, forget
+        // which servers send events, because the new tab may not hear the same servers.
         if (originOf(record)?.witness !== this.#witness) this.#withEvents.clear();
         this.#witness = originOf(record)?.witness;
         return this.#readSeat(Number(event.peer), event.seat, timeMs);
@@ -264,8 +278,9 @@ export class TxnLogs {
     const runsOf = (): Runs => log.runs.filter(({ first }) => epochOf(first) === epoch);
     let last = this.#starts.lastBefore(epoch);
     let runs = runsOf();
-    // A snapshot taken at the start of an epoch leaves no run in that epoch. It may also have added many transactions
-    // to the known runs, so those runs cannot be assumed to lead up to it.
+    // Whether the known runs of earlier epochs lead up to this epoch without a gap. That cannot be
+    // assumed if the log has no run in this epoch: the server may have received a snapshot at the
+    // epoch's start, with many transactions that this page never saw.
     let isConnected = runs.length > 0 || epoch <= 1n || this.#histories.has(epoch);
     for (;;) {
       last ??= isConnected
@@ -305,7 +320,8 @@ export class TxnLogs {
     // A server reports zxid 0 while it loads its disk.
     if (loggedZxid === null || (seat.isLoading === true && loggedZxid === NO_ZXID)) return;
     if (known !== undefined && !serving && presence === 'here') return;
-    // A late report must not restore a role that has ended either, because whatever a serving server applies counts as
+    // Also ignore a late report that says "serving" after the server has stopped serving. Whatever
+    // a serving server applies counts as committed, so uncommitted writes could be shown as
     // committed.
     const stoppedMs = this.#stoppedMs.get(server) ?? -Infinity;
     if (serving && (seat.roleChangedMs ?? Infinity) < stoppedMs) return;
@@ -319,7 +335,10 @@ export class TxnLogs {
     return this.#extendRuns({ ...log, hasUpTo, lacksAfter }, to, writtenMs);
   }
 
-  /** The first transaction of an epoch follows the history with which the epoch started. */
+  /**
+   * Extends the log up to `to`. If `to` is in a new epoch, the log continues from the history with
+   * which that epoch started.
+   */
   #extendRuns(log: ServerLog, to: Zxid, writtenMs: number): ServerLog {
     const last = lastZxid(log.runs);
     if (to <= last) return log;

@@ -8,7 +8,10 @@ import { findIndexAtTime } from '../timeline/rows.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { type Explained, isExplained } from '../timeline/select.ts';
 
-/** From `atMs` on, a server applies the transactions after `zxid` as they are committed. Null while it does not serve. */
+/**
+ * A change in whether a server serves. From `atMs` on, the server applies each transaction after
+ * `zxid` as it is committed. `zxid` is null if the server stopped serving.
+ */
 interface Service {
   readonly atMs: number;
   readonly zxid: bigint | null;
@@ -67,15 +70,16 @@ export class WriteEvents {
   }
 
   /**
-   * Returns the server that first revealed the write while loading or catching up. Returns null if the write was seen
-   * as it happened.
+   * If this tab learned of the write only because a server loaded it from disk or caught up,
+   * returns that server. Returns null if the tab saw the write as it happened.
    */
   findLateReporter({ atMs, zxid }: Commit): number | null {
     const record = this.#timeline.around(atMs).last;
     if (record?.event.type !== 'applied' || record.event.zxid !== zxid) return null;
     const services = this.#services.get(record.sid) ?? [];
     const service = services[findIndexAtTime(services, atMs) - 1];
-    // A server with no recorded change of service has been serving since before its first known event.
+    // If the server never started or stopped serving in the recorded events, assume that it was
+    // serving all along.
     const isLive = service === undefined || (service.zxid !== null && zxid > service.zxid);
     return isLive ? null : Number(record.sid);
   }

@@ -7,7 +7,7 @@ import type { TxnLabel } from './txnLabels.ts';
 import { type ServerLog, showsCommit } from './txnLogs.ts';
 
 export type WriteFate =
-  /** This page has no evidence for any other fate. */
+  /** The outcome is unknown: this page has no evidence that the write was committed or lost. */
   | { readonly kind: 'open' }
   /**
    * `isInherited`: a later leader took over with the write in its log, and no commit by the original leader is known.
@@ -21,7 +21,7 @@ export type WriteFate =
 
 export interface EpochReuse {
   readonly atMs: number;
-  /** The last commit of the epoch's first use. */
+  /** The last transaction that was committed before the epoch number was used again. */
   readonly commitEnd: Zxid;
 }
 
@@ -32,7 +32,10 @@ export interface FateEvidence {
   readonly commitEnds: ReadonlyMap<Epoch, Zxid>;
   /** Where each established epoch started. Epochs that were only proposed are left out. */
   readonly starts: readonly EpochStart[];
-  /** For each epoch, its last transaction on a server that has since synchronized with a later leader. */
+  /**
+   * For each epoch, the last transaction of that epoch that a server had before it synchronized
+   * with a later leader.
+   */
   readonly syncedEnds: ReadonlyMap<Epoch, Zxid>;
   /** The epochs that were established a second time, as after the loss of a majority's disks. */
   readonly reuses: ReadonlyMap<Epoch, EpochReuse>;

@@ -16,8 +16,9 @@ export interface Write {
   readonly sessionId: SessionId | null;
   readonly fate: WriteFate;
   /**
-   * True if the write is lost and this page was receiving its leader's events at the time. Without those events, a lost
-   * write may have been committed and then lost with the disks.
+   * True if the write is known never to have been committed: it is lost, and this page was
+   * receiving its leader's events at the time. Without those events, a lost write may have been
+   * committed and then lost with the disks.
    */
   readonly wasNeverCommitted: boolean;
 }
@@ -28,7 +29,10 @@ export interface DroppedWrites {
    * either of those.
    */
   readonly writes: readonly Write[];
-  /** False if there may be more writes, or if some have no label. */
+  /**
+   * True if `writes` is complete and every write in it has a label, so that its length is an exact
+   * count.
+   */
   readonly isCounted: boolean;
 }
 
@@ -49,7 +53,10 @@ export class Writes {
     return (this.#knownEvidence ??= this.#logs.evidence);
   }
 
-  /** Changes whenever another write may count as lost or rolled back. */
+  /**
+   * A cache key for the lost writes. It changes whenever another write may have been lost or rolled
+   * back.
+   */
   get lossKey(): string {
     const { starts, syncedEnds, logs } = this.#evidence;
     return [

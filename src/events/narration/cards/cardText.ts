@@ -35,7 +35,10 @@ export interface CardText {
   readonly line: string;
   /** Replaces a `line` that is too long for a small card. */
   readonly tileLine?: string;
-  /** The text that a chip shows instead of the role: the server's vote or its membership. */
+  /**
+   * The text that replaces the role when the server is drawn as a small chip: the server's vote or
+   * its membership.
+   */
   readonly chipLine?: string;
   /** Shown after `line`. */
   readonly zxid?: Zxid;
@@ -84,7 +87,8 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
     return { role: null, label, isRunning: false, fault, summary, ...formerRole(server, context) };
   }
   if (scene === 'room' && condition === 'starting' && !server.serving) {
-    // ZooKeeper's state is LOOKING from the start.
+    // Show the role as LOOKING while the server starts, because that is ZooKeeper's state from the
+    // beginning.
     const summary = `Server ${sid} is starting. It loads its data before it looks for a leader.`;
     return {
       role: 'LOOKING',
@@ -135,7 +139,8 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
       summary: `This tab has no working peer link to server ${sid}, but the leader has.`,
     };
   }
-  // Logs have no presence. A server is down there only if they show that it stopped.
+  // Text logs do not report whether a server is present. A server is shown as closed only if its
+  // log shows that it stopped.
   const absence = scene === 'logs' && condition === 'down' ? 'closed' : absenceOf(server, faults);
   const isOutside =
     server.change === null && (server.standing === 'removed' || server.standing === 'none');
@@ -265,7 +270,8 @@ function lookingTexts(server: SnapshotServer, context: StatusContext): Texts {
       };
     }
     if (saved !== null) return { line: 'last zxid', zxid: saved, summary };
-    // After a snapshot from the start of an epoch, a server has data but reports no transaction.
+    // Say "empty log" only up to epoch 1. A server that got a snapshot at the start of a later
+    // epoch has data, but also reports no transaction.
     const isEmpty = context.scene !== 'logs' && (server.epoch ?? 0n) <= 1n;
     return { line: isEmpty ? 'empty log' : '', summary };
   }
@@ -326,7 +332,8 @@ function leaderTexts(server: SnapshotServer, context: StatusContext): Texts {
   const ackCount = known.countVoters(write?.ackedBy ?? []);
   const needed = countNeededAcks(known, context);
   const isJoint = known.nextVoters !== null;
-  // Without the events of single writes, only the two zxids show that a write is waiting.
+  // Events about individual writes may be missing. A write is then known to be waiting only because
+  // the saved zxid is ahead of the applied zxid.
   const isAhead =
     scene !== 'logs' &&
     countInEpoch(saved, epoch) > countInEpoch(applied, epoch) &&
@@ -359,7 +366,8 @@ function learnerTexts(server: SnapshotServer, context: StatusContext): Texts {
   }
   if (!server.serving && facts.hasStoppedServing)
     return { line: 'stopped serving', summary: `Server ${sid} has stopped serving clients.` };
-  // In slow motion, show separately the phase before the leader has started to synchronize this server.
+  // In slow motion, the card says "joining" until the leader starts to synchronize this server, and
+  // only then "syncing".
   const isWaiting =
     context.isSlowed && server.picture?.role?.sync === null && facts.leader !== null;
   if (scene !== 'logs' && !server.serving) {

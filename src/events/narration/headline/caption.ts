@@ -17,14 +17,17 @@ export interface HeadlineMessage {
 /** What a headline is about. The page publishes it as `data-topic`. */
 export type Topic =
   | Exclude<Phase['kind'], 'settled'>
-  /** A page's own message, a replay's step or the demo's story. */
+  /** A message from the page itself, a step of a replay, or a description of the demo. */
   | 'page'
   | 'unknown'
   | 'stopped'
   | 'noQuorum'
-  /** An election alone will not let this server in. */
+  /** This tab has a problem that an election will not fix, such as a server it cannot reach. */
   | 'blocked'
-  /** A leader serves, and the headline names the servers that it lacks, the latest news, or neither. */
+  /**
+   * In this topic and the next two, a leader serves. The headline names the missing servers
+   * (`missing`), the latest change (`news`), or only the leader (`leading`).
+   */
   | 'missing'
   | 'news'
   | 'leading';
@@ -45,7 +48,10 @@ export interface Caption extends HeadlineMessage {
   readonly reasons?: readonly Explanation[];
 }
 
-/** What the latest news changes in the headline of a settled room. */
+/**
+ * The parts of a settled room's headline that describe the latest change, such as a write or an
+ * election.
+ */
 export type Outcome = Partial<Omit<Caption, 'topic'>>;
 
 export const reasonsOf = (servers: readonly SnapshotServer[]): readonly Explanation[] =>

@@ -20,13 +20,14 @@ export interface CatchUpText {
   /** What happened to the writes. Empty if only session transactions were involved. */
   readonly effect: string;
   /**
-   * `method` and `effect` together, for a headline that has other news too. A rollback is shortened to fit one line.
+   * `method` and `effect` in one text, for a headline that also reports something else. A rollback
+   * is shortened to fit one line.
    */
   readonly brief: string;
   /**
-   * Whether the catch-up matters more than who leads. True for the rollback of a known write, and for a catch-up that
-   * this tab staged. The rollback of an unknown transaction does not count, because that is usually a session
-   * transaction.
+   * Whether the headline should put the catch-up before who leads. True if a known write was rolled
+   * back, or if this tab staged the catch-up. The rollback of an unknown transaction does not
+   * count, because that is usually a session transaction.
    */
   readonly isMainNews: boolean;
   readonly why: string;
@@ -61,7 +62,8 @@ export const wasRolledBack = (path: string, snapshot: ClusterSnapshot): boolean 
 
 export function findLostWrite(situation: Leading, snapshot: ClusterSnapshot): CatchUpText | null {
   for (const sync of snapshot.picture.facts.recentSyncs) {
-    // After the loss of a majority's disks, even a committed write can be dropped.
+    // Consider only learners whose last write is known to be lost. A rollback alone does not prove
+    // that: after the loss of a majority's disks, even a committed write can be dropped.
     if (!hadLostTxn(sync, snapshot)) continue;
     const text = describeCatchUp(situation, snapshot, sync);
     if (text?.isMainNews === true) return text;
@@ -76,7 +78,8 @@ export function describeCatchUp(
   sync = leader.facts.catchUp,
 ): CatchUpText | null {
   const sid = Number(sync?.learner);
-  // The leader chooses the method before the learner has received or dropped anything.
+  // The leader chooses DIFF, TRUNC or SNAP before the learner has received or dropped anything. So
+  // check that the learner has finished.
   const hasCaughtUp = followers.some((one) => one.sid === sid && (one.isSynced || one.serving));
   if (sync === null || !hasCaughtUp) return null;
   const { lastWrite } = snapshot.picture;
@@ -91,7 +94,9 @@ export function describeCatchUp(
   if (wanted === null && method === 'DIFF' && sync.proposalCount === 0) return null;
   const isOther = wanted !== null && wanted !== method;
 
-  // A leader that no longer has the learner's epoch in memory sends a snapshot without seeing the difference.
+  // The leader's choice does not always reveal a rollback. If the learner's epoch is no longer in
+  // the leader's memory, the leader sends a snapshot without comparing the logs. So also check
+  // whether the learner's last write was lost.
   const isLost = hadLostTxn(sync, snapshot);
   const hasRolledBack = isLost || isRollback(sync);
   const dropped = hasRolledBack ? listDropped(sync, snapshot) : null;
@@ -141,7 +146,8 @@ function describeReceipt(
 function listDropped(sync: SyncChosen, { txnLogs, writes }: ClusterSnapshot): DroppedWrites {
   const { learner, learnerZxid: last } = sync;
   const removed = txnLogs.logs.get(Number(learner))?.removed ?? [];
-  // The leader may have used the same zxid for another write since.
+  // Identify the write by its time as well, because the leader may have reused its zxid for another
+  // write.
   const writtenMs = findRun(removed, last)?.writtenMs ?? Infinity;
   return writes.listDropped(
     last,
@@ -160,7 +166,10 @@ function describeRollback(dropped: DroppedWrites, isLost: boolean): string {
     : `It rolled back ${name}. They were never committed.`;
 }
 
-/** Names a transaction that the leader had committed in a later epoch than the learner's last. */
+/**
+ * Returns a sentence about where the logs diverged. It names the leader's first recent transaction
+ * from a later epoch than the learner's last zxid.
+ */
 function nameDivergence(
   { recentTxns = [], learnerZxid }: SyncChosen,
   { picture, writes, atMs }: ClusterSnapshot,

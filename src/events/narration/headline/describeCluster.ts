@@ -19,7 +19,8 @@ export function describeCluster(snapshot: ClusterSnapshot, isPaused: boolean): C
   return {
     ...caption,
     why: `This run has a rule or a bug fix switched off, so it may not behave as described here. ${caption.why}`,
-    // The table ranks the candidates by the usual rule.
+    // Hide the table of candidates. It ranks them by the usual voting rule, which this run has
+    // switched off.
     ...(snapshot.disabledRule === 'history' && { comparison: null }),
   };
 }
@@ -72,7 +73,7 @@ function startingCaption(
   voters: readonly Voter[],
   snapshot: ClusterSnapshot,
 ): Caption {
-  // A standalone server never has a role.
+  // A standalone server serves without ever having a role.
   const serving = voters.find(({ picture }) => picture?.serving === true);
   if (serving !== undefined)
     return { topic: 'leading', title: `Server ${serving.sid} is serving clients.` };
@@ -174,7 +175,8 @@ function leaderAwayCaption(
   const { sid, condition } = leader;
   const reasons = reasonsOf([leader]);
   const names = serverListTitle(sidsOf(followers));
-  // In a live room, nothing is missing from a recording: the leader has fallen silent.
+  // Tell a gap in a recording from a silent leader. In a live room (`isLastKnown`), an unknown
+  // condition means that the leader has fallen silent.
   const isUnrecorded = condition === 'unknown' && !leader.isLastKnown;
   if (isUnrecorded && leader.presence === 'silent') {
     return {
@@ -235,7 +237,8 @@ function electingCaption(
   snapshot: ClusterSnapshot,
   isPaused: boolean,
 ): Caption {
-  // The logs may not include the server that leads.
+  // Say "No leader" only if every voter's state is known. Text logs may be missing for the server
+  // that leads.
   const isCertain = voters.every(({ condition }) => condition !== 'unknown');
   const title = isCertain ? 'No leader.' : 'No leader is known.';
   const favourite = voting.find(({ picture }) => (picture?.finalizeWait?.waitMs ?? 0) > 0);
@@ -270,7 +273,8 @@ function noQuorumCaption(
       reasons: reasonsOf(voters),
     };
   }
-  // A server that only the unfinished change would add has no vote yet.
+  // Count only active voters. A server that an unfinished reconfiguration would add has no vote
+  // yet.
   const running = up.filter(({ sid }) => membership.isVoter(sid));
   const { quorumSize, voterCount } = membership;
   const explanation = {
@@ -280,7 +284,8 @@ function noQuorumCaption(
   if (ignoresMajority(snapshot) && up.length > 0) {
     return { ...noQuorum('No leader.', 'No server can reach a majority.'), ...explanation };
   }
-  // The servers that this page cannot reach may have a quorum of their own.
+  // Say only that no quorum is in reach, because the servers that this page cannot reach may have a
+  // quorum of their own.
   if (voters.some(({ condition }) => condition === 'unreachable')) {
     const detail = `Only ${running.length} of ${voterCount} servers can be reached, and a quorum needs ${quorumSize}.`;
     if (running.length < quorumSize)

@@ -13,7 +13,7 @@ export function explainElection(
   election: Election | null,
   snapshot: ClusterSnapshot,
 ): string {
-  // The membership may have changed since the election.
+  // Use the membership from the time of the election, because it may have changed afterwards.
   const won = election?.reasons.find(({ record }) => record.event.type === 'state');
   const membership = won?.membership ?? snapshot.membership;
   const quorum = formatQuorum(membership);
@@ -64,7 +64,8 @@ function explainSessions(
   if (decidedBy !== 'zxid' || runnerUp === null) return null;
   const runs = txnLogs.logs.get(Number(winner.leader))?.runs ?? [];
   let zxid: Zxid | null = winner.zxid;
-  // The end of a session has a path if it deletes ephemeral znodes.
+  // Skip back over the session transactions that changed no znode. A closed session has a path only
+  // if it deleted ephemeral znodes.
   while (
     zxid !== null &&
     zxid > runnerUp.zxid &&
@@ -78,8 +79,8 @@ function explainSessions(
 }
 
 /**
- * Explains why the servers in `better`, which would have beaten the winner, follow it instead. Names only those that
- * are following.
+ * Explains why a better candidate follows the winner: it came too late for the election. `better`
+ * lists the servers that would have won. Only those that are now following are named.
  */
 export function explainLatecomers(
   better: readonly number[],

@@ -33,10 +33,12 @@ export function leaderCaption(
 ): Caption {
   const { leader, followers } = situation;
   const { election } = leader.facts;
-  // A room reports an election or a change of voters as news, so that it never returns to an older one.
+  // In a room, `outcomeCaption.ts` reports elections and changes of voters. They are left out here,
+  // so that the headline never goes back to an older change.
   const hasNews = snapshot.scene !== 'room';
   const isFresh = hasNews && election !== null && isUnchangedSince(election, situation, snapshot);
-  // With a rule switched off, the write may have been committed.
+  // With a rule switched off, a lost write may have been committed, so do not describe it as an
+  // ordinary lost write.
   const isOrdinaryLab = snapshot.scene === 'lab' && snapshot.disabledRule === null;
   const remark =
     findWarning(situation, snapshot) ??
@@ -89,7 +91,10 @@ export function describeVictory(
     : { detail, ...(isNew && { title: `Server ${sid} is the new leader.` }) };
 }
 
-/** Whether exactly the servers that elected the leader have followed it, without rejoining or changing the members. */
+/**
+ * Whether nothing has changed since the election: the leader's followers are exactly its voters,
+ * none has rejoined, and there was no reconfiguration.
+ */
 function isUnchangedSince(
   { voters }: Election,
   { leader, followers, joining, missing }: Leading,
@@ -160,7 +165,8 @@ function pendingWrite({ leader }: Leading, snapshot: ClusterSnapshot): Remark | 
 function joiners(situation: Leading, { scene, disabledRule }: ClusterSnapshot): Remark | null {
   const followers = situation.followers.filter((voter) => !isChangingRole(voter));
   const joining = situation.joining.filter((voter) => !isChangingRole(voter));
-  // Logs do not always record the end of a sync.
+  // Do not describe a follower as syncing for text logs, which do not always record the end of a
+  // sync.
   const skipsSync = scene === 'logs' || disabledRule === 'catchUp';
   const syncing = skipsSync ? [] : followers.filter(({ isSynced }) => !isSynced);
   const about = [...joining, ...syncing];

@@ -1,4 +1,7 @@
-/** Announces a new epoch in a room: who leads it, what made that possible, and what it has cost. Pure. */
+/**
+ * The headline for a new epoch in a room: who leads, why that server could take over, and any
+ * writes that were lost. Pure.
+ */
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import type { Election, VoteField } from '../../model/elections/candidates.ts';
@@ -41,7 +44,8 @@ export function describeNewLeader(
   const { election, cause } = leader.facts;
   if (cause?.kind === 'reconfigured') return describeSuccessor(situation, snapshot);
   if (election === null) return null;
-  // A first leader without a rival is not news: the cluster's ordinary description says the same.
+  // A first leader without a rival needs no announcement, because the cluster's ordinary
+  // description says the same.
   if (election.runnerUp === null && election.epoch === 1n) return null;
   const former = missing.find(({ sid }) => sid === election.previousLeader);
   const isTakeover = former !== undefined && !news.isRestored && news.after === undefined;
@@ -102,7 +106,10 @@ function describeSuccessor(situation: Leading, snapshot: ClusterSnapshot): Outco
   };
 }
 
-/** Null if the leader reaches all running voters, apart from `former`, which the title names. */
+/**
+ * Describes the running voters that the leader cannot reach, or returns null if there are none.
+ * Leaves out `former`, the previous leader, because the title already names it.
+ */
 function describeUnreached(
   situation: Leading,
   snapshot: ClusterSnapshot,
@@ -115,8 +122,8 @@ function describeUnreached(
 }
 
 /**
- * Describes a takeover that is known only from the new leader's report, which can arrive before its events. Until the
- * events arrive, the latest news is still the loss of the old leader.
+ * Describes a takeover that is known only from the new leader's report. That report can arrive
+ * before the leader's events, which until then show only the loss of the old leader.
  */
 export function describeReportedTakeover(
   { leader, missing }: Leading,
@@ -170,7 +177,7 @@ function describeLostProposal({ picture, writes, atMs, leader }: ClusterSnapshot
 function describeLoss(former: SnapshotServer): string {
   if (former.condition === 'down') return END_VERBS[endOf(former)];
   if (former.condition === 'frozen') return 'froze';
-  // This tab was offline when the server left, but another tab saw the departure.
+  // If this tab was offline when the server left, use the departure that another tab saw.
   if (former.condition === 'unreachable' && former.facts.departure !== null)
     return END_VERBS[former.facts.departure];
   return former.condition === 'running' ? 'was cut off' : 'stopped responding';

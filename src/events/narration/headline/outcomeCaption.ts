@@ -1,4 +1,7 @@
-/** In a room that has settled, the headline reports the latest news: a new leader, a write, a Heal, or a server's return. Pure. */
+/**
+ * In a room that has settled, the headline reports the latest change: a new leader, a write, a
+ * Heal, or a server's return. Pure.
+ */
 
 import { epochOf } from '../../../core/wire/ids.ts';
 import { lacksTxn } from '../../model/writes/txnLogs.ts';
@@ -30,8 +33,8 @@ import { MAX_PATH_LENGTH, nameRequest, nameWrite, nameZnodes } from './writeName
 const MAX_NARRATED_COUNT = 50;
 
 /**
- * Describes the latest news. Returns null if the news is not worth a sentence, or if the servers' current state does
- * not confirm it.
+ * Describes the latest change (`picture.news`). Returns null if that change is not worth a
+ * sentence, or if the servers' current state does not confirm it.
  */
 export function describeOutcome(snapshot: ClusterSnapshot): Caption | null {
   const { scene, phase, situation, picture } = snapshot;
@@ -43,7 +46,8 @@ export function describeOutcome(snapshot: ClusterSnapshot): Caption | null {
     isUntold && facts.election !== null
       ? nameWinner(facts.election)
       : `Server ${sid} is the leader.`;
-  // A frozen tab has no news, because it gets no events. It still gets the reports.
+  // A frozen tab gets no events, so `picture.news` is null there. It still gets the servers'
+  // reports, which can show a takeover.
   const outcome =
     picture.news === null
       ? describeReportedTakeover(situation, snapshot)
@@ -81,7 +85,8 @@ function describeWrite({ leader, missing }: Leading, snapshot: ClusterSnapshot):
   if (zxid === null || epochOf(zxid) !== leader.epoch || zxid > (leader.applied ?? 0n)) return null;
   const { label, effect: write } = snapshot.writes.writeAt(zxid, snapshot.atMs);
   if (label === null || snapshot.picture.writeCount > MAX_NARRATED_COUNT) return null;
-  // If a server left after the write, its departure is the more recent news, so do not describe the write.
+  // If a server left after the write, do not describe the write. The departure is more recent, so
+  // the headline reports that.
   const hasMissed = ({ sid, condition, disk }: SnapshotServer): boolean => {
     const log = snapshot.txnLogs.logs.get(sid);
     return condition === 'down' && (log === undefined ? disk === 'none' : lacksTxn(log, zxid));
@@ -121,7 +126,7 @@ function describeSessionEnd({
   hasExpired,
   isForced,
 }: Extract<News, { kind: 'sessionEnd' }>): Outcome | null {
-  // The demo's znodes are not the user's.
+  // Do not report the demo's own ephemeral znodes, which the user did not create.
   if (path.startsWith(`${DEMO_PATH}/`)) return null;
   const znode = path.length > MAX_PATH_LENGTH ? 'An ephemeral znode' : pathText(path);
   const ended = hasExpired ? 'expired' : 'ended';

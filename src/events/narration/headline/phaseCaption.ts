@@ -50,14 +50,18 @@ export function describePhase(snapshot: ClusterSnapshot): Caption | null {
   }
 }
 
-/** Null during a hand-over, and while the servers wait for a timeout, which the description of the cluster explains. */
+/**
+ * Describes an election in progress. Returns null during a handover, and while the servers wait for
+ * a timeout; `describeCluster` explains those cases.
+ */
 function describeElection(snapshot: ClusterSnapshot): Caption | null {
   const { situation, servers } = snapshot;
   if (situation.kind === 'isolated' || findFormerLeader(snapshot) !== null) return null;
   if (situation.kind === 'leaderAway') {
     const { leader, followers } = situation;
     if (leader.condition !== 'down' || endOf(leader) === 'poweredOff') return null;
-    // A cut also delays the closing of a connection, so a cut-off follower has not noticed the loss yet.
+    // A cut link also hides that the leader's connection has closed. So a follower that is cut off
+    // has not noticed yet that the leader is gone.
     if (followers.some(({ sid }) => !snapshot.reaches(leader.sid, sid))) return null;
   }
   // Name the winner only if no old leader's card still says LEADING, which would look like a contradiction.

@@ -1,4 +1,8 @@
-/** The four phases of a slowed election or rejoin. Each keeps its result until the next news. Pure. */
+/**
+ * Lists the four phases of an election or rejoin in slow motion: vote, epoch, sync and serve. A
+ * finished phase shows its result. The results stay on screen until the next notable change in the
+ * cluster. Pure.
+ */
 
 import { methodOf, type SyncChosen } from '../../model/servers/serverFacts.ts';
 import type { ClusterSnapshot } from '../../model/snapshot/clusterSnapshot.ts';
@@ -24,8 +28,8 @@ const ELECTION: Labels = { vote: 'Vote', epoch: 'New epoch', sync: 'Synchronize'
 const REJOIN: Labels = { ...ELECTION, vote: 'Ask', epoch: 'Epoch' };
 
 /**
- * Lists the phases. Returns null outside slow motion, or if the latest news is neither a slowed election nor a slowed
- * rejoin.
+ * Lists the phases. Returns null outside slow motion, or if the cluster's latest change was not an
+ * election or rejoin in slow motion.
  */
 export function listPhases(snapshot: ClusterSnapshot): readonly PhaseResult[] | null {
   const step = findSlowMotionStep(snapshot);

@@ -31,7 +31,8 @@ export function pendingChange(leader: Voter, snapshot: ClusterSnapshot): ChangeR
   const { membership, picture } = snapshot;
   const { next } = membership;
   if (next === null) return null;
-  // In a room, a follower's events can arrive before the leader's.
+  // Check that this leader proposed the change. The change's epoch is enough evidence, because in a
+  // room a follower's events can arrive before the leader's.
   const isOwn = leader.knownMembership.next !== null || epochOf(next.version) === leader.epoch;
   if (!isOwn) return null;
   const reasons = [lastReportOf(leader.sid, snapshot) ?? []].flat();
@@ -61,7 +62,10 @@ function changeText(old: Membership, next: Membership, leader: number): string {
     : `It needs both quorums to replace ${leaving} with ${serverList(added)}.`;
 }
 
-/** Describes the last change of voters, until a server starts or a leader is elected. */
+/**
+ * Describes the last change of voters. Returns null once a server has started or a leader has been
+ * elected after that change.
+ */
 export function recentChange(leader: Voter, snapshot: ClusterSnapshot): ChangeRemark | null {
   const { membership, picture } = snapshot;
   if (membership.next !== null || ignoresMajority(snapshot)) return null;

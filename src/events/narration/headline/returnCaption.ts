@@ -1,4 +1,7 @@
-/** What followed the end of a fault or a server's return. Only events since the last fault count. Pure. */
+/**
+ * Describes what happened after a fault ended or a server returned. Only the events after the last
+ * fault are considered. Pure.
+ */
 
 import { listBetterLatecomers } from '../../model/elections/candidates.ts';
 import type { News } from '../../model/servers/news.ts';
@@ -94,7 +97,8 @@ export function describeHeal(
   const voters = missing.length === 0 ? 'Every voter' : 'Every running voter';
   if (leader.facts.catchUp !== null)
     return { detail: healed(`${voters} is in sync with it again.`), why: WHY_JOINING };
-  // No timeout runs on a link between two followers, however long it is cut.
+  // Only a cut between the leader and a follower can time out. A link between two followers has no
+  // timeout, however long it is cut.
   const hadTimeout = cuts.some(({ from, server }) =>
     sidsOf(followers).some((sid) =>
       [sid, leader.sid].every((end) => end === from || end === server),

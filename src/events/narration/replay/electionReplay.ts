@@ -110,8 +110,9 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
     entries.some(
       (entry) => entry.atMs < byMs && sidOf(entry) === sid && startsLooking(entry.record.event),
     );
-  // Without a fault to measure from, the start is known only if every voter's events are. A voter whose events are
-  // missing may have been LOOKING for much longer, or may have served until it left.
+  // If no fault marks the election's start, that start is known only if every voter's events were
+  // recorded. A voter with missing events may have been LOOKING for much longer, or may have served
+  // until it left.
   const isStartKnown =
     fromMs < first.atMs ||
     (supporters.every((sid) => hasLookedBy(sid, endMs)) &&
@@ -146,8 +147,8 @@ export function replayElection(recording: Recording, nearMs: number): Replay | n
 }
 
 /**
- * Whether the winner has been in an epoch that no event before `first` mentions. That epoch's leader is then missing
- * from the recording, and may have served in the meantime.
+ * Whether the recording may be missing a leader. That is the case if the winner has been in an
+ * epoch that no event before `first` mentions. That epoch's leader may have served in the meantime.
  */
 function mayHideLeader({ entries, timeline }: Recording, first: Entry, winner: VoteView): boolean {
   if (timeline.isLab) return false;

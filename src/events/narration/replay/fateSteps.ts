@@ -39,8 +39,8 @@ export const findNextEpoch = (
     .sort((one, other) => one.atMs - other.atMs)[0];
 
 /**
- * Builds a step after `last` for the start of the next epoch in `entries`. Returns null if there is no next epoch, or
- * if that epoch did not decide the write's fate.
+ * Builds the step that follows `last`, in which the next epoch starts and decides the write's fate.
+ * Returns null if `entries` have no next epoch, or if that epoch did not decide the fate.
  */
 export function buildFateStep(
   { timeline, outages, sids }: Excerpt,
@@ -52,7 +52,8 @@ export function buildFateStep(
   if (next === undefined) return null;
   const { event } = next.record;
   const leader = event.type === 'upToDate' ? Number(event.leader) : sidOf(next);
-  // The old leader can still work on the write after its successor has taken over.
+  // The next epoch can start before the last step, because the old leader may still work on the
+  // write after its successor has taken over.
   const words = describeFate(write, leader, event.epoch, next.atMs < last.atMs);
   if (words === null) return null;
   const atMs = Math.max(next.atMs, last.atMs);

@@ -101,8 +101,8 @@ function describeOutage(
 }
 
 /**
- * Lists the links that were already cut. Several cuts may together cost the quorum, but a replay opens only with the
- * last of them.
+ * Lists the links that were already cut when the replay starts. Several cuts together may have
+ * broken the quorum, but a replay's first step shows only the last cut.
  */
 function describeEarlierCuts(excerpt: Excerpt, opening: Entry): Evidence | null {
   const [{ sids }, picture] = [excerpt, pictureBefore(excerpt, opening)];
@@ -116,7 +116,9 @@ function describeEarlierCuts(excerpt: Excerpt, opening: Entry): Evidence | null 
   return cuts.length === 0 ? null : note('Links that were cut already', cuts.join(', '));
 }
 
-/** Servers that no group lists form one more side. */
+/**
+ * Describes the sides of a partition. Servers that are in none of the `groups` form one more side.
+ */
 function describeSides(groups: readonly (readonly number[])[], sids: readonly number[]): string {
   const rest = sids.filter((sid) => !groups.flat().includes(sid));
   const sides = [...groups, rest].filter((side) => side.length > 0);
@@ -154,7 +156,7 @@ function describeNetwork(
         evidence: NOTES.silence,
       };
     case 'slow':
-      // A short delay causes no election.
+      // A short delay gets no step, because it cannot cause an election.
       if (command.latencyMs < MIN_WAIT_MS) return null;
       return {
         title: `The link between servers ${command.way.from} and ${command.way.to} slows down`,
@@ -179,7 +181,10 @@ function describeNetwork(
   }
 }
 
-/** The events among `entries` at which a server gives up its role. A lost leader is narrated with the first vote. */
+/**
+ * Returns the events among `entries` at which a server gives up its role. A learner that loses its
+ * leader is left out, because the step of its first vote describes that.
+ */
 export function findLossKeys(entries: readonly Entry[]): readonly KeyEvent[] {
   return select(entries, 'state').flatMap((entry): KeyEvent | [] => {
     const { state, cause } = entry.record.event;
@@ -216,8 +221,8 @@ export function withWaitStep(
   const [first, last] = [steps[0], steps[at]];
   if (first === undefined || last === undefined || looking.atMs - last.atMs < MIN_WAIT_MS)
     return steps;
-  // If the fault behind a silence is not recorded, the silence is dated when it was noticed, so the length of the wait
-  // is unknown.
+  // The fault that silenced the server was not recorded, only the moment when the silence was
+  // noticed. So the length of the wait is unknown.
   if (first.servers.some(({ sid, absence }) => absence === 'silent' && first.sids.includes(sid)))
     return steps;
   const waits = last.servers.flatMap(({ sid, state, absence }) => {
@@ -230,7 +235,8 @@ export function withWaitStep(
   const opening = select(entries, 'deed').find(({ atMs }) => atMs === first.atMs);
   const command = opening?.record.event.parsed;
   const peers = command?.verb === 'break' ? command.between : first.sids;
-  // Only a cut between these servers hides that their connection has closed. A cut on another link does not.
+  // A cut link can hide from a server that its peer has closed their connection. Only a cut between
+  // these two servers does that; a cut elsewhere does not.
   const isHidden = last.cutLinks.some(
     (link) => peers.length === 0 || link.every((end) => end === own || peers.includes(end)),
   );
@@ -260,6 +266,9 @@ export function withWaitStep(
   });
 }
 
-/** A follower gives up its role as soon as it notices a loss. A leader may have noticed long before it steps down. */
+/**
+ * Whether the event is a leader stepping down. A follower gives up its role as soon as it notices a
+ * loss, but a leader may have noticed long before it steps down.
+ */
 export const stepsDown = ({ record: { event } }: Entry): boolean =>
   event.type === 'state' && event.cause.kind === 'steppedDown';

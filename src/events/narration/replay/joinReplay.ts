@@ -75,7 +75,10 @@ export function replayJoin(recording: Recording, sid: number, nearMs: number): R
   };
 }
 
-/** The last step of a join shows what became of the transactions that were sent or dropped. */
+/**
+ * Makes the last step of a join show the same transactions as its sync step, so that the user sees
+ * what became of them.
+ */
 function keepSyncedInView(steps: readonly ReplayStep[]): readonly ReplayStep[] {
   const synced = steps.findLast(({ kind }) => kind === 'sync')?.evidence;
   return steps.map((step) =>

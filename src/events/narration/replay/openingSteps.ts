@@ -1,4 +1,7 @@
-/** The steps before an election's cause: the write that only some candidates have, and the servers that went since. Pure. */
+/**
+ * The steps that a replay shows before an election's cause: a write that only some candidates have,
+ * and the servers that stopped or left after that write. Pure.
+ */
 
 import type { MissedWrite } from '../../model/elections/missedWrite.ts';
 import { serverList } from '../words/sentence.ts';
@@ -24,7 +27,10 @@ export function missedWriteKey(excerpt: Excerpt, { commit, sids }: MissedWrite):
   };
 }
 
-/** Servers that go in the same way before `causeMs` share a step. */
+/**
+ * Gives servers one shared step if they became absent in the same way before `causeMs`, for example
+ * two servers that crashed.
+ */
 export const mergeEarlyOutages = (
   { outages }: Excerpt,
   faults: readonly KeyEvent[],

@@ -26,8 +26,8 @@ export interface Replay {
   /** What the recording lacks, and anything else that limits the replay. */
   readonly caveats: readonly string[];
   /**
-   * Server events that identify this replay, because no other replay of its kind has them. The most distinctive comes
-   * first. Empty if the replay's events were not recorded.
+   * Server events that identify this replay, because no other replay of its kind has them. The most
+   * distinctive event comes first. Empty if the replay's events were not recorded.
    */
   readonly identity: readonly ProbeRecord[];
 }
@@ -122,7 +122,7 @@ export type Evidence =
   | {
       readonly kind: 'facts';
       readonly heading: string;
-      /** `isResult` marks what the following steps use. */
+      /** `isResult` marks a column whose values the following steps use. */
       readonly columns: readonly { readonly name: string; readonly isResult?: boolean }[];
       readonly rows: readonly (readonly string[])[];
       readonly text: string;
@@ -151,7 +151,10 @@ export interface ReplayServer {
    * vote.
    */
   readonly votes: readonly number[];
-  /** The candidate by voter. Null unless the server is in an election or has just ended one. */
+  /**
+   * The server's ballot box, which maps each voter to its candidate. Null unless the server is in
+   * an election or has just ended one.
+   */
   readonly ballots: ReadonlyMap<number, number> | null;
 }
 

@@ -34,7 +34,7 @@ export function buildReferencedReplay(
   timeline: Timeline,
   { kind, event }: ReplayReference,
 ): { readonly subject: ReplaySubject; readonly replay: Replay } | null {
-  // Times are rounded when they are sent.
+  // Allow a difference of 1 ms, because the time in a reference was rounded for sending.
   const isReferenced = ({ sid, sequence, timeMs }: ProbeRecord): boolean =>
     sequence === event.sequence && Number(sid) === event.sid && Math.abs(timeMs - event.timeMs) < 1;
   const entry = timeline.entries.findLast(({ record }) => isReferenced(record));

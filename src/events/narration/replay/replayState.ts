@@ -42,7 +42,8 @@ export class ReplayState {
     this.logs = timeline.logsAt(beforeMs);
     for (const entry of entries.slice(0, timeline.countAt(beforeMs))) this.#readRole(entry);
 
-    // The event that gave a server its role may be older than the recording.
+    // The event that gave a server its role may be older than the recording, so take missing roles
+    // from the picture.
     const picture = timeline.pictureAt(beforeMs);
     this.#picture = picture;
     for (const { sid, state, presence, disk } of serverViews(picture, timeline)) {

@@ -41,7 +41,8 @@ export function findWinKeys(
       describe(step) {
         const text = describeWin(excerpt, entry, step);
         const isFinal = election?.reasons.some(({ record }) => record === entry.record) === true;
-        // With a rule switched off, another order of the candidates may apply.
+        // Name better candidates only under the usual rules. With a rule switched off, the
+        // candidates may be ranked differently.
         const better =
           isFinal && excerpt.timeline.disabledRule === null ? listBetterLatecomers(election) : [];
         return better.length === 0 ? text : { ...text, evidence: explainLatecomers(better) };

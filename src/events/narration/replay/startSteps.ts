@@ -94,7 +94,10 @@ interface Dial {
   readonly to: number;
 }
 
-/** The election connections that a higher id has opened, and those that a lower id has dropped. */
+/**
+ * Finds the election connections that show the sid rule: those that the higher id opened, and those
+ * that the lower id opened and then dropped.
+ */
 const findDials = ({ entries, sids }: Excerpt): readonly Dial[] =>
   entries.flatMap((entry) => {
     const { event } = entry.record;
@@ -108,8 +111,9 @@ const findDials = ({ entries, sids }: Excerpt): readonly Dial[] =>
   });
 
 /**
- * Returns the step about election connections. There is at most one, since the rule is the same for every pair. A
- * connection that is simply kept is narrated only when its server starts.
+ * Returns the step about election connections. There is at most one, because the sid rule is the
+ * same for every pair. A dropped connection is preferred. A connection that stays open gets the
+ * step only if its server has just started.
  */
 export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): readonly KeyEvent[] {
   const dials = findDials(excerpt);
@@ -129,7 +133,9 @@ export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): rea
   };
   if (first.from > first.to) return [keptKey(first)];
   const kept = findKept(excerpt, first, own.at(-1)?.atMs ?? Infinity);
-  // If the kept connection has already carried a vote, a step about both would introduce it too late.
+  // One step normally shows both the dropped connection and the one that stays open. But if the
+  // open one has already carried a vote, that step would come after the vote. In that case, show
+  // only the open connection.
   const hasCarriedVote = select(excerpt.entries, 'notificationReceived').some(
     ({ atMs, record }) =>
       atMs > (kept?.atMs ?? Infinity) &&
@@ -138,15 +144,15 @@ export function findConnectionKeys(excerpt: Excerpt, own: readonly Entry[]): rea
       Number(record.event.peer) === first.to,
   );
   if (hasCarriedVote) return narrated.filter(({ entry }) => entry === kept).map(keptKey);
-  // Place the step at the later of its two connections, since votes may change between them.
+  // Place the step at the later of its two connections, because votes may change between them.
   const entry = kept !== undefined && kept.atMs > first.entry.atMs ? kept : first.entry;
   return [{ entry, kind: 'dropped', describe: () => describeDropped(first, kept) }];
 }
 
 /**
- * Finds the opening of the connection that the pair uses instead of `dropped`. The server with the higher id either
- * connects back before `endMs` and the next fault, or had just connected on its own. That server's events may be
- * missing, so the other server's `accepted` event counts too.
+ * Finds the event that opened the connection which replaces `dropped`. Either the server with the
+ * higher id had just connected on its own, or it connects back before `endMs` and before the next
+ * fault. That server's events may be missing, so the other server's `accepted` event counts too.
  */
 function findKept({ entries, outages }: Excerpt, dropped: Dial, endMs: number): Entry | undefined {
   const {
@@ -215,7 +221,7 @@ function describeKept(
     .filter(({ to }, at, all) => all.findIndex((other) => other.to === to) === at);
   step.include(firsts.map(({ entry }) => entry));
   const peers = firsts.filter(({ entry }) => step.hasHappened(entry)).map(({ to }) => to);
-  // Draw the server's vote too, since it was queued until these connections opened.
+  // Also draw the server's vote, because it was waiting in a queue until these connections opened.
   step.draw(
     select(entries, 'notificationSent', from).filter((entry) => {
       const { peer, vote, round } = entry.record.event;

@@ -1,7 +1,10 @@
 /**
- * Turns the key events of a recording into steps. Similar events share a step unless another key event lies causally
- * between them, so the steps do not depend on how fast each server ran. A step shows everything that happened before
- * its first event, plus the step's other events and their causes. Pure.
+ * Turns the key events of a recording into a replay's steps. Pure.
+ *
+ * Similar events share a step, such as the first votes of three servers. They are split only if
+ * another key event lies causally between them, so the steps do not depend on how fast each server
+ * ran. A step shows everything that happened before its first event, plus the step's other events
+ * and their causes.
  */
 
 import type { Entry } from '../../model/timeline/causalOrder.ts';
@@ -57,7 +60,7 @@ export interface StepContext {
   wasDrawn(entry: Entry): boolean;
 }
 
-/** Nothing that happened after a step of these kinds is shown before it. */
+/** A step of these kinds is a barrier: no earlier step may show an event that happened after it. */
 const BARRIERS: ReadonlySet<StepKind> = new Set(['fault', 'noQuorum']);
 /** Steps of these kinds show the state before any election decision, so they must not include a decision. */
 const BEFORE_DECISIONS: ReadonlySet<StepKind> = new Set(['lost', 'load', 'vote', 'round']);
@@ -172,7 +175,8 @@ function isQueued({ kind, from, to }: MessageRow, connections: ReplayStep['conne
 }
 
 function pictureAfter(timeline: Timeline, entry: Entry): EnsemblePicture {
-  // A command is followed by one event for each link that it changes.
+  // Include the `cable` events after the entry. A command is followed by one such event for each
+  // link that it changes.
   let count = timeline.countAt(entry.atMs);
   while (timeline.entries[count]?.record.event.type === 'cable') count++;
   return timeline.pictureAt(timeline.entries[count - 1]?.atMs ?? entry.atMs);

@@ -12,7 +12,10 @@ import { explainSync } from './syncEvidence.ts';
 
 const logsOf = (...sids: readonly number[]): Evidence => ({ kind: 'logs', sids, zxids: [] });
 
-/** Returns the packets of these types that the server which reported `after` sent after that event. */
+/**
+ * Takes the server that reported the event `after`, and returns its later `sent` events for packets
+ * of these types.
+ */
 const sentAfter = (
   { entries }: Excerpt,
   after: Entry,
@@ -51,7 +54,7 @@ function explainEpoch({ record }: EntryOf<'epochProposed'>): Evidence {
   };
 }
 
-/** A learner tells an established leader where its log ends. */
+/** The step in which a learner tells an established leader where its log ends. */
 export const reportKey = (entry: EntryOf<'sent'>): KeyEvent => ({
   entry,
   kind: 'epoch',
@@ -120,7 +123,7 @@ export const servingKey = (
   },
 });
 
-/** A learner is up to date with a leader that was serving already. */
+/** The step in which a learner finishes catching up with a leader that was already serving. */
 export function joinedKey({ entries, membership }: Excerpt, entry: EntryOf<'upToDate'>): KeyEvent {
   const isVoter = membership.isVoter(sidOf(entry));
   const leader = Number(entry.record.event.leader);

@@ -71,7 +71,8 @@ function describeFirstVotes(
       evidence: isObserver ? NOTES.observer : NOTES.majority,
     };
   }
-  // A text log may lack a server's first vote.
+  // The earliest recorded vote can be for another server, because a text log may lack a server's
+  // first vote.
   if (!sids.includes(Number(vote.leader))) {
     return {
       title: plural(
@@ -217,8 +218,9 @@ function describeSwitch(
 }
 
 /**
- * Equal votes do not mean equal logs. A vote may have waited in a queue while its candidate went on writing, and the
- * vote that it replaces may be for a third server.
+ * Explains a change of vote that the server ids decided. It says that the logs were tied only if
+ * they really were, because equal votes do not prove that. A vote may have waited in a queue while
+ * its candidate went on writing, and the replaced vote may have been for a third server.
  */
 function explainTie(
   { timeline }: Excerpt,

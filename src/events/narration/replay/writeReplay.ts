@@ -20,7 +20,8 @@ export function findProposal(
   byMs: number,
 ): EntryOf<'proposed'> | undefined {
   const proposals = select(entries, 'proposed').filter(({ record }) => record.event.zxid === zxid);
-  // A follower's event of the write can be dated before the leader's.
+  // `byMs` may come from a follower's event, which can be dated before the leader's proposal. Fall
+  // back to the first proposal then.
   return proposals.findLast(({ atMs }) => atMs <= byMs) ?? proposals[0];
 }
 

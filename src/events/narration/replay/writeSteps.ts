@@ -54,7 +54,8 @@ export function findWriteEvents(
       );
     }
     if (event.type !== 'flushed') return event.topic === 'txn' && event.zxid === zxid;
-    // One flush covers several transactions.
+    // One flush covers several transactions, so take each server's first flush that reaches this
+    // zxid.
     if (event.zxid < zxid || flushed.has(sid)) return false;
     flushed.add(sid);
     return true;

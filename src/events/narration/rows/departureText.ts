@@ -22,7 +22,8 @@ export function describeDeparture(
   const end = readDeparture(event);
   if (event.type !== 'presence' || end === null) return null;
   const [sid, before] = [Number(event.peer), snapshotBefore(timeline, entry)];
-  // Before this tab joined, even the voters are only assumed.
+  // Do not count the remaining voters for a departure before this tab joined. For that time, the
+  // list of voters is only an assumption.
   const isBeforeJoining = entry.atMs < (findJoinMs(timeline) ?? -Infinity);
   const hasLed = wasLeader(sid, before);
   const running = isBeforeJoining ? null : listRemaining(sid, before);

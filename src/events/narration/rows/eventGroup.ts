@@ -13,7 +13,10 @@ import type { MessageScope } from './messageScope.ts';
 import type { EnsembleCommand } from '../../../core/ports/command.ts';
 import type { Epoch, Zxid } from '../../../core/wire/ids.ts';
 
-/** A program's name for one of its writes. The log view folds a minor write, as it does a session transaction. */
+/**
+ * The name that a program, such as the demo, gives to one of its writes. The log view hides a minor
+ * write, as it hides a session transaction.
+ */
 export interface WriteName {
   readonly text: string;
   readonly isMinor: boolean;
@@ -74,7 +77,10 @@ export interface EventGroup extends EventLine {
    */
   readonly record: ProbeRecord;
   readonly sinceRecordMs?: number;
-  /** The cause or the outcome, whichever `text` does not give. */
+  /**
+   * A second text. It gives the outcome if `text` gives the cause, and the cause if `text` gives
+   * the outcome.
+   */
   readonly detail: string;
   /** The explanation of the deciding event, or null if that event was not recorded. */
   readonly deciding: Explanation | null;
@@ -118,7 +124,8 @@ export function summarize(
     ({ why, record }) => isMain(why) || ['voteChanged', 'syncChosen'].includes(record.event.type),
   );
   return {
-    // Ids follow the order of arrival, so a late report does not change the lowest.
+    // Use the lowest explanation id, so that the row's id is stable. Ids increase in order of
+    // arrival, so a late report cannot change the lowest.
     id: `event ${entries.reduce((lowest, { why }) => Math.min(lowest, why.id), Infinity)}`,
     subject: { kind: 'events' },
     atMs: deciding.atMs,

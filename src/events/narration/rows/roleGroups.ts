@@ -62,8 +62,9 @@ export function groupRoleEvents(
 }
 
 /**
- * Dates each server's search by its own start, and not by a later round. Servers share a row if they began together,
- * with no fault or departure in between.
+ * Builds the rows for servers that are still looking for a leader. A row's time is when the search
+ * started, not when a later round did. Servers share a row if they started together, with no fault
+ * or departure in between.
  */
 function listSearches(
   searches: readonly (readonly Explained[])[],

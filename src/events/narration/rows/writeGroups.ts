@@ -81,7 +81,10 @@ export class WriteGroups {
     }
   }
 
-  /** Adds to an election or join the writes that this tab missed until then, and those that were rolled back. */
+  /**
+   * Adds lines to the row of an election or a join: the writes that a server had missed and now
+   * received, and the writes that it rolled back.
+   */
   addCaughtUp(group: EventGroup): EventGroup {
     const { messages: span, sids } = group;
     if (span === undefined || !('fromMs' in span)) return group;
@@ -150,8 +153,9 @@ export class WriteGroups {
   }
 
   /**
-   * Returns one row for the writes between each two rows of `others`, which must be sorted by time. The demo's writes
-   * get separate rows, so that they do not hide the user's.
+   * Groups the writes into rows. All writes between two consecutive rows of `others` share one row;
+   * `others` must be sorted by time. The demo's writes get separate rows, so that they do not hide
+   * the user's.
    */
   listRuns(others: readonly EventGroup[]): readonly EventGroup[] {
     const runs = new Map<number, Run>();
@@ -169,7 +173,7 @@ export class WriteGroups {
       lastRun = undefined;
       const label = this.#labelOf(commit);
       if (label?.session && (label.path === null || this.#isExpiry(commit))) continue;
-      // The change of voters has a row of its own.
+      // Skip reconfigurations, because a change of voters has a row of its own.
       if (label?.change !== undefined || label?.isAttempt === true) continue;
       if (isPageRefusal(label)) continue;
       const isDemo = label !== null && Boolean(this.#names.nameWrite?.(label));
@@ -185,7 +189,8 @@ export class WriteGroups {
   #describe(run: Run): EventGroup | null {
     const { writes } = run;
     const [first] = writes;
-    // A transaction whose label has been evicted may have been a session's.
+    // Describe the last write that still has a label. A transaction whose label has been evicted
+    // may have been a session transaction.
     const last = writes.findLast((commit) => this.#labelOf(commit) !== null);
     if (first === undefined || last === undefined) return null;
     const nearest = this.#timeline.entries[Math.max(0, this.#timeline.countAt(first.atMs) - 1)];

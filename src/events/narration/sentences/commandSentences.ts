@@ -64,7 +64,7 @@ export function commandSentence(
 
 function faultText(who: string, command: EnsembleCommand): Wording | null {
   if (!('servers' in command) || command.verb === 'wipe') return commandText(who, command);
-  // A room records such a fault for each server separately.
+  // A room records a process fault once for each server, so the command names only one.
   const [sid] = command.servers;
   return sid === undefined ? null : PROCESS_TEXTS[command.verb](who, sid);
 }
@@ -180,7 +180,7 @@ function commandText(who: string, command: EnsembleCommand): Wording | null {
   }
 }
 
-/** Servers that no group lists form one more group. */
+/** Describes a partition. Servers that are in none of the `groups` form one more side. */
 function partitionText(who: string, groups: readonly (readonly number[])[]): Wording {
   const [first = [], second] = groups;
   if (second === undefined) return `${who} cut ${serverList(first)} off from the other servers.`;

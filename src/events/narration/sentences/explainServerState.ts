@@ -24,7 +24,10 @@ export function explainServerState(
   sid: number,
 ): readonly StateAnswer[] {
   const answers = new Map<Topic, Explanation>();
-  /** Hides the answers while the server is silent. They apply again if it resumes. */
+  /**
+   * The event that reported the server as silent. While it is set, the answers are hidden. They
+   * apply again if the server resumes.
+   */
   let silence: Explanation | null = null;
   for (const why of explanations) {
     if (subjectOf(why.record) !== sid) continue;

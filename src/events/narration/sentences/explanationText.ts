@@ -92,7 +92,7 @@ const voteFact = (label: string, vote: VoteView): ExplanationFact => ({
   value: voteText(vote),
 });
 
-/** Text logs do not always name the supporters. */
+/** Empty if no supporters are known. Text logs do not always name them. */
 const supporterFacts = (sids: readonly Sid[]): readonly ExplanationFact[] =>
   sids.length === 0 ? [] : [{ label: 'Servers in favour', value: idList(sids) }];
 

@@ -75,7 +75,8 @@ function stateText(
           ? `Server ${self} began observing server ${cause.vote.leader}.`
           : `Server ${self} became a follower of server ${cause.vote.leader}.`;
       }
-      // A text log names only some of the supporters.
+      // A text log names only some of the supporters, so do not list them if fewer than two are
+      // known.
       return cause.supporters.length < 2
         ? `Server ${self} won the election.`
         : `Server ${self} won the election with the votes of ${serverList(cause.supporters)}.`;
@@ -179,7 +180,8 @@ function voteChangeText(
     case 'zxid':
       return `Server ${self} switched its vote to server ${vote.leader}, which had a newer log (${zxidText(vote.zxid)} against ${zxidText(oldVote.zxid)}).`;
     case 'sid':
-      // The logs themselves may differ, because a vote can arrive after its candidate has written more.
+      // Say that the votes were equal, not the logs. A candidate may have written more transactions
+      // while its vote was on the way.
       return `Server ${self} switched its vote to server ${vote.leader}. The two votes had the same epoch and zxid, so the higher id won.`;
     default:
       return unreachable(decidedBy);

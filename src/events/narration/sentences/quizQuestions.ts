@@ -1,6 +1,7 @@
 /**
- * Generates "what happens next?" quiz questions from a run's events and takes the answers from later events. A question
- * is valid from the moment the page shows enough to work out the answer until it shows the answer itself. Pure.
+ * Generates "what happens next?" quiz questions from a run's events, and takes the answers from
+ * later events. A question can be asked once the page shows enough to work out the answer. It
+ * expires when the page shows the answer itself. Pure.
  */
 
 import { pathText } from '../words/pathText.ts';
@@ -66,7 +67,8 @@ const byTime = (one: QuizQuestion, other: QuizQuestion): number => one.fromMs - 
 function leaders(explained: readonly Entry[]): readonly QuizQuestion[] {
   return listElections(explained).elections.flatMap(({ fromMs, untilMs, leader }) => {
     if (untilMs === null || leader === null) return [];
-    // The diagram shows the answer as soon as the winner enters LEADING.
+    // The question expires when the winner enters LEADING, because the diagram then shows the
+    // answer.
     const won = explained.find(
       ({ atMs, record: { event, sid } }) =>
         atMs >= fromMs && Number(sid) === leader && isState(event, 'LEADING'),
@@ -160,7 +162,8 @@ function quorumLosses({ explained, hereBefore }: QuizInput): readonly QuizQuesti
     const quorum = membership.quorumSize;
     const left = membership.countVoters(here);
     const hasQuorum = left >= quorum;
-    // Losing the leader interrupts writes even with a quorum, so the answer would be ambiguous.
+    // Do not ask if the leader itself has left and a quorum remains. Writes then pause for an
+    // election, so both answers could be defended.
     if (leader === null || left + 1 < quorum || (hasQuorum && gone === leader)) continue;
     const next = explained
       .slice(index + 1)
@@ -180,8 +183,8 @@ function quorumLosses({ explained, hereBefore }: QuizInput): readonly QuizQuesti
 }
 
 /**
- * Asks who will succeed a leader that has just replaced another. An election is too fast to ask while it runs, so the
- * question is asked in advance and answered if that leader leaves.
+ * After a failover, asks who will succeed the new leader. An election is too fast to ask about
+ * while it runs. So the question is asked in advance, and gets its answer if that leader leaves.
  */
 function successors({ explained, hereBefore }: QuizInput): readonly QuizQuestion[] {
   const here = new Set(hereBefore);

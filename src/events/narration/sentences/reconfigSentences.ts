@@ -38,7 +38,7 @@ export function membershipSentence(
   }
   const members = formatMembers(now);
   if (isRepeated) return say(`Server ${self} loaded its saved configuration: ${members}.`);
-  // ZooKeeper's text logs do not give the version.
+  // Leave out the version if it is unknown, as in ZooKeeper's text logs.
   const name =
     epochOf(now.version) === 0n ? 'a new configuration' : `configuration ${zxidText(now.version)}`;
   const isMember = now.isVoter(self) || now.observers?.includes(Number(self)) === true;

@@ -48,7 +48,8 @@ export function victoryText(
     case 'zxid':
       return `Its log was newer than server ${runnerUp.leader}’s.`;
     case 'leader':
-      // A voter with a higher id may have started too late to take part.
+      // Say "the highest id" only if no voter has a higher one. Such a voter may have started too
+      // late to take part.
       return winner.zxid === 0n && voters.every((sid) => sid <= winner.leader)
         ? 'The logs were all empty, so the highest id won.'
         : `Its log was as new as server ${runnerUp.leader}’s, and its id is higher.`;

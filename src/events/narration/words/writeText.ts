@@ -17,7 +17,10 @@ const ACTIONS: ReadonlyMap<number, string> = new Map([
 /** `create`, `set`, `new session` */
 export const nameAction = ({ op }: TxnLabel): string => ACTIONS.get(op) ?? opName(op);
 
-/** The names of what a `reconfig` changes, longest first, as far as that is known. */
+/**
+ * Returns alternative names for what a `reconfig` changes, longest first. Empty if the change is
+ * not known.
+ */
 export const listChangeNames = ({ change }: TxnLabel): readonly string[] =>
   change ? nameChange(change) : [];
 

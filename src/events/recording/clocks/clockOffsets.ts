@@ -54,12 +54,15 @@ export class ClockOffsets {
     return this.#offsets.get(clock) ?? 0;
   }
 
-  /** Sets a new clock's offset until a message proves otherwise. */
+  /** Sets the initial offset of a new clock. The offset is used until a message contradicts it. */
   assume(clock: number, offsetMs: number): void {
     this.#offsets.set(clock, offsetMs);
   }
 
-  /** Keeps the offset of a clock that has no more messages, and leaves it out of later estimates. */
+  /**
+   * Call when a clock will have no more messages. Its offset is frozen, and it is left out of later
+   * estimates.
+   */
   retire(clock: number): void {
     this.#minLatencies.delete(clock);
     for (const all of this.#minLatencies.values()) all.delete(clock);
@@ -88,8 +91,9 @@ export class ClockOffsets {
   }
 
   /**
-   * Recomputes the offsets and returns the largest change. Starts at the reference, then repeatedly adds the
-   * clock whose offset from an already added one has the tightest bounds.
+   * Recomputes the offsets, and returns the largest change. It starts with the reference clock and
+   * adds one clock at a time. The next clock is always the one whose offset from an already added
+   * clock is known most precisely.
    */
   #estimate(): number {
     const clocks = new Set([this.#reference]);
@@ -120,7 +124,8 @@ export class ClockOffsets {
       for (const [other, offset] of offsets) {
         const earliest = offset - this.#tookMs(other, clock);
         const latest = offset + this.#tookMs(clock, other);
-        // Messages in one direction alone give an infinite range, which is still better than no messages.
+        // If messages went in only one direction, the range is infinite. Cap it, so that such a
+        // clock can still be chosen.
         const range = Math.min(latest - earliest, Number.MAX_VALUE);
         if ((earliest === -Infinity && latest === Infinity) || range >= smallestRange) continue;
         smallestRange = range;

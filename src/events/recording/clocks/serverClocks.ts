@@ -15,8 +15,9 @@ import { between, ClockOffsets } from './clockOffsets.ts';
 import { originOf } from '../past/witness.ts';
 
 /**
- * The smallest change in a tab's lag that counts as a sleep. A busy machine can stall between reading its two clocks,
- * so smaller changes are corrected from messages instead.
+ * A tab's _lag_ is how far its clock is behind its wall clock. If the lag grows by this much, the
+ * machine has slept. A smaller change may only be a busy machine stalling between its two clock
+ * readings, and is corrected from messages.
  */
 const MIN_SLEEP_MS = 2_000;
 /**
@@ -26,13 +27,16 @@ const MIN_WALL_OFFSET_MS = 50;
 /** The id of the viewer's clock in `ClockOffsets`. */
 const REFERENCE = 0;
 
-/** The bounds of what must be added to another tab's wall clock to get the viewer's. */
+/**
+ * The difference between the viewer's wall clock and another tab's, as a range. Add it to the other
+ * tab's wall time to get the viewer's.
+ */
 export interface WallOffset {
   readonly minMs: number;
   readonly maxMs: number;
 }
 
-/** A run of a tab between two sleeps of its machine. */
+/** A stretch of time in which a tab ran without its machine sleeping. */
 interface Period {
   /** The period's first event, with its wall time corrected by `wall`. */
   readonly first: ProbeRecord;
@@ -44,7 +48,10 @@ interface Period {
   readonly wallOffset: WallOffset | undefined;
   /** The last `sequence` of the page's events and of the server's, which arrive interleaved. */
   readonly sequences: { room: number; server: number };
-  /** The period's clock ids in `ClockOffsets`, one for each of the viewer's periods that it overlaps. */
+  /**
+   * This period's clock ids in `ClockOffsets`. It needs one id for each period of the viewer's that
+   * it overlaps, because the offset changes when the viewer sleeps.
+   */
   readonly clocks: Map<number, number>;
 }
 
@@ -66,15 +73,15 @@ const hasLagChanged = (before: ProbeRecord, now: ProbeRecord): boolean =>
   now.timeMs >= before.timeMs && !lagsAlike(before, now);
 
 /**
- * Returns the stream that numbers the event. Returns null for transaction events, which a test's film numbers
- * separately.
+ * Returns which of a tab's two sequence counters numbered the event: the page's or the server's.
+ * Returns null for transaction events, which a test's recording numbers separately.
  */
 const streamOf = ({ event: { topic } }: ProbeRecord): keyof Period['sequences'] | null =>
   topic === 'txn' ? null : topic === 'room' ? 'room' : 'server';
 
 /**
- * One tab's wall clock, as if it had never been set back. A sleep only increases the lag, so a decrease means that the
- * wall clock was set back.
+ * One tab's wall clock, as if it had never been set back. The lag (wall time minus the tab's clock)
+ * can only grow through sleep. So if the lag shrinks, the wall clock was set back.
  */
 class SteadyWallClock {
   setBackMs: number;
@@ -124,8 +131,8 @@ export class ServerClocks {
   /** Each other server's latest clock, and the one before, whose messages may still arrive. */
   readonly #recentClocks = new Map<number, readonly (number | undefined)[]>();
   /**
-   * The error of each server's wall clock at the end of an inherited past. It is the first estimate for that server's
-   * next events.
+   * For each server, how far its wall clock was off at the end of the events inherited from another
+   * tab. This is the first estimate of the offset for that server's next events.
    */
   readonly #wallOffsets = new Map<number, number>();
   readonly #measuredOffsets = new Map<number, WallOffset | undefined>();
@@ -136,15 +143,18 @@ export class ServerClocks {
   }
 
   /**
-   * Returns the milliseconds to add to a time that the server read from its clock at this event, to get the viewer's
-   * time.
+   * Returns the offset in milliseconds from the reporting server's clock to the viewer's clock, at
+   * the time of this event. Add it to the server's time.
    */
   offsetMsOf(record: ProbeRecord): number {
     const { clock, estimateMs } = this.#conversionOf(record);
     return originOf(record)?.offsetMs ?? estimateMs + this.#offsets.of(clock);
   }
 
-  /** How long the viewer's clock has been paused since this event. */
+  /**
+   * How long the viewer's machine has slept since this event. The viewer's clock was paused for
+   * that long.
+   */
   sleptMsSince(record: ProbeRecord): number {
     const [latest, lagMs] = [this.#ownFirsts.at(-1), this.ownLagMsAt(record)];
     return latest && lagMs !== null
@@ -218,13 +228,14 @@ export class ServerClocks {
     const isAnyApart = [...this.#latestPeriods.values()].some(
       (each) => !lagsAlike(each.first, record),
     );
-    // Before the viewer's first event there were no wall clock estimates, so the offsets learned from messages already
-    // include those differences. Reset the offsets, or the differences would count twice.
+    // Until the viewer's first event, the offsets came from messages alone, so they include the
+    // differences between the tabs' lags. From now on, the wall clock estimates cover those
+    // differences. Reset the offsets, or the differences would count twice.
     if (first === undefined && isAnyApart) this.#offsets = new ClockOffsets(REFERENCE);
     this.#ownFirsts.push(record);
     this.#ownLastsMs.push(record.timeMs);
-    // Other servers' events may have arrived before this first event after the viewer's sleep, so their offsets may all
-    // have changed.
+    // This is the viewer's first event after a sleep. Other servers' events may have arrived before
+    // it, so all their offsets may have changed.
     return this.#latestPeriods.size === 0 ? 0 : Infinity;
   }
 
@@ -273,8 +284,9 @@ export class ServerClocks {
       const endMs = firsts[index + 1]?.timeMs ?? Infinity;
       return wallTimeMs - lagMsOf(own) < endMs + MIN_SLEEP_MS / 2;
     });
-    // A tab on the viewer's machine has slept as long as the viewer, so the two have the same lag. But a tab that
-    // already had that lag before the viewer's sleep is on another machine, which once slept for about as long.
+    // Also match by lag: a tab on the viewer's machine has slept as long as the viewer, so the two
+    // have the same lag. Ignore a tab that already had that lag before the viewer slept. It is on
+    // another machine, which happened to sleep for about as long.
     const byLag = firsts.findLastIndex((own, index) => {
       const lastAwakeMs = this.#ownLastsMs[index - 1] ?? -Infinity;
       return lagsAlike(own, first) && first.timeMs >= lastAwakeMs - MIN_SLEEP_MS;

@@ -37,8 +37,9 @@ const REQUEST_ID_BYTES = 12;
 export const REQUEST_HEADER_BYTES = REQUEST_ID_BYTES + 4;
 
 /**
- * Returns a key that matches a REQUEST with its PROPOSAL. The leader expires a session with request number 0, which the
- * request that opened the session also had. So the key also says whether the operation closes the session.
+ * Returns a key that matches a REQUEST with its PROPOSAL. Session id and request number are not
+ * enough: the request that opens a session has number 0, and so does the leader's expiry of that
+ * session. So the key also says whether the operation closes the session.
  */
 export function readRequestId({ data, packetType }: PacketEvent): string | undefined {
   if (data === null) return undefined;

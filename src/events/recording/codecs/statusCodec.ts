@@ -1,4 +1,7 @@
-/** Converts the parts of a status that describe a silent server to and from JSON. Reports and events share them. Pure. */
+/**
+ * JSON codecs for what is last known about a silent server, such as its role and where its log
+ * ends. Both status reports and events use them. Pure.
+ */
 
 import type { LastRole } from '../../../core/ports/probe.ts';
 import type { LastSent, LogEnd } from '../../../core/ports/serverStatus.ts';

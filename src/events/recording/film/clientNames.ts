@@ -1,4 +1,6 @@
-/** Adds the name that a test has given to a client to the events of its session. Pure. */
+/**
+ * A test can name its clients. This file adds a client's name to the events of its session. Pure.
+ */
 
 import type { ProbeEvent, ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
@@ -6,7 +8,10 @@ import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 
 export type ClientNames = ReadonlyMap<SessionId, string>;
 
-/** In a film, a record about a named client's session has that name. */
+/**
+ * A record in a recording. If its event is about the session of a named client, it carries that
+ * client's name.
+ */
 export interface NamedRecord extends ProbeRecord {
   readonly clientName?: string;
 }

@@ -87,7 +87,8 @@ class RecentRecords {
   add(record: ProbeRecord): void {
     this.#records.push(record);
     this.addedCount += 1;
-    // Dropping many at once keeps adding cheap.
+    // Let the buffer grow to twice its limit, and then drop many records at once. That keeps adding
+    // cheap.
     if (this.#records.length >= 2 * this.#maxCount) this.#records = this.last(1).slice();
   }
 

@@ -21,10 +21,10 @@ const FORMAT = 1;
 /** Matches the opening tag of the player's empty data element. */
 const DATA_ELEMENT = /<script id="recording" type="application\/json">(?=<\/script>)/;
 
-/** The tab that saved a past, and when it did. */
+/** The tab that saved a room's history to the file, and when it did so. */
 export interface Saver {
   readonly self: number;
-  /** When the past was saved, on the same clock as the events. */
+  /** When the history was saved, on the same clock as the events. */
   readonly timeMs: number;
   readonly wallTimeMs: number;
 }

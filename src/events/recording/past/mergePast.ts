@@ -1,6 +1,7 @@
 /**
- * Merges a donor's past with the events that a tab already has. The two overlap, because each running server also sends
- * its own recent events. The result has each event once, and each server's events in their order. Pure.
+ * Merges two lists of events: those that a new tab copies from an older tab (the donor), and those
+ * that it already has. The lists overlap, because each running server also sends its own recent
+ * events. The result has each event once, and keeps each server's events in order. Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
@@ -27,8 +28,8 @@ export interface Handover {
 type Stream = MergedEvent[];
 
 /**
- * Merges the inherited events with this tab's own. Both lists must be in order of arrival. The result keeps the donor's
- * order before the handover, and this tab's order after the handover.
+ * Merges the inherited events with this tab's own. Both lists must be in order of arrival. Events
+ * from before this tab joined keep the donor's order, and later events keep this tab's order.
  */
 export function* mergePast(
   inherited: readonly PastEvent[],
@@ -58,8 +59,9 @@ export function* mergePast(
     const untilMs = (record.event.type === 'seat' && firstSeat?.record.timeMs) || handover.atMs;
     const isOwn = queues.has(event) && ownQueues.has(queues.get(event));
     if (isOwn || record.timeMs + origin.offsetMs >= untilMs) continue;
-    // The narration says "You" for a fault recorded under the id of the server whose user caused it. Record inherited
-    // faults under this tab's id, so that the donor's faults are not shown as this user's.
+    // Record inherited faults under this tab's id, not the donor's. The narration says "You" if a
+    // fault is recorded under the id of the server whose user caused it. With the donor's id, the
+    // donor's own faults would be shown as this user's.
     const sid = isRoomFault(record.event) ? sidOf(self) : record.sid;
     for (const each of takeUpTo(event))
       merged.push({ record: { ...each.record, sid, origin }, missedCount: each.missedCount });
@@ -121,8 +123,8 @@ function splitIntoStreams(events: readonly MergedEvent[]): Stream[] {
 }
 
 /**
- * Returns events that vacate the seats that only the donor has seen. A tab records a seat's removal only if it knew the
- * seat, so those seats would otherwise stay forever.
+ * Returns events that empty the seats which only the donor has seen. This tab records a seat's
+ * removal only if it knew the seat, so those seats would otherwise stay forever.
  */
 function vacateSeats(
   inherited: readonly MergedEvent[],

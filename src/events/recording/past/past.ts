@@ -1,4 +1,7 @@
-/** The part of a room's timeline that a new tab inherits from an older one, the donor, and its limits. Pure. */
+/**
+ * Types and limits for a _past_: the earlier events of a room that a new tab copies from an older
+ * tab, the _donor_. Pure.
+ */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { Origin } from './witness.ts';

@@ -1,7 +1,10 @@
 /**
- * Writes a timeline's past as parts that each fit into one message, and reads them back. Each part is deflated JSON.
- * The first part is the header, and the others are lists of events. A part takes one slice of work, and a list of
- * events can be dropped without affecting the other parts. Pure.
+ * Encodes a _past_ (the earlier events that a new tab inherits) as parts that each fit into one
+ * message, and decodes them. Pure.
+ *
+ * Each part is deflated JSON. The first is the header, and the others are lists of events. A part
+ * is small enough to process without blocking the page, and a list of events can be dropped without
+ * affecting the other parts.
  */
 
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate';
@@ -62,15 +65,18 @@ const fitsMessages = (parts: readonly Part[]): boolean =>
   parts.reduce((sum, { bytes }) => sum + bytes.length, 0) <= MAX_PAST_BYTES;
 
 /**
- * Returns the header and the items that describe a past's initial state, given that the oldest `droppedCount` items are
- * left out.
+ * A callback that describes the state at the start of a past, after its oldest `droppedCount` items
+ * have been left out. It returns the header, and the items that establish that state.
  */
 export type Opening<Item> = (droppedCount: number) => {
   readonly header: PastHeader;
   readonly items: readonly Item[];
 };
 
-/** Drops the oldest items until the rest `fits`. An item is converted only when its part is written. */
+/**
+ * Encodes `items` as parts, dropping the oldest items until the rest `fits`. An item is converted
+ * only when its part is written.
+ */
 export function* writePast<Item>(
   items: readonly Item[],
   toEvent: (item: Item) => PastEvent,
@@ -152,7 +158,8 @@ function decompress(part: Uint8Array): unknown {
   try {
     return tryParseJson(strFromU8(inflateSync(part, { out: new Uint8Array(MAX_PART_BYTES) })));
   } catch (error) {
-    // fflate's own errors have a code. A stored block that overflows `out` causes a RangeError.
+    // These two kinds of error mean invalid data. fflate's own errors have a `code`, and an
+    // uncompressed block that overflows `out` causes a RangeError.
     if (error instanceof RangeError || (error instanceof Error && 'code' in error))
       return undefined;
     throw error;

@@ -1,11 +1,11 @@
-/** Marks the events that a tab has taken over from an older one. Pure. */
+/** Marks inherited events: those that a tab has copied from an older tab. Pure. */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 
 export interface Origin {
   /**
-   * The server whose tab recorded this period of the past. For that period, its reports decide which servers were
-   * present.
+   * The server whose tab originally recorded the event. For that period, this server's reports
+   * decide which other servers were present.
    */
   readonly witness: number;
   /**
@@ -13,7 +13,7 @@ export interface Origin {
    * again.
    */
   readonly offsetMs: number;
-  /** How long the witnesses' machines have slept since the event. */
+  /** How long the machines of the recording tabs have slept since the event. */
   readonly sleptMs: number;
 }
 
