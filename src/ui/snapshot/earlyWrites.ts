@@ -1,6 +1,7 @@
 /**
- * Decides how far the logs of a live room are drawn. A follower can report a write before its leader does, and would then
- * seem to be ahead of it. Pure.
+ * Decides up to which zxid the logs of a live room are drawn. A follower can report a write before
+ * its leader does. If that write were drawn at once, the follower would seem to be ahead of the
+ * leader. Pure.
  */
 
 import type { ActiveFault } from '../../core/ports/command.ts';
@@ -43,10 +44,12 @@ export function trackEarlyWrites(
   const shownAtOnce = { shownUpTo: null, expiresMs: Infinity, ages: { due: newest, recent: [] } };
   const own = leader === null || leader.isLastKnown ? undefined : logs.get(leader.sid);
   const epoch = leader?.epoch ?? null;
-  // A fault of a server, such as a slow disk, can really put a follower ahead.
+  // Hold nothing back while a server has a fault. A slow disk, for example, can really put a
+  // follower ahead of the leader.
   if (own === undefined || epoch === null || !faults.every(isOfClient)) return shownAtOnce;
   const ages = trackAges(newest, nowMs, previous?.ages);
-  // A write of an earlier epoch that the leader lacks is about to be truncated.
+  // Never hold back a write of an earlier epoch. If the leader lacks it, it is not early but about
+  // to be truncated.
   const shownUpTo = [own.hasUpTo, ages.due, makeZxid(epoch, 0n)].reduce(maxZxid);
   if (newest <= shownUpTo) return shownAtOnce;
   const expiresMs = ages.recent.find(({ zxid }) => zxid > shownUpTo)?.dueMs ?? Infinity;

@@ -7,7 +7,7 @@ import { SUSPECT_ZXID, type Sid } from '../../core/wire/ids.ts';
 export const isVoting = ({ presence, state, zxid }: Member): boolean =>
   presence === 'here' && state !== null && zxid !== SUSPECT_ZXID;
 
-/** Whether this tab is cut off from `member`, but hears from `other` that it has a working link to it. */
+/** Whether this tab is cut off from `member`, while `other` reports a working link to `member`. */
 export const isReachedOnlyBy = (member: Member, other: Member): boolean =>
   member.presence === 'cutOff' &&
   other.link?.state === 'up' &&

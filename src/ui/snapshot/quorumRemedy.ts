@@ -75,7 +75,9 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
     listSubsets(candidates).find((added) => canElect([...running, ...added], rules)) ?? null;
   const next = members.filter(({ isNextVoter }) => isNextVoter);
   const groups = next.length === 0 ? [voters] : [voters, next];
-  /** How many more of the group a quorum would need if the `added` servers voted too. */
+  /**
+   * How many more servers of `group` are needed for a majority, if the `added` servers voted too.
+   */
   const lack = (group: readonly Member[], added: readonly Member[]): number =>
     majorityOf(group.length) - group.filter((one) => isJoinable(one) || added.includes(one)).length;
   const suffice = (...added: Member[]): boolean => groups.every((group) => lack(group, added) <= 0);
@@ -157,11 +159,13 @@ export function assessQuorum(room: Room, circumstances: Circumstances): RoomHeal
     const cause = blameNetwork(circumstances) ?? { kind: 'cutOff' };
     return { kind: 'lostData', ...shortage, sids: cutOff, cause };
   }
-  // Until a takeover is granted, the seat's old disk can still come back.
+  // A seat that is being taken over still counts as away, because its old disk can come back until
+  // the takeover is granted.
   const away = lost.filter(({ presence, awaitsGrant }) => presence !== 'here' || awaitsGrant);
   const mayResume = suffice(...inReach, ...away);
   const silent = away.filter(({ presence }) => presence === 'silent');
-  // The silent servers may have a quorum among themselves, even if another server has closed.
+  // Blame the silent servers if they would complete the quorum, even if another server has closed.
+  // They may have a quorum among themselves.
   if (silent.length > 0 && suffice(...inReach, ...silent) && blameNetwork(circumstances) === null)
     return { kind: 'lostData', ...shortage, sids: sidsOf(silent), cause: { kind: 'silent' } };
   const sids = lost.filter((one) => away.includes(one) === mayResume).map(({ sid }) => sid);

@@ -106,7 +106,7 @@ export function assessHealth(
   circumstances: Circumstances,
 ): RoomHealth {
   const { servers, membership, hasQuorum, picture, isObstructed } = snapshot;
-  // A server that is on its way back needs no remedy.
+  // Treat a server that is starting or reconnecting as present, because it needs no remedy.
   const members = snapshot.members.map((member): Member => {
     const { condition } = servers.find(({ sid }) => sid === Number(member.sid)) ?? {};
     return condition === 'starting' || condition === 'reconnecting'

@@ -1,4 +1,7 @@
-/** Builds the snapshot of a live room: the cluster's, with this tab's standing and what would restore a quorum. Pure. */
+/**
+ * Builds the snapshot of a live room. It extends the cluster's snapshot with the health of this
+ * tab's server, and with what would restore a quorum. Pure.
+ */
 
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from '../../events/recording/index.ts';
@@ -30,7 +33,10 @@ import { listOwnedSeats, type OwnedSeat } from './seatOwners.ts';
 export interface RoomFacts {
   /** This tab's server. A halted one does not serve and has no leader, whatever it last reported. */
   readonly status: TabServerStatus;
-  /** The members' reports, with the roles and votes that `servers` has. */
+  /**
+   * The members' reports, with their roles and voting rights replaced by those in the snapshot's
+   * `servers`.
+   */
   readonly members: readonly Member[];
   readonly seats: readonly OwnedSeat[];
   readonly faults: readonly RoomFault[];
@@ -89,7 +95,7 @@ export function buildRoomSnapshot(
   const obstructedMs = mayBeObstructed(built) ? (previous?.room.obstructedMs ?? nowMs) : null;
   const healMs = (obstructedMs ?? Infinity) + INIT_LIMIT_MS + (isSlowed ? SLOW_FAILOVER_MS : 0);
   const isObstructed = nowMs >= healMs;
-  // Elections in an obstructed room keep failing, so the room counts as settled, which lets it get
+  // If faulty links keep making elections fail, treat the room as settled. Only a settled room gets
   // advice.
   const snapshot: ClusterSnapshot<never> = isObstructed
     ? { ...built, phase: { kind: 'settled' } }
@@ -195,7 +201,8 @@ function mergeMember(member: Member, { servers, membership }: ClusterSnapshot): 
     ...member,
     kind,
     isNextVoter: membership.nextVoters?.isVoter(sid),
-    // The advice needs the last role of a server that this tab does not hear.
+    // For a server that this tab does not hear, fall back to its last reported role, which the
+    // advice needs.
     state: halt === null ? (state ?? member.state) : null,
     serving,
     ...(halt !== null && { readOnly: false }),

@@ -56,7 +56,8 @@ export const isThisBrowsers = ({ isSelf, disk }: Member): boolean => isSelf || d
 function findOwner(member: Member): OwnedSeat['owner'] {
   if (isThisBrowsers(member)) return 'thisBrowser';
   const { disk, presence } = member;
-  // A watch-only tab does not learn which disks the other spectators have.
+  // Any occupied seat counts as a guest's, because a watch-only tab does not learn which disks the
+  // other spectators have.
   return disk === 'elsewhere' || presence !== 'absent' ? 'guest' : 'nobody';
 }
 
@@ -64,7 +65,10 @@ function findOwner(member: Member): OwnedSeat['owner'] {
 export const listAbsentGuests = (seats: readonly OwnedSeat[]): readonly OwnedSeat[] =>
   seats.filter(({ isVoter, owner, isAbsent }) => isVoter && owner === 'guest' && isAbsent);
 
-/** Whether the leader's keep-alive, which says whom it hears, is late or has not arrived yet. */
+/**
+ * Whether this tab lacks a current list of the servers that the leader hears. That list comes with
+ * the leader's keep-alive, which may be late or not have arrived yet.
+ */
 export const awaitsLeadersLinks = (
   members: readonly Member[],
   late: ReadonlySet<number>,

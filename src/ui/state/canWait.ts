@@ -1,4 +1,7 @@
-/** Tells which events of a live room may be drawn up to a second late, together with the next ones. Pure. */
+/**
+ * Decides which events of a live room need no redraw of their own. They may be drawn up to a second
+ * late, together with later events. Pure.
+ */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { isHeartbeat, isRare } from '../../events/recording/index.ts';
@@ -10,14 +13,16 @@ import type { Timeline } from '../../events/model/index.ts';
 export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boolean {
   const { event } = record;
   if (isHeartbeat(event) || event.type === 'pingCheck') return true;
-  // The room draws the urgent parts of its reports at once, including the state of its links.
+  // These can wait, because the page also gets the room's reports and draws their urgent parts at
+  // once, including the state of links.
   if (event.type === 'seat' || (event.type === 'link' && event.state === 'connecting')) return true;
-  // Another watch-only guest is only a dot in the diagram.
+  // Events about other spectators can wait, because each is only a dot in the diagram.
   if (seats.concernsSpectator({ record, atMs: Infinity })) return true;
   // An opened connection without a peer id can wait, because the packet that names the learner
   // follows.
   if (event.topic === 'connection') return event.type === 'opened' && (event.peer ?? 0n) < 0n;
-  // Each guest's page opens a session, which the logs and Messages hide.
+  // The opening of a session can wait. Each guest's page opens one, and the logs and the Messages
+  // tab hide it.
   const isOfWrite = (event.topic === 'txn' || event.topic === 'packet') && !isRare(event);
   return (
     isOfWrite &&

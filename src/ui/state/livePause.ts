@@ -1,7 +1,8 @@
 /**
- * Keeps a paused room at the picture that was on screen. On a slow link or a busy machine, the
- * picture lags behind the servers, so events from before the pause may not have been drawn yet.
- * Drawing them would change the paused picture, so the playhead moves back to just before them.
+ * Makes a paused room keep showing what was on screen when the user paused. On a slow link or a
+ * busy machine, the picture lags behind the servers, so events from before the pause may not have
+ * been drawn yet. Drawing them would change the paused picture, so the playhead moves back to just
+ * before them.
  */
 
 import { untrack } from 'svelte';

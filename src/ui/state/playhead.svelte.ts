@@ -49,7 +49,10 @@ export class Playhead {
   isPlaying = $state(false);
   /** The slowdown factor: 10 plays at a tenth of real time. */
   slowdown: number = $state(ROOM_SPEED);
-  /** Replaces `slowdown` during an election that the room's slow motion has slowed already. */
+  /**
+   * Replaces `slowdown` during an election that ran in slow motion, and so needs no further
+   * slowing.
+   */
   slowMotionSlowdown = $state(1);
   readonly #timelineOf: () => Timeline;
   readonly #endMs: (() => number) | null;
@@ -193,7 +196,8 @@ export class Playhead {
       return;
     }
     const { fromMs, toMs } = this.#timeline.span ?? { fromMs: atMs, toMs: atMs };
-    // A slowed message keeps travelling after the last event.
+    // In slow motion, allow moments after the last event, because a delayed message is still
+    // travelling then.
     const lastMs = this.#timeline.seats.isSlowed(atMs) ? Math.max(toMs, this.#nowMs()) : toMs;
     this.momentMs = Math.max(fromMs, Math.min(atMs, lastMs));
   }

@@ -73,8 +73,8 @@ export class Replays {
     return { election: findLastElection(list, past), joins: list.joins };
   });
   /**
-   * The start time of the unwatched election. A number compares by value, so the replay subjects
-   * derived from it stay the same objects while only later events arrive.
+   * The start time of the election whose replay has not been watched. It is a number, so it
+   * compares by value. `election` therefore stays the same object when later events arrive.
    */
   readonly #unwatchedElectionMs = $derived.by(() => {
     const { election } = this.#finished;
@@ -128,7 +128,8 @@ export class Replays {
   /** The last election, catch-up and write up to the shown moment, watched or not. */
   readonly lastElection = $derived.by(() => {
     const { election } = this.#finished;
-    // A tab that is cut off learns of a new leader from the room's reports, but gets none of its events.
+    // Offer nothing if the recorded election is not the current leader's. A tab that is cut off
+    // learns of a new leader from the room's reports, but gets none of its events.
     if (election === null || (this.#source.leader() ?? election.leader) !== election.leader)
       return null;
     return { kind: 'election', fromMs: election.fromMs } as const;

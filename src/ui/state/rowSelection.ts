@@ -1,4 +1,7 @@
-/** Selecting a message moves the page to its moment, and closing it returns to the moment before. */
+/**
+ * Selecting a message moves the timeline to that message's moment. Closing the selection returns to
+ * the moment that was shown before.
+ */
 
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { isSameEvent } from '../../events/recording/index.ts';
@@ -24,7 +27,10 @@ export class RowSelection {
     this.#page = page;
   }
 
-  /** False once the user has chosen another moment, which closing must not undo. */
+  /**
+   * Whether the timeline is still at the selected row. False once the user has chosen another
+   * moment, which closing the selection must not undo.
+   */
   get #isAtSelection(): boolean {
     const { selectedRow, playhead } = this.#page;
     return selectedRow !== null && playhead.momentMs === this.#shownMs;

@@ -16,8 +16,8 @@
 
   let copying = $derived(copyText(text));
   /**
-   * Safari refuses to copy if the text was not ready during the click. The Copy button then stays,
-   * so that it keeps the focus.
+   * Whether to show a Copy button. It appears if copying fails, as in Safari when the text was not
+   * ready during the click. It is never removed again, because it would lose the focus.
    */
   let hasButton = $state(false);
 

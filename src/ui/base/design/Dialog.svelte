@@ -52,8 +52,8 @@
 <Dialog.Root bind:open={() => true, onclose}>
   <Dialog.Portal>
     <!--
-      Closes on `click`. The library would close on `pointerdown`, which cannot be distinguished
-      from the second half of a double click.
+      Close on `click`. Bits UI would close on `pointerdown`, where the second half of a double
+      click cannot be recognized.
     -->
     <Dialog.Overlay onclick={isSticky ? undefined : onclose}>
       {#snippet child({ props })}<div {...props} class="overlay"></div>{/snippet}

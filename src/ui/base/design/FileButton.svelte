@@ -1,6 +1,6 @@
 <!--
-  A button to choose files. The field is emptied after each choice, since a browser reports no change when the same
-  files are chosen again.
+  A button to choose files. The field is emptied after each choice, because a browser reports no
+  change when the same files are chosen again.
 -->
 <script lang="ts">
   interface Props {

@@ -1,4 +1,4 @@
-<!-- A ZooKeeper term that opens its definition. -->
+<!-- A ZooKeeper term in a sentence. Clicking it opens its definition. -->
 <script lang="ts">
   import { DEFINITIONS, type Term } from './glossary.ts';
   import Popover from './Popover.svelte';

@@ -1,4 +1,4 @@
-<!-- Text in which ZooKeeper terms open their definitions. -->
+<!-- Text in which each ZooKeeper term can be clicked to open its definition. -->
 <script lang="ts">
   import { splitAtTerms } from './glossary.ts';
   import GlossaryTerm from './GlossaryTerm.svelte';

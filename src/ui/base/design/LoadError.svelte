@@ -10,7 +10,10 @@
   <ErrorText>
     This part of the page failed to load.
     {#if host.state === 'unreachable'}
-      <!-- A reload would lose the page, and in a room its server. -->
+      <!--
+        Offer no reload here. With the host down, a reload would lose the page, and in a room also
+        its server.
+      -->
       Do not reload until <span translate="no">{location.host}</span> answers: start Tabkeeper there
       again, or check your connection.
     {:else if host.state !== null}

@@ -19,7 +19,10 @@
     /** Adds a button that dismisses the notice. */
     ondismiss?: (() => void) | undefined;
     actions?: Snippet | undefined;
-    /** Opens a notice of one line, for text that must be read, such as a question or an error. */
+    /**
+     * Inside `NoticeLines`, a notice is collapsed to one line. Set this to expand it, for text that
+     * must be read, such as a question or an error.
+     */
     isOpen?: boolean;
     children: Snippet;
   }

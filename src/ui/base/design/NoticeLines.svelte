@@ -1,4 +1,7 @@
-<!-- The place for notices below a diagram. Each `Notice` in it is one line that opens on request. -->
+<!--
+  The place for notices below a diagram. Each `Notice` in it is collapsed to one line, which the
+  user can expand.
+-->
 <script lang="ts">
   import { setContext, type Snippet } from 'svelte';
   import { ONE_LINE } from './Notice.svelte';

@@ -1,4 +1,6 @@
-<!-- Text that takes one line until it is opened. Screen readers always get all of it. -->
+<!--
+  Text that is truncated to one line until the user expands it. Screen readers always get all of it.
+-->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
@@ -16,8 +18,9 @@
   let isCut = $state(false);
 
   function watchOverflow(text: HTMLElement): () => void {
-    // Observing again measures after the next layout, instead of forcing a layout. Showing the
-    // button changes the width, so the update waits a frame.
+    // After a change of the text, it is observed anew. That measures it after the next layout,
+    // without forcing one. `isCut` is set a frame later, because showing the button changes the
+    // observed width.
     const sizes = new ResizeObserver(() => {
       const overflows = text.scrollWidth > line.clientWidth;
       requestAnimationFrame(() => (isCut = overflows));
@@ -40,7 +43,8 @@
   }
 
   async function toggle(): Promise<void> {
-    // The button keeps its place and the focus until the closed text has been measured.
+    // Keep the button until the collapsed text has been measured again. If it disappeared
+    // meanwhile, it would lose the focus.
     isCut = true;
     isOpen = !isOpen;
     await tick();

@@ -48,7 +48,8 @@
     firstPane?.resize(size);
   }
 
-  // Not `{#key}`: turning a phone must not discard what the panes hold.
+  // Applies the size again after a change of direction. `{#key}` would do that too, but turning a
+  // phone would then discard the panes' state.
   $effect(() => {
     const [size, pane] = [percent, firstPane];
     const isTurned = applied?.axis !== axis;

@@ -1,12 +1,13 @@
 /**
- * Remembers the rooms whose data the browser has deleted as damaged. The browser notifies only the
- * first page that opens a database, which may be the front page or another room's page.
+ * Remembers the rooms whose data the browser has deleted as damaged. The browser reports the
+ * deletion only to the first page that opens a database. That may be the front page or another
+ * room's page, so the affected room must be told later.
  */
 
 import { findVisit, listRecentRooms } from './recentRooms.ts';
 import { storedText, type StoredValue } from '../util/siteData.ts';
 
-/** The number is the format's version. */
+/** The `.1` in the key is the version of the stored format. */
 const mark = (room: string): StoredValue<string> => storedText(`tabkeeper/${room}/dataDeleted.1`);
 
 export function markRoomsDeleted(): void {

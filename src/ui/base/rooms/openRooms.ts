@@ -34,7 +34,8 @@ export async function markRoomOpen(room: string): Promise<() => void> {
  */
 export function ifRoomClosed(room: string, work: () => Promise<void>): Promise<LockState> {
   const locks = findLocks();
-  // No room runs without IndexedDB, but its link may be listed.
+  // Without IndexedDB no page can be running the room, so no lock is needed. The room's link may
+  // still be in the list.
   if (typeof indexedDB !== 'object') return work().then(() => 'free');
   if (locks === undefined) return ifDatabaseLockFree(nameOf(room), work);
   return locks.request(nameOf(room), { ifAvailable: true }, async (lock) => {
@@ -54,7 +55,8 @@ function shareWebLock(locks: LockManager, name: string, released: AbortSignal): 
       resolve();
       return whenReleased;
     };
-    // The seats' locks then fail too, and the page explains why.
+    // If this request fails, go on. The locks for the seats will fail too, and the page then
+    // explains why.
     locks.request(name, { mode: 'shared' }, hold).catch(reportError).finally(resolve);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * The rooms whose links this browser has. Addresses contain no secrets, so an entry is removed only
- * when its room is deleted.
+ * The list of rooms whose links this browser has. A room's address has no secret, so the secret is
+ * stored only here. An entry is therefore removed only when its room is deleted.
  */
 
 import { tryParseJson } from '../../../core/base/json.ts';
@@ -14,8 +14,8 @@ import {
 import { listStoredKeys, storedText } from '../util/siteData.ts';
 
 /**
- * Each room has its own storage item, so that two tabs cannot overwrite each other's entries. The
- * number is the format's version.
+ * The `localStorage` key of a room. Each room has its own item, so that two tabs cannot overwrite
+ * each other's entries. The `.1` is the version of the stored format.
  */
 const ROOM_KEY = /^tabkeeper\/[\w-]+\/link\.1$/;
 /** Up to 1.12.0, the last eight rooms were in this item. */

@@ -1,6 +1,7 @@
 /**
- * Keeps a room's `control` or `vote` secret out of the address bar and the page's links. An address without it gives this
- * browser the rights that it has stored, and lets any other browser watch.
+ * Keeps a room's `control` or `vote` secret out of the address bar and the page's links. If this
+ * browser opens an address without the secret, it uses the secret that it has stored. Any other
+ * browser can only watch.
  */
 
 import { hasSecret } from '../../../room/membership/invites/ownSecret.ts';
@@ -16,7 +17,7 @@ import { findVisit } from './recentRooms.ts';
 
 /** The state of a room's history entry, which a reload, Back and a duplicated tab keep. It has no secret. */
 export interface AddressState {
-  /** The right of the link that the tab was opened with. */
+  /** The permission (`control` or `vote`) of the link that the tab was opened with. */
   readonly right?: RoomSecret['right'] | undefined;
   /**
    * Set until a new room is stored. Without this flag, a reload would wait for a room that never
@@ -34,7 +35,11 @@ export function showAddress(link: RoomLink, query = location.search): void {
   history.replaceState(state, '', isStored(url) ? removeSecret(url) : url);
 }
 
-/** The address for another tab of this browser. A frame of another site shares no storage with tabs. */
+/**
+ * Returns the address with which another tab of this browser opens the room. The secret is left out
+ * if it is stored. It stays in if this page is framed by another site, because such a frame shares
+ * no storage with tabs.
+ */
 export const formatOwnAddress = (url: string): string =>
   !isForeignFrame() && isStored(url) ? removeSecret(url) : url;
 

@@ -8,7 +8,7 @@
 import { browserFrames, type Frames } from './browserFrames.ts';
 
 export interface Allowance {
-  /** Time between two updates of the views. */
+  /** Time between two _beats_. A beat is a moment at which all views update together. */
   readonly beatMs: number;
   /** Maximum number of animated messages. Election messages have a separate limit of the same size. */
   readonly flightCount: number;
@@ -34,8 +34,9 @@ const LEVELS: readonly [Allowance, ...Allowance[]] = [
  */
 const LATE_MS = 40;
 /**
- * A frame that takes longer than this to draw counts as too long. An idle processor needs less. A
- * busy processor may still reach 30 frames a second, while each frame delays the server.
+ * A frame also counts as late if drawing it takes longer than this. An idle processor needs less.
+ * The frame rate alone is not enough: a busy processor may still reach 30 frames a second, while
+ * each frame delays the server.
  */
 const LONG_MS = 20;
 /** The views draw less when this many of the last frames were late. A single late frame means nothing. */
@@ -47,8 +48,8 @@ const TOO_MANY_COUNT = 3;
  */
 const STALLED_MS = 120;
 /**
- * A pause this long without drawing shows that the load has passed. Counting on-time frames would
- * not work, because an idle room draws too few.
+ * If nothing was drawn for this long, the load has passed and the views may draw more again.
+ * Counting on-time frames would not show that, because an idle room draws too few frames.
  */
 const REST_MS = 700;
 /**
@@ -81,7 +82,7 @@ export class Lateness {
     return LEVELS[this.#level] ?? LEVELS[0];
   }
 
-  /** Whether less than usual is drawn. */
+  /** Whether the views are drawing less than usual because frames have been late. */
   get isShort(): boolean {
     return this.#level > 0;
   }
@@ -116,7 +117,10 @@ export class Lateness {
 
 /** Time in each frame for the live views. Drawings that do not fit wait for the next frame. */
 const WORK_MS = 4;
-/** Beats are at least this many frame times apart, so that slow frames cannot fill the page's time. */
+/**
+ * Two updates of the views are at least this many frame durations apart, so that slow frames cannot
+ * take up all of the page's time.
+ */
 const FRAMES_PER_BEAT = 5;
 const MAX_BEAT_MS = 1_000;
 
@@ -223,7 +227,8 @@ export class FrameBudget {
     const drawings = this.#takeDrawings();
     const startMs = this.#frames.now();
     for (const [index, drawing] of drawings.entries()) {
-      // On a busy machine, a second layout and paint cost more than a long frame.
+      // Postpone the remaining drawings once this frame's time is used up. Do not postpone on a
+      // busy machine, where a second layout and paint cost more than one long frame.
       if (index > 0 && !this.isShort && this.#frames.now() - startMs >= WORK_MS) {
         this.#postpone(drawings.slice(index));
         return;

@@ -6,7 +6,10 @@
  */
 const PAUSE_FACTOR = 50;
 const MIN_PAUSE_MS = 1_000;
-/** On a busy machine a read can take long without delaying any write. */
+/**
+ * Limits the pause. On a busy machine a read can take long without delaying any write, and the
+ * pause would then be needlessly long.
+ */
 const MAX_PAUSE_MS = 10_000;
 
 /**

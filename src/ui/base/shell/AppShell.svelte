@@ -48,7 +48,10 @@
     children,
   }: Props = $props();
 
-  /** Coming back from another page must not replace the user's room with an empty one. */
+  /**
+   * Link to the most recent room. Otherwise a user who comes back from another page would get a
+   * new, empty room.
+   */
   const roomUrl = listRecentRooms()[0]?.url ?? FRONT_URL + NEW_ROOM_HASH;
   const PAGES = [
     // Tabs opened from a file cannot reliably find each other, so the offline file has no rooms.
@@ -88,7 +91,7 @@
   }
 
   function onRoomClick(event: MouseEvent): void {
-    // These keys ask for a new tab or window.
+    // Leave the click to the browser, because these keys ask for a new tab or window.
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     void goToRoom();

@@ -64,7 +64,8 @@ class RetryingWorker extends EventTarget implements Worker {
         this.dispatchEvent(new MessageEvent('messageerror'));
       };
       worker.onerror = (event) => {
-        // Only an error of the script itself has a message. A hidden frame cannot show a notice, and reports to its parent.
+        // Do not retry in two cases. An `ErrorEvent` means that the script loaded and then threw.
+        // And a hidden frame cannot show a download notice, so it reports the error to its parent.
         if (event instanceof ErrorEvent || frameElement?.hasAttribute('hidden') === true) {
           this.onerror?.(event);
           this.dispatchEvent(new ErrorEvent('error', { message: event.message }));

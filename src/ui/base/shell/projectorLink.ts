@@ -1,4 +1,6 @@
-/** The mark with which a link passes projector mode on to the presenter's next tab. Pure. */
+/**
+ * Adds and removes the URL marker that turns on projector mode in the presenter's next tab. Pure.
+ */
 
 const MARK = 'projector';
 const MARKED = new RegExp(`^([^#]*)[?&]${MARK}(#.*)$`);

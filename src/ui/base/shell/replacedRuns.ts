@@ -1,4 +1,7 @@
-/** Works out from mutation records which runs of an element's children have been replaced, and by what. */
+/**
+ * Works out from mutation records which children of an element have been replaced, and by what. A
+ * _run_ is a group of adjacent children.
+ */
 
 export interface ReplacedRun {
   readonly parent: Node;

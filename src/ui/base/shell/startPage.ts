@@ -15,7 +15,8 @@ import { keepTranslatedTextLive } from './translation.ts';
 function failEmptyStyleSheet(event: Event): void {
   const { target: link } = event;
   if (!(link instanceof HTMLLinkElement) || link.rel !== 'stylesheet') return;
-  // The app's sheets use CORS. The rules of others, such as a translator's, may not be readable.
+  // Check only the app's own sheets, which have `crossOrigin` set. The rules of other sheets, such
+  // as a translator's, may not be readable.
   if (link.crossOrigin === null || (link.sheet?.cssRules.length ?? 0) > 0) return;
   event.stopPropagation();
   link.dispatchEvent(new Event('error'));
@@ -51,7 +52,7 @@ const applyPageStyles = (): Promise<unknown> =>
 export function startPage(show: (target: Element) => Promise<void>): void {
   const target = document.querySelector('#app');
   if (target === null) throw new Error('The page has no #app element.');
-  // See scripts/vite/oldBrowsers.ts.
+  // The HTML has found the browser too old to run the app (scripts/vite/oldBrowsers.ts).
   if (target.hasAttribute('data-too-old')) return;
   ignoreComposingKeys();
   ignoreStrayDoubleClicks();

@@ -46,7 +46,7 @@ export function watchStorage(): void {
 }
 
 function reloadOnce(): void {
-  // A server in a frame shares `sessionStorage` with its tab.
+  // A frame shares `sessionStorage` with its tab, so it needs a different key.
   const key = window === parent ? RELOADED_AT_KEY : `${RELOADED_AT_KEY}/frame`;
   const reloadedAt = storedText(key, 'sessionStorage');
   if (Date.now() - Number(reloadedAt.read()) < MIN_RELOAD_INTERVAL_MS) return;

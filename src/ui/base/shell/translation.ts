@@ -29,7 +29,8 @@ function isTranslated(run: ReplacedRun, records: readonly MutationRecord[]): boo
   const added = listReplacements(run).filter(isWording);
   if (lost.length === 0 || added.length === 0) return false;
   if ([...lost, ...added].some(isFont)) return true;
-  // Svelte also swaps one text for another, but inserts the new branch before it removes the old one.
+  // Tell a translator from Svelte by the order of the changes. When Svelte swaps one text for
+  // another, it inserts the new text before it removes the old one.
   const findFirst = (list: 'addedNodes' | 'removedNodes', nodes: readonly Node[]): number =>
     records.findIndex((record) => [...record[list]].some((node) => nodes.includes(node)));
   return findFirst('removedNodes', lost) <= findFirst('addedNodes', added);
@@ -38,7 +39,7 @@ function isTranslated(run: ReplacedRun, records: readonly MutationRecord[]): boo
 function findTranslatedRuns(records: readonly MutationRecord[]): ReplacedRun[] {
   const byParent = new Map<Node, MutationRecord[]>();
   for (const { target, removedNodes } of records) {
-    // An editor manages its own text.
+    // Skip editable content, because an editor manages its own text.
     if (
       removedNodes.length > 0 &&
       target instanceof Element &&
@@ -53,7 +54,8 @@ function findTranslatedRuns(records: readonly MutationRecord[]): ReplacedRun[] {
       findReplacedRuns(parent, own).filter((run) => isTranslated(run, own)),
     );
   if (translated.length === 0) return [];
-  // A paragraph also loses its anchors if all its text is in child elements.
+  // Also collect the runs that enclose a translated element. If all of a paragraph's text is in
+  // child elements, the translator still removes Svelte's anchor nodes from the paragraph.
   const enclosing = [...byParent].flatMap(([parent, own]) =>
     findReplacedRuns(parent, own).filter(
       (run) =>
@@ -119,8 +121,9 @@ export function keepTranslatedTextLive(root: Node): () => void {
       .filter((node) => !adopted.has(node));
     for (const node of [...changed, ...removed]) {
       const translation = translations.get(node);
-      // If a plain text node disappears by itself, it was the page's own text, so the earlier text
-      // must not be restored.
+      // Discard the translation if one of the original nodes or a `<font>` has changed. Any other
+      // text node that disappears was the page's own text, so the earlier text must not be
+      // restored.
       if (translation?.originals.has(node) === true || (translation !== undefined && isFont(node)))
         discard(translation);
     }

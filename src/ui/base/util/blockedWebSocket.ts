@@ -1,4 +1,7 @@
-/** What a guest is told if its WebSockets do not open. A page cannot see why, so the causes are guesses, the likeliest first. */
+/**
+ * The advice for a guest whose WebSockets do not open. A page cannot see why they fail, so the
+ * advice lists possible causes, the likeliest first.
+ */
 
 import { createSubscriber } from 'svelte/reactivity';
 import { detectOwnDevice } from '../../../platform/browser/detectDevice.ts';
@@ -15,9 +18,11 @@ export function mayUsePrivateRelay(): boolean {
 }
 
 /**
- * Null unless the room server served this page, and no WebSocket to that server has opened. The
- * page may have come from the cache, so having loaded does not prove that the room server is
- * running. `problem` is the clause that says why the room server cannot be used. Reactive.
+ * Returns advice if WebSockets to the room server that served this page seem to be blocked, and
+ * otherwise null. `problem` is the clause that says why the room server cannot be used. Reactive.
+ *
+ * The page may have come from the cache, so having loaded does not prove that the room server is
+ * running.
  */
 export function describeBlockedWebSocket(problem: string | null): string | null {
   subscribe();

@@ -15,7 +15,8 @@ export function ignoreComposingKeys(): () => void {
 }
 
 function stopIfComposing(event: KeyboardEvent): void {
-  // The code editor follows compositions itself, and needs their keys for that.
+  // Let the code editor have these keys. It tracks compositions itself, and needs the keys for
+  // that.
   if (event.target instanceof HTMLElement && event.target.isContentEditable) return;
   // `isComposing` is false for the keys that start and end a composition, which only `keyCode` identifies.
   if (event.isComposing || event.keyCode === IME_KEY_CODE) event.stopImmediatePropagation();

@@ -14,7 +14,8 @@ interface Click {
 
 function describeClick({ target }: MouseEvent): Click {
   const hit = target instanceof Element ? target.closest(CONTROLS) : null;
-  // The browser repeats a click on a label on its field.
+  // A click on a label makes the browser click the label's field too. Treat both as the same
+  // control.
   const control = hit instanceof HTMLLabelElement ? hit.control : hit;
   return { control, label: control?.getAttribute('aria-label') ?? control?.textContent ?? null };
 }
@@ -30,7 +31,8 @@ export function ignoreStrayDoubleClicks(): () => void {
   let first: Click = { control: null, label: null };
   function check(event: MouseEvent): void {
     const click = describeClick(event);
-    // The count is 0 for the keyboard and for scripts, and 1 for each of a test's clicks.
+    // `detail` is the click count. It is 0 for the keyboard and for scripts, and 1 for each of a
+    // test's clicks, so those are never ignored.
     if (event.detail === 1) first = click;
     if (event.detail <= 1) return;
     const isSame = click.control === first.control && click.label === first.label;

@@ -25,8 +25,8 @@ async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Arr
 }
 
 function decodeStrictly(bytes: Uint8Array): string {
-  // No supported format has a zero in its first two bytes, but UTF-16 without a byte order mark
-  // does, and it can also be valid UTF-8.
+  // Reject UTF-16 without a byte order mark, which can also be valid UTF-8. It has a zero in its
+  // first two bytes, and no supported format does.
   if (bytes.subarray(0, 2).includes(0)) throw new Error(NOT_UTF_8);
   try {
     return decoderFor(bytes, { fatal: true }).decode(bytes);

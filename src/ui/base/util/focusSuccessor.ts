@@ -114,13 +114,14 @@ function findNeighbour({ control, ancestors, controls }: Place): HTMLElement | u
   return undefined;
 }
 
-/** The panel or dialog around the place. */
+/** The panel or dialog that contained the lost control. */
 const findRegion = ({ ancestors }: Place): HTMLElement | undefined =>
   ancestors.find((each): each is HTMLElement => each.matches('[tabindex="-1"]') && isUsable(each));
 
 /**
- * After a click outside a dialog or menu, the focus does not move to a different control: a
- * presenter's next Space is meant to pause, and a focused field would open a phone's keyboard.
+ * Chooses the element that gets the focus. If the control was lost to a click, and was not in a
+ * dialog or menu, no other control gets the focus. A presenter's next Space should pause the view,
+ * not press a button, and a focused field would open a phone's keyboard.
  */
 export function findSuccessor(place: Place, isByPointer: boolean): Successor | null {
   const replacement = findReplacement(place);

@@ -1,4 +1,7 @@
-/** Asks the host that served this page what a reload would bring. */
+/**
+ * Checks whether the web server that served this page is reachable, and still has this version of
+ * the app.
+ */
 
 /** `replaced`: a new version was deployed, which has removed the hashed files of this one. */
 export type HostState = 'unchanged' | 'replaced' | 'unreachable';
@@ -6,12 +9,12 @@ export type HostState = 'unchanged' | 'replaced' | 'unreachable';
 const TIMEOUT_MS = 10_000;
 
 export async function checkHost(): Promise<HostState> {
-  // The entry script's hash covers everything that the script loads, so a deployment that removes
-  // any of those files also removes the entry script.
+  // Checking the entry script is enough. Its name has a hash of everything that it loads, so a
+  // deployment that removes any of those files also removes the entry script.
   const entry = document.querySelector<HTMLScriptElement>('script[type=module][src]');
-  // `tabkeeper.html` contains all its code.
+  // There is no entry script in `tabkeeper.html`, which contains all its code.
   if (entry === null) return 'unchanged';
-  // An audience's oldest phones have no `AbortSignal.timeout`.
+  // Not `AbortSignal.timeout`, which the oldest phones in an audience lack.
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
   try {
@@ -20,9 +23,11 @@ export async function checkHost(): Promise<HostState> {
       cache: 'no-store',
       signal: timeout.signal,
     });
-    // A proxy or a tunnel answers for a host that has stopped.
+    // Any error other than 404 means unreachable, because a proxy or a tunnel still answers after
+    // its host has stopped.
     if (!ok) return status === 404 ? 'replaced' : 'unreachable';
-    // Some hosts answer every unknown path with the front page.
+    // Some hosts answer every unknown path with the front page, so HTML in place of the script
+    // means that the script is gone.
     return headers.get('Content-Type')?.startsWith('text/html') === true ? 'replaced' : 'unchanged';
   } catch (error) {
     if (error instanceof TypeError || timeout.signal.aborted) return 'unreachable';

@@ -18,12 +18,12 @@ const WATCHED_CHANGES = {
 
 /** The last focused control of the page, and then of each open dialog or menu. */
 let places: Place[] = [];
-/** Takes the place of the next control that is lost. */
+/** Set through `rememberFocus`. When the next control is lost, the focus returns here. */
 let returnPlace: Place | null = null;
 /** A lost control whose replacement may still appear. */
 let awaited: { readonly place: Place; readonly untilMs: number } | null = null;
 let isByPointer = false;
-/** The focus has moved by itself since the last key went down. */
+/** True if this module has moved the focus since the last key was pressed. */
 let hasMoved = false;
 
 const hasNoFocus = (): boolean =>
@@ -72,13 +72,14 @@ export function keepFocus(): void {
     pageChanges.disconnect();
   }
 
-  // The oldest phones of an audience have no `findLast`.
+  // Uses `filter` and `at`, because the oldest phones in an audience lack `findLast`.
   function recover(
     lost = returnPlace ?? places.filter(({ layer }) => layer.isConnected).at(-1),
   ): void {
     if (lost === undefined) return;
     const untilMs = awaited?.untilMs ?? performance.now() + REPLACEMENT_WAIT_MS;
-    // If a stand-in is lost too, keep waiting for the replacement of the original control.
+    // The lost control may itself be a neighbour that got the focus temporarily. Then keep waiting
+    // for the replacement of the original control.
     const place = awaited?.place.layer.isConnected === true ? awaited.place : lost;
     const successor = findSuccessor(place, isByPointer);
     successor?.element.focus({ preventScroll: true });
@@ -102,8 +103,8 @@ export function keepFocus(): void {
   }
 
   /**
-   * A style can hide the control too. If the control is still usable, the user or the page has
-   * removed the focus on purpose.
+   * Recovers the focus if CSS has hidden the control, which the observers do not see. If the
+   * control is still usable, the user or the page removed the focus on purpose, so nothing is done.
    */
   function checkBlur(): void {
     requestAnimationFrame(() => {
@@ -118,9 +119,10 @@ export function keepFocus(): void {
   function onkeydown(event: KeyboardEvent): void {
     isByPointer = false;
     if (!event.repeat) hasMoved = false;
-    // A held Enter would press one control after the other.
+    // Ignore a held Enter after the focus has moved. It would press one control after the other.
     else if (hasMoved && event.key === 'Enter') return event.preventDefault();
-    // The surroundings may have changed since the control got the focus.
+    // This key may remove the control, so record its surroundings again. They may have changed
+    // since it got the focus.
     if (event.key === 'Enter' || event.key === ' ') notePlace();
     stopWaiting();
   }

@@ -26,7 +26,10 @@ export function parseLearnRoute(fragment: string): LearnRoute {
   return { kind: /^#start\b/.test(fragment) ? 'start' : 'overview' };
 }
 
-/** Whether the fragment belongs to the Learn page. Released links have such fragments on `lab.html`. */
+/**
+ * Whether the fragment belongs to the Learn page. Links from earlier releases have such fragments
+ * on `lab.html`.
+ */
 export const isLearnFragment = (fragment: string): boolean =>
   fragment === '#learn' || parseLearnRoute(fragment).kind !== 'overview';
 

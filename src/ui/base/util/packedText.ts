@@ -10,7 +10,10 @@ import { decoderFor } from '../../../inspect/textDecoder.ts';
 /** Enough for gzip's magic number, and for the byte order mark of UTF-16. */
 const HEAD_BYTES = 2;
 
-/** At most the first `maxLength` characters, and the rest of the piece in which they end. */
+/**
+ * Reads about the first `maxLength` characters. The result can be longer, because the last chunk is
+ * not cut.
+ */
 export async function readTextPrefix(file: File, maxLength: number): Promise<string> {
   const content = {
     bytes: file,

@@ -1,6 +1,6 @@
 /**
- * A text that the user edits, possibly in several tabs. A text that is overwritten unseen, or by a
- * button, is kept in a list of earlier drafts.
+ * A draft text that the user edits, possibly in several tabs. If a button replaces the text, or a
+ * tab overwrites a version that it never showed, the old text is saved in a list of earlier drafts.
  */
 
 import { anyText, listOf, number, shape } from '../../../core/wire/fieldCodec.ts';

@@ -110,9 +110,9 @@ export function startWatchdog(fileAdvice: string): void {
     ({ target }) => {
       if (isTooOld()) return;
       if (target instanceof HTMLScriptElement && target.type === 'module') retryEntry(target);
-      // After a failed preload, WebKit answers every later import of the file with that failure,
-      // even after a reload (bug 270357). Another kind of request for the file evicts the failure,
-      // whatever the request's outcome.
+      // Work around WebKit bug 270357. After a failed preload, WebKit fails every later import of
+      // the file, even after a reload. A `fetch` of the file clears that cached failure, whether or
+      // not the fetch succeeds.
       if (target instanceof HTMLLinkElement && target.rel.endsWith('preload'))
         void Promise.allSettled([fetch(target.href, { method: 'HEAD', cache: 'reload' })]);
     },

@@ -22,7 +22,9 @@
     members: readonly Member[];
     /** The user of this page has asked for polls. */
     isInviting: boolean;
-    /** The demo's lock holder, if closing the leader's tab would also end that holder. */
+    /**
+     * The name of the demo's lock holder, if closing the leader's tab would also stop that worker.
+     */
     holderWithLeader: string | null;
   }
 
@@ -81,7 +83,10 @@
 {/snippet}
 
 <div class="scroll padded" data-testid="speaker">
-  <!-- Without a quorum, phones keep their links but have no connection to a server. -->
+  <!--
+    Hide the count without a quorum. The phones then keep their peer links, but are not connected to
+    a server.
+  -->
   {#if isServing}
     <p class="muted">
       <Smartphone />

@@ -38,7 +38,7 @@ export class AnswerStore {
     const secret = phone === null ? null : fromBase64Url(phone.secret);
     this.secret = secret ?? new CryptoRandom().bytes(SECRET_BYTES);
     this.#given = phone?.given ?? null;
-    // A second tab that opens before the first answer must find the secret too.
+    // Store a new secret at once, so that a second tab that opens before the first answer finds it.
     if (secret === null) this.save(null);
   }
 

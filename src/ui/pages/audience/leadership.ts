@@ -14,7 +14,8 @@ export function trackLeadership(
   known: Leadership | null,
   report: ServerReport | null | undefined,
 ): Leadership | null {
-  // Until it has synchronized, a server reports the new leader with the old epoch.
+  // Ignore a server that is not serving. Until it has synchronized, it reports the new leader with
+  // the old epoch.
   if (!report?.serving || report.leader === undefined) return known;
   const { leader } = report;
   const epoch = Number(`0x${report.epoch}`);

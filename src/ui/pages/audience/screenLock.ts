@@ -33,7 +33,8 @@ export class ScreenLock {
       this.#wasGranted = true;
       if (!this.#isWanted) void this.#lock.release();
     } catch (error) {
-      // The page is hidden, the battery is low, or Safari needs a tap. The screen then locks as usual.
+      // A refusal is harmless: the screen then locks as usual. It happens if the page is hidden,
+      // the battery is low, or Safari needs a tap.
       if (!(error instanceof DOMException && error.name === 'NotAllowedError')) throw error;
     } finally {
       this.#isRequesting = false;

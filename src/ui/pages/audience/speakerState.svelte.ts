@@ -19,7 +19,7 @@ export class SpeakerState {
   isOpen = $state(false);
   question: PollQuestion | null = $state.raw(null);
   counts: readonly number[] = $state.raw([]);
-  /** A question is waiting for a majority. */
+  /** A question has been submitted, and its write is not committed yet. */
   isAsking = $state(false);
   #unasked: UnaskedQuestion | null = $state.raw(null);
   readonly #stored: StoredValue<UnaskedQuestion>;
@@ -90,7 +90,10 @@ export class SpeakerState {
     return this.#changeQuestion((asker) => asker.clear());
   }
 
-  /** As with any other znode, deleting needs full control. */
+  /**
+   * Whether this tab may delete the polls. As with any other znode, that needs a link with full
+   * control.
+   */
   get mayRemove(): boolean {
     return mayDeleteData(this.#secret.right);
   }

@@ -47,7 +47,10 @@ function decode(text: string): Uint8Array<ArrayBuffer> {
   return bytes.slice();
 }
 
-/** A film addresses the test's author as "You". */
+/**
+ * Attributes every fault to the test. The narration would otherwise say "You", and the reader of a
+ * saved recording did not cause the faults.
+ */
 const withFaultsByTest = (film: Film): Film => ({
   ...film,
   records: film.records.map((record) =>

@@ -1,6 +1,6 @@
 <!--
-  A guest's side of **Show to guests**. Opens the host's replay, or offers it in a notice. The
-  component is mounted for one show.
+  A guest's side of **Show to guests**. Opens the replay that the host is showing, or offers it in a
+  notice. The component stays mounted until the host stops showing.
 -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
@@ -59,7 +59,8 @@
   function update(): void {
     const isNew = builtKey !== subjectKey;
     const wasFollowing = isFollowing;
-    // A replay that was open and is now closed has been left by the guest.
+    // If the replay was open and is now closed, the guest has closed it, so stop following the
+    // host.
     if (step !== null && !wasFollowing) wantsToFollow = false;
     // Rebuild the replay for each step, because more of its events may have arrived. While the past
     // is loading, the replay would have gaps, so it is not built.
@@ -76,7 +77,7 @@
 
   $effect(() => {
     void [reference, isLoading];
-    // The events may be on their way.
+    // While the replay's events are missing, try again whenever new events arrive.
     if (lacksEvents) void cluster.version;
     untrack(update);
   });

@@ -1,4 +1,7 @@
-<!-- Shown before this browser first takes a seat with a link that may vote. -->
+<!--
+  Asks for confirmation before this browser first takes a seat with an invite link that allows
+  voting.
+-->
 <script lang="ts">
   import { toObserverLink } from '../../../room/membership/invites/invitations.ts';
   import { formatRoomLink, type RoomLink } from '../../../room/membership/invites/roomLink.ts';

@@ -27,13 +27,22 @@
   let hasAskedToLeave = $state(false);
 
   const cause = $derived(room.health.kind === 'lostData' ? room.health.cause.kind : null);
-  /** A speaker often loses the quorum on purpose, so viewers are not urged to leave. */
+  /**
+   * Viewers are told to wait, and not urged to leave, because a speaker often breaks the quorum on
+   * purpose.
+   */
   const isWaiting = $derived(
     room.server.right === 'watch' && cause !== 'wiped' && !hasAskedToLeave,
   );
-  /** Replaces the advice to reopen the servers, which would not work. */
+  /**
+   * If the room's address has changed, say so instead of advising to reopen the servers, which
+   * would not work.
+   */
   const addressChange = $derived(cause === 'wiped' ? null : room.addressChange);
-  /** Replaces the promise that the room resumes: the host's next tunnel has another address. */
+  /**
+   * Do not promise that the room will resume. If the host opens a new tunnel, it has a different
+   * address.
+   */
   const endedTunnelText = $derived(
     cause === 'noRoomServer' && isQuickTunnelHost(location.hostname)
       ? 'This tab cannot reach the host. It keeps trying, but if they have stopped sharing and share the room again, you need their new link.'
@@ -44,8 +53,8 @@
       endedTunnelText,
   );
   /**
-   * Only for servers that are away. The texts of the other causes begin with what is wrong, and
-   * waiting alone would not help.
+   * Name the awaited servers only if they are merely away. For the other causes, waiting alone
+   * would not help, so their texts begin with what is wrong.
    */
   const awaited = $derived(
     room.health.kind === 'lostData' &&

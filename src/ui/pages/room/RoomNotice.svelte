@@ -30,7 +30,10 @@
 
   const trouble = $derived(room.advice?.trouble);
   const host = watchHost(() => trouble?.action === 'startOrReload');
-  /** The user may be looking for data that is stored under another origin. */
+  /**
+   * This browser has no data for the room, and nobody else is present. The user may be looking for
+   * data that is stored under another origin.
+   */
   const isUnknownRoom = $derived(
     isFirstVisit &&
       !storageDamage.wasFound &&

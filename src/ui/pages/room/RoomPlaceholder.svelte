@@ -1,4 +1,7 @@
-<!-- A light copy of the room's layout. Shown while the tab joins and the live views load, or if they fail to. -->
+<!--
+  A lightweight copy of the room's layout. It is shown while the tab joins and the live views load,
+  and stays if they fail to load.
+-->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Member } from '../../../room/membership/admin.ts';

@@ -22,7 +22,10 @@
 
   const isUnreachable = $derived(problem === NO_ANSWER_REASON || problem === UNREACHABLE_REASON);
   const blockedText = $derived(describeBlockedWebSocket(problem));
-  /** This page came from another computer's room server on the local network, so no proxy is to blame. */
+  /**
+   * True if this page came straight from another computer's room server on the local network. A
+   * proxy then cannot be the cause of the problem.
+   */
   const isLanGuest = $derived(
     url !== null &&
       new URL(url).hostname === pageHost &&

@@ -1,4 +1,7 @@
-<!-- The host's button in a replay. The show lasts while this is mounted, so it ends with the return to live. -->
+<!--
+  The host's **Show to guests** button in a replay. Guests see the replay only while this component
+  is mounted, so showing ends when the host returns to the live view.
+-->
 <script lang="ts">
   import Presentation from '@lucide/svelte/icons/presentation';
   import { onDestroy } from 'svelte';
@@ -23,7 +26,10 @@
   const reference = $derived(
     referToReplay(player.request.subject.kind, player.replay, player.index),
   );
-  /** An audience's phones have no seat, and a Node process has no page. */
+  /**
+   * Only guests' tabs can follow a replay. An audience's phones have no seat, and a Node process
+   * has no page.
+   */
   const hasFollowers = $derived(
     room.snapshot.room.seats.some(
       ({ owner, isAbsent, device }) => owner === 'guest' && !isAbsent && device !== 'Node',

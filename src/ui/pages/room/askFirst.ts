@@ -1,6 +1,7 @@
 /**
- * A voter's seat stays bound to the first browser that takes it. Mail scanners and link previews run the page and never
- * return, so a browser's first seat in a room needs a click.
+ * Decides whether to ask before a browser takes its first seat in a room. A voter's seat stays
+ * bound to the first browser that takes it. Mail scanners and link previews run the page and never
+ * return, so without a click they would use up seats.
  */
 
 import { listHeldVoters } from '../../../platform/browser/disk/roomData.ts';
@@ -11,10 +12,12 @@ import { findVisit } from '../../base/rooms/recentRooms.ts';
 
 export async function mustAskFirst(link: RoomLink): Promise<boolean> {
   if (getRoomRight(link) === 'watch' || link.observer) return false;
-  // No scanner can reach a loopback address. `navigator.webdriver` would not do, because scanners are automated too.
+  // Do not ask on a loopback address, which no scanner can reach. Tests cannot be recognized by
+  // `navigator.webdriver`, because scanners set it too.
   if (isLoopback(location.hostname) || isInFixtures()) return false;
   if (findVisit(link.room)?.hasJoined === true) return false;
-  // Earlier releases listed only eight rooms. Without storage there is nothing to ask, because the tab cannot join.
+  // Also look for a stored disk, because earlier releases listed only the last eight rooms. If
+  // storage does not work, do not ask: the tab cannot join anyway.
   return (await ifStorageWorks(() => listHeldVoters(link.room)))?.length === 0;
 }
 

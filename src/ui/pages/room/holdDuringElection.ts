@@ -1,7 +1,8 @@
 /**
- * Holds back drawing during a quick election. A follower's data channel to its new leader is opened
- * on the main threads of both tabs, and the page's clients reconnect on the main thread too. So
- * when this tab's server loses its leader, nothing is drawn until the clients have resumed.
+ * Pauses drawing during a quick election, so that drawing does not delay the election. The main
+ * thread is needed to open a follower's data channel to its new leader, and to reconnect the page's
+ * clients. So when this tab's server loses its leader, nothing is drawn until the clients have
+ * resumed.
  */
 
 import type { Clock, Timer } from '../../../core/ports/clock.ts';
@@ -11,7 +12,7 @@ import type { FrameBudget } from '../../base/scheduling/frameBudget.ts';
 
 /** A longer election is drawn live. */
 const MAX_HOLD_MS = 400;
-/** A client that has reconnected sends the requests that were waiting. */
+/** Extra time for a reconnected client to send the requests that were waiting. */
 const REQUESTS_MS = 50;
 
 interface Page {
@@ -62,8 +63,8 @@ export function holdDuringElection(
     event.type === 'link' && event.state === 'down' && event.peer === server.status().leader;
 
   const stops = [
-    // The page learns that the leader's link is lost before its server does. A frame drawn in
-    // between would delay the server's notification.
+    // Start holding as soon as the leader's link is lost. The page learns that before its server
+    // does, and drawing a frame in between would delay telling the server.
     server.onEvents((records) => {
       if (isListening && wasServing && records.some(isLeaderLinkLost)) hold();
     }),

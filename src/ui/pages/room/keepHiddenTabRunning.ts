@@ -29,7 +29,8 @@ export function keepHiddenTabRunning(): () => void {
 
   function unmark(): void {
     clearTimeout(timer);
-    // A new role may have replaced the title meanwhile.
+    // Restore the title only if it is still the marked one. A change of role may have replaced it
+    // meanwhile.
     if (unmarked !== null && document.title === unmarked + MARK) document.title = unmarked;
     unmarked = null;
   }

@@ -1,4 +1,7 @@
-/** Stores the room's first top-level znodes, so that the front page can say which room a user is about to delete. */
+/**
+ * Stores the names of a few top-level znodes. The front page shows them, so that users can
+ * recognize a room before they delete it.
+ */
 
 import type { Watcher, ZooKeeper } from '../../../client/zooKeeper.ts';
 import { excerpt } from '../../../core/base/userText.ts';
@@ -46,13 +49,14 @@ export function keepSummaryStored(server: TabServer): () => void {
       hasFired = true;
       markOutdated();
       if (!wasEmpty || hasHurried) return watch(event);
-      // The room's first znode is named at once.
+      // When the room gets its first znode, read again at once instead of waiting for the interval.
       hasHurried = true;
       follow(pageClient);
     });
     const seenCount = changeCount;
     wasEmpty = summary.topLevel?.count === 0;
-    // A server without a leader may lack znodes that another disk of this browser has.
+    // A read-only server has no leader, so its list may be incomplete: another disk of this browser
+    // may have more znodes.
     const isExact = !pageClient.readOnly;
     return { summary, isCurrent: () => isExact && !hasFired && changeCount === seenCount };
   };
@@ -71,7 +75,8 @@ export function keepSummaryStored(server: TabServer): () => void {
   };
   const update = (): void => {
     const [{ pageClient }, { zxid }] = [server.clients, server.status()];
-    // While the client is disconnected, no watch reports the writes that the server receives.
+    // Mark the summary as outdated if the server gets writes while the client is disconnected,
+    // because no watch reports them.
     if (pageClient !== client || (zxid !== lastZxid && pageClient.state !== 'connected'))
       markOutdated();
     if (pageClient !== client) follow((client = pageClient));

@@ -18,7 +18,7 @@ export function describeObserver(
   const reclaim = listReclaims(snapshot).find(({ command }) =>
     command.members.includes(Number(self.sid)),
   );
-  // A phone shows only the start of the notice.
+  // Put the action first, because a phone shows only the start of the notice.
   if (reclaim !== undefined)
     return `Press Replace on server ${reclaim.sid} to give this tab its vote. That server is absent, and this tab is an observer.`;
   if (right === 'control')

@@ -36,7 +36,8 @@ export async function readOwnLink(url: string): Promise<ParsedLink> {
 export function storeSecret(link: RoomLink, isNewRoom: boolean): void {
   const { room, secret } = link;
   if (secret === null) return;
-  // A mistyped `control` must not replace a working `vote`.
+  // Do not store a `control` secret that does not belong to this room. A mistyped one would replace
+  // a working `vote` secret.
   if (secret.right === 'control' && !isNewRoom && new ControlKey(secret.seed).room !== room) return;
   rememberVisit(toVisit(link, isNewRoom));
 }
@@ -54,8 +55,8 @@ export function keepLinkStored(link: RoomLink, server: TabServer): void {
   const copy = (): void => void copyVisit(toVisit(link, true)).catch(reportError);
   const check = (): void => {
     if (isListed && findVisit(link.room) === null) list();
-    // Copy the link only after the deletion, because Chromium may never answer a request made
-    // during the deletion.
+    // If the browser has deleted the site's data, copy the link to IndexedDB again. Wait until the
+    // deletion is over, because Chromium may never answer a request made during it.
     if (isDeleted !== server.directory.isDeleted) copy();
     ({ isDeleted } = server.directory);
   };

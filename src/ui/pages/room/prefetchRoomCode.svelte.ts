@@ -1,8 +1,11 @@
-/** Fetches the rest of a room's code into the browser's cache, without running it, so that the room outlives its host. */
+/**
+ * Fetches the rest of a room's code into the browser's cache, without running it. The room then
+ * keeps working if the web server goes away.
+ */
 
 /** Written by `scripts/vite/roomCode.ts`. */
 const LIST = 'room-code.json';
-/** The room's other tabs may still be starting. */
+/** Wait before prefetching, because the room's other tabs may still be starting. */
 const DELAY_MS = 3_000;
 
 /** Call while a component initialises. After a failure it tries again when the result of `readConnection` changes. */
@@ -28,7 +31,7 @@ async function fetchOnce(): Promise<void> {
   // Pages on plain HTTP have no Web Locks.
   if (!('locks' in navigator)) return fetchAll();
   const { locks } = navigator;
-  // This module's address changes with each build.
+  // The lock's name includes this module's URL, which changes with each build.
   const done = `tabkeeper fetched ${import.meta.url}`;
   await locks.request(`tabkeeper fetching ${import.meta.url}`, async () => {
     const { held = [] } = await locks.query();
@@ -49,7 +52,7 @@ async function fetchAll(): Promise<void> {
     // callback.
     if ('requestIdleCallback' in globalThis && !document.hidden)
       await new Promise((resolve) => requestIdleCallback(resolve, { timeout: 100 }));
-    // Only a response that was read to its end is cached.
+    // Read the whole body, because the browser caches only a response that was read to its end.
     await (await get(String(file))).blob();
   }
 }

@@ -1,7 +1,8 @@
 /**
- * The links with which the page opens a free seat in a new tab. A typed `&sid=` takes a seat over
- * and may start a second history. These links therefore carry a mark that makes the sid only a
- * preference, and the new tab removes both from its address. Pure.
+ * The links with which the page opens a free seat in a new tab. Pure.
+ *
+ * A plain `&sid=` takes the seat over, and may start a second copy of the room. So these links add
+ * `ifFree`, which makes the sid only a preference. The new tab removes both from its address.
  */
 
 const MARK = 'ifFree';

@@ -19,7 +19,7 @@ class StorageDamage {
   wasFound = $state(false);
 
   async check(link: RoomLink): Promise<void> {
-    // A viewer has no vote to lose, and gets the data again from the leader.
+    // Do not warn a viewer. It has no vote to lose, and gets the data again from the leader.
     if (getRoomRight(link) === 'watch') return;
     const sids = await listStrandedDisks(link.room, link.servers);
     if (sids.length > 0) this.found = { kind: 'lostRecord', link, sids };

@@ -4,7 +4,10 @@ import { assessQuorum } from '../../../room/membership/seats/voterChange.ts';
 import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { awaitsLeadersLinks } from '../../snapshot/seatOwners.ts';
 
-/** Null unless the leader's view is known, since a voter that is silent in this tab may well follow it. */
+/**
+ * Returns null unless this tab has the leader's current view of the voters. A voter that this tab
+ * cannot hear may still be following the leader.
+ */
 export function describeTolerance({
   leader,
   membership,
@@ -16,12 +19,13 @@ export function describeTolerance({
     leader !== null && !leader.isLastKnown && !awaitsLeadersLinks(room.members, room.reports.late);
   // An unfinished change needs two quorums, which the diagram shows.
   if (!hearsLeader || membership.nextVoters !== null) return null;
-  // A voter that is frozen or cut off reports that it serves until its timeout.
+  // Check the faults too, because a voter that is frozen or cut off still reports that it serves
+  // until its timeout.
   const hasFailed = (voter: number): boolean =>
     !reaches(leader.sid, voter) || servers.some(({ sid, halt }) => sid === voter && halt !== null);
   const seats = room.seats.filter(({ sid }) => !hasFailed(sid));
   const { missing, spareCount } = assessQuorum(membership.voters, seats);
-  // A voter that is about to join is missing only for a moment.
+  // Do not warn about a voter that is about to join, because it is missing only for a moment.
   const isAway = missing.some(
     (voter) =>
       hasFailed(voter) ||

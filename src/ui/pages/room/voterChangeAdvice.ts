@@ -27,7 +27,8 @@ export const adviseVoterChange: Adviser = (preview, seats) => {
   const replacement = recommendReplacement(preview, seats);
   if (warning === null)
     return replacement ?? explainRemoval(preview, seats) ?? (risk === null ? null : { text: risk });
-  // Either replacement keeps the number of voters, and takes none from this browser.
+  // Offer a replacement as the way out. Both kinds keep the number of voters, and neither takes a
+  // voter from this browser.
   const wayOut = replacement ?? recommendOwnSuccessor(preview, seats);
   return wayOut === null
     ? warning
@@ -87,7 +88,8 @@ const explainRemoval: Adviser = ({ before, after }, seats) => {
       text: `Server ${removed.sid} is absent. After this change, the room survives ${spare} instead of ${before.spareCount}.`,
     };
   }
-  // This browser could open its own server or an unused seat instead, so the change has a cost.
+  // The advice below is only for a guest's seat. Removing this browser's own server or an unused
+  // seat has a real cost, because this browser could have opened it instead.
   if (removed.owner !== 'guest') return null;
   const count = after.voters.length;
   const next = listAbsentGuests(seats).find(({ sid }) => after.voters.includes(sid));
@@ -96,7 +98,8 @@ const explainRemoval: Adviser = ({ before, after }, seats) => {
       text: `Server ${next.sid} is absent too. Remove it next, and the quorum shrinks to ${majorityOf(count - 1)} of ${count - 1}.`,
     };
   }
-  // The page offers to add a server only while no voter has to be opened or started.
+  // Suggest adding a server only if no voter is missing. Otherwise the page does not offer that
+  // action.
   const step =
     after.missing.length === 0
       ? 'Add a server next, and make it a voter.'

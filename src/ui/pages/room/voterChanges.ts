@@ -19,7 +19,8 @@ export function findSuccessor(seats: readonly OwnedSeat[]): OwnedSeat | undefine
 }
 
 /**
- * Empty while no change could commit, or if it is this tab that has lost contact with the others.
+ * Lists the offers to take back the votes of guests who have left. Empty while no change could
+ * commit, or if this tab is the one that has lost contact.
  */
 export function listReclaims({
   room,

@@ -107,7 +107,7 @@
     const line = typed;
     lineWithoutCompletion = line;
     const found = await session.complete(line);
-    // The user has typed more in the meantime.
+    // Drop the completions if the user has typed more in the meantime.
     if (typed !== line) return;
     // The completions are sorted, so what the first and the last have in common is common to all.
     const [first = typed, last = first] = [found[0], found.at(-1)];

@@ -37,7 +37,10 @@ export interface Command {
   readonly wordCount: number;
   /** Further words are ignored, as in zkCli, except that `set` and `create` refuse them. */
   readonly maxWordCount: number;
-  /** A deprecated form with one more word. For commands with `-w`, that word means the same. */
+  /**
+   * A deprecated form of the command that takes one more argument. For commands with `-w`, that
+   * argument means the same as `-w`.
+   */
   readonly deprecated: DeprecatedForm | null;
   run(context: CommandContext, args: Arguments): Promise<void>;
 }
@@ -117,7 +120,7 @@ export function javaNumber(text: string, bits: 32 | 64): bigint | null {
 
 /** Parses `world:anyone:r,digest:…`. Invalid entries are reported and left out. */
 export function aclOf(list: string, printStderr: (line: string) => void): readonly ACL[] {
-  // Java's `split` keeps empty pieces, except at the end.
+  // Drop empty pieces at the end, as Java's `split` does in zkCli.
   const pieces = list.split(',');
   while (list !== '' && pieces.at(-1) === '') pieces.pop();
   return pieces.flatMap((text) => {

@@ -49,7 +49,7 @@ export function parseArguments(words: readonly string[], spec: OptionSpec): Argu
   let pending: string | null = null;
   for (const [index, word] of words.entries()) {
     if (word === '--') {
-      // Only words follow, even if they start with a hyphen.
+      // After `--`, everything is an argument, even if it starts with a hyphen.
       rest.push(...words.slice(index + 1));
       break;
     }

@@ -53,8 +53,8 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map([
       'scheme auth',
       { wordCount: 1, maxWordCount: 2 },
       async ({ client }, { rest: [scheme = '', auth = null] }) => {
-        // After a failed authentication the server closes the connection, which the console
-        // reports.
+        // Ignore a failed authentication here. The server then closes the connection, and the
+        // console reports that.
         await client.addAuth(scheme, auth).catch(nullOn(ErrorCode.AuthFailed));
       },
     ),
@@ -193,7 +193,8 @@ export async function runCommand(
     throw new CommandError([`${name} ${found.usage}`, ...found.optionHelp].join('\n'));
   }
   const ignored = args.rest.slice(found.maxWordCount);
-  // zkCli would store the value only up to its first space.
+  // Refuse extra words. zkCli ignores them, and so would store an unquoted value only up to its
+  // first space.
   if (ignored.length > 0 && (name === 'set' || name === 'create')) {
     const dropped = `Nothing was written, because “${ignored.join(' ')}” would be dropped.`;
     throw new CommandError(`${dropped} ${explainQuoting(name)}`);
@@ -288,7 +289,7 @@ async function create(context: CommandContext, args: Arguments): Promise<void> {
   const mode = modeOf({ ephemeral, sequential, container, hasTtl: ttlMs !== null });
   const creating = client.create(path, data, ttlMs === null ? { mode, acl } : { mode, acl, ttlMs });
   const created = await creating.catch((error: unknown) => {
-    // zkCli prints this error twice.
+    // Print the error here as well as throwing it, because zkCli prints it twice.
     if (hasCode(error, ErrorCode.InvalidACL)) printStderr(codeText(error));
     throw error;
   });

@@ -95,7 +95,8 @@ async function sendReconfig(
   }
   const read = (): ReturnType<typeof client.getConfig> =>
     client.sync('/').then(() => client.getConfig());
-  // A server that gets a new role or leader disconnects its clients for a moment.
+  // Retry the read, because a server that gets a new role or leader disconnects its clients for a
+  // moment.
   for (let count = 0; count < MAX_READ_RETRY_COUNT; count++) {
     const reply = await read().catch(nullOn(ErrorCode.ConnectionLoss));
     if (reply !== null) return reply;

@@ -150,7 +150,7 @@ export function codeText(error: KeeperError): string {
   return `KeeperErrorCode = ${name}${error.path === null ? '' : ` for ${error.path}`}`;
 }
 
-/** zkCli drops extra arguments silently. */
+/** A note about extra arguments, which zkCli drops silently. */
 export const explainIgnored = (words: readonly string[]): string =>
   `Ignored “${words.join(' ')}”, as zkCli does.`;
 

@@ -9,7 +9,7 @@
   const [before, lock, after] = source.split(/((?:^ .*\r?\n)*^ .* withLock\(.*)/m);
 
   function reveal(mark: HTMLElement): () => void {
-    // The dialog has no size yet.
+    // Scroll in the next frame, because the dialog has no size yet.
     const frame = requestAnimationFrame(() => mark.scrollIntoView({ block: 'center' }));
     return () => cancelAnimationFrame(frame);
   }

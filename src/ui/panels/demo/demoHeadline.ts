@@ -1,4 +1,7 @@
-/** The headline while the demo runs. It keeps the lock's holder and ZooKeeper's leader apart. Pure. */
+/**
+ * The headline while the demo runs. It distinguishes the holder of the demo's lock from ZooKeeper's
+ * leader. Pure.
+ */
 
 import type { Contender, DemoSnapshot } from '../../../room/demo/snapshot.ts';
 import type { HeadlineMessage } from '../../../events/narration/index.ts';
@@ -33,7 +36,10 @@ export interface Scene {
   readonly cutOffSids: readonly number[];
 }
 
-/** Remembers just enough of the earlier scenes to say what has changed. */
+/**
+ * Compares each state of the demo with the previous one, to find the latest change for the
+ * headline.
+ */
 export class NewsTracker {
   news: News | null = null;
   #before: Scene | null = null;
@@ -47,17 +53,19 @@ export class NewsTracker {
     this.#before = scene;
     this.#lackedMajority ||= !hasMajority;
     if (before.holderAbsence === null && scene.holderAbsence !== null) {
-      // A page may learn of an election before it learns that the old leader's tab has closed.
+      // Keep reporting the election if the holder was in the old leader's tab. A page may learn of
+      // the election before it learns that the tab has closed.
       const hadLed = this.news?.kind === 'election' && this.news.former === holder?.status?.home;
       if (!hadLed || scene.holderAbsence === 'cutOff') this.news = null;
     }
-    // Clear the news when a partition starts, because it would be outdated once the partition
-    // heals.
+    // Forget the latest change when a partition starts, because it would be outdated once the
+    // partition heals.
     if (before.leader !== null && before.cutOffSids.length === 0 && scene.cutOffSids.length > 0)
       this.news = null;
     if (before.isSplit === true && scene.isSplit !== true) this.news = { kind: 'healed' };
     if (leader !== null && hasMajority) {
-      // A quorum that only seemed lost keeps its epoch.
+      // Report a restored quorum only with a new epoch. If the epoch is the same, the quorum only
+      // seemed lost.
       const isNewEpoch = leader.epoch > (this.#leader?.epoch ?? 0n);
       if (this.#lackedMajority && isNewEpoch) this.news = { kind: 'quorumBack' };
       else if (this.#leader !== null && isNewEpoch)
@@ -72,9 +80,11 @@ export class NewsTracker {
       this.news = { kind: 'partition', name: former.name, home: former.status.home };
     else if (former !== undefined && absence !== null)
       this.news = { kind: 'expiry', name: former.name, absence };
-    // The tab that was cut off learns only now that the lock has moved.
+    // Keep reporting the heal. A tab that was cut off learns only after the heal that the lock has
+    // moved.
     else if (this.news?.kind === 'healed') return;
-    // After an expiry the queue may be empty for a while, and the news then applies to the next holder too.
+    // After an expiry, the queue may be empty for a while. Keep reporting the expiry when the next
+    // holder arrives.
     else if (former !== undefined || this.news?.kind !== 'expiry') this.news = null;
   }
 }

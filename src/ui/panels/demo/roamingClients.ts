@@ -6,7 +6,10 @@ import type { TabServer } from '../../../platform/browser/tabServer.ts';
 import { openDemoClient } from '../../../room/demo/participant.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 
-/** A client divides its session timeout among its addresses, so each attempt gets a fifth. */
+/**
+ * Five placeholder addresses. A client divides its session timeout among its addresses, so each
+ * connection attempt gets a fifth of it.
+ */
 const ADDRESSES = Array.from({ length: 5 }, () => 'any server');
 
 export class RoamingClients {
@@ -26,7 +29,8 @@ export class RoamingClients {
     const network: Network = {
       listen: (...args) => world.network.listen(...args),
       connect: (_address, port, handler) => {
-        // The leader may refuse every write that a viewer's observer forwards.
+        // Use only voters as fallbacks, because the leader may refuse every write that a viewer's
+        // observer forwards.
         const others = server
           .members()
           .filter(

@@ -10,7 +10,10 @@ import type { Scene } from './demoHeadline.ts';
 export const SUGGESTION_COUNT = 4;
 /** The crashed leader returns by itself, so that the next suggestions find every server. */
 const CRASH_MS = 10_000;
-/** The only worker returns by itself, after its session has expired. Servers check sessions every 2 s. */
+/**
+ * How long the only worker is cut off. It must be long enough for the session to expire, and
+ * servers check sessions only every 2 s.
+ */
 const LONE_CUT_MS = SESSION_TIMEOUT_MS + 5_000;
 
 export type SuggestedAction =
@@ -39,8 +42,8 @@ export const HEAL: Suggestion = {
 };
 
 /**
- * Whether a leader serves and a present worker holds the lock. A suggestion's answer has finished
- * playing when this is true again.
+ * Whether a leader serves and a present worker holds the lock. After a suggestion's fault, the demo
+ * has shown the whole outcome once this is true again.
  */
 export const isAtRest = ({ snapshot, leader, hasMajority, holderAbsence }: Scene): boolean =>
   leader !== null && hasMajority && snapshot.queue.length > 0 && holderAbsence === null;
@@ -53,7 +56,8 @@ export function suggest(
 ): Suggestion | null {
   const { snapshot, leader, hasMajority, successor } = scene;
   const [holder] = snapshot.queue;
-  // While the holder is absent, the lock is about to move for another reason than the suggestion.
+  // Offer no suggestion while the holder is absent. The lock is then about to move anyway, which
+  // would be mistaken for the suggestion's effect.
   const isReady = isAtRest(scene) && leader !== null && holder !== undefined;
   const colours = [...COLOURS.keys()];
   const colour = colours[(colours.indexOf(snapshot.colour ?? '') + 1) % colours.length] ?? '';

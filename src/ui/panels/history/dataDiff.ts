@@ -64,7 +64,8 @@ function kindOf(left: Uint8Array, right: Uint8Array): DataDiff['as'] {
   if (texts.includes(null)) return 'hex';
   const isJson = texts.some((text) => prettyJson(text ?? '') !== null);
   const isAllJson = texts.every((text) => text === '' || prettyJson(text ?? '') !== null);
-  // Formatting would hide a change of the spacing.
+  // If the texts differ only in spacing, compare them as text. Formatting them as JSON would hide
+  // the change.
   const [one, other] = texts;
   const isOnlySpacing = one !== other && prettyJson(one ?? '') === prettyJson(other ?? '');
   return isJson && isAllJson && !isOnlySpacing ? 'json' : 'text';

@@ -51,7 +51,7 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   );
 
   #history: PageSource<P> | null = null;
-  /** The collapsed znodes on screen. Each page says which of them have children. */
+  /** The collapsed znodes on screen. Each reply of the Worker says which of them have children. */
   #visibleCollapsed: readonly string[] = [];
   /** The collapsed znodes that the last request asked about. */
   #requestedCollapsed: readonly string[] = [];
@@ -71,7 +71,8 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   use(history: PageSource<P>): void {
     this.#history = history;
     this.#generation += 1;
-    // The previous history's Worker may have ended without replying.
+    // Stop waiting for a running request, because the previous history's Worker may have ended
+    // without replying.
     this.#isRequesting = false;
     this.#children.clear();
     this.#requestedCollapsed = [];
@@ -173,7 +174,8 @@ export class PastTree<P extends TreeHistoryView = TreeHistoryView> implements Sh
   }
 
   #apply(page: P): void {
-    // Pages contain no changes for collapsed znodes, so their children are read again when they are expanded.
+    // The Worker's replies contain no changes for collapsed znodes. Forget their children, so that
+    // they are read again on expanding.
     for (const path of [...this.#children.keys()]) {
       if (!page.children.some(([updated]) => updated === path)) this.#children.delete(path);
     }

@@ -13,8 +13,8 @@
   const uid = $props.id();
 
   /**
-   * Moves the focus to the button. The dialog opens before the room server has answered, so the
-   * focus starts on a link or a role that is not meant for guests.
+   * Moves the focus to this button. The dialog opens before the room server has answered, so the
+   * focus starts on the link field or on a role, which are not ready for guests yet.
    */
   function takeFocus(button: HTMLElement): void {
     const { activeElement } = document;

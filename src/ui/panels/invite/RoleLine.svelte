@@ -22,7 +22,10 @@
       {role.vote}
     </span>
   </p>
-  <!-- Generated content, so that neither a screen reader nor a program finds these texts. -->
+  <!--
+    Invisible spacers that reserve the height of the longest text. They use CSS generated content,
+    so that neither a screen reader nor a program finds their texts.
+  -->
   {#each possibleRoles as { data, vote }, index (index)}
     <p class="spacer" data-text="{data} {vote}" aria-hidden="true"></p>
   {/each}

@@ -17,7 +17,7 @@
     votingGuests: readonly Sid[];
     /** Shuts out the viewers. Null if this tab may not. */
     onstop: (() => Promise<void>) | null;
-    /** Shares the button's line. */
+    /** Content on the same line as the button. */
     children: Snippet;
   }
 
@@ -59,8 +59,8 @@
         ? ''
         : `Voting guests stay while they have a direct connection: ${serverList(votingGuests)}.`,
     ].join(' ');
-    // Shut out the viewers first, because that order reaches the other voters through the room
-    // server.
+    // Shut out the viewers before sharing stops, because that command reaches the other voters
+    // through the room server.
     await onstop?.();
     if (await sharing.change({ kind: 'stop' })) stopText = text;
   }

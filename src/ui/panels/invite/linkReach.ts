@@ -19,6 +19,7 @@ export function findLinkReach(link: string, circumstances: Circumstances): LinkR
   const { hostname } = new URL(link);
   if (publicUrl === null && guestUrl !== null) return 'network';
   if (publicUrl === null && isLoopback(hostname)) return 'computer';
-  // A public address on loopback is the near end of a tunnel.
+  // If the public address is a loopback address, it is the local end of a tunnel, so the link
+  // counts as reaching the internet.
   return isLocalHost(hostname) && !isLoopback(hostname) ? 'network' : 'internet';
 }

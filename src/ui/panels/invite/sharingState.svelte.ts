@@ -66,7 +66,8 @@ export class SharingState {
 
   async checkPublicUrl(): Promise<void> {
     this.#isChecking = true;
-    // The result is also in the status.
+    // The reply can be ignored. The room server also puts the result into its sharing status, where
+    // `check` reads it.
     await this.#send({ kind: 'checkPublicUrl' });
     this.#isChecking = false;
   }
@@ -75,7 +76,8 @@ export class SharingState {
     const parsed = parseRoomLink(roomUrl);
     if (import.meta.env.MODE === 'site' || parsed.kind !== 'room') return this.#ended(null);
     const response = await fetch(SHARING_PATH, { signal });
-    // Any other web server answers with something else.
+    // `info` is null if the page was served by an ordinary web server, which answers this path with
+    // something else.
     const info = readOrNull(sharingInfoField, tryParseJson(await response.text()));
     this.guestUrl = this.publicUrl = info?.publicUrl ?? null;
     this.hasTunnel = info?.hasTunnel === true;
@@ -91,7 +93,8 @@ export class SharingState {
     // explains `--public-url`.
     const ended = (): void => this.#ended(this.status === null ? null : NO_CONTROL);
     socket.addEventListener('close', ended, { signal });
-    // Safari blocks the socket on an HTTPS page, and sends no `close` event.
+    // Also listen for `error`. On an HTTPS page, Safari blocks the socket and sends no `close`
+    // event.
     socket.addEventListener('error', () => this.status === null && ended(), { signal });
     signal.addEventListener('abort', () => {
       socket.close();

@@ -34,13 +34,15 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
    */
   let wasStoppable: boolean | null = null;
   /**
-   * The Invite dialog shuts the viewers out before the status changes. They must not be shut out
-   * again, because the host may have let them back in since.
+   * True if the Invite dialog has already shut the viewers out, which it does before the sharing
+   * status changes. They must not be shut out a second time, because the host may have let them
+   * back in meanwhile.
    */
   let hasShutOut = false;
   let mayBeShared = $state(guests.hasSeats);
   const hasRoomServer = $derived(room.roomServerProblem === null);
-  // Other rooms need the control port only if the command line has made the server public.
+  // Whether to always connect to the room server's control port. If false, the page connects only
+  // if the server is already public, as after a command-line option.
   const needsStatus = $derived(isUndecided || mayBeShared);
   const addressProblem = $derived(sharing.status && describeDeadAddress(sharing.status));
 
@@ -59,7 +61,7 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
       const hasChanged = isStoppable
         ? wasStoppable !== true
         : wasStoppable === true && !hasShutOut && status !== null && status.tunnel === undefined;
-      // The setting is in force even if this browser cannot store it.
+      // Only log a failure, because the setting takes effect even if this browser cannot store it.
       if (hasChanged && server.roomControl.isShared !== isStoppable)
         server.roomControl.setShared(isStoppable).catch(reportError);
       if (hasChanged) hasShutOut = false;
@@ -67,7 +69,8 @@ export function watchSharing(room: SharedRoom, isNewRoom: boolean): void {
       isUndecided = false;
       if (status === null) return;
       const isShared = guestUrl !== null;
-      // A tunnel that has failed gets a notice with the cause instead.
+      // Do not say that sharing has ended if a tunnel has failed. Another notice gives the cause of
+      // that failure.
       if (isShared !== wasShared) room.hasSharingEnded = !isShared && status.tunnel === undefined;
       wasShared = isShared;
       mayBeShared ||= isShared;

@@ -40,7 +40,8 @@ export async function stageCatchUp(
     if (method === 'SNAP') await missWrite(staging, staging.connect(sid));
   }
 
-  // No pause before a TRUNC: the sessions of the crashed server would expire, and that is a transaction too.
+  // End the faults without pausing first. In a TRUNC scene, the crashed server's sessions would
+  // expire during a pause, and an expiry is a transaction too.
   await faults.end();
   if (method !== 'DIFF') await clearNotices(staging, learner);
   const sync = await staging.waitFor(`server ${learner} has not caught up`, (snapshot) => {
@@ -75,7 +76,8 @@ async function loseWrite(
   const beforeZxid = logged(room.snapshot());
   const lost = exists ? client.setData(LOST_PATH, '') : client.create(LOST_PATH);
   const settled = lost.catch((error: unknown) => {
-    // The client's connection breaks when the leader crashes.
+    // This write is expected to fail, because the client's connection breaks when the leader
+    // crashes.
     if (!(error instanceof KeeperError)) throw error;
   });
   await staging.waitFor(

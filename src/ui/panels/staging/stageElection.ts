@@ -1,4 +1,7 @@
-/** Stages an election that the newest log wins: of the majority that has saved a write, only the lowest id survives. */
+/**
+ * Stages an election that the newest log wins. A majority saves a write, and then all of that
+ * majority crash except the server with the lowest id. That server wins despite its id.
+ */
 
 import { CATCH_UP_PATH } from '../../../events/model/index.ts';
 import { READING_MS, type Staging, write } from './staging.ts';
@@ -26,7 +29,8 @@ export async function stageElection(staging: Staging, cast: Cast): Promise<null>
   room.setAction({ kind: 'election', question: { lagging, crashing } });
   await staging.pause(READING_MS);
 
-  // A helper that outlived the leader could win votes before it crashes.
+  // Crash the helpers before the leader. A helper that outlived the leader could win votes, because
+  // it has the write too.
   await Promise.all(helpers.map((sid) => faults.crash(sid, Infinity)));
   await faults.crash(leader, Infinity);
   room.setAction(null);

@@ -15,11 +15,14 @@ export type FaultControl = Pick<ControlAdmin, 'fault' | 'faults'>;
 interface Injected {
   readonly undo: Fault;
   fits(fault: ActiveFault): boolean;
-  /** The time from which the room must list the fault. */
+  /**
+   * By this time the room should list the fault. If the fault is missing after that, something else
+   * has ended it.
+   */
   dueMs: number;
 }
 
-/** By default, the faults end by themselves if this tab closes. */
+/** The default duration of a fault. Faults expire, so that they end even if this tab closes. */
 const FAULT_MS = 60_000;
 /** How long a `break` marks its link. The mark would otherwise distract from the election that follows. */
 const BREAK_NOTICE_MS = 1_000;
@@ -68,7 +71,10 @@ export class StagedFaults {
     if (refusal !== null) throw new Error(refusal);
   }
 
-  /** Ends the holds. Their connections break first, since the held messages would otherwise arrive. */
+  /**
+   * Releases the held links without delivering their messages. It breaks the connections first,
+   * which discards what is queued.
+   */
   async dropHeldMessages(): Promise<void> {
     const ways = this.#injected.flatMap(({ undo }) => (undo.verb === 'release' ? undo.way : []));
     await Promise.all(
@@ -79,7 +85,7 @@ export class StagedFaults {
     await this.#end(this.#injected.filter(({ undo }) => undo.verb === 'release'));
   }
 
-  /** Leaves the remaining faults to the user's Heal. */
+  /** Stops tracking the remaining faults. They stay in force until the user presses Heal. */
   leaveInForce(): void {
     this.#injected = [];
   }
@@ -97,7 +103,8 @@ export class StagedFaults {
     if (!this.#isInForce(injected) && this.#clock.now() >= injected.dueMs) return;
     const refusal = await this.#control.fault(formatFault(injected.undo), FAULT_MS);
     if (refusal === null) return;
-    // A Heal may have come first, and a server that runs refuses to start.
+    // The refusal may be harmless: a Heal may have ended the fault first, and a running server
+    // refuses to start. Wait for the reports, and fail only if the fault is still in force.
     await new Promise<void>((resolve) => void this.#clock.after(REPORT_MS, resolve));
     if (this.#isInForce(injected)) throw new Error(refusal);
   }

@@ -21,7 +21,7 @@ const STEP_LIMIT_MS = 30_000;
 const POLL_MS = 25;
 /** The room stays in each staged state for this long, so that every tab's headline can be read. */
 export const READING_MS = 3_000;
-/** How often the first step checks that no other tab has started a scene. */
+/** How many times the first step checks that no other tab has started a scene. */
 const CLAIM_CHECK_COUNT = 3;
 /**
  * The longest session timeout that a room grants. The session must not expire during the scene,
@@ -75,9 +75,9 @@ export class Staging {
   }
 
   /**
-   * Makes the write that all logs share. If two tabs start a scene at once, only the tab that wrote
-   * last continues. `isAsPlanned` then checks that the servers still have the roles that the scene
-   * gave them.
+   * Starts a scene with a write that every voter saves. That write also claims the room: if two
+   * tabs start a scene at once, only the tab that wrote last continues. `isAsPlanned` then checks
+   * that the servers still have the roles that the scene needs.
    */
   async claim(client: ZooKeeper, isAsPlanned: (snapshot: RoomSnapshot) => boolean): Promise<void> {
     const version = await write(client, CATCH_UP_PATH);

@@ -42,7 +42,7 @@ export function chooseCast(snapshot: RoomSnapshot, hasDemo: boolean): Cast | str
   if (voterCount < 3 || voterCount % 2 === 0)
     return 'It needs an odd number of voters, at least three.';
   const [winner, ...others] = listVotersInSync(snapshot).filter((one) => one !== leader);
-  // The user's own server is spared, since its panels would go blank.
+  // Do not crash the user's own server, because this tab's panels would go blank.
   const helpers = others.filter(({ isSelf }) => !isSelf).slice(0, quorumSize - 2);
   const lagging = others.filter((one) => !helpers.includes(one));
   return winner !== undefined && canElect([winner, ...lagging], snapshot)

@@ -40,7 +40,10 @@
   const storage = new StorageState(server, makeStorageWorker);
   let dialog: 'restore' | 'lab' | null = $state(null);
 
-  /** The files have every value, also those that an ACL hides from a viewer. */
+  /**
+   * Viewers may not read the files, which contain every value, including those that an ACL hides
+   * from viewers.
+   */
   const mayReadFiles = $derived(server.right !== 'watch');
   const files = $derived(storage.listing === null ? [] : describeFiles(storage.listing));
   const isBusy = $derived(storage.work.running !== null);

@@ -16,9 +16,10 @@ interface Server extends BrowserDisks {
 }
 
 /**
- * Lists this server's disk, followed by this browser's other disks, which may have writes that this
- * server missed. The list is empty if this server is serving, or if its data differs from the
- * room's, because its own data is then the data to keep.
+ * Lists the disks from which Download picks the newest: this server's, and then this browser's
+ * other disks, which may have writes that this server missed. The list is empty if this server's
+ * own data is the one to save. That is so if the server is serving, or if its data differs from the
+ * room's.
  */
 export function listDisksToCompare(server: Server): readonly number[] {
   const { sid, serving } = server.status();

@@ -12,8 +12,8 @@ import { isThisBrowsers } from '../../snapshot/seatOwners.ts';
 export type OldRoom = Pick<Admin, 'shareUrl' | 'members'>;
 
 /**
- * Promoted guests do not move to the new room, so the user would have to open a tab for each of
- * their seats.
+ * Counts the room's original size and this browser's own voters, but not promoted guests. Guests do
+ * not move to the new room, so the user would have to open a tab for each of their seats.
  */
 export function chooseNewRoomSize(room: OldRoom): VoterCount {
   const parsed = parseRoomLink(room.shareUrl);

@@ -36,7 +36,8 @@ export const openRoomLike = (
 ): Promise<void> =>
   openSeededRoom(
     chooseNewRoomSize(oldRoom),
-    // In a room without rights, no host has chosen to let viewers edit.
+    // If the old room's links had no permissions, forbid viewers to edit. No host ever chose to
+    // allow that.
     { isRoomClosed, viewersCannotEdit: viewersCannotEdit || oldRoom.right === 'unguarded' },
     seed,
   );

@@ -83,7 +83,8 @@ export class StorageState {
       const worker = new OwnWorker<StorageWorker>(this.makeWorker);
       try {
         const { files } = await worker.answer(worker.remote.list(databaseName), signal);
-        // Take a snapshot first. Otherwise the newest snapshot may be older than the whole log.
+        // If the files are too large for Restore, take a snapshot first. Otherwise the newest
+        // snapshot may be older than the whole log.
         if (sid === own.sid && sumBytes(files) > MAX_RESTORE_BYTES && this.server.status().serving)
           await this.server.directory.takeSnapshot();
         const zip = (isSnapshotOnly: boolean): Promise<ZippedDirectory> =>
@@ -109,7 +110,11 @@ export class StorageState {
     });
   }
 
-  /** A serving server has the whole tree in memory, so a new snapshot needs none of its damaged or unreadable files. */
+  /**
+   * Zips this server's files. If they are damaged or unreadable and the server is serving, zips a
+   * new snapshot instead. The server has the whole tree in memory, so that snapshot needs none of
+   * the old files.
+   */
   async #zipOwn(
     zip: (isSnapshotOnly: boolean) => Promise<ZippedDirectory>,
   ): Promise<ZippedDirectory> {
@@ -146,7 +151,8 @@ export class StorageState {
         const members = this.server.members();
         const databases = members
           .filter(({ kind }) => kind === 'participant')
-          // The lab's voters are numbered from 1, and a reconfigured room's need not be.
+          // Renumber the voters. The lab numbers them from 1 without gaps, but a reconfigured room
+          // may have other ids.
           .map((member, index) => ({ ...member, labSid: index + 1 }))
           .filter(({ disk }) => disk === 'here')
           .map(({ sid, labSid }) => ({

@@ -65,7 +65,7 @@
     // Off screen, messages are neither drawn nor counted as left out.
     const [fresh, missedCount] =
       onScreen.seen && !document.hidden ? [rows, unreportedCount] : [[], 0];
-    // Slow motion has pills of its own.
+    // Leave out the messages that slow motion delays, because `SlowMessages` draws those.
     const isSlowed = cluster.snapshot.isSlowed;
     const current = fresh.filter(
       (row) =>
@@ -79,7 +79,8 @@
     clearTimeout(cleanUp);
     if (active.some(({ stepMs }) => stepMs !== null || prefersReducedMotion.current))
       frameBudget.draw(draw);
-    // An animated pill hides itself when it arrives, so removing it is not worth a frame of its own.
+    // Clean up later. An animated pill hides itself when it arrives, so removing it does not need
+    // an extra frame.
     else if (active.length > 0 || counts.allCount > 0)
       cleanUp = setTimeout(draw, COUNT_INTERVAL_MS);
     if (counts.allCount > 0 && nowMs - countedMs < COUNT_INTERVAL_MS) return;
@@ -127,8 +128,8 @@
       ...findMessageCourse(row, links),
       labels: hasLabel ? pillLabels(row) : [],
     };
-    // Without smooth motion, a pill is not at its planned position, so it must not share a link
-    // with another label.
+    // Without smooth animation, a pill is not at its planned position at each moment. So check it
+    // against every label whose flight overlaps in time, as if they had started together.
     const isSmooth = stepMs === null && !prefersReducedMotion.current;
     const others = isSmooth
       ? labelled
@@ -165,7 +166,8 @@
       });
 
   $effect(() => {
-    // A report can change the cards without any event, which can make a pill outdated.
+    // Also redraw when the servers change. A status report can change a card without any event,
+    // which can make a message outdated.
     void cluster.servers;
     if (cluster.version >= 0 && servers.length > 0) untrack(draw);
   });

@@ -46,7 +46,7 @@
       if (pill !== null) obstacles.push(pill);
       return pill;
     }
-    // Slow motion has pills of its own.
+    // Leave out the messages that slow motion delays, because `SlowMessages` draws those.
     const isSlowed = (row: MessageRow): boolean => cluster.snapshot.isSlowed && isSlowKind(row);
     const flights = pausedFlights(
       timeline,

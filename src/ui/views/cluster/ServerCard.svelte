@@ -1,4 +1,7 @@
-<!-- A server as a small window in two sizes, a chip or a dot. A click anywhere on it opens its details. -->
+<!--
+  One server in the diagram. It has four forms, from largest to smallest: a card, a tile, a chip and
+  a dot (see `Shape` in layout.ts). A click anywhere on it opens its details.
+-->
 <script lang="ts">
   import Snowflake from '@lucide/svelte/icons/snowflake';
   import type { Snippet } from 'svelte';
@@ -82,8 +85,8 @@
   );
   const isTagLong = $derived((shownTag?.length ?? 0) > MAX_SHORT_TAG_LENGTH);
   /**
-   * A slim card, or a card with a long tag, has room for the tag only while its state line has
-   * nothing unusual to report.
+   * On a slim chip, or if the tag is long, the tag is shown only while the state line has nothing
+   * unusual to report.
    */
   const hasChipTag = $derived(
     box.place !== undefined &&
@@ -103,7 +106,10 @@
       (epochText === '' || timeout !== undefined ? label : `${label} · ${epochText}`)
     );
   });
-  /** The chip's line has something else to say, so the epoch replaces the word "Server". */
+  /**
+   * If the chip's state line shows something else, such as a fault, the epoch moves to the title
+   * and replaces the word "Server".
+   */
   const hasEpochInTitle = $derived(
     box.shape === 'chip' &&
       box.isOnPolygon &&
@@ -385,7 +391,10 @@
     font-weight: 550;
   }
 
-  /* On the card's top edge, because no line inside has room for its words. */
+  /*
+   * The timeout sits on the card's top edge, because no line inside the card has space for its
+   * caption.
+   */
   .ring {
     position: absolute;
     z-index: 1;

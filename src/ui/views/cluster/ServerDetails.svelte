@@ -51,7 +51,8 @@
     return isServing(server, cluster.picture) ? MODES[server.state ?? 'none'] : null;
   });
   const hasInside = $derived(reader !== undefined || mode !== null);
-  // Text logs leave out too much, such as the learners that a leader has lost.
+  // Show no role details for text logs. They leave out too much, such as the learners that a leader
+  // has lost.
   const rows = $derived(isRunning && cluster.scene !== 'logs' ? roleRows(server) : []);
   let openQuestion: string | null = $state(null);
   let lastAnswers: readonly StateAnswer[] = [];

@@ -32,7 +32,10 @@
   /** From this many servers on, only the messages that the headline talks about have labels. */
   const CROWDED_COUNT = 5;
 
-  /** The timeline is ahead of the cards, so read the timeline only when the cards change. */
+  /**
+   * Read the timeline only when the cards change. The timeline gets events before the cards show
+   * them, so the messages would otherwise run ahead.
+   */
   const moment = $derived({
     snapshot: cluster.snapshot,
     found: findSlowFlights(cluster.timeline.rows, cluster.nowMs, cluster.playhead.atMs),

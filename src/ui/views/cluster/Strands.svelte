@@ -53,7 +53,10 @@
     pointer-events: none;
   }
 
-  /* The delay keeps a label from blinking between two steps of slow motion. */
+  /*
+   * A label reappears only after a delay, so that it does not blink between two steps of slow
+   * motion.
+   */
   span {
     transition: visibility 0s 1s;
   }

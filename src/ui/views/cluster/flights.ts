@@ -69,7 +69,7 @@ function isCause(cause: MessageRow, row: MessageRow): boolean {
   const { receivedMs } = cause;
   if (receivedMs !== null && row.sentMs !== null && receivedMs > row.sentMs) return false;
   const [first, second] = [ORDER[cause.kind], ORDER[row.kind]];
-  // Votes, and synchronization with a new leader.
+  // These kinds are not steps of a write. They are votes, or the synchronization with a new leader.
   if (first === undefined || second === undefined) {
     return first === second && cause.kind !== 'ping' && row.kind !== 'ping';
   }

@@ -69,11 +69,20 @@ const STRAND_END = 0.8;
 const CUT_FRACTION = 0.35;
 /** A label needs this much travel to be seen moving. */
 const MIN_TRAVEL = 0.75;
-/** How far a pill may step aside from its link to pass another, to its right first. */
+/**
+ * The sideways offsets that a pill may take from its link to pass another pill. Offsets to the
+ * right are tried first.
+ */
 const SIDESTEPS = [1, -1].flatMap((side) => Array.from({ length: 14 }, (_, i) => side * i * 0.2));
-/** The lanes beside a link, best first: on the right, or so far to the left that oncoming messages pass. */
+/**
+ * The sideways offsets for a flight beside a link, best first. Positive is to the right. Offsets to
+ * the left are large, so that oncoming messages can pass.
+ */
 const LANES = [0.75, 1.5, 2.25, 3, 4, -4.5, 5.5, -3, -5.5, 0, 7, -7, 10, -10];
-/** How far a flight beside a link reaches from its middle, as a fraction of its length. */
+/**
+ * The lengths to try for a flight beside a link. Each is how far the flight extends from the link's
+ * middle, as a fraction of the link's length.
+ */
 const LANE_REACHES = [0.3, 0.15, 0.05];
 /** The number of moments at which two moving pills are checked for a collision. */
 const COLLISION_SAMPLE_COUNT = 24;
@@ -163,7 +172,7 @@ export function planFlight(
     const angle = findDirection(path, 0.5);
     const size = sizeOfPill(label);
     const pill = { ...boxAt(path[0], size), label, angle, path, startMs };
-    // Dots pass behind whatever is in their way.
+    // A dot needs no collision check, because it may pass behind anything.
     if (label === null) return pill;
     const hits = (other: MovingPill): boolean =>
       other.label !== null && collide(pill, other, durationMs);
@@ -209,7 +218,7 @@ function collide(a: MovingPill, b: MovingPill, durationMs: number): boolean {
     const atMs = fromMs + (sharedMs * sample) / COLLISION_SAMPLE_COUNT;
     const at = (pill: MovingPill): Box =>
       boxAt(pointAt(pill.path, (atMs - pill.startMs) / durationMs), pill);
-    // The gap covers the movement between two samples.
+    // The extra 0.5 rem allows for the movement between two samples.
     if (overlaps(at(a), at(b), 0.5)) return true;
   }
   return false;

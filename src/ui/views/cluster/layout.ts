@@ -28,12 +28,15 @@ export interface ServerBox extends Box {
   readonly place?: PlaceId;
 }
 
-/** Names an observer's place in a way that survives a change of the voters or of the window's size. */
+/**
+ * Identifies an observer's place by corner and rank instead of coordinates, so that it survives a
+ * change of the voters or of the window's size.
+ */
 export interface PlaceId {
   readonly shape: Shape;
   /** One of the area's four corners. */
   readonly corner: number;
-  /** The first place of a corner is the outermost. */
+  /** The place's index within its corner, counted from the outside. */
   readonly rank: number;
 }
 
@@ -127,8 +130,8 @@ export const findSpareHeight = (height: number): number =>
 export function layOut(input: LayoutInput): Layout {
   let fallback: Layout | null = null;
   for (const plan of plansFor(input)) {
-    // Cards may shrink to make room for clients, but not down to dots. A state line is given up
-    // only for clients that would otherwise have no place at all.
+    // Cards may shrink to make space for clients, but not down to dots. They shrink to chips, which
+    // lose a state line, only if that lets more clients fit.
     if (fallback !== null && plan.shape === 'dot') break;
     const servers = firstFit(input, plan);
     if (servers === null) continue;
@@ -146,8 +149,8 @@ export function layOut(input: LayoutInput): Layout {
 }
 
 function plansFor({ area, voters, observers, corner, wantsBallots }: LayoutInput): readonly Plan[] {
-  // Below a banner, cards only just fit, so they would appear and disappear whenever the banner
-  // gains or loses a line.
+  // Do not use full cards below a banner. They would only just fit, and so would switch form
+  // whenever the banner gains or loses a line.
   const hasBanner = corner.height > 0 && corner.width > area.width - MIN_MARGIN;
   const count = voters.length + observers.length;
   const growth = Math.min(area.width / NATURAL_AREA.width, area.height / NATURAL_AREA.height);
@@ -219,10 +222,10 @@ function arrange(
   const minOffset = (size.width + GAPS[shape]) / 2;
   const polygon = sids.map((sid, index): ServerBox => {
     const { x, y } = vertex(index, sids.length, hasEvenRows, hasFreeCorners);
-    // The base of a low pentagon fits between its sides.
+    // In a flat pentagon, the two bottom servers are moved inwards, between the two side servers.
     const isLowBase = sids.length === 5 && y > 0.25 && spanY < 2.5 * size.height;
-    // The links from the base to the sides get their full length, unless the link within the base
-    // would then be shorter.
+    // Move them far enough to give their links to the side servers the full length, unless the link
+    // between the two bottom servers would then be the shorter one.
     const maxOffset = isLowBase
       ? Math.max(spanX / 2 - size.width - LINK_GAP.width, spanX / 6)
       : Infinity;
@@ -235,8 +238,9 @@ function arrange(
 }
 
 /**
- * A vertex of a polygon, clockwise from the top, stretched to the range from -0.5 to 0.5. It has a flat base, unless it
- * must have a tip. Even rows need less height than a regular polygon does.
+ * Returns a polygon's vertex, with both coordinates between -0.5 and 0.5. Vertices are counted
+ * clockwise from the top. A polygon with an even count has an edge on top, or a vertex if `hasTip`
+ * is set. `hasEvenRows` spaces the rows equally, which needs less height than a regular polygon.
  */
 export function vertex(index: number, count: number, hasEvenRows: boolean, hasTip = false): Point {
   if (count <= 2) return { x: count === 1 ? 0 : index - 0.5, y: 0 };

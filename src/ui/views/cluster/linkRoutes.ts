@@ -35,7 +35,7 @@ interface Port extends Point {
   readonly cost: number;
 }
 
-/** The start of a route. */
+/** A partial route: where it leaves its card, its bends so far, and its cost so far. */
 interface Way {
   readonly port: Port;
   readonly bends: readonly Point[];
@@ -162,7 +162,8 @@ function routeAroundCards(from: ServerBox, to: ServerBox, layout: Layout): Path 
   const voters = others.filter(({ place }) => place === undefined);
   const hub = [from, to].find(({ place }) => place === undefined);
   const lines = hub === undefined ? [] : voters.map((voter) => [hub, voter] as const);
-  // Observers must not move a line between two voters.
+  // A line between two voters ignores observers as obstacles, so that it does not move when an
+  // observer joins.
   if (from.place === undefined && to.place === undefined)
     return routeLine(from, to, { area, lines, obstacles: voters });
   const cards = [

@@ -43,7 +43,10 @@ const LINK_CLEARANCE: Size = { width: 1, height: 1 };
  */
 const findSpacing = ({ height }: Size) =>
   height < 1.5 ? { gap: 0.125, step: 0.25 } : { gap: 0.375, step: 0.375 };
-/** Top right, top left, bottom right, bottom left. A change of voters needs the top left for its quorums. */
+/**
+ * The corners in order of preference: top right, top left, bottom right, bottom left. The top left
+ * is not first, because a change of voters shows its two quorums there.
+ */
 const CORNERS = [
   { x: 1, y: -1 },
   { x: -1, y: -1 },
@@ -62,7 +65,8 @@ export function listCardPlaces(voters: Layout): readonly Place[] {
   if (wide.length >= MIN_WIDE_COUNT) return wide;
   const slim = list(SLIM_CHIP);
   if (slim.length > 0) return slim.length > wide.length ? slim : wide;
-  // This tab's own server needs a card, even if that covers a link.
+  // No place is clear of the links. Return one place anyway, because this tab's own server needs a
+  // card.
   return pack(listSpots(SLIM_CHIP, voters, false), 'chip', 1, []);
 }
 
@@ -170,7 +174,8 @@ function listSpots(size: Size, layout: Layout, isOutside: boolean): readonly (re
       .flatMap((column) =>
         rows.map((row) => ({
           box: boxAt({ x: column.at, y: row.at }, size),
-          // Columns leave the middle free for the lines.
+          // Moving inwards costs double, so that observers form columns and leave the middle free
+          // for the lines.
           cost: 2 * column.cost + row.cost,
         })),
       )

@@ -7,7 +7,10 @@ import { findMessageEvent } from '../../../events/narration/index.ts';
 import type { MessageRow, ServerView } from '../../../events/model/index.ts';
 import { counterOf } from '../../../core/wire/ids.ts';
 
-/** True for a vote whose election is decided, a step of a finished sync, and a message whose sender is halted or either of whose ends has left. */
+/**
+ * Whether the message is outdated. That is true of a vote whose election is decided, and of a step
+ * of a finished sync. It is also true if the sender is halted, or if either server has left.
+ */
 export function isOutdated(row: MessageRow, servers: readonly ServerView[]): boolean {
   const find = (id: number): ServerView | undefined => servers.find(({ sid }) => sid === id);
   const hasRole = (id: number): boolean => (find(id)?.state ?? 'LOOKING') !== 'LOOKING';

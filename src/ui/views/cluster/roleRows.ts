@@ -24,7 +24,8 @@ const SYNC_KINDS: Readonly<Record<NonNullable<RoleFacts['sync']>['kind'], string
 
 /** Leaves out whatever the events up to the shown moment do not say. */
 export function roleRows({ state, picture }: ServerView): readonly RoleRow[] {
-  // A seat's report can be ahead of the server's events.
+  // Show nothing if the events describe another role. A seat's report can be ahead of the server's
+  // events.
   if (state === null || picture?.state !== state) return [];
   const phase = state === 'LOOKING' ? 'ELECTION' : picture.zab;
   const rows = phase === null ? [] : [{ label: 'Phase', text: PHASES[phase] }];

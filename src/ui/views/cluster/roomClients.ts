@@ -1,4 +1,7 @@
-/** The pills of a room's clients: the number of sessions on each server, and each session that is running out. */
+/**
+ * Builds the pills for a room's clients: one with the number of sessions on each server, and one
+ * for each session that is about to expire.
+ */
 
 import { sessionIdToString } from '../../../core/wire/ids.ts';
 import { tryParseSessionId } from '../../../faults/sessionNames.ts';
@@ -54,7 +57,10 @@ export function markDisconnectedClients(
   });
 }
 
-/** The sessions that a `cut` fault keeps from all servers, also those of pages. */
+/**
+ * The pills for the sessions that a `cut` fault separates from all servers. That includes the
+ * sessions of the room's own pages.
+ */
 export function markCutOffClients(cluster: ClusterState): readonly ClientMark[] {
   const names = cluster.picture.faults.flatMap((fault) =>
     fault.kind === 'cutOff' ? fault.client : [],

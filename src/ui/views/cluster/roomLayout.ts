@@ -44,13 +44,15 @@ export function layOutRoom(
   hasSpectators: boolean,
   kept = NO_PLACES,
 ): Layout {
-  // Clients move during an election and are not drawn in the past, so in slow motion they must not resize the cards.
+  // In slow motion, lay the cards out without the clients. Clients move during an election and are
+  // not drawn in the past, so the cards would keep changing size.
   const clients = input.wantsBallots === true ? [] : input.clients;
   const voters = layOut({ ...input, clients, observers: [], hasFreeCorners: true });
   const layout =
     input.observers.length === 0 ? voters : addObservers(voters, input, hasSpectators, kept);
   if (layout === null) {
-    // A tiny area, as below the quorums of a change of voters on a phone, shrinks the whole drawing.
+    // Nothing fits, as on a phone that also shows the two quorums of a change of voters. Lay out
+    // for a larger area, and shrink the whole drawing.
     const enlarge = ({ width, height }: Size): Size => ({
       width: SHRINK * width,
       height: SHRINK * height,
@@ -81,7 +83,8 @@ function addObservers(
   hasSpectators: boolean,
   kept: KeptPlaces,
 ): Layout | null {
-  // The observers' row in the logs takes the empty margin below the voters.
+  // Keep observers out of the empty margin below the voters, because the logs use that space for
+  // the observers' row.
   const height = alone.area.height - findSpareHeight(area.height) / alone.scale;
   const voters = { ...alone, area: { ...alone.area, height } };
   const findPriority = (sid: number): number =>

@@ -58,7 +58,10 @@ function isPacket(row: TimelineRow, type: number): row is MessageRow {
   return event?.topic === 'packet' && event.packetType === type;
 }
 
-/** A learner that is up to date is no longer delayed. */
+/**
+ * Whether the row is a learner's ACK after UPTODATE. Slow motion does not delay it, because the
+ * learner is already up to date.
+ */
 const answersUpToDate = (row: MessageRow, earlier: readonly TimelineRow[]): boolean =>
   earlier.some(
     (each) =>
@@ -68,7 +71,10 @@ const answersUpToDate = (row: MessageRow, earlier: readonly TimelineRow[]): bool
       isPacket(row, PacketType.ACK),
   );
 
-/** Events after `untilMs` are left out, for a moment in the past. */
+/**
+ * Returns the delayed messages that are in flight at `nowMs`. To show a past moment, pass that
+ * moment as `untilMs`, so that later events are ignored.
+ */
 export function findSlowFlights(
   rows: readonly TimelineRow[],
   nowMs: number,

@@ -9,7 +9,10 @@ import type { MenuItem } from '../../base/design/menuItems.ts';
 export type SeatAction = {
   readonly label: string;
   readonly isPrimary?: boolean;
-  /** The badge says why the button is there, so a long label must not take its place. */
+  /**
+   * Keeps the server's badge even beside a long label. Set it if the badge explains why the button
+   * is there.
+   */
   readonly keepsBadge?: boolean;
   readonly testid?: string;
 } & ({ readonly href: string } | { readonly onselect: () => void });

@@ -21,8 +21,8 @@
   const { group, onreplay, onmessages, ...row }: Props = $props();
 
   /**
-   * A busy run keeps replacing the group's lines. They are held while the row has the pointer or
-   * the focus.
+   * A frozen copy of the group's lines, shown while the row has the pointer or the focus. Under
+   * load the lines keep changing, and their links would move away.
    */
   let heldLines: readonly EventLine[] | null = $state.raw(null);
   const hold = (): void => void (heldLines ??= group.lines);

@@ -1,6 +1,6 @@
 /**
- * Hides the past from the Events tab while it is loading. Until then a tab has only fragments of
- * the past, which can mislead. Pure.
+ * Hides a room's earlier events from the Events tab while this tab is still copying them from
+ * another tab. Until that ends, it has only fragments, which can mislead. Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';

@@ -14,7 +14,7 @@ export function findUnrecordedServers(
   { seats }: EnsemblePicture,
 ): readonly number[] {
   return [...seats].flatMap(([sid, { presence, disk }]) => {
-    // A watch-only guest's events are not listed, so none are missing if it returns with its data.
+    // Skip spectators. Their events are never listed, so none can be missing.
     if (timeline.seats.isSpectator(sid, -Infinity)) return [];
     const first = timeline.explained.find(
       ({ record }) => record.event.type === 'loaded' && Number(record.sid) === sid,

@@ -24,7 +24,9 @@
     isCompact?: boolean;
     /** Shows only the first sentence of the description, on one line. */
     isBrief?: boolean;
-    /** The page counts down a timeout of its own, which keeps replays in their menu. */
+    /**
+     * True while the page shows a countdown of its own. Replays are then offered only in the menu.
+     */
     hasCountdown?: boolean;
   }
 
@@ -44,7 +46,10 @@
   const hasOffers = $derived(
     !isBrief && !isCompact && cluster.scene !== 'logs' && replays.request === null,
   );
-  /** The last election is old news while servers wait for the timeout that starts the next. */
+  /**
+   * Whether a server is waiting for a timeout that will start an election. The replay of the
+   * previous election is not worth offering then.
+   */
   const isCountingDown = $derived(
     cluster.servers.some(
       (server) =>

@@ -45,8 +45,8 @@
 
 <style>
   /*
-   * The offers shorten only the headline's first line, so that the diagram does not move when they
-   * appear.
+   * The buttons float beside the headline's first line only, so that the diagram does not move when
+   * they appear.
    */
   .offers {
     --control-height: 1.625rem;

@@ -20,7 +20,10 @@ export interface Advice extends Caption {
   readonly trouble?:
     | {
         readonly text: string;
-        /** `startOrReload` is for a failure that a reload may end. After a deletion, a reload would lose the seat. */
+        /**
+         * `startOrReload` offers both, for a failure that a reload may fix. It is not used after
+         * the data was deleted, because a reload would then lose the seat.
+         */
         readonly action: 'start' | 'startOrReload' | 'wipe' | 'newRoom' | 'continue';
       }
     | undefined;
@@ -47,7 +50,8 @@ export function describeAdvice(snapshot: PageSnapshot): Advice | null {
   const { mayControl = true, isOneWindow = false, hasOneWebSocket = false } = circumstances;
   const described = describeProblem(health, status, { mayControl, isOneWindow, hasOneWebSocket });
   if (described === null) return null;
-  // The missing servers are probably back in a moment, and a new room would leave them behind.
+  // Just after this device wakes, do not offer to continue in a new room. The missing servers will
+  // probably be back in a moment, and a new room would leave them behind.
   const isTooEarly = circumstances.isWaking === true && described.trouble?.action === 'continue';
   const message = isTooEarly ? { ...described, trouble: undefined } : described;
   const isMute =
@@ -56,7 +60,8 @@ export function describeAdvice(snapshot: PageSnapshot): Advice | null {
   const problem = ('quorum' in health && health.quorum) || health;
   if (problem.kind === 'electing' && problem.isSplit !== true)
     return { ...message, topic: 'blocked' };
-  // A server that has never had a leader keeps its greeting.
+  // Skip this for a server that has never had a leader (epoch 0). Its headline greets the user
+  // instead.
   if (status.readOnly === true && status.epoch !== 0n) {
     const why = `${explainQuorum(status.servers.length)} Read-only mode is the exception: this server answers reads from its own data, which may be stale.`;
     return { ...message, topic: 'noQuorum', title: 'No quorum. This server is read-only.', why };
@@ -68,7 +73,8 @@ export function describeAdvice(snapshot: PageSnapshot): Advice | null {
     const detail = 'It cannot tell whether they have a quorum.';
     return { ...message, topic: 'offline', tone: undefined, title, detail };
   }
-  // The isolated leader's card still says Leader until the server notices the lost quorum.
+  // Name the isolated leader. Its card still says Leader until it notices the lost quorum, so a
+  // general title would seem to contradict the card.
   const title =
     situation.kind === 'isolated'
       ? `Server ${situation.leader.sid} has lost its quorum.`
@@ -91,8 +97,9 @@ export function describeTrouble(snapshot: PageSnapshot): Advice | null {
 }
 
 /**
- * A halted server's tab reports the other servers' election like any tab, and afterwards keeps
- * showing the outcome.
+ * The headline while a fault has halted this tab's server. Returns null during the other servers'
+ * election, which is reported as in any tab. Afterwards, the advice also gives that election's
+ * result.
  */
 export function describeOwnHalt(snapshot: PageSnapshot): Caption | null {
   const { phase, picture } = snapshot;

@@ -1,4 +1,7 @@
-/** What the headline says if this tab does not know its room, or its own server is still receiving the data. Pure. */
+/**
+ * The headline for two special cases: this tab cannot tell what state its room is in, or its own
+ * server is still receiving the data. Pure.
+ */
 
 import { sizeText } from '../../../core/base/sizeText.ts';
 import { type Caption, serverList } from '../../../events/narration/index.ts';
@@ -7,7 +10,10 @@ import type { PageSnapshot } from '../../snapshot/roomSnapshot.ts';
 /** A smaller transfer finishes before anybody could read a caption about it. */
 const MIN_TRANSFER_BYTES = 64 * 1024;
 
-/** Says that this tab does not know the room, since any description of it would be a guess. */
+/**
+ * Says that this tab cannot tell what state the room is in, for example because it is offline. Any
+ * description of the room would be a guess.
+ */
 export function describeUnknown(snapshot: PageSnapshot): Caption | null {
   const { scene, phase, servers, room, unreachedLeader } = snapshot;
   if (phase.kind === 'offline') {

@@ -49,7 +49,8 @@ export const CHAINS: Readonly<Record<ServerMode, Chain>> = {
       stage('Leader', 'Upgrades a local session if needed.', APACHE_ONLY),
       PREP,
       PROPOSAL,
-      // Apache also queues the requests that learners forward.
+      // Apache's CommitProcessor also queues the requests that learners forward. Ours queues only
+      // those of its own clients.
       { ...COMMIT, text: 'Holds it until it is committed (here: own clients only).' },
       stage('ToBeApplied', 'Tracks a commit until it is applied.', APACHE_ONLY),
       FINAL,

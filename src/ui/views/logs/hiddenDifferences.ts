@@ -13,7 +13,10 @@ import {
   type ServerLog,
 } from '../../../events/model/index.ts';
 
-/** Older differences lie in a collapsed column, which only some rows have. */
+/**
+ * How many transactions to search. Older differences are still visible, as a collapsed column that
+ * only some rows have.
+ */
 const MAX_SEARCH_COUNT = 300;
 
 export interface ComparedLog {
@@ -22,9 +25,9 @@ export interface ComparedLog {
 }
 
 /**
- * Returns the hidden transactions that only some logs have, unless visible transactions already
- * distinguish those logs from the others. Servers that are in sync report at different times, so
- * among them only transactions up to `due` count.
+ * Returns the hidden transactions that only some logs have. Leaves a transaction out if visible
+ * ones already show the same difference. Servers that are in sync report at different times, so
+ * they are compared only up to the zxid `due`.
  */
 export function findHiddenDifferences(
   rows: readonly ComparedLog[],
@@ -40,7 +43,8 @@ export function findHiddenDifferences(
   for (let count = 0; zxid !== null && count < MAX_SEARCH_COUNT; count++) {
     const holders = listHolders(rows, zxid, due);
     if (holders.every(Boolean)) {
-      // Logs that share a transaction also share all earlier ones.
+      // All logs have this transaction, so they also share all earlier ones, and the search can
+      // stop.
       if (zxid <= oldestEnd) break;
     } else if (isHidden(zxid)) hidden.set(zxid, holders);
     else visible.set(holders.join(), holders);

@@ -1,4 +1,7 @@
-/** Ends the rows of a live room's logs at the zxid that `trackEarlyWrites` has chosen. Pure. */
+/**
+ * Hides the writes that a follower has reported before its leader, by cutting each row off at the
+ * zxid that `trackEarlyWrites` has chosen. Pure.
+ */
 
 import type { Zxid } from '../../../core/wire/ids.ts';
 import { lastZxid, sliceRuns } from '../../../events/model/index.ts';

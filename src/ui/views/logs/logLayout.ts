@@ -65,7 +65,8 @@ export function layOutLogs(options: LayoutOptions): LogLayout {
   const layout = new Layout(options, !options.hasZxids);
   const columns = layout.choose();
   if (layout.fits(columns) || !options.hasZxids) return layout.place(columns);
-  // The first choice can need a collapsed column on both sides.
+  // Even the most important column may not fit, because it can need a collapsed column on both
+  // sides. Try again with collapsed columns as bare ellipses.
   const compact = new Layout(options, true);
   return compact.place(compact.choose());
 }
@@ -90,7 +91,7 @@ class Layout {
 
   choose(): readonly LogColumn[] {
     const widest = this.#chooseLeaving(0);
-    // The heading of an epoch without writes takes the place of its first write.
+    // If the current epoch has no column yet, reserve one column's width for its heading.
     return !this.#options.hasZxids && this.#lacksCurrentEpoch(this.#group(widest))
       ? this.#chooseLeaving(this.#txnColumn.rem)
       : widest;
@@ -141,7 +142,8 @@ class Layout {
       this.#rowRem - endRem - reservedRem,
       Math.min(this.#rowRem, ONE_WRITE_REM),
     );
-    // The brackets need space too.
+    // An epoch's bracket can be wider than its columns. Choose the columns again with less width
+    // until the brackets fit too.
     for (let paddingRem = 0; ;) {
       const chosen = chooseColumns(logs, {
         availableWidth: availableRem - paddingRem,

@@ -55,7 +55,8 @@ export class TxnKinds {
 
   of(zxid: Zxid): TxnKind {
     if (!this.differences.has(zxid)) return this.#findUsualKind(zxid);
-    // A program's minor write is not a session transaction, so it gets its own column.
+    // This hidden transaction must be shown. Session transactions can share a column, but a
+    // program's minor write gets its own.
     return this.names.labels.isSession(zxid) ? 'extraSessions' : 'write';
   }
 
@@ -85,7 +86,8 @@ export class TxnKinds {
     const compared = rows.flatMap((row) =>
       row.log === null ? [] : { log: row.log, isInSync: isFollowing(row) },
     );
-    // While playback is paused, no further report will arrive.
+    // While playback is paused, compare the rows up to their ends, because no further report will
+    // arrive.
     const due = isPaused
       ? compared.map(({ log }) => log.hasUpTo).reduce(maxZxid, NO_ZXID)
       : (snapshot.room?.commits.due ?? NO_ZXID);

@@ -18,8 +18,9 @@ export const findClientNote = (row: TimelineRow): ClientNote | undefined =>
   row.type === 'mark' && row.record.event.type === 'note' ? row.record.event.client : undefined;
 
 /**
- * Lists the rows of the chart. The servers' expiry events are not listed, because a client's expiry
- * is already one of its steps. This leaves out the expiries of closed tabs' own sessions.
+ * Lists the rows of the chart. The servers' expiry events are left out, because a test client's
+ * expiry is already one of its steps. As a result, the expiries of closed tabs' own sessions are
+ * not shown either.
  */
 export function listClientRows(rows: readonly TimelineRow[], startMs: number): readonly MarkRow[] {
   const departed = new Set<bigint>();
@@ -64,8 +65,8 @@ export function filterClientRows(
 }
 
 /**
- * Marks where steps were left out. Otherwise a lock whose delete is among the hidden steps would
- * look like an orphan.
+ * Replaces each run of minor steps with a row such as "… 3 steps". Without that row, a lock whose
+ * delete is among the hidden steps would look as if it was never released.
  */
 function withGaps(rows: readonly MarkRow[]): readonly MarkRow[] {
   let hiddenCount = 0;

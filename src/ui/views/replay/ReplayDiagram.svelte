@@ -151,7 +151,8 @@
     const servers = cards.map(({ server: { sid }, box }) => ({ ...box, sid, isOnPolygon: true }));
     const corner = boxAt({ x: 0, y: 0 }, POINT);
     const free = placeClients([slot], { area: layout.area, corner, servers }).boxes.get(slot.id);
-    // A write has no ballot boxes, which leaves this much room below every card.
+    // The fallback place is just below the client's server. A write's replay shows no ballot boxes,
+    // so that space is free.
     const below = { x: home.box.x, y: home.box.y + home.box.height / 2 + 0.7 };
     return {
       ...step.client,

@@ -20,7 +20,7 @@
   ];
 
   const { evidence, servers, logs, method } = $derived(player.step);
-  /** The most logs that a step shows with their headings. */
+  /** The largest number of logs that any step shows with their headings. */
   const logCount = $derived(
     Math.max(
       0,

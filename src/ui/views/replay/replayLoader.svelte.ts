@@ -28,7 +28,8 @@ export class ReplayLoader {
             player: new views.ReplayPlayer(cluster, request, this.open?.player, isBrief),
           };
         } else if (hasFailed) {
-          // The replay must not open by itself long after it was requested.
+          // The player failed to load, so drop the request. Otherwise the replay could open by
+          // itself much later.
           replays.request = null;
         } else this.#views.load();
       });

@@ -32,11 +32,17 @@
 
   const { cluster, startMs, endMs, faults, valueText, isDisabled, onseek }: Props = $props();
 
-  /** A room's track changes slowly. */
+  /** The pause between two rebuilds of a room's track, which changes slowly. */
   const LIVE_PAUSE_MS = 500;
-  /** Without new marks, a rebuild only moves the old ones by a pixel or two. */
+  /**
+   * The pause between rebuilds while no mark is added. A rebuild then only moves the old marks by a
+   * pixel or two.
+   */
   const IDLE_PAUSE_MS = 10_000;
-  /** In fast playback there can be hundreds of marks, and each rebuild moves all of them. */
+  /**
+   * The pause between rebuilds in fast playback. There can be hundreds of marks, and each rebuild
+   * moves all of them.
+   */
   const FAST_PAUSE_MS = 250;
 
   let track: Track | null = $state.raw(null);

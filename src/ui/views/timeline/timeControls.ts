@@ -51,7 +51,11 @@ export class LiveControls implements TimeControls {
     );
   }
 
-  /** Playing from a pause of the live view returns to live, since slow playback would never catch up. A slowed election is first played to its end. */
+  /**
+   * Whether Play should return to the live view. That is so if the user had paused the live view,
+   * because slow playback would never catch up with it. An election in slow motion is first played
+   * to its end.
+   */
   get #isResuming(): boolean {
     const { playhead, livePause } = this.#cluster;
     return livePause.isHeld || playhead.momentMs === this.#resumedMs;

@@ -22,7 +22,10 @@ import { type FaultSpan, findFaultSpans } from '../../../events/recording/index.
 
 /** Ticks of one kind are at least this fraction of the track apart. */
 const MIN_TICK_DISTANCE = 1 / 200;
-/** An election has so many events that it would otherwise fill most of the track. */
+/**
+ * Shrinks elections on the scale. An election has so many events that it would otherwise fill most
+ * of the track.
+ */
 const ELECTION_WEIGHT = 0.25;
 
 export interface Track {

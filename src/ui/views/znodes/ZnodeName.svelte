@@ -1,11 +1,17 @@
-<!-- A name or path on one line of a flex row. If it does not fit, it loses the parts that do not identify it. -->
+<!--
+  A name or path on one line of a flex row. If it does not fit, the parts that do not identify it
+  are shortened with an ellipsis.
+-->
 <script lang="ts">
   import type { NamePart } from './nameParts.ts';
 
   interface Props {
     parts: readonly NamePart[];
     class?: string;
-    /** The whole name. A browser puts spaces between the parts when it names the row around them. */
+    /**
+     * The whole name, for screen readers. Without it, a browser would put spaces between the parts
+     * in the row's accessible name.
+     */
     'aria-label'?: string | null;
   }
 

@@ -93,7 +93,7 @@ export async function convertContent(
   text: string,
   before: Uint8Array = new Uint8Array(),
 ): Promise<Read> {
-  // Unfinished JSON is still valid text.
+  // Convert without parsing, because unfinished JSON is still valid text.
   if (to === 'text' && from === 'json') {
     return { ok: true, text: toEditorText(await sourceOf(from, text, before)) };
   }

@@ -53,7 +53,10 @@ function piecesOf(text: string, separator: RegExp): Pieces {
   };
 }
 
-/** Valid JSON with one line for each value, or with its own lines if it has any. */
+/**
+ * Prepares valid JSON for the editor. JSON on a single line is pretty-printed, and other JSON keeps
+ * its own line breaks.
+ */
 export const toEditorJson = (json: string): string =>
   toEditorText(isOnOneLine(json) ? prettyPrint(stripBom(json)) : json);
 

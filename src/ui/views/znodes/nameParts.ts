@@ -13,8 +13,8 @@ const DIFFERENCE_LENGTH = 3;
 const MIN_SHORTENED_LENGTH = 6;
 
 /**
- * Splits `name` so that shortening keeps its end, and the place where it first differs from each
- * name in `others` with the same end.
+ * Splits `name` into parts that may be shortened and parts that must stay. Its end always stays. If
+ * a name in `others` has the same end, the first characters in which the two differ stay too.
  */
 export function splitName(name: string, others: readonly string[] = []): readonly NamePart[] {
   const endAt = Math.max(0, name.length - END_LENGTH);

@@ -22,8 +22,10 @@ import { type Edit, REQUEST_BYTES, sizeOf } from './change.ts';
 export interface Obstacle {
   readonly path: string;
   /**
-   * Two blockers have their own advice. `closedParent`: the change itself creates the parent, with an ACL that forbids
-   * its children. `exposure`: the znode's ACL has readers who may not see the data to write.
+   * A `conflict` means that the znode has changed since the user saw it. The other kinds forbid the
+   * edit, and two of them have their own advice. `closedParent`: the change itself creates the
+   * parent, with an ACL that forbids creating its children. `exposure`: the znode's ACL has readers
+   * who must not see the new data.
    */
   readonly kind: 'conflict' | 'blocker' | 'closedParent' | 'exposure';
   readonly text: string;
@@ -36,7 +38,9 @@ export const textsOf = (obstacles: readonly Obstacle[]): readonly string[] => [
 
 export class ChangeRefusedError extends Error {
   readonly paths: readonly string[];
-  /** Only conflicts are in the way, so the user can confirm the new state. */
+  /**
+   * True if all obstacles are conflicts, so the user can review the new state and confirm again.
+   */
   readonly isConflict: boolean;
   readonly hasExposure: boolean;
 
@@ -61,7 +65,7 @@ export const aclListText = (acl: readonly ACL[]): string =>
 
 const NO_BYTES = new Uint8Array();
 
-/** Whether the tree already is as the edit wants it. */
+/** Whether the tree is already in the state that the edit would produce. */
 export function isDone(edit: Edit, found: Found | undefined): boolean {
   if (found === undefined) return edit.kind === 'delete' || edit.isOptional === true;
   if (edit.kind === 'create' && edit.czxid !== undefined && edit.czxid === found.access?.czxid)

@@ -9,7 +9,10 @@ import { REQUEST_BYTES, sizeOf } from './change.ts';
 import type { Plan, Step } from './planChange.ts';
 import { PLACEHOLDER_NAME } from './sequenceCounters.ts';
 
-/** A step, or a placeholder, which no client can see because its two operations share a `multi`. */
+/**
+ * One step of the plan, or one placeholder znode (see `sequenceCounters.ts`). No client can see a
+ * placeholder, because it is created and deleted in the same `multi`.
+ */
 export interface Part {
   readonly step?: Step;
   /** Empty for an ACL. */
@@ -51,9 +54,9 @@ export function needsSeveralRequests(plan: Writes): boolean {
 }
 
 /**
- * A parent's placeholders are written before its first new child. If the write stops halfway, a
- * second attempt then finds either the counter already raised or a child still to create, for which
- * it plans the placeholders again.
+ * Writes a parent's placeholders, which raise its sequence counter, before its first new child.
+ * That order makes a retry safe if the write stops halfway. Either the counter is already raised,
+ * or a child is still missing, and the retry plans the placeholders again.
  */
 function* partsOf({ steps, counters }: Writes): Generator<Part> {
   const remaining = new Map(counters.placeholders);
@@ -64,7 +67,8 @@ function* partsOf({ steps, counters }: Writes): Generator<Part> {
       for (let left = remaining.get(parent) ?? 0; left > 0; left--) yield part;
       remaining.delete(parent);
     }
-    // The transaction has the session's users in place of `auth`, and must fit as well.
+    // The server replaces `auth` in an ACL with the session's users. The resulting transaction can
+    // be larger than the request, and must fit too.
     const sizeBytes = Math.max(sizeOf(step.edit), sizeOf(step.stored));
     yield { step, ops: () => opsOf(step), sizeBytes };
   }

@@ -1,9 +1,12 @@
 /**
- * Restores the counter that names sequential znodes. A new parent numbers its sequential children
- * from zero. If `job-0000000007` is restored under it, later jobs would get lower numbers and jump
- * the queue, and creates would fail permanently once the counter reaches 7. No client can set the
- * counter, but each create raises it by one, so Import and Undo create and delete a placeholder
- * znode until the counter is high enough.
+ * Restores the counter that names sequential znodes.
+ *
+ * A new parent numbers its sequential children from zero. Suppose `job-0000000007` is restored
+ * under such a parent. Later jobs would get lower numbers and jump the queue, and creates would
+ * fail permanently once the counter reaches 7.
+ *
+ * No client can set the counter, but each create raises it by one. So Import and Undo create and
+ * delete a placeholder znode until the counter is high enough.
  */
 
 import { parentPath } from '../../../../core/tree/paths.ts';

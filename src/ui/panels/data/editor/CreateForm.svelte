@@ -98,7 +98,7 @@
 
   export function focus(): void {
     pathField.focus({ preventScroll: true });
-    // Typing then replaces the example's name.
+    // Select the name in the suggested path, so that typing replaces it.
     if (typed === null) pathField.setSelectionRange(text.lastIndexOf('/') + 1, text.length);
     dialog.scrollIntoView({ block: 'nearest' });
   }
@@ -114,7 +114,8 @@
       text: pathField.value,
       firstInput: typed === null ? (input?.data ?? null) : null,
     };
-    // Changing the field would interrupt an input method.
+    // Leave the text alone while an input method (IME) is composing, because changing the field
+    // would interrupt it.
     entered.path = input?.isComposing === true ? edit.text : replaceSuggestion(suggestion, edit);
     if (entered.path !== edit.text) pathField.value = entered.path;
     if (hasOutcome && creation?.isSettled === true) tree.edits.dismiss(creation);
@@ -204,11 +205,13 @@
       >
         {#each MODES as [value, name] (value)}<option {value}>{name}</option>{/each}
       </select>
-      <!-- A write that has been sent cannot be cancelled. -->
+      <!--
+        Once the write has been sent, it cannot be cancelled, so the button only closes the form.
+      -->
       <button type="button" onclick={creation === null ? oncancel : onclose}>
         {creation === null ? 'Cancel' : 'Close'}
       </button>
-      <!-- A disabled button would lose the focus. -->
+      <!-- Uses `aria-disabled`, because a `disabled` button would lose the focus. -->
       <button class="primary" aria-disabled={isWaiting || !canWrite} data-testid="create-confirm">
         Create
       </button>

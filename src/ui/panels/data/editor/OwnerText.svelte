@@ -19,7 +19,10 @@
 
   const openedAt = $derived(sidOfSession(owner));
   const reported = $derived(sessions.holderOf(owner));
-  /** A server that is closed or frozen cannot report that its client has moved. */
+  /**
+   * Trust a reported holder only if its server is present. A closed or frozen server cannot report
+   * that its client has moved.
+   */
   const confirmed = $derived(
     reported?.kind === 'ended' ||
       (reported?.kind === 'held' &&

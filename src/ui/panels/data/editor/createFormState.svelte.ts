@@ -1,4 +1,7 @@
-/** Which Create form is open, and the input of those that were closed without a znode. The tab keeps it across a reload. */
+/**
+ * Tracks the open Create form, and the input of forms that were closed without creating a znode.
+ * The tab stores both across a reload.
+ */
 
 import { CreateMode, createModeFromFlags } from '../../../../core/wire/createModes.ts';
 import {
@@ -93,7 +96,8 @@ export class CreateFormState {
       const isStored = stored.write(
         inputs.length === 0 ? null : { inputs, isOpen: open !== undefined },
       );
-      // A reload must not bring back older input.
+      // If storing failed, remove the stored value, so that a reload does not bring back older
+      // input.
       if (!isStored) stored.write(null);
     });
   }
@@ -118,7 +122,10 @@ export class CreateFormState {
     this.open = null;
   }
 
-  /** While the write waits, the user may close the form, open another, or select a znode. */
+  /**
+   * Sends the write. While it waits for a reply, the user may close the form, open another, or
+   * select a znode.
+   */
   async create(creation: Creation): Promise<void> {
     if (this.open !== null) this.open.creation = creation;
     const entered = this.open?.entered;

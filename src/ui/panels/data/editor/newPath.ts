@@ -12,7 +12,10 @@ export interface PathEdit {
   readonly firstInput: string | null;
 }
 
-/** An absolute path that is entered after the suggestion, or after its parent, replaces it. */
+/**
+ * Drops the suggested path if the user enters an absolute path after it. For example, typing `/app`
+ * after the suggestion `/hello` gives `/app`.
+ */
 export function replaceSuggestion(suggestion: string, { text, firstInput }: PathEdit): string {
   if (firstInput?.startsWith('/') === true) return firstInput;
   const parent = suggestion.slice(0, suggestion.lastIndexOf('/') + 1);

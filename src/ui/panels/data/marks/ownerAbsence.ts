@@ -33,13 +33,15 @@ export function findOwnerAbsence(
   );
   if (isConnected) return null;
   if (owner?.kind === 'page' && !hasTab(owner.sid)) return 'gone';
-  // Observers get no lists from each other, and a crowded server's lists are incomplete.
+  // A session counts as disconnected only if every serving server has listed all of its sessions.
+  // Observers get no lists from each other, and a server with many sessions lists only some.
   const listsAll = serving.every(
     ({ sessions: listed }) =>
       (listed?.pages?.length ?? Infinity) < MAX_LISTED_SESSION_COUNT &&
       (owner?.kind === 'page' || listed?.connected !== undefined),
   );
   if (!room.isCurrent || !listsAll) return null;
-  // A tab that opened later has never seen the owner.
+  // A tab that opened later has never seen the owner. It falls back to the server that opened the
+  // session, whose id is part of the session id.
   return owner === null && !hasTab(Number(sidOfSession(id))) ? 'gone' : 'disconnected';
 }

@@ -6,7 +6,10 @@ import { serverList, serverListTitle } from '../../../../events/narration/index.
 import { isInSync, isUp, lacksTxn, NO_ZXID, sidsOf } from '../../../../events/model/index.ts';
 import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 
-/** In Zab, a log has every committed transaction up to its end. */
+/**
+ * A server and the end of its log. The end is enough, because in Zab a log has every committed
+ * transaction up to its end.
+ */
 export interface Replica extends LogEnd {
   readonly sid: number;
   readonly isVoter: boolean;
@@ -40,8 +43,8 @@ const listLacking = (replicas: readonly Replica[], { mzxid }: Version): readonly
   replicas.filter((replica) => !replica.isInSync && lacksTxn(replica, mzxid));
 
 /**
- * The text that marks a row if a voter that is away or catching up lacks this version. Only voters
- * count, because a guest that has left would mark every row permanently.
+ * The text that marks a row if an absent or lagging voter lacks this version of the znode. Only
+ * voters count, because a guest that has left would mark every row permanently.
  */
 export function describeLag(replicas: readonly Replica[], version: Version): string | undefined {
   const lacking = listLacking(replicas, version).filter(({ isVoter }) => isVoter);

@@ -26,7 +26,8 @@ export function readRoomMarks(
     expiryOf(owner) {
       const absence = findOwnerAbsence(owner, snapshot, sessions);
       if (absence === null) return undefined;
-      // No session expires without a leader.
+      // Show a countdown only while this tab follows a leader. Without a leader, no session
+      // expires.
       const timeout = snapshot.room.isCurrent ? snapshot.picture.timeouts.ofSession(owner) : null;
       if (timeout === null) return absence === 'gone' ? 'unknown' : undefined;
       return { ...cluster.timeline.localize(timeout), now: () => cluster.liveMs };

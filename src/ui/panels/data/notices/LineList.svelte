@@ -5,7 +5,10 @@
   const MAX_SHOWN_COUNT = 100;
 </script>
 
-<!-- As an item of a dialog's grid, a scrolling box would shrink to nothing. -->
+<!--
+  The wrapper is needed because a scrolling box would shrink to nothing as a direct item of a
+  dialog's grid.
+-->
 <div hidden={lines.length === 0}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
   <pre tabindex="0" translate="no" data-testid={testid}>{

@@ -1,4 +1,7 @@
-<!-- The line that the tree's notices share. It opens to show each in full, and takes no space without any. -->
+<!--
+  The line that the tree's notices share. The user can expand it to read each notice in full. It
+  takes no space while there are no notices.
+-->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronUp from '@lucide/svelte/icons/chevron-up';

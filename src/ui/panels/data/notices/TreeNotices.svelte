@@ -25,7 +25,7 @@
     staleSinceMs: number | null;
     /** An open dialog shows errors itself. */
     hasDialog: boolean;
-    /** The creation that the open form reports itself. */
+    /** The pending creation that the open Create form already shows. It gets no notice here. */
     inForm: Creation | null;
     /** The paths of unsaved texts that have no row. */
     strayDrafts: readonly string[];
@@ -51,7 +51,8 @@
     edits.partialUndo?.problem === problems.shown ? edits.partialUndo : null,
   );
 
-  // The offer also ends when the user moves on to another znode.
+  // The selected path at the time when Undo was offered. The offer is withdrawn when the user
+  // selects another znode.
   const offeredAt = $derived(edits.offeredUndo && untrack(() => tree.selectedPath));
   $effect(() => {
     if (tree.selectedPath !== offeredAt) edits.offeredUndo = null;

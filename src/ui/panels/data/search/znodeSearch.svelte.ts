@@ -94,7 +94,10 @@ function addMatches(result: SearchResult, paths: readonly string[]): void {
   }
 }
 
-/** The match must reach into the znode's own name, or a matching parent would bring in all its descendants. */
+/**
+ * Whether the query matches a part of the path that includes some of the znode's own name.
+ * Otherwise a matching parent would bring in all its descendants.
+ */
 function matchesName(path: string, query: string): boolean {
   const at = path.lastIndexOf(query);
   return at >= 0 && at + query.length > path.lastIndexOf('/');

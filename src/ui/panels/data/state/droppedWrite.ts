@@ -20,7 +20,8 @@ export async function wasDropped(
   { op, path, seenZxid }: UnansweredWrite,
 ): Promise<boolean> {
   await client.sync(path);
-  // A missing znode would prove nothing, since it may have been created and deleted again.
+  // For a create, check the parent's `pzxid`. A missing znode would prove nothing, because it may
+  // have been created and deleted again.
   const stat = await client.exists(op === 'create' ? parentPath(path) : path);
   if (stat === null) return false;
   return { create: stat.pzxid, setData: stat.mzxid, delete: stat.czxid }[op] <= seenZxid;

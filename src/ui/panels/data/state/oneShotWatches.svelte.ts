@@ -55,7 +55,7 @@ export class OneShotWatches {
       this.#fire(watch, event);
     };
     await (kind === 'data' ? client.exists(path, onevent) : client.getChildren(path, onevent));
-    // The event can arrive together with the reply.
+    // The watch may have fired already, because its event can arrive together with the reply.
     if (!hasFired) this.pending = [...this.pending, watch];
     this.lostCount = 0;
   }

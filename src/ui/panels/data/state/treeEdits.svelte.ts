@@ -45,7 +45,7 @@ interface PartialUndo {
 
 export class TreeEdits {
   tree: EditedTree;
-  /** The long task that no dialog shows. */
+  /** The progress of a long task that has no dialog of its own to show it. */
   readonly work = new WorkState();
   /** The creations that are waiting for a reply, or whose outcome is still shown. */
   creations: readonly Creation[] = $state.raw([]);
@@ -104,7 +104,8 @@ export class TreeEdits {
    */
   async remove(deletion: Deletion, preview: Preview | null, work: LongWork): Promise<void> {
     const { root, written } = deletion;
-    // A subtree takes several writes, of which some may have been committed.
+    // Name the request only for a single delete. A subtree takes several writes, so a lost reply
+    // cannot mean that the whole deletion was dropped.
     const op = preview?.change.length === 1 && written.length === 0 ? 'delete' : null;
     await this.#record(deletion, written, op, async (ahead) => {
       await (preview === null

@@ -32,7 +32,10 @@ export class UndoList {
     });
   }
 
-  /** Call before `edits` are sent. */
+  /**
+   * Call before `edits` are sent. Stores their Undo first, so that it survives a reload in the
+   * middle of the action.
+   */
   async announce(action: Action, edits: Change): Promise<void> {
     await this.#queue;
     const part = undoOf(this.#idOf(action), action, edits, false);
@@ -42,8 +45,8 @@ export class UndoList {
   }
 
   /**
-   * Replaces the edits that the action announced with those that it actually wrote. Resolves with
-   * null if there is nothing to undo.
+   * Replaces the edits that were passed to `announce` with those that the action actually wrote.
+   * Resolves with null if there is nothing to undo.
    */
   async finish(action: Action, written: Change, isComplete: boolean): Promise<Undo | null> {
     await this.#queue;

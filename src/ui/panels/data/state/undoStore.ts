@@ -134,8 +134,8 @@ export class UndoStore {
 const keysFrom = (...prefix: number[]): IDBKeyRange => IDBKeyRange.bound(prefix, [...prefix, []]);
 
 /**
- * Joins the parts of an Undo, given newest first. "Delete anyway" can announce a znode more than
- * once, in which case its newest content is used.
+ * Joins the parts of an Undo, given newest first. "Delete anyway" can record a znode in several
+ * parts, in which case its newest content is used.
  */
 function joinParts([newest, ...older]: readonly Undo[]): Undo | null {
   if (newest === undefined) return null;

@@ -86,7 +86,8 @@ const accessOf = ({ acl, stat }: Awaited<ReturnType<ZooKeeper['getACL']>>): Acce
   ephemeralOwner: stat.ephemeralOwner,
   ephemeral: stat.ephemeralOwner !== 0n,
   childCount: stat.numChildren,
-  // `cversion` counts both creations and deletions of children.
+  // `cversion` counts creations plus deletions of children, and `numChildren` is their difference.
+  // This gives the number of creations.
   nextNumber: (stat.cversion + stat.numChildren) / 2,
 });
 

@@ -6,14 +6,18 @@ import { unwatched } from '../../../base/scheduling/longWork.ts';
 import { sortedInSlices } from '../../../views/znodes/znodeNames.ts';
 
 /**
- * Detects children that were created or deleted without an event. A server reports a znode only to clients that may
- * read it, but reports a changed child list to all that may read the parent. A list that has changed more often than
- * children were reported must be read again.
+ * Detects children that were created or deleted without an event. A server sends a znode's events
+ * only to clients that may read that znode. But it reports a changed child list to every client
+ * that may read the parent. So if the list has changed more often than there were child events, it
+ * must be read again.
  */
 export class ChildListWatches {
   readonly #client: ZooKeeper;
   readonly #onchange: () => void;
-  /** For each watched parent: list changes minus reported children. */
+  /**
+   * For each watched parent: the number of changes of its child list, minus the number of child
+   * events.
+   */
   readonly #missedCounts = new Map<string, number>();
 
   constructor(client: ZooKeeper, onchange: () => void) {
@@ -35,7 +39,8 @@ export class ChildListWatches {
       this.#missedCounts.delete(parent);
       throw error;
     }
-    // Children reported before the watch was added do not count.
+    // Start counting again, because child events from before the watch was added have no matching
+    // list change.
     this.#missedCounts.set(parent, 0);
   }
 

@@ -15,7 +15,10 @@ import { ChildListWatches, PendingSorts } from './childLists.ts';
 import { isBookkeeping, isSmallTree, SMALL_TREE_COUNT } from './newZnodes.ts';
 import { type Preview, Previews } from './previews.ts';
 
-/** Beats of the frame budget between two updates. Rendering more often would slow the server in this tab. */
+/**
+ * The tree updates at most once per this many updates of the other live views (see
+ * `frameBudget.ts`). Rendering more often would slow the server in this tab.
+ */
 const BEATS_PER_UPDATE = 2;
 const FLASH_MS = 1_500;
 
@@ -32,7 +35,7 @@ export interface KnownTree {
   readonly unfolded: readonly string[];
   /** Collapsed by the user. */
   readonly collapsed: readonly string[];
-  /** When this tab first read the tree. Later znodes are new to the user. */
+  /** The zxid at which this tab first read the tree. Later znodes are new to the user. */
   readonly firstZxid: bigint | null;
   readonly children: ReadonlyMap<string, readonly string[]>;
   readonly previews: ReadonlyMap<string, Preview>;
@@ -93,7 +96,7 @@ export class LiveTree {
 
   /** Reads the expanded znodes. Call after each connect. */
   async load(): Promise<void> {
-    // The client restores the watch on every reconnect.
+    // Add the watch only once, because the client restores it on every reconnect.
     if (!this.#isWatching) {
       await this.#client.addWatch('/', AddWatchMode.PERSISTENT_RECURSIVE, (event) =>
         this.#collect(event),
@@ -112,7 +115,10 @@ export class LiveTree {
     this.#firstZxid ??= lastZxid;
   }
 
-  /** A small tree opens expanded, so that a reopened tab shows that the data has survived. */
+  /**
+   * Expands the subtree. A small tree opens expanded, so that a reopened tab shows that the data
+   * has survived.
+   */
   async #unfoldBelow(parent: string): Promise<void> {
     const unfold = async (path: string): Promise<void> => {
       const preview = await this.previews.read(path);
@@ -150,7 +156,8 @@ export class LiveTree {
       this.#unfolded.delete(parent);
       this.#expanded.add(parent);
       const next = nameOf(ancestors[index + 1] ?? path);
-      // The watch event for a new znode may still be in flight.
+      // Read the children again if the name is missing. The watch event for a new znode may still
+      // be in flight.
       if (this.#children.get(parent)?.includes(next) !== true) await this.#readChildren(parent);
     }
   }
@@ -218,7 +225,7 @@ export class LiveTree {
       if (this.#children.has(parent) || this.#sorts.has(parent)) {
         this.#changes.child(path, type === EventType.NodeCreated);
       } else if (type === EventType.NodeDeleted) {
-        // The parent's stat shows whether this was its last child.
+        // Read the parent again, because its stat shows whether this was its last child.
         this.previews.invalidate(parent);
       }
     }
@@ -237,7 +244,8 @@ export class LiveTree {
    * from the parent's stat.
    */
   #noteUnseenChildren(path: string, { pzxid, cversion, numChildren }: Stat): void {
-    // A delete also advances `pzxid`, and leaves `cversion` above the number of children.
+    // A delete also advances `pzxid`. Rule deletes out by `cversion`, which equals the number of
+    // children only if none was ever deleted.
     const hasGrown =
       numChildren > 0 && cversion === numChildren && pzxid > (this.#firstZxid ?? pzxid);
     if (!hasGrown || this.#expanded.has(path) || !this.#mayUnfold(path)) return;
@@ -275,7 +283,8 @@ export class LiveTree {
   #scheduleUpdate(): void {
     if (this.#isUpdateScheduled) return;
     this.#isUpdateScheduled = true;
-    // A single write shows with the next beat, together with its message and its log cells.
+    // After a quiet period there is no extra delay, so a single write appears together with its
+    // message and its log cells.
     const dueMs = this.#lastUpdateMs + BEATS_PER_UPDATE * frameBudget.allowance.beatMs;
     const delayMs = Math.max(0, dueMs - performance.now());
     setTimeout(() => frameBudget.draw(() => void this.#update()), delayMs);
@@ -303,7 +312,8 @@ export class LiveTree {
 
   async #readChildrenIfAllowed(path: string): Promise<void> {
     await this.#readChildren(path).catch((error: unknown) => {
-      // The znode is collapsed by now, and its row says "no access", so `NoAuth` needs no report.
+      // `NoAuth` needs no error message, because the znode is collapsed by now, and its row says
+      // "no access".
       if (!isNoAuth(error)) throw error;
     });
   }

@@ -24,8 +24,8 @@ export async function isSmallTree(client: ZooKeeper): Promise<boolean> {
 }
 
 /**
- * Whether ZooKeeper, the polls or the demo write below this znode. The demo's `/demo` differs from
- * a user's own `/demo` only in its data.
+ * Whether this znode belongs to ZooKeeper, the polls or the demo, and not to the user. A user can
+ * create `/demo` too, so the demo's znode is recognized by its data.
  */
 export const isBookkeeping = (path: string, preview: Preview | undefined): boolean =>
   path === PROC_ZOOKEEPER ||

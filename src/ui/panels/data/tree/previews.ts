@@ -25,7 +25,7 @@ export interface Preview {
 
 export interface PreviewListener {
   onstat(path: string, stat: Stat): void;
-  /** The preview is in `byPath` now. */
+  /** Called once the preview is in `byPath`. */
   onread(path: string, stat: Stat): void;
   onproblem(problem: string): void;
 }
