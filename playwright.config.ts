@@ -32,8 +32,12 @@ const DURABILITY = /@durability/;
 const DEMANDING = /@demanding/;
 
 const args = ['--no-sandbox', WITHOUT_ADDRESS_BAR];
-/** For the two large projects. */
-const IN_SHELL = IS_UNATTENDED ? { launchOptions: { args, ...headlessShell() } } : {};
+// The headless shell has no window. Playwright's workers load this file again without the arguments, but inherit the variable.
+if (process.argv.some((word) => /^--(headed|debug|ui)\b/.test(word)))
+  process.env['TEST_HEADED'] = '1';
+/** For the two large projects, however they are started, so that a rerun of one spec repeats the same experiment. */
+const IN_SHELL =
+  process.env['TEST_HEADED'] === '1' ? {} : { launchOptions: { args, ...headlessShell() } };
 
 /** Playwright empties the output folder, and projects can run side by side. */
 const project = (name: string, options: Project): Project => ({
