@@ -27,7 +27,6 @@ const TAGGED = { gate: '--grep @gate', all: '' };
 const BROWSER = 'app node pages site chromium';
 const playwright = (options) => `playwright test --grep-invert=@journey ${options}`;
 const vitest = (project) => `vitest run --project ${project}`;
-const inPackage = (suite) => `node scripts/package/checkPackage.mjs --suite ${suite}`;
 
 const check = (purpose, tiers, command) => ({
   purpose,
@@ -120,7 +119,7 @@ const TABLE = {
       'the last release’s specs and every release’s browser data, against the packed package',
     tiers: { gate: 'stored.spec profile.spec', all: '' },
     needs: 'package tarball chromium',
-    command: inPackage('released'),
+    command: 'node test/installed/runReleasedSpecs.mjs',
     isAlone: true,
   },
   package: {
@@ -128,26 +127,23 @@ const TABLE = {
       'the packed package in an empty project, with the last release’s programs and every release’s data',
     tiers: GATE,
     needs: 'package tarball chromium',
-    command: inPackage('package'),
+    command: vitest('package'),
     isAlone: true,
-    isOneTest: true,
   },
   examples: {
     purpose:
       'the Playwright examples of the manual, and the oldest Playwright, against the packed package',
     tiers: ALL,
     needs: 'package tarball chromium',
-    command: inPackage('examples'),
+    command: vitest('examples'),
     isAlone: true,
-    isOneTest: true,
   },
   firefox: {
     purpose: 'the Playwright fixtures of the packed package, in the system’s Firefox',
     tiers: ALL,
     needs: 'firefox package tarball',
-    command: inPackage('firefox'),
+    command: vitest('firefox'),
     isAlone: true,
-    isOneTest: true,
   },
   rooms: {
     purpose: 'the other specs with rooms, also in Firefox and WebKit',
@@ -197,8 +193,7 @@ const TABLE = {
     purpose: 'the examples for pytest, JUnit, C and Jest',
     tiers: ALL,
     needs: 'languages package tarball',
-    command: inPackage('languages'),
-    isOneTest: true,
+    command: vitest('languages'),
   },
   compat: {
     purpose: 'the bundles, against the oldest browsers in scripts/config/browsers.json',

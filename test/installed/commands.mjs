@@ -1,5 +1,5 @@
 /**
- * Part of the package test: runs every command of the installed program until it has done something useful. The list comes
+ * Runs every command of the installed program until it has done something useful. The list comes
  * from `--help`, so a new command fails here until it has a check.
  */
 import assert from 'node:assert/strict';
@@ -10,7 +10,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { deflateRawSync } from 'node:zlib';
-import { run } from '../setup/programs.mjs';
+import { run } from '../../scripts/setup/programs.mjs';
 
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 const LIMIT_MS = 120_000;
@@ -166,7 +166,7 @@ const CHECKS = {
     ),
 
   diagnose(program) {
-    const logs = join(import.meta.dirname, '../../test/unit/extras/diagnose/incidents/slow-disk');
+    const logs = join(import.meta.dirname, '../unit/extras/diagnose/incidents/slow-disk');
     const { outcome, causes } = JSON.parse(program.run(['diagnose', logs, '--json']));
     assert.deepEqual([outcome, causes[0].kind], ['found', 'slowDisk']);
   },
@@ -188,7 +188,7 @@ export async function checkCommands(program) {
   assert.deepEqual(
     listed,
     new Set(Object.keys(CHECKS)),
-    'each command in --help needs a check in scripts/package/packageCommands.mjs',
+    'each command in --help needs a check in test/installed/commands.mjs',
   );
   for (const check of Object.values(CHECKS)) await check(program);
 }

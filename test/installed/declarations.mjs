@@ -1,9 +1,9 @@
-/** Part of the package test: the installed package exports every type that the API pages name, and no untyped value. */
+/** The installed package exports every type that the API pages name, and no untyped value. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
-import { run } from '../setup/programs.mjs';
+import { run } from '../../scripts/setup/programs.mjs';
 
 /** The declaration files of the package's entries, for Node and for pages. */
 function entryFiles(installed) {

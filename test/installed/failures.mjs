@@ -1,4 +1,4 @@
-/** Part of the package test: runs the table in `test/package/failures` in one test runner, and checks every failure's report. */
+/** Runs the table in `test/package/failures` in one test runner, and checks every failure's report. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 
 const LIMIT_MS = 400_000;
-const SOURCE = join(import.meta.dirname, '../../test/package/failures');
+const SOURCE = join(import.meta.dirname, '../package/failures');
 
 /** Each runs its file in `cwd`, and returns every test's title and errors. */
 const RUNNERS = {

@@ -1,4 +1,4 @@
-/** Part of the package test: each folder of bundles has the licence texts of the packages in it. */
+/** Each folder of bundles has the licence texts of the packages in it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,9 +1,9 @@
-/** Part of the package test: runs the manual's `simulate()` example in each test runner. */
+/** Runs the manual's `simulate()` example in each test runner. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { run } from '../setup/programs.mjs';
+import { run } from '../../scripts/setup/programs.mjs';
 
 const LIMIT_MS = 120_000;
 /** Installed only for this test, because it would double the size of a clone's dependencies. */

@@ -1,5 +1,5 @@
 /**
- * A third-party page that uses `tabkeeper/client`. `scripts/package/checkPackage.mjs` compiles it with the
+ * A third-party page that uses `tabkeeper/client`. `test/installed/project.mjs` compiles it with the
  * browser export condition.
  */
 

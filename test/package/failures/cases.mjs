@@ -1,5 +1,5 @@
 /**
- * Tests that fail on purpose, and what each runner must make of them. `scripts/package/packageFailures.mjs` checks that.
+ * Tests that fail on purpose, and what each runner must make of them. `test/installed/failures.mjs` checks that.
  *
  * - `run` gets the runner's tools. `open(path)` starts an ensemble, and creates that znode with a named client.
  * - `errors` has a pattern for the errors of each test with that title, and `not` one that none may match.

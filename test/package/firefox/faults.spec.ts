@@ -1,4 +1,4 @@
-/** Faults in a stock Firefox. `scripts/package/checkPackage.mjs` runs this beside the manual's test. */
+/** Faults in a stock Firefox. `test/installed/firefox.test.mjs` runs this beside the manual's test. */
 
 import { expect, sees, test } from 'tabkeeper/playwright';
 

@@ -21,7 +21,7 @@ const FAKE_PREPARE = `
   if (process.env.TEST_UNATTENDED) console.log('with a retry');
   if (INTERRUPT === suite) for (const pid of [process.ppid, process.pid]) process.kill(pid, 'SIGINT');
   if (FAIL.split(',').includes(suite)) process.exit(1);
-  if (/^(vitest|playwright) |testInClone|released/.test(command)) {
+  if (/^(vitest|playwright) |testInClone|runReleased/.test(command)) {
     const report = { stats: { expected: 10, flaky: 0, unexpected: 0, skipped: 0 }, errors: [], suites: [] };
     writeFileSync(TEST_REPORT, JSON.stringify(report));
   }`;
