@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findMockingTests, findUnseededTests } from '../../testFiles.ts';
+import { findMockingTests, findUnseededTests, findViteTests } from '../../testFiles.ts';
 
 const isolated = findMockingTests('test/unit');
 
@@ -9,11 +9,19 @@ test.each([
   ['IndexedDB', 'platform/browser/strictStore'],
   ['a module of Node through a helper', 'platform/node/freeSpace'],
 ])('a file that mocks %s gets its own process', (_, name) => {
-  expect(isolated).toContain(`${name}.test.ts`);
+  expect(isolated).toContain(`test/unit/${name}.test.ts`);
 });
 
 test('a file that only spies on an object shares a process', () => {
-  expect(isolated).not.toContain('core/election/fastLeaderElection.test.ts');
+  expect(isolated).not.toContain('test/unit/core/election/fastLeaderElection.test.ts');
+});
+
+test.each([
+  ['import.meta.glob in the sources', 'entries/docs/search', true],
+  ['a JSON file', 'scripts/runSuites.slow', true],
+  ['only TypeScript', 'core/election/fastLeaderElection', false],
+])('whether a file that loads %s (%s) needs Vite is %s', (_, name, needsVite) => {
+  expect(findViteTests('test/unit').includes(`test/unit/${name}.test.ts`)).toBe(needsVite);
 });
 
 test.each([
@@ -27,5 +35,5 @@ test.each([
   ['interop', 'startOrders.test.ts', true],
   ['interop', 'leaders.test.ts', false],
 ])('whether the release tests repeat %s/%s is %s', (folder, file, isRepeated) => {
-  expect(findUnseededTests(`test/${folder}`).includes(file)).toBe(!isRepeated);
+  expect(findUnseededTests(`test/${folder}`).includes(`test/${folder}/${file}`)).toBe(!isRepeated);
 });

@@ -1,7 +1,8 @@
 import { test } from 'vitest';
 import { checkRandomUser, listSeeds } from './randomUser.ts';
+import { StatePage } from './statePage.ts';
 
 test.each(listSeeds(3))(
   'with three voters, every screen of every tab is true, and its advice restores the quorum (seed %i)',
-  checkRandomUser,
+  (seed) => checkRandomUser(seed, StatePage),
 );

@@ -7,7 +7,6 @@ import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { teachClass } from './classWithGuests.ts';
 import { MAX_HARMLESS_STALL_MS } from './frameChecker.ts';
 import { checkRowClaims, readRowTexts } from './rowClaims.ts';
-import { StatePage } from './statePage.ts';
 import { checkScreens, UserRun } from './userRun.ts';
 import { WatchedRoom } from './watchedRoom.ts';
 
@@ -112,7 +111,7 @@ export function listSeeds(voterCount: 3 | 5): number[] {
   return [...new Set([...SEEDS, next])].filter((seed) => countVoters(seed) === voterCount);
 }
 
-export async function checkRandomUser(seed: number): Promise<void> {
+export async function checkRandomUser(seed: number, Page: WatchedRoom['Page']): Promise<void> {
   const random = new SimRandom(seed, 'user');
   const voterCount = countVoters(seed);
   const linkDelayMs = random.pick([0, 0, 120]);
@@ -126,7 +125,7 @@ export async function checkRandomUser(seed: number): Promise<void> {
     linkDelayMs,
     skewMs: pickGuestSkew(seed),
     isSlow: seed % 4 === 2,
-    Page: StatePage,
+    Page,
   });
   // The guide's progress is stored there.
   localStorage.clear();
