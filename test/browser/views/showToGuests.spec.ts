@@ -63,6 +63,11 @@ test('guests follow the host’s replay, leave and rejoin it, and are never inte
   await expectSameStep(host, late);
   await saveScreenshot(late, 'show-phone');
 
+  await late.getByRole('button', { name: 'Back', exact: true }).click();
+  await expect(banner(late)).toContainText(/The host is on step \d/);
+  await late.getByRole('button', { name: 'Next', exact: true }).click();
+  await expect(banner(late)).toContainText('The host is showing this replay');
+
   await late.getByRole('button', { name: 'Stop following' }).click();
   await host.keyboard.press('ArrowLeft');
   await expectSameStep(host, guest);

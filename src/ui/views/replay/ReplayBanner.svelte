@@ -12,6 +12,11 @@
 
   const { player, label = 'Replay', actions }: Props = $props();
 
+  const title = $derived.by(() => {
+    const { isFollowing, hostsOtherStep } = player;
+    if (hostsOtherStep !== null) return `The host is on step ${hostsOtherStep}`;
+    return isFollowing ? 'The host is showing this replay' : label;
+  });
   const exitLabel = $derived.by(() => {
     if (player.isFollowing) return 'Stop following';
     return player.cluster.playhead.hasPresent ? 'Back to live' : 'End replay';
@@ -20,7 +25,7 @@
 
 <div class="past-frame" data-testid="replay">
   <p class={['grow', { following: player.isFollowing }]}>
-    <strong>{player.isFollowing ? 'The host is showing this replay' : label}</strong>
+    <strong>{title}</strong>
     <span>{player.replay.summary}</span>
   </p>
   {@render actions?.(player)}

@@ -114,6 +114,12 @@ export class ReplayPlayer {
     return this.request.readHostsStep !== undefined;
   }
 
+  /** The number of the host's step, if this guest is looking at another step. */
+  get hostsOtherStep(): number | null {
+    const index = this.request.readHostsStep?.().index ?? this.index;
+    return index === this.index ? null : index + 1;
+  }
+
   /** The step's real time since the first one. */
   timeOf({ atMs }: ReplayStep): string {
     return durationText(atMs - (this.replay.steps[0]?.atMs ?? atMs));
