@@ -31,7 +31,8 @@ for (const [path, testid, name] of PAGES) {
       // Otherwise only the fragment would change.
       await page.goto('about:blank');
       await page.goto(appUrl + path);
-      await page.getByTestId(testid).first().waitFor();
+      // The lab enables its buttons only once it has a leader, and a walk ends when nothing is enabled.
+      await expect(page.getByTestId(testid).first()).toBeEnabled();
     }
     expect(await walkByKeyboard(page, { open })).toContain(name);
   });
