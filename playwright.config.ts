@@ -10,6 +10,7 @@ const specs = (...names: readonly string[]): string[] =>
 /** Specs that open no room. */
 const PAGES = specs(
   'acceptance',
+  'adapter',
   'challenges',
   'check',
   'chromium',
