@@ -64,7 +64,7 @@ const EXCEPTION = /^(?:Caused by: )?(?:[\w$]+\.)*[\w$]*(?:Exception|Error)(?::|$
 /** The lines of one stack trace are logged within this time. */
 const SAME_TRACE_MS = 100;
 
-/** The state for one origin. The lines of several containers may alternate. */
+/** The state for one source of lines, such as a container. One file may interleave the lines of several sources. */
 interface Origin {
   readonly name: string;
   readonly clock: RolloverCounter;

@@ -9,8 +9,8 @@
  */
 
 /**
- * Results in one keep-alive per second. A phone must detect a frozen server and leave it before the
- * phone's demo session expires.
+ * With this gap, a server sends a keep-alive on every second tick, so once a second. A phone must
+ * detect a frozen server and leave it before the phone's demo session expires.
  */
 export const TO_PHONE_GAP_MS = 750;
 /**

@@ -115,8 +115,8 @@ export function backdateDepartures(
    */
   const ended = new Set<number>();
   /**
-   * Servers whose peer link went down. A process fault leaves the tab's peer links up, so such a fault did not cause
-   * the breaks of these servers.
+   * Servers whose peer link went down. A process fault, such as a crash, leaves the tab's peer links
+   * up. So if a connection to one of these servers closed, a process fault was not the cause.
    */
   const unlinked = new Set<Sid>();
   const faults: Entry[] = [];

@@ -7,7 +7,8 @@
 /** How long a latency sample is used. Clocks drift by up to about 3 ms a minute. */
 const WINDOW_MS = 60_000;
 /**
- * How much too early a message may appear to arrive before the offsets are recomputed. Smaller errors are invisible.
+ * The offsets are recomputed if a message appears to arrive too early by more than this. Smaller
+ * errors are invisible.
  */
 const TOLERANCE_MS = 0.05;
 

@@ -123,7 +123,7 @@ export class ServerClocks {
   #offsets = new ClockOffsets(REFERENCE);
   /** The first event of each of the viewer's periods. Empty if the viewer has no server. */
   readonly #ownFirsts: ProbeRecord[] = [];
-  /** The time of the last event of each of those periods. */
+  /** The time of the last event of each of the viewer's periods, in the order of `#ownFirsts`. */
   readonly #ownLastsMs: number[] = [];
   readonly #ownWall = new SteadyWallClock();
   readonly #latestPeriods = new Map<number, Period>();

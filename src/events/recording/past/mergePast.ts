@@ -49,8 +49,8 @@ export function* mergePast(
     return queue.splice(laterAt + 1).reverse();
   }
 
-  // A page records seats only once its views have loaded, so the donor's seat events are used until this tab's first
-  // one.
+  // A page records seats only once its views have loaded, which is after the handover. So keep the
+  // inherited seat events up to the first seat event that this tab recorded itself.
   const firstSeat = own.find(({ record }) => record.event.type === 'seat');
   const merged: MergedEvent[] = [];
   for (const event of inherited) {

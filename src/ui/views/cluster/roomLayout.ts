@@ -83,8 +83,8 @@ function addObservers(
   hasSpectators: boolean,
   kept: KeptPlaces,
 ): Layout | null {
-  // Keep observers out of the empty margin below the voters, because the logs use that space for
-  // the observers' row.
+  // Keep observers out of the empty margin below the voters, because the panel of transaction
+  // logs grows into that margin when it adds its row for the observers.
   const height = alone.area.height - findSpareHeight(area.height) / alone.scale;
   const voters = { ...alone, area: { ...alone.area, height } };
   const findPriority = (sid: number): number =>
