@@ -272,6 +272,8 @@ test('the room keeps working without a frozen follower, which catches up when it
   await frozen.thaw();
   await seesAs(leader, sid, 'here');
   await serves(frozen);
+  // If the freeze outlasted the session, the page first has to replace its client.
+  await isConnected(frozen);
   expect(await found(frozen, ['/while'])).toEqual(['/while']);
   for (const tab of [leader, other, frozen]) expect((await statusOf(tab)).epoch).toBe(epoch);
 });
