@@ -205,3 +205,33 @@ test('the input returns if its write fails after the form was closed', async () 
   await openForm();
   expect(page.getByTestId('create-data').element()).toHaveValue('long text');
 });
+
+const STORAGE_KEY = 'tabkeeper//create.1';
+const readStoredInputs = () => JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '{}').inputs;
+
+test('a reload keeps the suggested path, since it does not keep the selection', async () => {
+  await showTree();
+  await znode('app').click();
+  await openForm();
+  await page.getByTestId('create-data').fill('a job');
+  await expect.element(newPath).toHaveValue('/app/');
+  await expect.poll(readStoredInputs).toMatchObject([{ path: '/app/', data: 'a job' }]);
+});
+
+test('input whose write has no reply yet is stored as possibly created, until the write fails', async () => {
+  const { client } = await showTree();
+  const release = holdCreates(client);
+  await openForm();
+  await newPath.fill('/app');
+  await page.getByTestId('create-confirm').click();
+  await expect.poll(readStoredInputs).toMatchObject([{ mayExist: true }]);
+  release();
+  await expect.poll(readStoredInputs).toMatchObject([{ mayExist: false }]);
+});
+
+test('after a reload, the form says that such input may have been created', async () => {
+  const input = { path: '/app/job-', data: '', mode: 2, ttlSeconds: 60, mayExist: true };
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ inputs: [input], isOpen: true }));
+  await showTree();
+  await expect.element(note).toMatchTextContent('may have been created');
+});

@@ -81,9 +81,14 @@
   const note = $derived.by(() => {
     if (isWaiting) return 'Waiting for a majority to save it…';
     if (!canWrite) return 'This tab cannot write at the moment.';
+    if (entered.mayExist && creation === null)
+      return 'This was already sent, and may have been created. Check the tree first.';
     return lacksName ? 'Type a name, or a path such as /app/config.' : parentsNote;
   });
 
+  $effect(() => {
+    entered.suggestedPath = suggestion;
+  });
   $effect(() => {
     if (!canWrite || isWaiting) return;
     let isCurrent = true;

@@ -21,6 +21,10 @@ import type { TreeState } from '../state/treeState.svelte.ts';
 export class CreationInput {
   /** Null until the user edits the path. Until then it follows the row that they choose. */
   path: string | null = $state(null);
+  /** The path that the form shows while `path` is null. A reload keeps it, because it resets the chosen row. */
+  suggestedPath: string | null = $state(null);
+  /** This input was sent and got no reply, so sending it again could create a second sequential znode. */
+  mayExist = $state(false);
   data = $state('');
   mode: CreateMode = $state(CreateMode.PERSISTENT);
   ttlSeconds = $state(60);
@@ -32,6 +36,7 @@ interface StoredInput {
   readonly mode: number;
   /** Null while the field is empty. */
   readonly ttlSeconds: number | null;
+  readonly mayExist: boolean;
 }
 
 /** The last of `inputs` is that of the open form, if one is open. */
@@ -42,17 +47,34 @@ const storedField = shape<{ inputs: readonly StoredInput[]; isOpen: boolean }>({
       data: anyText,
       mode: whole,
       ttlSeconds: nullable(number),
+      mayExist: flag,
     }),
     Infinity,
   ),
   isOpen: flag,
 });
 
-function restoreInput({ path, data, mode, ttlSeconds }: StoredInput): CreationInput {
+const toStored = ({
+  path,
+  suggestedPath,
+  data,
+  mode,
+  ttlSeconds,
+  mayExist,
+}: CreationInput): StoredInput => ({
+  path: path ?? suggestedPath,
+  data,
+  mode,
+  ttlSeconds,
+  mayExist,
+});
+
+function restoreInput({ path, data, mode, ttlSeconds, mayExist }: StoredInput): CreationInput {
   const input = new CreationInput();
   return Object.assign(input, {
     path,
     data,
+    mayExist,
     mode: createModeFromFlags(mode) ?? input.mode,
     ttlSeconds: ttlSeconds ?? input.ttlSeconds,
   });
@@ -92,7 +114,7 @@ export class CreateFormState {
     $effect(() => {
       const open = this.creation?.outcome.kind === 'created' ? undefined : this.open?.entered;
       const closed = [...this.#unsent, ...this.#sent].filter((each) => each !== open);
-      const inputs = open === undefined ? closed : [...closed, open];
+      const inputs = (open === undefined ? closed : [...closed, open]).map(toStored);
       const isStored = stored.write(
         inputs.length === 0 ? null : { inputs, isOpen: open !== undefined },
       );
@@ -130,8 +152,12 @@ export class CreateFormState {
     if (this.open !== null) this.open.creation = creation;
     const entered = this.open?.entered;
     const { selectedPath, edits } = this.#tree();
-    if (entered !== undefined) this.#sent = [...this.#sent, entered];
+    if (entered !== undefined) {
+      entered.mayExist = true;
+      this.#sent = [...this.#sent, entered];
+    }
     const path = await edits.create(creation);
+    if (entered !== undefined) entered.mayExist = creation.outcome.kind === 'unanswered';
     this.#sent = this.#sent.filter((each) => each !== entered);
     if (path === null) {
       if (entered !== undefined && this.open?.entered !== entered) this.#unsent.push(entered);
