@@ -41,8 +41,8 @@ const withoutLogs = ({ name }: LoadedFile): MissingFiles => ({
   findings: [
     noteOn(
       name,
-      'There is no log.* file, so later transactions are missing. If dataLogDir is set, the logs are in ' +
-        'that folder: add both folders. Having no logs is normal only for a server that has just received this snapshot.',
+      'The directory has no log.* file, so it has no transactions after this snapshot. If dataLogDir is set, the logs are in ' +
+        'that folder: add both folders. Having no logs is normal for a server that has just received this snapshot, and for a room’s backup of a damaged disk.',
     ),
   ],
 });
