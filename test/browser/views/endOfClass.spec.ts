@@ -125,7 +125,9 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   await expect(spare.getByTestId('voter-change')).toContainText(
     `Replace server 5 with server ${sid}?`,
   );
-  await expect(spare.getByTestId('voter-change-confirm')).toBeFocused();
+  // The pressed button has gone. The focus stays in the dialog, but a second Enter must not change the voters.
+  await expect(spare.getByTestId('voter-change').and(spare.locator(':focus-within'))).toBeVisible();
+  await expect(spare.getByTestId('voter-change-confirm')).not.toBeFocused();
   await closeTab(spare);
 
   await first.bringToFront();
