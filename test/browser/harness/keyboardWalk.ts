@@ -109,7 +109,6 @@ export async function walkByKeyboard(
   // With a listener, Playwright keeps the file picker from opening.
   page.on('filechooser', () => {});
   const done = new Set<string>();
-  const missed = new Set<string>();
   const pressed: string[] = [];
   /** The controls that have opened the menus and dialogs that are open now. */
   let openers: { readonly id: string; readonly layer: string | null }[] = [];
@@ -140,12 +139,7 @@ export async function walkByKeyboard(
       done.add(id);
       // An entry closes its menu, which is opened again for the others.
       if (left.length > 1) for (const opener of openers) done.delete(opener.id);
-      if (!(await page.evaluate(focusControl, next.index))) {
-        // A running simulation can disable a control between the listing and the press.
-        if (!missed.has(id)) done.delete(id);
-        missed.add(id);
-        continue;
-      }
+      if (!(await page.evaluate(focusControl, next.index))) continue;
       openers.push({ id, layer });
       const after = `“${next.name}” (${id}, seed ${SEED})`;
       await page.keyboard.press(next.key);

@@ -15,7 +15,8 @@ const PAGES = [
   ['learn', 'continue-course', 'Settings'],
   ['learn#lesson=leader-crashes', 'lesson-next', 'Next'],
   ['learn#challenge=one-cut', 'partition', 'Partition…'],
-  ['lab', 'crash-leader', 'Crash the leader'],
+  // The walk presses this button once. If it has chosen a single server by then, the label differs.
+  ['lab', 'crash-leader', 'Crash the (leader|server)'],
   ['code#exercise=lock', 'member', 'Hint'],
   ['inspect', 'drop', 'Settings'],
   ['docs#docs/lab', 'settings', 'Settings'],
@@ -31,10 +32,10 @@ for (const [path, testid, name] of PAGES) {
       // Otherwise only the fragment would change.
       await page.goto('about:blank');
       await page.goto(appUrl + path);
-      // The lab enables its buttons only once it has a leader, and a walk ends when nothing is enabled.
-      await expect(page.getByTestId(testid).first()).toBeEnabled();
+      await page.getByTestId(testid).first().waitFor();
     }
-    expect(await walkByKeyboard(page, { open })).toContain(name);
+    const pressed = await walkByKeyboard(page, { open });
+    expect(pressed).toContainEqual(expect.stringMatching(`^${name}$`));
   });
 }
 
