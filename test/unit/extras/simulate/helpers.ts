@@ -26,6 +26,6 @@ export async function passOf(
   return summary;
 }
 
-/** The text of that line. */
+/** The text of that line. Node's stack traces name an ES module by its URL. */
 export const codeAt = (source: SourceLine | null | undefined): string | undefined =>
-  source ? readFileSync(source.file, 'utf8').split('\n')[source.line - 1] : undefined;
+  source ? readFileSync(new URL(source.file), 'utf8').split('\n')[source.line - 1] : undefined;
