@@ -92,7 +92,7 @@ function decodeMixed(bytes: Uint8Array, start: number, end: number): string {
   while (at < end) {
     const length = sequenceLength(bytes, at, end);
     units.push(length === 0 ? REPLACEMENT : String.fromCodePoint(codePoint(bytes, at, length)));
-    at += Math.max(length, 1);
+    at += length === 0 ? malformedLength(bytes, at, end) : length;
   }
   return replaceLoneSurrogates(units.join(''));
 }
@@ -110,6 +110,21 @@ function sequenceLength(bytes: Uint8Array, at: number, end: number): number {
   const point = codePoint(bytes, at, length);
   const overlong = point < (length === 4 ? 0x10000 : length === 3 ? 0x800 : 0x80);
   return overlong || point > 0x10ffff ? 0 : length;
+}
+
+/**
+ * How many bytes one replacement character stands for. As in Java, that is the longest valid start
+ * of a character: `E2 82` before an ASCII letter gives one replacement, not two.
+ */
+function malformedLength(bytes: Uint8Array, at: number, end: number): number {
+  const first = byteAt(bytes, at);
+  const second = at + 1 < end ? byteAt(bytes, at + 1) : 0;
+  // These first bytes limit the second, which could otherwise be overlong or above U+10FFFF.
+  const min = first === 0xe0 ? 0xa0 : first === 0xf0 ? 0x90 : 0x80;
+  const max = first === 0xf4 ? 0x8f : 0xbf;
+  if (first < 0xe0 || first > 0xf4 || second < min || second > max) return 1;
+  const hasThird = first >= 0xf0 && at + 2 < end && (byteAt(bytes, at + 2) & 0xc0) === 0x80;
+  return hasThird ? 3 : 2;
 }
 
 function codePoint(bytes: Uint8Array, at: number, length: number): number {
