@@ -85,8 +85,10 @@ test(
     expect(child.exitCode, output).toBe(0);
     const summary = output.split('\n').filter((line) => /^(SKIPPED|\d+ passed)/.test(line));
     console.log(summary.join('\n'));
-    // A missing Python package makes kazoo skip tests rather than fail them.
-    expect(summary.join('\n')).not.toMatch(/not available|test_sasl.*puresasl/i);
+    // A missing Python package makes kazoo skip tests rather than fail them. Only those of Kerberos, which Tabkeeper lacks, may be skipped.
+    expect(
+      summary.filter((line) => !line.endsWith('Kerberos support not available.')).join('\n'),
+    ).not.toMatch(/not available|test_sasl.*puresasl/i);
     expect(summary.at(-1)).toMatch(/^\d+ passed/);
   },
 );
