@@ -138,6 +138,11 @@ it('the advice leads past a takeover that is not granted yet', async () => {
   expect((await followAdvice(room, heir)).at(-1)).toBe('serving');
 });
 
+it('a takeover ends when the silent tab that it was to replace answers again', async () => {
+  const { violations, steps } = await runRoom(511479804);
+  expect(violations, steps.join('\n')).toEqual([]);
+});
+
 it.each([
   ['a linked voter without signalling', 20103936],
   ['a leader without signalling', 20104611],
