@@ -1,5 +1,6 @@
 /** One seed of a room whose two hosts give commands, while signalling fails, clocks differ, and tabs stall and reload. */
 
+import { isNewerMembership } from '../../../src/room/membership/seats/roomMembership.ts';
 import { majorityOf } from '../../../src/events/recording/membership.ts';
 import { HEALTHY } from '../../../src/faults/serverCondition.ts';
 import { SimRandom } from '../../../src/platform/sim/simRandom.ts';
@@ -126,10 +127,14 @@ class CommandRun {
 
   /** Checks the voters, and those of each change that a running server has logged. */
   #checkMajority(): void {
-    const { membership } = this.#room.factsOf(this.#target.tab);
-    const nextVoters = this.#servers.flatMap(({ tab }) =>
-      tab.nextVoters === null ? [] : [tab.nextVoters],
-    );
+    const { membership, proposed } = this.#room.factsOf(this.#target.tab);
+    // A server that is held back can still have a change pending that later changes have replaced.
+    const open = proposed.filter((next) => isNewerMembership(next, membership));
+    const nextVoters = open
+      .map(({ voters }) => voters)
+      .filter((voters) =>
+        this.#servers.some(({ tab }) => tab.nextVoters?.join() === voters.join()),
+      );
     for (const voters of [membership.voters, ...nextVoters]) {
       const withData = this.#servers.filter(
         ({ sid, tab }) => voters.includes(sid) && tab.browser.disks.get(sid)?.isWiped !== true,
