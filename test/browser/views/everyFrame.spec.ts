@@ -80,6 +80,19 @@ async function takeFrames(page: Page): Promise<Frame[]> {
 const listHeadlines = (frames: readonly Frame[]): string[] =>
   frames.map(({ headline }) => headline).filter((text, at, all) => text !== all[at - 1]);
 
+/** Waits until the leader has synchronised the learner, and returns how many transactions it sent. */
+async function countMissedTxns(leader: Page, learner: number): Promise<number | undefined> {
+  const sync = await leader.waitForFunction(
+    (sid) =>
+      globalThis.tabkeeper?.events
+        .map(({ event }) => event)
+        .filter((event) => event.type === 'syncChosen')
+        .findLast((event) => Number(event.learner) === sid),
+    learner,
+  );
+  return sync.evaluate((event) => event?.proposalCount);
+}
+
 test(
   'every frame is true while tabs form a quorum, lose their leader and get it back',
   { tag: '@gate' },
@@ -121,8 +134,13 @@ test(
     }
 
     const back = await openTab(context, one.url());
+    // The closed tab's session expires after 10 s. A server that returns later has missed that transaction.
+    const outcome =
+      (await countMissedTxns(three, 2)) === 0
+        ? 'Server 2 is back, and follows it.'
+        : 'Server 2 caught up by DIFF.';
     for (const page of [back, one, three]) {
-      await expect(headline(page)).toContainText('Server 2 is back');
+      await expect(headline(page)).toContainText(outcome);
       const frames = await takeFrames(page);
       expect(JSON.stringify(frames)).not.toMatch(/empty log|No data yet|This tab is server|hello/);
       expect(frames.filter(({ topic }) => topic === 'noQuorum' || topic === 'blocked')).toEqual([]);
