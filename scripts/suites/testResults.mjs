@@ -2,8 +2,10 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-export const reportFile = (script) => resolve(`test-results/${script}.json`);
-export const summaryFile = (group) => reportFile(`${group.replace(':', '-')}.summary`);
+/** The suffix keeps the report of the suite `package` from being named `package.json`, which Node would read as a manifest. */
+export const reportFile = (suite) => resolve(`test-results/${suite}.report.json`);
+export const summaryFile = (group) =>
+  resolve(`test-results/${group.replace(':', '-')}.summary.json`);
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
 const NO_TESTS = { passed: 0, failed: 0, skipped: 0, failures: [], flaky: [] };

@@ -1,7 +1,7 @@
 /** Runs `scripts/suites/runSuites.mjs` in a temporary project whose suites are stand-ins. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -13,7 +13,7 @@ const FAKE_PREPARE = `
   import { appendFileSync, writeFileSync } from 'node:fs';
   import { basename } from 'node:path';
   const { FAIL, INTERRUPT, TEST_REPORT, TEST_SEED } = process.env;
-  const suite = basename(TEST_REPORT, '.json');
+  const suite = basename(TEST_REPORT, '.report.json');
   const command = process.argv.slice(process.argv.indexOf('--') + 1).join(' ');
   appendFileSync('commands', JSON.stringify([suite, command]) + '\\n');
   console.log('\\x1b[32moutput\\x1b[39m of ' + suite);
@@ -53,7 +53,7 @@ function createProject() {
   /** Runs what this script of `package.json` does. */
   const npmRun = (name: keyof typeof scripts, failing = '', env = {}) =>
     run('runSuites.mjs', scripts[name].split(' ').slice(-1), failing, env);
-  return Object.assign(run, { npmRun });
+  return Object.assign(run, { cwd, npmRun });
 }
 
 const rerunList = (stdout: string): string =>
@@ -80,6 +80,15 @@ test('test:all runs nothing twice, and the weekly job runs every other suite', (
   ]);
   const outputs = ['all', 'release'].map((tier) => run('runSuites.mjs', [tier]).stdout);
   expect(outputs.map((output) => output.includes('with a fresh seed'))).toEqual([false, true]);
+});
+
+// Node would take it for a manifest, and a test that runs a program in `test-results` could not import `tabkeeper`.
+test('the report of the suite package is not named package.json', () => {
+  const run = createProject();
+  run('runSuites.mjs', ['package']);
+  const files = readdirSync(join(run.cwd, 'test-results'));
+  expect(files).not.toContain('package.json');
+  expect(files).toContain('package.report.json');
 });
 
 test('test:all retries as CI does, but a single spec is not retried', () => {
