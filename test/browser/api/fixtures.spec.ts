@@ -13,6 +13,7 @@ import {
   write,
 } from '../../../src/testing/playwright/fixtures.ts';
 import { built } from '../harness/built.ts';
+import { stepLine } from '../harness/reportLines.ts';
 
 test.use({ tabkeeperApp: built('app') });
 
@@ -190,7 +191,7 @@ test('a failed toHaveZnode lists who wrote the znode, and names a held client', 
     'alice: create /counter',
     'client 2: setData /counter: version 1',
     'alice: setData /counter: version 2',
-  ].map((text) => `\\n +[\\d.]+ s  ${text}`);
+  ].map(stepLine);
   await expect(expect(ensemble).toHaveZnode('/counter', '2', BRIEFLY)).rejects.toThrow(
     new RegExp(
       `writes to /counter in this test:${writes.join('')}\\n[^]*in force:\\s.* session 0x\\w+ "alice"`,
