@@ -16,6 +16,7 @@ const VERSIONS = {
   '619d2a16': '2.0.0',
   '825ea8f9': '3.0.0',
   '0a9e814a': '3.0.0',
+  '45c8cfa7': '3.1.0',
 };
 const soon = expect.configure({ timeout: 45_000 });
 

@@ -1,4 +1,4 @@
-/** Uses what docs/api.md names of `tabkeeper/client` in 3.0.0. Change it only by the changelog's upgrade steps. */
+/** Uses what docs/api.md names of `tabkeeper/client` in 3.1.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import {

@@ -1,4 +1,4 @@
-/** Uses what docs/api.md names of the recipes, reconfiguration and `simulate` in 3.0.0. Change it only by the changelog's upgrade steps. */
+/** Uses what docs/api.md names of the recipes, reconfiguration and `simulate` in 3.1.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

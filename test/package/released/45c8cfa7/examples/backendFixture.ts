@@ -5,14 +5,18 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { test as base } from 'tabkeeper/playwright';
+import { type TabEnsemble, test as base } from 'tabkeeper/playwright';
 import { startProcess } from './startProcess';
 
-/** Resolves with the backend's URL once it listens. `program` is a file in the folder `app`. */
+/**
+ * Resolves with the backend's URL once it listens. `program` is a file in the folder `app`. With `ensemble`, each line of
+ * its log that starts with `note: ` becomes a step of the client `name` in the report.
+ */
 export type StartBackend = (
   name: string,
   program: string,
   env: Record<string, string>,
+  ensemble?: TabEnsemble,
 ) => Promise<string>;
 
 export const test = base.extend<{ startBackend: StartBackend }>({
@@ -20,11 +24,12 @@ export const test = base.extend<{ startBackend: StartBackend }>({
   startBackend: async ({ openEnsemble: _ }, use, testInfo) => {
     const children: ChildProcess[] = [];
     const lines: string[] = [];
-    await use(async (name, program, env) => {
+    await use(async (name, program, env, ensemble) => {
       const file = join(dirname(testInfo.file), 'app', program);
-      const { url, child } = await startProcess(file, env, (line) =>
-        lines.push(`${name}: ${line}\n`),
-      );
+      const { url, child } = await startProcess(file, env, (line) => {
+        lines.push(`${name}: ${line}\n`);
+        if (line.startsWith('note: ')) ensemble?.note(name, line.slice('note: '.length));
+      });
       children.push(child);
       return url;
     });

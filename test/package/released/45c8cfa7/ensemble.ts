@@ -1,4 +1,4 @@
-/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 3.0.0. Change it only by the changelog's upgrade steps. */
+/** Uses the faults, waits, events and failpoints that docs/api.md names for `Ensemble` in 3.1.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,12 +10,15 @@ import {
   type EnsembleOptions,
   type EventFilter,
   type FailpointStep,
+  type Loss,
   type LossOptions,
+  type LostWrite,
   type RunningTest,
   type ServerRecord,
   type SessionRef,
   type WaitOptions,
   type WayOptions,
+  type WriteOp,
 } from 'tabkeeper/testing';
 
 async function clients(ensemble: Ensemble): Promise<void> {
@@ -239,7 +242,33 @@ async function namedClients(): Promise<void> {
   }
 }
 
+async function lostWrites(): Promise<void> {
+  const ensemble = await Ensemble.start({ servers: 3 });
+  try {
+    const zk = await connect(await ensemble.connectStringFor('w1', { server: 2 }));
+    assert.equal(ensemble.sessions.get(`0x${zk.sessionId.toString(16)}`), 2);
+    const op: WriteOp = 'create';
+    const loss: Loss = await ensemble.loseReply({ childrenOf: '/jobs', op });
+    await zk.create('/jobs');
+    await assert.rejects(zk.create('/jobs/1'), { code: ErrorCode.ConnectionLoss });
+    const write: LostWrite = await loss.reached();
+    assert.deepEqual(write, { op, path: '/jobs/1', sessionId: zk.sessionId, client: 'w1' });
+    ensemble.note('w1', 'queued job 1');
+    await zk.close();
+  } finally {
+    await ensemble.close();
+  }
+}
+
 export async function run(): Promise<void> {
-  for (const part of [faultsAndFilms, waits, clientFaults, failpoints, losses, namedClients])
+  for (const part of [
+    faultsAndFilms,
+    waits,
+    clientFaults,
+    failpoints,
+    losses,
+    namedClients,
+    lostWrites,
+  ])
     await part();
 }

@@ -1,4 +1,4 @@
-/** The options of the room server in 3.0.0: `--port`, `PORT`, `--host`, `--https` and `--embed`. Change it only by the changelog's upgrade steps. */
+/** The options of the room server in 3.1.0: `--port`, `PORT`, `--host`, `--https` and `--embed`. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

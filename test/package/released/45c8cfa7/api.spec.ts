@@ -1,5 +1,5 @@
 /**
- * Uses every function, method, address and test id that docs/api.md names for tabs in release 0a9e814a (3.0.0). The `guest-*`
+ * Uses every function, method, address and test id that docs/api.md names for tabs in release 45c8cfa7 (3.1.0). The `guest-*`
  * buttons are in `page.spec.ts`. Change it only by the changelog's upgrade steps.
  */
 
@@ -380,6 +380,8 @@ test.describe('with ensembleOptions', () => {
     const ensemble = await openEnsemble();
     await ensemble.waitForServing(1, LONG);
     ensemble.nameSession((await ensemble.connect()).sessionId, 'billing');
+    ensemble.note('billing', 'started');
+    expect(await ensemble.connectStringFor('w1', { server: 1 })).toMatch(/:\d+$/);
     const tab = ensemble.tab(1);
     expect(await tab.evaluate(() => window.tabkeeper?.link)).toContain('&control=');
     expect(tab.url()).not.toContain('&control=');

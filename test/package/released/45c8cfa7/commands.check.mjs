@@ -1,4 +1,4 @@
-/** The commands `ensemble`, with its HTTP routes, `server`, `diagnose` and `mark` in 3.0.0. Change it only by the changelog's upgrade steps. */
+/** The commands `ensemble`, with its HTTP routes, `server`, `diagnose` and `mark` in 3.1.0. Change it only by the changelog's upgrade steps. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -106,6 +106,10 @@ async function ensembleNamesClients() {
     const { failpoint } = await post('/loseReply?client=w1');
     await assert.rejects(zk.create('/order'), { code: ErrorCode.ConnectionLoss });
     assert.equal((await fetch(faults + failpoint)).status, 200);
+    await fetch(`${faults}/clients/w1/notes`, { method: 'POST', body: 'sent order 1' });
+    const { report } = await (await fetch(`${faults}/report`)).json();
+    assert.match(report, /noted: sent order 1/);
+    await (await connect((await post('/clients/w2?server=1')).connectString)).close();
     await zk.close();
   } finally {
     await stop();

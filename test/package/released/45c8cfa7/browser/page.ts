@@ -1,4 +1,4 @@
-/** A page that uses `tabkeeper/client`, as of 3.0.0. Change it only by the changelog's upgrade steps. */
+/** A page that uses `tabkeeper/client`, as of 3.1.0. Change it only by the changelog's upgrade steps. */
 
 import {
   connectToTab,

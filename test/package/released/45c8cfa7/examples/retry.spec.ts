@@ -29,7 +29,7 @@ async function queueAfter(
 ) {
   const zk = await ensemble.connect({ name: 'scheduler' });
   await zk.create('/jobs');
-  const lost = await ensemble[loss]({ path: '/jobs' });
+  const lost = await ensemble[loss]({ childrenOf: '/jobs', op: 'create' });
   await submit(zk, 'send the invoice');
   await lost.reached(); // otherwise the test has proved nothing
   return (await zk.getChildren('/jobs')).children;
