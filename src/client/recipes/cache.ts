@@ -80,7 +80,7 @@ async function refresh(
     }
     if (znode === null || znode.stat.numChildren === 0) continue;
     const listing = await read(() => zk.getChildren(path));
-    for (const name of listing?.children ?? []) {
+    for (const name of listing?.children.toSorted() ?? []) {
       const child = childPath(path, name);
       if (!tree.has(child)) batch.add(child);
     }

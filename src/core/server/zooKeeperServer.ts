@@ -535,7 +535,7 @@ export abstract class ZooKeeperServer implements SessionExpirer {
         zxid,
         expired: cxid === Xid.SERVER,
         timeoutMs,
-        ephemerals: txn.paths2Delete ?? [...this.db.tree.ephemerals(clientId)],
+        ephemerals: txn.paths2Delete ?? this.db.tree.listEphemerals(clientId),
       });
     }
   }

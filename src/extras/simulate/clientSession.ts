@@ -7,6 +7,7 @@ import type { WatcherEvent } from '../../core/wire/watchRecords.ts';
 import { eventTypeFromInt, eventTypeName } from '../../core/wire/watchTypes.ts';
 import type { Actor } from './actor.ts';
 import { ClientLink } from './clientLink.ts';
+import { arrangeNames } from './listOrder.ts';
 import type { Run } from './run.ts';
 import { captureSite } from './sourceLines.ts';
 import type { Call, SetWatch, TracedSession } from './trace.ts';
@@ -34,7 +35,7 @@ const REQUEST_METHODS = new Map<keyof ZooKeeper, number | null>([
 ]);
 
 /**
- * The methods whose results a run may reverse. Apache ZooKeeper keeps these names in hash sets, so their order is
+ * The methods whose results a run may reorder. Apache ZooKeeper keeps these names in hash sets, so their order is
  * unspecified.
  */
 const LIST_METHODS: readonly (keyof ZooKeeper)[] = ['getChildren', 'getEphemerals'];
@@ -149,9 +150,9 @@ export class ClientSession {
           () => {},
         );
       }
-      if (this.#run.schedule.reverseChildren === true && LIST_METHODS.includes(method)) {
+      if (LIST_METHODS.includes(method)) {
         reply.then(
-          (value) => this.#reverse(call, value),
+          (value) => this.#arrange(call, value),
           () => {},
         );
       }
@@ -160,14 +161,13 @@ export class ClientSession {
   }
 
   /**
-   * Reverses the reply's list in place, before the caller sees it. Chaining another promise instead would delay this
+   * Reorders the reply's list in place, before the caller sees it. Chaining another promise instead would delay this
    * reply, and let later replies overtake it.
    */
-  #reverse(call: Call, reply: unknown): void {
+  #arrange(call: Call, reply: unknown): void {
     const list = isObject(reply) ? reply['children'] : reply;
     if (!Array.isArray(list) || list.length < 2) return;
-    list.reverse();
-    this.#run.trace.reversedLists.push(call);
+    if (arrangeNames(list, this.#run.listOrder)) this.#run.trace.unsortedLists.push(call);
   }
 
   get #server(): number {

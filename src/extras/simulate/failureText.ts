@@ -39,7 +39,7 @@ export function formatFailure(
     length === 0
       ? `Found in run ${formatNumber(run)}, without any fault.`
       : `Found in run ${formatNumber(run)}, with ${formatCount(length, 'fault')}.`,
-    ...(schedule.reverseChildren === true ? ['It depends on the order of a list of znodes.'] : []),
+    ...(failure.dependsOnOrder ? ['It depends on the order of a list of znodes.'] : []),
     '',
     ...steps,
     ...(output.length === 0 ? [] : ['', 'Last output:', ...output]),

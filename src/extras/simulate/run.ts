@@ -12,6 +12,7 @@ import { SERVER_TOPICS } from '../../platform/sim/simWorld.ts';
 import { Actor } from './actor.ts';
 import { FaultInjector } from './faultInjector.ts';
 import type { AsyncStorage, Drain, Host, RealIo } from './host.ts';
+import type { ListOrder } from './listOrder.ts';
 import type { Settings } from './options.ts';
 import type { ClientEvent, Program } from './program.ts';
 import { createProgramContext, isSessionExpiry } from './programContext.ts';
@@ -46,6 +47,7 @@ let previousRun: Promise<unknown> = Promise.resolve();
 export class Run {
   readonly settings: Settings;
   readonly schedule: Schedule;
+  readonly listOrder: ListOrder;
   readonly trace = new Trace();
   readonly recorder: Recorder | null;
   readonly world: LabWorld;
@@ -88,7 +90,13 @@ export class Run {
   #order = 0;
   readonly #instant = { timeMs: 0, immediateCount: 0, clockReadCount: 0 };
 
-  constructor(settings: Settings, schedule: Schedule, isRecorded: boolean) {
+  constructor(
+    settings: Settings,
+    schedule: Schedule,
+    isRecorded: boolean,
+    listOrder: ListOrder = schedule.reverseChildren === true ? 'descending' : 'server',
+  ) {
+    this.listOrder = listOrder;
     this.settings = settings;
     this.schedule = schedule;
     this.recorder = isRecorded ? new Recorder(this) : null;

@@ -1,6 +1,6 @@
 /** Searches for a schedule that makes a program fail, shrinks it, and records it. Runs in Node and in Workers. */
 
-import { buildAccount, explainReversal } from './account.ts';
+import { buildAccount, explainOrder } from './account.ts';
 import { formatSummary } from './failureText.ts';
 import { browserHost, type Host } from './host.ts';
 import { resolveOptions, type Settings } from './options.ts';
@@ -59,7 +59,7 @@ export async function recordRun(
 ): Promise<RecordedRun> {
   const settings = resolveOptions(program, options);
   const schedule = settings.replay ?? { seed: settings.seed, faults: [] };
-  return report(await new Run(settings, schedule, true).execute(program, host), host, 1);
+  return report(await new Run(settings, schedule, true).execute(program, host), program, host, 1);
 }
 
 class Search {
@@ -106,7 +106,7 @@ class Search {
     for (let count = 0; this.#runs < runs; count++) {
       const staleRead = this.#runs < staleReadEnd ? staleReads.next() : null;
       const drawn = staleRead ?? schedules.next();
-      // Reverse the lists of children in every second run. Choosing at random would consume random
+      // Give lists of children in descending order in every second run. Choosing at random would consume random
       // numbers and so change the later schedules. A program that sorts its lists should get the
       // same runs with and without this option.
       const isReversed = this.#settings.mayReverseChildren && count % 2 === 0;
@@ -184,6 +184,7 @@ class Search {
     const recorded = await this.#execute(hasLeaked ? first : injectedPart(run), true);
     const { failure } = await report(
       recorded,
+      this.#program,
       this.#host,
       this.#runs,
       hasLeaked ? null : run.verdict,
@@ -217,6 +218,7 @@ function injectedPart({ schedule, trace }: Run): Schedule {
  */
 async function report(
   run: Run,
+  program: Program,
   host: Host,
   number: number,
   expected?: Verdict | null,
@@ -226,6 +228,8 @@ async function report(
   const verdict = await finalVerdict(run, host, expected);
   if (verdict === null) return { recording: recorder.finish('A simulated run', []), failure: null };
   const { znodes, owners, endMs } = recorder;
+  const dependsOnOrder =
+    verdict === run.verdict && (await passesInAnotherOrder(run, program, host));
   const account = buildAccount({
     trace,
     verdict,
@@ -233,15 +237,26 @@ async function report(
     owners,
     endMs,
     sourceFile: settings.sourceFile,
-    decisive: explainReversal(trace, verdict),
+    ...(dependsOnOrder && { decisive: explainOrder(trace, verdict) }),
   });
   const { kind, message } = verdict;
   const recording = recorder.finish(message, account);
   const replay = formatReplay(schedule);
   return {
     recording,
-    failure: { kind, message, run: number, schedule, replay, account, recording },
+    failure: { kind, message, run: number, schedule, dependsOnOrder, replay, account, recording },
   };
+}
+
+/** Repeats a failed run with sorted lists of znodes and, if it had reversed them, in the servers' order. */
+async function passesInAnotherOrder(run: Run, program: Program, host: Host): Promise<boolean> {
+  if (run.trace.unsortedLists.length === 0) return false;
+  for (const order of ['ascending', 'server'] as const) {
+    if (order === run.listOrder) continue;
+    const other = await new Run(run.settings, run.schedule, false, order).execute(program, host);
+    if (other.verdict === null) return true;
+  }
+  return false;
 }
 
 /**

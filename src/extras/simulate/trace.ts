@@ -108,8 +108,8 @@ export interface Verdict extends Moment {
 export class Trace {
   readonly calls: Call[] = [];
   readonly faults: TracedFault[] = [];
-  /** The calls whose list of several znodes arrived in reverse order. */
-  readonly reversedLists: Call[] = [];
+  /** The calls whose list of several znodes was not in ascending order. */
+  readonly unsortedLists: Call[] = [];
   readonly watches: SetWatch[] = [];
   readonly notifications: Notification[] = [];
   /** Only in a recorded run. */

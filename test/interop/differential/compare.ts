@@ -94,7 +94,7 @@ function decodeAll(
   isGreeting: boolean,
 ): unknown[] {
   const left = [...asked];
-  const decoded = frames.map((frame, i) => {
+  return frames.map((frame, i) => {
     const isSecondGreeting =
       frame.length === CONNECT_RESPONSE_BYTES &&
       asked.some(({ code }) => code === OpCode.createSession);
@@ -111,8 +111,6 @@ function decodeAll(
       return { undecodable: i, hex: Buffer.from(frame).toString('hex'), why: String(error) };
     }
   });
-  // The order in which a session's nodes are deleted is up to the server.
-  return asked.some(({ code }) => code === OpCode.closeSession) ? sortedEvents(decoded) : decoded;
 }
 
 interface ReadResult {
@@ -135,12 +133,6 @@ function hidePorts(result: ReadResult): ReadResult {
   const shown = data.replace(/:\d+/g, ':port');
   return { ...result, stat: { ...result.stat, dataLength: shown.length }, data: shown };
 }
-
-const sortedEvents = (frames: readonly unknown[]): unknown[] =>
-  [...frames].sort((a, b) => (text(a) < text(b) ? -1 : 1));
-
-const text = (value: unknown): string =>
-  JSON.stringify(value, (_key, one: unknown) => (typeof one === 'bigint' ? `${one}n` : one));
 
 const describe = (heard: readonly Received[]): string =>
   heard

@@ -27,7 +27,7 @@ async function payListed() {
   const watcher = () => void payListed();
   // Bug 2: it reads first and watches afterwards, and so misses an invoice that arrives in between.
   const { children } = await retry(() => zk.getChildren('/invoices', !hasBugs && watcher));
-  for (const invoice of children) pay(invoice);
+  for (const invoice of children.sort()) pay(invoice);
   if (hasBugs) await retry(() => zk.getChildren('/invoices', watcher));
 }
 

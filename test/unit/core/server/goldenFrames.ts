@@ -180,7 +180,7 @@ export class Correspondence {
 const ZXID_FIELDS = new Set(['zxid', 'czxid', 'mzxid', 'pzxid']);
 const TIME_FIELDS = new Set(['ctime', 'mtime']);
 const SESSION_FIELDS = new Set(['sessionId', 'ephemeralOwner']);
-const UNORDERED_FIELDS = new Set(['children', 'ephemerals', 'clientInfo']);
+const UNORDERED_FIELDS = new Set(['clientInfo']);
 
 /**
  * Describes the first field that differs, with its path and both values. Null if the frames are
