@@ -18,6 +18,7 @@ const ENTRIES = {
   films: ['ui/pages/film/FilmPage.svelte', 'extras/diagnose/pages/incident/IncidentView.svelte'],
   disk: ['ui/panels/storage/StorageView.svelte', 'ui/panels/history/HistoryView.svelte'],
   panels: ['ui/pages/room/closedPanels.ts'],
+  details: ['ui/views/inside/ServerInside.svelte', 'ui/views/cluster/clusterDialogs.ts'],
   room: ['ui/roomEntry.ts'],
   views: ['ui/pages/room/liveViews.ts'],
 } as const;

@@ -9,10 +9,10 @@ import '../ui/app.css';
 import { startPage } from '../ui/base/shell/startPage.ts';
 import { onStorageDamage } from '../platform/browser/disk/storageHealth.ts';
 import { markRoomsDeleted } from '../ui/base/rooms/deletedRooms.ts';
+import { isWatchOnlyAddress } from '../ui/base/rooms/watchOnlyAddress.ts';
 import { watchStorage } from '../ui/base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from '../ui/base/util/pageUrl.ts';
 import { loadPart } from '../ui/base/util/loadPart.ts';
-import { loadWorker } from '../ui/base/shell/loadWorker.ts';
 
 const DEFAULT_VOTER_COUNT = 3;
 
@@ -26,14 +26,10 @@ const importRoom = () => import('../ui/roomEntry.ts');
 const loadRoom = () => loadPart('the room', importRoom);
 
 const makeWorker = (): Worker =>
-  loadWorker(
-    () =>
-      new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), {
-        type: 'module',
-        name: 'the ZooKeeper server',
-      }),
-    'the ZooKeeper server',
-  );
+  new Worker(new URL('../platform/browser/worker/worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'the ZooKeeper server',
+  });
 
 /** Starts the server's Worker early. Its code is the largest part of a room, so it loads together with the page's. */
 function startWorkerEarly(): () => Worker {
@@ -48,14 +44,15 @@ function startWorkerEarly(): () => Worker {
 }
 
 async function showRoom(target: Element): Promise<void> {
-  const takeWorker = startWorkerEarly();
+  const isWatchOnly = isWatchOnlyAddress(location.href, Object(history.state));
+  const takeWorker = isWatchOnly ? makeWorker : startWorkerEarly();
   watchStorage();
   const { enterLinkedRoom, enterNewRoom, newRoom } = await loadRoom();
   if (location.hash === NEW_ROOM_HASH)
     return enterNewRoom(newRoom(DEFAULT_VOTER_COUNT), takeWorker);
   const flaws = await enterLinkedRoom(location.href, takeWorker);
   if (flaws.length === 0) return;
-  takeWorker().terminate();
+  if (!isWatchOnly) takeWorker().terminate();
   await showHome(target, flaws);
 }
 

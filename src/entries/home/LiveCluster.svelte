@@ -13,7 +13,6 @@
   import { LabState } from '../../extras/lab/pages/lab/labState.svelte.ts';
   import { ReplayLoader } from '../../ui/views/replay/replayLoader.svelte.ts';
   import { eachFrame } from '../../ui/base/util/eachFrame.ts';
-  import { loadWorker } from '../../ui/base/shell/loadWorker.ts';
   import { createDemoRun, ELECTED_MS } from './demoRun.ts';
   import { listElections } from '../../events/model/index.ts';
 
@@ -24,12 +23,9 @@
 
   const { pending }: Props = $props();
 
-  const worker = loadWorker(
-    () =>
-      new Worker(new URL('../../extras/lab/labWorker.ts', import.meta.url), {
-        type: 'module',
-      }),
-  );
+  const worker = new Worker(new URL('../../extras/lab/labWorker.ts', import.meta.url), {
+    type: 'module',
+  });
   const lab = new LabState(worker, createDemoRun());
 
   const { cluster } = $derived(lab);

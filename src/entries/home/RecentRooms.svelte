@@ -1,7 +1,7 @@
 <!-- The rooms of which this browser has a link or data, newest first. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import LazyDialog from '../../ui/base/design/LazyDialog.svelte';
+  import Lazy from '../../ui/base/design/Lazy.svelte';
   import { type ListedRoom, loadRoomList } from '../../ui/base/rooms/linkCopies.ts';
   import { formatRoomName, listRecentRooms } from '../../ui/base/rooms/recentRooms.ts';
 
@@ -81,11 +81,11 @@
 {/if}
 {#if entryToDelete !== undefined}
   {const entry = $derived(entryToDelete)}
-  <LazyDialog load={loadDialog} oncancel={closeDialog}>
+  <Lazy name="the dialog" load={loadDialog} oncancel={closeDialog}>
     {#snippet children({ default: DeleteRoomDialog })}
       <DeleteRoomDialog {entry} onclose={closeDialog} />
     {/snippet}
-  </LazyDialog>
+  </Lazy>
 {/if}
 
 <style>

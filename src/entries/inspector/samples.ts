@@ -2,7 +2,7 @@
 
 import { fromBase64 } from '../../room/membership/invites/encoding.ts';
 import type { FoundFile } from '../../ui/base/util/droppedFiles.ts';
-import { loadForAction } from '../../ui/base/util/loadPart.ts';
+import { loadPart } from '../../ui/base/util/loadPart.ts';
 
 export interface Sample {
   readonly title: string;
@@ -21,9 +21,10 @@ export const SAMPLE_INCIDENT: Sample = {
   description: 'The leader changed without warning. Three server logs show why.',
   note: 'Sample logs from a simulation of three Tabkeeper servers.',
   async load() {
-    const { default: logs } = await loadForAction(
+    const { default: logs } = await loadPart(
       'the sample',
       () => import('./samples/incident.json'),
+      { isAction: true },
     );
     return Object.entries(logs).map(([path, lines]) => toFile(path, `${lines.join('\n')}\n`));
   },
@@ -36,9 +37,10 @@ export const SAMPLE_DIRECTORY: Sample = {
   note: 'Find out in this sample from a simulation.',
   selectedPath: '/app/config',
   async load() {
-    const { default: files } = await loadForAction(
+    const { default: files } = await loadPart(
       'the sample',
       () => import('./samples/dataDirectory.json'),
+      { isAction: true },
     );
     return Object.entries(files).map(([path, base64]) => toFile(path, fromBase64(base64)));
   },

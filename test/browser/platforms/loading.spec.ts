@@ -114,7 +114,7 @@ test('a panel that failed while the host was away appears when it is back @gate'
   await expect(failure(page).getByRole('button', { name: 'Reload' })).toBeVisible();
   const hasReloaded = await recover(
     page,
-    () => void badNetwork.spoil(/storageWorker/, 'fail'),
+    () => void badNetwork.spoil(/storageWorker|room-code/, 'fail'),
     true,
   );
   await page.getByTestId('tab-storage').click();

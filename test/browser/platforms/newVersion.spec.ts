@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
-import { newLink, openTab, openWithoutViews, serving } from '../harness/room.ts';
+import { newLink, openTab, serving } from '../harness/room.ts';
 import { expect, test as base } from '../harness/servers.ts';
 import { type RestartableServer, startRestartableServer } from '../harness/restartableServer.ts';
 import { built } from '../harness/built.ts';
@@ -88,67 +88,6 @@ test('a part that fails to load without a deployment is not reported as a new ve
   await checked;
   await expect(page.getByRole('alert')).toContainText('failed to load');
   await expect(notice(page)).toHaveCount(0);
-});
-
-test('an idle room fetches its code, and opens every part without its host', async ({
-  context,
-  host,
-}) => {
-  const files: string[] = JSON.parse(await readFile(built('app', 'room-code.json'), 'utf8'));
-  const fetched = context.waitForEvent('requestfinished', (request) =>
-    request.url().endsWith(files.at(-1) ?? 'none'),
-  );
-  const page = await openTab(context, host.url + newLink(1));
-  await fetched;
-  await host.stop();
-  await page.getByTestId('znode-history').click();
-  await expect(page.getByLabel('Go to zxid')).toBeVisible();
-  await page.keyboard.press('Escape');
-  await page.getByTestId('tab-storage').click();
-  await expect(page.getByTestId('download-zip')).toBeVisible();
-  await page.getByTestId('tab-console').click();
-  await expect(page.getByTestId('console-line')).toBeVisible();
-  await page.getByTestId('tab-demo').click();
-  await page.getByTestId('start-demo').click();
-  await expect(page.getByTestId('start-demo')).toHaveCount(0);
-  await expect(page.getByText(/failed to load|did not (load|start)/)).toHaveCount(0);
-  await host.start();
-});
-
-test('one tab with views fetches the code ahead, even if it is hidden and has no quorum', async ({
-  context,
-  appUrl,
-}) => {
-  const files: string[] = JSON.parse(await readFile(built('app', 'room-code.json'), 'utf8'));
-  const isFetching = new Set<Page>();
-  context.on('request', (request) => {
-    if (request.url().endsWith('room-code.json')) isFetching.add(request.frame().page());
-  });
-  const link = appUrl + newLink(5);
-  const bare = await openWithoutViews(context, link);
-  const fetched = context.waitForEvent('requestfinished', (request) =>
-    request.url().endsWith(files.at(-1) ?? 'none'),
-  );
-  const hidden = await context.newPage();
-  await hidden.addInitScript(() =>
-    Object.defineProperties(document, {
-      visibilityState: { value: 'hidden' },
-      hidden: { value: true },
-    }),
-  );
-  await hidden.goto(link);
-  await fetched;
-
-  const visible = await openTab(context, link);
-  const countDone = () =>
-    hidden.evaluate(
-      async () =>
-        (await navigator.locks.query()).held?.filter(({ name }) =>
-          name?.startsWith('tabkeeper fetched'),
-        ).length,
-    );
-  await expect.poll(countDone).toBe(2);
-  expect([bare, hidden, visible].map((page) => isFetching.has(page))).toEqual([false, true, false]);
 });
 
 test('a part that fails to load advises no reload while the host is unreachable', async ({

@@ -27,12 +27,9 @@ test('three tabs elect a leader and serve', async ({ openEnsemble }) => {
   await first?.getByRole('tree').waitFor();
   const files = await first?.evaluate(() => {
     const entries = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
-    // After three seconds, a tab fetches the rest of its code in the background.
+    // After three seconds, a tab loads the rest of its code in the background.
     const list = entries.find(({ name }) => name.endsWith('room-code.json'));
-    return entries.filter(
-      ({ initiatorType, startTime }) =>
-        initiatorType !== 'fetch' || startTime < (list?.startTime ?? Infinity),
-    ).length;
+    return entries.filter(({ startTime }) => startTime < (list?.startTime ?? Infinity)).length;
   });
   expect(files).toBeLessThan(40);
 });

@@ -161,11 +161,12 @@ test('a watch-only guest can save a recording, but not with values', async ({
   expect(['/guarded', VALUE].map((text) => contents.includes(asHex(text)))).toEqual([true, false]);
 });
 
-test('on the static site, the player is fetched only to save, and the dialog says if that fails', async ({
+test('on the static site, a page without a copy of the player fetches it to save, and says if that fails', async ({
   browser,
   context,
   siteUrl,
 }) => {
+  await context.route(/room-code\.json/, (route) => route.abort());
   let fetchCount = 0;
   await context.route('**/recording-player.html', (route) =>
     ++fetchCount === 1 ? route.abort() : route.continue(),

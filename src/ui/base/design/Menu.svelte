@@ -3,7 +3,7 @@
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import type { Snippet } from 'svelte';
   import type { HTMLButtonAttributes } from 'svelte/elements';
-  import { loadWhenOpened } from '../util/firstOpening.svelte.ts';
+  import Lazy from './Lazy.svelte';
   import type { MenuItem } from './menuItems.ts';
 
   interface Props extends Pick<HTMLButtonAttributes, 'class' | 'style'> {
@@ -34,13 +34,6 @@
 
   let button: HTMLElement | undefined = $state();
 
-  const opened = loadWhenOpened({
-    name: 'the menu',
-    load: () => import('./OpenedMenu.svelte'),
-    isOpen: () => isOpen,
-    close: () => (isOpen = false),
-  });
-
   function openOnArrow(event: KeyboardEvent): void {
     if (event.key !== 'ArrowDown') return;
     event.preventDefault();
@@ -63,6 +56,15 @@
 >
   {#if children === undefined}<Ellipsis />{:else}{@render children()}{/if}
 </button>
-{#if opened.value !== null && button}
-  <opened.value.default bind:isOpen {button} {label} {items} {align} {side} />
-{/if}
+<Lazy
+  name="the menu"
+  load={() => import('./OpenedMenu.svelte')}
+  isWanted={isOpen}
+  oncancel={() => (isOpen = false)}
+>
+  {#snippet children({ default: OpenedMenu })}
+    {#if button}
+      <OpenedMenu bind:isOpen {button} {label} {items} {align} {side} />
+    {/if}
+  {/snippet}
+</Lazy>

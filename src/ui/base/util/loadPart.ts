@@ -15,64 +15,56 @@ export class DownloadError extends Error {
  */
 const FAILED_IMPORT = /dynamically imported module|module script|MIME type|Unable to preload CSS/;
 
-const isDownloadError = (error: unknown): boolean =>
+export const isDownloadError = (error: unknown): boolean =>
   error instanceof DownloadError || (error instanceof Error && FAILED_IMPORT.test(error.message));
 
 interface LoadOptions {
   /**
-   * Called after each failed download, in place of the watchdog's notice. The callback can throw to
-   * stop retrying.
+   * Set for the code behind a button. The loader then gives up soon, because the action must not happen long after the
+   * press. A slow download continues, and the next press waits for the same download.
    */
-  readonly onfailure?: (failureCount: number) => void;
+  readonly isAction?: boolean;
+  /** Called after each failed download, in place of the watchdog's notice. */
+  readonly onfailure?: () => void;
 }
 
 /**
- * Calls `load` until its downloads succeed, and rejects only with other errors. `name` is a noun phrase, such as "the
- * room’s views". Some browsers remember a failed import, so every report of a failure also offers a reload.
+ * Calls `load` until its downloads succeed. Unless it is for an action, it rejects only with other errors. `name` is a noun
+ * phrase, such as "the room’s views". Some browsers remember a failed import, so every report of a failure also offers a reload.
  */
 export async function loadPart<Part>(
   name: string,
   load: () => Promise<Part>,
-  { onfailure }: LoadOptions = {},
+  { isAction = false, onfailure }: LoadOptions = {},
 ): Promise<Part> {
-  const wait = globalThis.tabkeeperWatchdog?.begin(name);
-  try {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await load();
-      } catch (error) {
-        if (!isDownloadError(error)) throw error;
-      }
-      if (onfailure === undefined) wait?.fail();
-      else {
-        wait?.end();
-        onfailure(attempt);
-      }
-      const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (attempt - 1), LAST_RETRY_MS);
-      await new Promise((resolve) => setTimeout(resolve, delayMs));
-    }
-  } finally {
-    wait?.end();
-  }
-}
-
-/**
- * Loads the code behind a button. Gives up soon, because the action must not happen long after the
- * press. A slow download continues, and the next press waits for the same download.
- */
-export async function loadForAction<Part>(name: string, load: () => Promise<Part>): Promise<Part> {
   const createError = (): Error =>
     new Error(
       `Tabkeeper failed to load ${name}. Check your connection and try again. If ${location.host} answers and it still fails, reload the page.`,
     );
   let timer: ReturnType<typeof setTimeout> | undefined;
   const deadline = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(createError()), ACTION_TIMEOUT_MS);
+    if (isAction) timer = setTimeout(() => reject(createError()), ACTION_TIMEOUT_MS);
   });
-  const onfailure = (failureCount: number): void => {
-    if (failureCount >= ACTION_ATTEMPT_COUNT) throw createError();
-  };
-  return loadPart(name, () => Promise.race([deadline, load()]), { onfailure }).finally(() =>
-    clearTimeout(timer),
-  );
+  const wait = globalThis.tabkeeperWatchdog?.begin(name);
+  try {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await (isAction ? Promise.race([deadline, load()]) : load());
+      } catch (error) {
+        if (!isDownloadError(error)) throw error;
+      }
+      if (isAction || onfailure !== undefined) wait?.end();
+      else wait?.fail();
+      onfailure?.();
+      if (isAction && attempt >= ACTION_ATTEMPT_COUNT) throw createError();
+      const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (attempt - 1), LAST_RETRY_MS);
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
+    }
+  } finally {
+    clearTimeout(timer);
+    wait?.end();
+  }
 }
+
+export const loadForAction = <Part>(name: string, load: () => Promise<Part>): Promise<Part> =>
+  loadPart(name, load, { isAction: true });

@@ -4,7 +4,7 @@
   import { errorMessage } from '../../../core/base/errors.ts';
   import type { Admin } from '../../../room/membership/admin.ts';
   import type { StorageState } from '../../panels/storage/storageState.svelte.ts';
-  import { loadForAction } from '../../base/util/loadPart.ts';
+  import { loadPart } from '../../base/util/loadPart.ts';
 
   interface Props {
     server: Admin;
@@ -18,14 +18,12 @@
   async function download(): Promise<void> {
     try {
       const [{ makeStorageWorker }, state] = await Promise.all([
-        loadForAction(
-          'the storage tools',
-          () => import('../../panels/storage/makeStorageWorker.ts'),
-        ),
-        loadForAction(
-          'the storage tools',
-          () => import('../../panels/storage/storageState.svelte.ts'),
-        ),
+        loadPart('the storage tools', () => import('../../panels/storage/makeStorageWorker.ts'), {
+          isAction: true,
+        }),
+        loadPart('the storage tools', () => import('../../panels/storage/storageState.svelte.ts'), {
+          isAction: true,
+        }),
       ]);
       storage ??= new state.StorageState(server, makeStorageWorker);
       await storage.download();

@@ -9,7 +9,7 @@
   import { SharingState } from '../../panels/invite/sharingState.svelte.ts';
   import { describeAwaited } from './awaitedText.ts';
   import type { RoomState } from './roomState.svelte.ts';
-  import { loadForAction } from '../../base/util/loadPart.ts';
+  import { loadPart } from '../../base/util/loadPart.ts';
 
   interface Props {
     room: RoomState;
@@ -78,9 +78,10 @@
     isCopying = true;
     error = null;
     try {
-      const { continueInNewRoom } = await loadForAction(
+      const { continueInNewRoom } = await loadPart(
         'the storage tools',
         () => import('./continueInNewRoom.ts'),
+        { isAction: true },
       );
       warning = await continueInNewRoom(room.server, warning);
       isCopying = warning === null;

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { errorMessage } from '../../../core/base/errors.ts';
   import Notice from '../../base/design/Notice.svelte';
-  import { loadForAction } from '../../base/util/loadPart.ts';
+  import { loadPart } from '../../base/util/loadPart.ts';
   import type { Damage } from './storageDamage.svelte.ts';
 
   interface Props {
@@ -22,9 +22,10 @@
     isCopying = true;
     error = null;
     try {
-      const { openStrandedDisks } = await loadForAction(
+      const { openStrandedDisks } = await loadPart(
         'the storage tools',
         () => import('./continueInNewRoom.ts'),
+        { isAction: true },
       );
       warning = await openStrandedDisks(damage.link, sids, warning);
       isCopying = warning === null;

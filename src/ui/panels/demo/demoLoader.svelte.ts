@@ -6,7 +6,7 @@ import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import { demoLauncher } from './demoLauncher.svelte.ts';
 import type { DemoRoom, DemoState } from './demoState.svelte.ts';
 import type * as Views from './demoViews.ts';
-import { loadForAction, loadPart } from '../../base/util/loadPart.ts';
+import { loadPart } from '../../base/util/loadPart.ts';
 
 export class DemoLoader {
   views: typeof Views | null = $state.raw(null);
@@ -23,7 +23,7 @@ export class DemoLoader {
       if (!this.exists) return;
       const { views } = this;
       if (views === null)
-        return void this.#load(loadPart).catch(
+        return void this.#load({ isAction: false }).catch(
           (error: unknown) => (this.error = errorMessage(error)),
         );
       const state = untrack(() => new views.DemoState(room, cluster));
@@ -38,7 +38,7 @@ export class DemoLoader {
   }
 
   async start(): Promise<void> {
-    this.error = await this.#load(loadForAction)
+    this.error = await this.#load({ isAction: true })
       .then(({ createDemo }) => createDemo(this.room.server.clients.pageClient))
       .then(() => null, errorMessage);
   }
@@ -47,7 +47,7 @@ export class DemoLoader {
     this.error = null;
   }
 
-  async #load(loader: typeof loadForAction): Promise<typeof Views> {
-    return (this.views = await loader('the demo', () => import('./demoViews.ts')));
+  async #load(options: { isAction: boolean }): Promise<typeof Views> {
+    return (this.views = await loadPart('the demo', () => import('./demoViews.ts'), options));
   }
 }

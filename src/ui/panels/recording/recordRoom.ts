@@ -1,4 +1,4 @@
-/** Embeds a room's past in the player, which is fetched on demand. */
+/** Embeds a room's past in the player, which is fetched unless the page has its copy already. */
 
 import {
   PLAYER_FILE,
@@ -10,6 +10,7 @@ import { type Timeline, writeSavedPast } from '../../../events/model/index.ts';
 import { toBase64Url } from '../../../room/membership/invites/encoding.ts';
 import { inSlices } from '../../base/scheduling/inSlices.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
+import { findFileCopy } from '../../base/util/fileCopies.ts';
 
 interface Options {
   readonly title: string;
@@ -46,6 +47,8 @@ export async function recordRoom(
 }
 
 async function fetchPlayer(): Promise<string> {
+  const copy = findFileCopy(new URL(PLAYER_FILE, location.href));
+  if (copy !== null) return copy.text();
   try {
     const response = await fetch(PLAYER_FILE, { signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) });
     if (!response.ok) throw new Error(`HTTP status ${response.status}`);

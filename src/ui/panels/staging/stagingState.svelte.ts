@@ -6,7 +6,7 @@ import type { MenuItem } from '../../base/design/menuItems.ts';
 import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import type { OwnAction, StagedScene } from '../../../events/model/index.ts';
 import { METHODS, type Plan, planScene, SUMMARIES } from './stagingPlan.ts';
-import { loadForAction } from '../../base/util/loadPart.ts';
+import { loadPart } from '../../base/util/loadPart.ts';
 
 interface Room {
   readonly server: TabServer;
@@ -58,7 +58,9 @@ export class StagingState {
     const { server } = this.#room;
     this.#isRunning = true;
     try {
-      const { stageScene } = await loadForAction('its steps', () => import('./stageScene.ts'));
+      const { stageScene } = await loadPart('its steps', () => import('./stageScene.ts'), {
+        isAction: true,
+      });
       const droppedPath = await stageScene(plan, {
         clientWorld: server.clients.clientWorld,
         control: server.roomControl,

@@ -4,13 +4,14 @@ import { untrack } from 'svelte';
 import type { ClusterState } from '../../state/clusterState.svelte.ts';
 import type * as Views from './replayViews.ts';
 import { rememberFocus } from '../../base/util/keepFocus.ts';
-import { LazyPart } from '../../base/util/lazyPart.svelte.ts';
+import { loadPart } from '../../base/util/loadPart.ts';
 
 export class ReplayLoader {
   open: { readonly views: typeof Views; readonly player: Views.ReplayPlayer } | null =
     $state.raw(null);
-  readonly #views = new LazyPart('the replay', () => import('./replayViews.ts'));
-  readonly hasFailed: boolean = $derived(this.#views.hasFailed);
+  hasFailed = $state(false);
+  #views: typeof Views | null = $state.raw(null);
+  #loading: Promise<unknown> | undefined;
 
   /** With `isBrief`, each replay has three steps in plain words. */
   constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
@@ -19,7 +20,7 @@ export class ReplayLoader {
     $effect.pre(() => (isRequested ? rememberFocus() : undefined));
     $effect(() => {
       const { replays } = cluster;
-      const [request, views, hasFailed] = [replays.request, this.#views.value, this.hasFailed];
+      const [request, views, hasFailed] = [replays.request, this.#views, this.hasFailed];
       untrack(() => {
         if (request === null) this.open = null;
         else if (views !== null) {
@@ -31,8 +32,19 @@ export class ReplayLoader {
           // The player failed to load, so drop the request. Otherwise the replay could open by
           // itself much later.
           replays.request = null;
-        } else this.#views.load();
+        } else this.#loading ??= this.#load();
       });
     });
+  }
+
+  async #load(): Promise<void> {
+    const onfailure = (): void => void (this.hasFailed = true);
+    try {
+      this.#views = await loadPart('the replay', () => import('./replayViews.ts'), { onfailure });
+      this.hasFailed = false;
+    } catch (error) {
+      onfailure();
+      reportError(error);
+    }
   }
 }

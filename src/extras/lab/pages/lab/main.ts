@@ -2,10 +2,9 @@
 
 import { startPage } from '../../../../ui/base/shell/startPage.ts';
 import { loadPart } from '../../../../ui/base/util/loadPart.ts';
-import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
-  loadWorker(() => new Worker(new URL('../../labWorker.ts', import.meta.url), { type: 'module' }));
+  new Worker(new URL('../../labWorker.ts', import.meta.url), { type: 'module' });
 
 startPage(async (target) => {
   const worker = startWorker();

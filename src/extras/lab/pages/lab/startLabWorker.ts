@@ -2,13 +2,10 @@
 
 import type { LabTasks } from '../../labTasks.ts';
 import { OwnWorker } from '../../../../ui/base/scheduling/ownWorker.ts';
-import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
 
 export type LabWorker = OwnWorker<LabTasks>;
 
 export const startLabWorker = (): LabWorker =>
-  new OwnWorker(() =>
-    loadWorker(
-      () => new Worker(new URL('../../labWorker.ts', import.meta.url), { type: 'module' }),
-    ),
+  new OwnWorker(
+    () => new Worker(new URL('../../labWorker.ts', import.meta.url), { type: 'module' }),
   );

@@ -3,15 +3,11 @@
 import { onDestroy } from 'svelte';
 import type { Run } from '../../../../inspect/runs/run.ts';
 import { LabState, type RunView } from '../lab/labState.svelte.ts';
-import { loadWorker } from '../../../../ui/base/shell/loadWorker.ts';
 
 export function startLab(run: Run | null, view: RunView | null = null): LabState {
-  const worker = loadWorker(
-    () =>
-      new Worker(new URL('../../labWorker.ts', import.meta.url), {
-        type: 'module',
-      }),
-  );
+  const worker = new Worker(new URL('../../labWorker.ts', import.meta.url), {
+    type: 'module',
+  });
   onDestroy(() => worker.terminate());
   return new LabState(worker, run, view);
 }

@@ -5,7 +5,6 @@ import { sizeText } from '../../../base/util/sizeText.ts';
 import { OwnWorker } from '../../../base/scheduling/ownWorker.ts';
 import type { LongWork } from '../../../base/scheduling/longWork.ts';
 import type { Subtree, SubtreeZnode } from '../subtree/subtreeFile.ts';
-import { loadWorker } from '../../../base/shell/loadWorker.ts';
 import type { PackedZnodes, SubtreeWorker } from './subtreeWorker.ts';
 
 /** @throws Error if it is not an exported subtree, or is too large to be read */
@@ -18,10 +17,8 @@ export async function readSubtreeFile(
       `This file is ${sizeText(file.size)}, and the limit is ${sizeText(MAX_TEXT_BYTES)}. Export the tree in smaller parts.`,
     );
   }
-  const worker = new OwnWorker<SubtreeWorker>(() =>
-    loadWorker(
-      () => new Worker(new URL('./subtreeWorker.ts', import.meta.url), { type: 'module' }),
-    ),
+  const worker = new OwnWorker<SubtreeWorker>(
+    () => new Worker(new URL('./subtreeWorker.ts', import.meta.url), { type: 'module' }),
   );
   try {
     const { root, nodeCount } = await worker.answer(worker.remote.open(file), signal);

@@ -5,6 +5,7 @@ import {
   listRecentRooms,
   rememberVisit,
 } from '../../../../../src/ui/base/rooms/recentRooms.ts';
+import { isWatchOnlyAddress } from '../../../../../src/ui/base/rooms/watchOnlyAddress.ts';
 
 const OLD_KEY = 'tabkeeper.rooms';
 /** Room names and secrets are given by their first characters. */
@@ -134,5 +135,17 @@ describe('the list of rooms', () => {
     vi.stubGlobal('localStorage', null);
     expect(join(link('a'))).toBe(false);
     expect(listUrls()).toEqual([]);
+  });
+});
+
+describe('an address', () => {
+  it('is watch-only unless it, this browser or the tab has a secret for its room', () => {
+    expect(isWatchOnlyAddress(link('a'), {})).toBe(true);
+    expect(isWatchOnlyAddress(link('a', '&vote=v'), {})).toBe(false);
+    expect(isWatchOnlyAddress(link('a', '&observer'), { right: 'vote' })).toBe(false);
+    expect(isWatchOnlyAddress('https://site.example/app/#new', {})).toBe(false);
+    join(link('a', '&control=c'));
+    expect(isWatchOnlyAddress(link('a'), {})).toBe(false);
+    expect(isWatchOnlyAddress(link('a', '&observer'), {})).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 /** The loader retries failed downloads, and nothing else. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { loadForAction, loadPart } from '../../../../../src/ui/base/util/loadPart.ts';
+import { loadPart } from '../../../../../src/ui/base/util/loadPart.ts';
 
 beforeEach(() => void vi.useFakeTimers().stubGlobal('location', { host: 'rooms.test' }));
 afterEach(() => void vi.useRealTimers().unstubAllGlobals());
@@ -29,9 +29,9 @@ test('a module that throws is not retried', async () => {
 });
 
 test('an action gives up, and says what to do', async () => {
-  const outcome = loadForAction('the demo', () => Promise.reject(new TypeError(MESSAGES[0]))).catch(
-    String,
-  );
+  const outcome = loadPart('the demo', () => Promise.reject(new TypeError(MESSAGES[0])), {
+    isAction: true,
+  }).catch(String);
   await vi.advanceTimersByTimeAsync(2_000);
   expect(await outcome).toMatch(/failed to load the demo.*try again.*reload/);
   expect(vi.getTimerCount()).toBe(0);
@@ -40,7 +40,7 @@ test('an action gives up, and says what to do', async () => {
 test('an action does not happen if its code arrives after the deadline', async () => {
   const act = vi.fn();
   const stalled = new Promise((resolve) => setTimeout(resolve, 45_000));
-  const outcome = loadForAction('the catch-up', () => stalled).then(act, String);
+  const outcome = loadPart('the catch-up', () => stalled, { isAction: true }).then(act, String);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(await outcome).toContain('failed to load the catch-up');
   expect(act).not.toHaveBeenCalled();

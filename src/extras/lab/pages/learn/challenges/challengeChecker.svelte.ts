@@ -4,15 +4,11 @@ import type { Challenge } from '../../../challenges/challenge.ts';
 import type { ChallengeStatus, checkChallenge } from '../../../challenges/checkChallenge.ts';
 import type { Run } from '../../../../../inspect/runs/run.ts';
 import { OwnWorker } from '../../../../../ui/base/scheduling/ownWorker.ts';
-import { loadWorker } from '../../../../../ui/base/shell/loadWorker.ts';
 
 const startWorker = (): Worker =>
-  loadWorker(
-    () =>
-      new Worker(new URL('../../../challenges/challengeWorker.ts', import.meta.url), {
-        type: 'module',
-      }),
-  );
+  new Worker(new URL('../../../challenges/challengeWorker.ts', import.meta.url), {
+    type: 'module',
+  });
 
 export class ChallengeChecker {
   /** The Worker could not be loaded, or threw. */

@@ -5,7 +5,7 @@ import { MAX_CODE_LENGTH } from './limits.ts';
 import { addLoopGuards } from './loopGuards.ts';
 import type { Job } from './messages.ts';
 import { type Outcome, problem, supervise, type Supervision } from './supervise.ts';
-import { loadForAction } from '../../../../../ui/base/util/loadPart.ts';
+import { loadPart } from '../../../../../ui/base/util/loadPart.ts';
 
 const TOO_LONG = problem(
   'The code is too long',
@@ -19,7 +19,9 @@ const NOT_LOADED = problem(
 /** Resolves with null if it is cancelled. */
 export async function runInSandbox(job: Job, supervision: Supervision): Promise<Outcome | null> {
   if (job.code.length > MAX_CODE_LENGTH) return TOO_LONG;
-  const script = await loadForAction('the simulator', () => import('virtual:sandbox-worker')).then(
+  const script = await loadPart('the simulator', () => import('virtual:sandbox-worker'), {
+    isAction: true,
+  }).then(
     (module) => module.default,
     (error: unknown) => void reportError(error),
   );

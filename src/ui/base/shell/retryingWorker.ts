@@ -1,7 +1,10 @@
-/** Loads the app's Workers through `loadPart`, so that a failed download is reported and retried. */
+/**
+ * The built app's `Worker` (`scripts/vite/retryingWorkers.ts`). It starts from the page's copy of its script if there is
+ * one, and otherwise downloads it through `loadPart`, so that a failure is reported and retried.
+ */
 
+import { findFileCopy } from '../util/fileCopies.ts';
 import { DownloadError, loadPart } from '../util/loadPart.ts';
-import { IS_ONE_FILE } from '../util/pageUrl.ts';
 import { WORKER_LOADED } from '../util/workerLoaded.ts';
 import { checkForNewVersion } from './newVersion.ts';
 
@@ -10,8 +13,20 @@ interface Posted {
   readonly transfer: Transferable[];
 }
 
+/** The address of each copy that has started a Worker. Revoking one could fail a Worker that is still starting. */
+const copyUrls = new Map<Blob, string>();
+
+function startFromCopy(url: URL, options: WorkerOptions): Worker | null {
+  const copy = findFileCopy(url);
+  if (copy === null) return null;
+  const copyUrl = copyUrls.get(copy) ?? URL.createObjectURL(copy);
+  copyUrls.set(copy, copyUrl);
+  // The fragment names the script in the developer tools and in stack traces.
+  return new Worker(`${copyUrl}#${url.pathname}`, options);
+}
+
 /** A proxy for the Worker of whichever attempt succeeds in loading. */
-class RetryingWorker extends EventTarget implements Worker {
+export class RetryingWorker extends EventTarget implements Worker {
   onmessage: Worker['onmessage'] = null;
   onmessageerror: Worker['onmessageerror'] = null;
   onerror: ((event: ErrorEvent) => void) | null = null;
@@ -23,13 +38,15 @@ class RetryingWorker extends EventTarget implements Worker {
   #queue: Posted[] | null = [];
   #stopLoading = (): void => {};
 
-  constructor(make: () => Worker, name: string) {
+  /** `options.name` is a noun phrase, which the notice about a failed download uses too. */
+  constructor(url: URL, options: WorkerOptions) {
     super();
-    this.#worker = make();
+    this.#worker = startFromCopy(url, options) ?? new Worker(url, options);
     let attemptCount = 0;
-    void loadPart(name, async () => {
+    void loadPart(options.name ?? 'a background script', async () => {
       if (this.#queue === null) return;
-      if (attemptCount++ > 0) this.#worker = make();
+      // A retry does not use the copy, because the host's Content Security Policy may forbid `blob:`.
+      if (attemptCount++ > 0) this.#worker = new Worker(url, options);
       await this.#whenLoaded(this.#worker);
       const queue = this.#queue ?? [];
       this.#queue = null;
@@ -78,10 +95,3 @@ class RetryingWorker extends EventTarget implements Worker {
     });
   }
 }
-
-/**
- * `make` must contain a literal `new Worker(new URL(…))`, which is how Vite finds the file. `name` is a noun phrase for
- * the notice about a failed download. Only the built app's Workers report that they have loaded.
- */
-export const loadWorker = (make: () => Worker, name = 'a background script'): Worker =>
-  import.meta.env.PROD && !IS_ONE_FILE ? new RetryingWorker(make, name) : make();
