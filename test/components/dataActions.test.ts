@@ -156,8 +156,8 @@ test('a user limits a znode to one login, and then signs in with it', async () =
   await select('zookeeper');
   await znode('app').click();
   await expect
-    .element(page.getByTestId('problem'))
-    .toMatchTextContent('does not let this tab do that');
+    .element(page.getByTestId('no-value'))
+    .toMatchTextContent('does not let this tab read the data');
   await click('access');
   await page.getByTestId('acl-credential').fill('anna:pass');
   await click('acl-sign-in');
@@ -332,4 +332,24 @@ test('after a reload, stored text marks its row, or can be copied if its znode i
   await expect.element(dialog).not.toBeInTheDocument();
   await expect.element(notice).not.toBeInTheDocument();
   expect(JSON.parse(sessionStorage.getItem('tabkeeper//unsaved.1') ?? '')).toEqual([entries[0]]);
+});
+
+test('three saves of one znode can be told apart, and the oldest names what to undo first', async () => {
+  await showTree();
+  await select('app');
+  for (const text of ['one', 'two', 'three']) {
+    await field.fill(text);
+    await click('save');
+    await expect.element(page.getByRole('tree')).toMatchTextContent(text);
+    await expect.element(undo).toBeVisible();
+  }
+  await click('data-menu');
+  await click('earlier-actions');
+  await expect
+    .element(page.getByRole('menuitem', { name: /\d · Restores “one”|M · Restores “one”/ }))
+    .toBeVisible();
+  await page.getByRole('menuitem', { name: /Restores “data”/ }).click();
+  await expect
+    .element(page.getByTestId('problem'))
+    .toMatchTextContent('Undo the later actions on it first.');
 });

@@ -1,8 +1,9 @@
 /** The Undo list after a reload, which these tests play as a new state on the same stored data. */
 
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { page } from 'vitest/browser';
 import { Op, type ZooKeeper } from '../../src/client/zooKeeper.ts';
-import { OPEN_ACL_UNSAFE, Perms } from '../../src/core/wire/dataRecords.ts';
+import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE, Perms } from '../../src/core/wire/dataRecords.ts';
 import {
   completed,
   createDurableStore,
@@ -10,9 +11,14 @@ import {
 } from '../../src/platform/browser/disk/diskRecords.ts';
 import { deleteRoomData } from '../../src/platform/browser/disk/roomData.ts';
 import { unwatched } from '../../src/ui/base/scheduling/longWork.ts';
+import type { SessionSource } from '../../src/ui/state/roomSessions.ts';
+import { previewAcl } from '../../src/ui/panels/data/change/aclChange.ts';
 import { previewImport } from '../../src/ui/panels/data/importing/importPlan.ts';
 import { TreeState } from '../../src/ui/panels/data/state/treeState.svelte.ts';
 import { UndoStore } from '../../src/ui/panels/data/state/undoStore.ts';
+import DeleteDialog from '../../src/ui/panels/data/dialogs/DeleteDialog.svelte';
+import TreeNotices from '../../src/ui/panels/data/notices/TreeNotices.svelte';
+import { show } from './harness/shown.svelte.ts';
 import { liveServer } from './harness/simulated.ts';
 import { remove, saveSelected, undoLast } from './harness/treeActions.ts';
 
@@ -172,11 +178,13 @@ test('a full disk does not stop a deletion, and the next one stores both', async
   const { other, load } = await openRoom();
   const tree = await load();
   const put = vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
-    throw new DOMException('The disk is full.', 'QuotaExceededError');
+    throw new DOMException('', 'QuotaExceededError');
   });
   onTestFinished(() => put.mockRestore());
   await remove(tree, await other.create('/a'));
-  expect(tree.edits.undoList.problem).toBe('Undo will not survive a reload: The disk is full.');
+  expect(tree.edits.undoList.problem).toBe(
+    'Undo will not survive a reload: this site’s storage quota is full.',
+  );
   put.mockRestore();
   await remove(tree, await other.create('/b'));
   expect(tree.edits.undoList.problem).toBeNull();
@@ -200,4 +208,127 @@ test('format 1 opens, beside a damaged record', async () => {
   const tree = await load();
   expect(listed(tree)).toEqual(['Imported to /app.']);
   expect([await undoLast(tree), await textAt(other, '/app')]).toEqual([true, 'set']);
+});
+
+/** Deletes `/app` in the background, and resolves with the next page's state. */
+async function interruptDeletion({ other, load }: Awaited<ReturnType<typeof openRoom>>) {
+  await other.multi([Op.create('/app', 'x'.repeat(2_000)), Op.create('/app/part')]);
+  const before = await load();
+  const leaving = leaveDuringMulti(before.client);
+  void remove(before, '/app');
+  await leaving;
+  return load();
+}
+
+function showNotices(tree: TreeState): void {
+  const none = (): undefined => undefined;
+  const state = {
+    isServing: true,
+    limit: null,
+    staleSinceMs: null,
+    hasDialog: false,
+    inForm: null,
+  };
+  const sessions = { endingOf: none } as unknown as SessionSource;
+  show(TreeNotices, { tree, sessions, ...state, strayDrafts: [], ondrafts: none, ongoto: none });
+}
+
+const interrupted = page.getByTestId('interrupted');
+
+test('the panel says that a deletion was interrupted, and offers its Undo', async () => {
+  const room = await openRoom();
+  showNotices(await interruptDeletion(room));
+  await expect.element(interrupted).toMatchTextContent('A deletion was interrupted. Part of /app');
+  await interrupted.getByRole('button', { name: 'Undo' }).click();
+  await expect.element(interrupted).not.toBeInTheDocument();
+  expect(await room.other.exists('/app/part')).not.toBeNull();
+});
+
+test('an interruption is reported until it is dismissed, and its Undo stays', async () => {
+  const room = await openRoom();
+  await remove(await interruptDeletion(room), await room.other.create('/later'));
+  const { undoList } = (await room.load()).edits;
+  expect(undoList.interrupted).toHaveLength(1);
+  await undoList.acknowledge(undoList.interrupted[0] ?? expect.fail());
+  const next = await room.load();
+  expect([next.edits.undoList.interrupted.length, listed(next).length]).toEqual([0, 2]);
+});
+
+test('an interruption is reported without Undo if that was too large to store', async () => {
+  const tree = await interruptDeletion(await openRoom(1_000));
+  showNotices(tree);
+  await expect
+    .element(interrupted)
+    .toMatchTextContent(/^ ?A deletion was interrupted.*deleted\. ?$/);
+  expect(listed(tree)).toEqual([]);
+});
+
+test('the dialog names the Undo that a deletion pushes out of storage', async () => {
+  const { other, load } = await openRoom(10_000);
+  const tree = await load();
+  for (const path of ['/a', '/b'])
+    await remove(tree, await other.create(path, new Uint8Array(4_000)));
+  await tree.select(await other.create('/c', new Uint8Array(4_000)));
+  show(DeleteDialog, { tree, onclose: () => {} });
+  await expect
+    .element(page.getByTestId('undo-unstored'))
+    .toMatchTextContent(/undo: ?Deleted \/a\. ?$/);
+});
+
+test('the dialog names the Undo that leaves a full list, and an interruption does not raise its limit', async () => {
+  const room = await openRoom();
+  const before = await room.load();
+  for (let at = 0; at < 20; at++) await remove(before, await room.other.create(`/n${at}`));
+  const tree = await interruptDeletion(room);
+  expect(listed(tree)).toHaveLength(20);
+  await tree.select(await room.other.create('/last'));
+  show(DeleteDialog, { tree, onclose: () => {} });
+  await expect
+    .element(page.getByTestId('undo-dropped'))
+    .toMatchTextContent(/undo: ?Deleted \/n1\. ?$/);
+});
+
+test('an ACL’s Undo of format 1, which does not know the earlier data, opens only an empty znode', async () => {
+  const { other, load } = await openRoom();
+  const before = [
+    { perms: Perms.ALL & ~Perms.READ, id: { scheme: 'world', id: 'anyone' } },
+    ...CREATOR_ALL_ACL,
+  ];
+  await other.addAuth('digest', 'al:pw');
+  await other.create('/db', 'secret', { acl: before });
+  const change = [
+    {
+      kind: 'setAcl',
+      path: '/db',
+      before: (await other.getACL('/db')).acl,
+      after: OPEN_ACL_UNSAFE,
+    },
+  ];
+  await createDurableStore(undoDatabaseName(ROOM))('readwrite', (records) => {
+    records.put({ id: 5, kind: 'acl', description: 'Set the ACL of /db.', change }, [1, 5, 0]);
+    return completed(records.transaction);
+  });
+  const tree = await load();
+  await tree.signIn('al:pw');
+  expect(await undoLast(tree)).toBe(false);
+  expect(tree.problems.shown).toContain('could show newer data');
+  await other.setData('/db', '');
+  expect(await undoLast(tree)).toBe(true);
+});
+
+test('an ACL’s Undo knows the earlier data and children after a reload', async () => {
+  const { other, load } = await openRoom();
+  await other.addAuth('digest', 'al:pw');
+  await other.multi([Op.create('/db', 'old'), Op.create('/db/old')]);
+  const before = await load();
+  await before.signIn('al:pw');
+  const request = { root: '/db', seen: null, acl: CREATOR_ALL_ACL, isRecursive: false };
+  const preview = await previewAcl(before.client, request, unwatched);
+  await before.edits.apply({ kind: 'acl', root: '/db' }, preview, unwatched);
+  await other.multi([Op.setData('/db', 'secret'), Op.create('/db/new'), Op.delete('/db/new')]);
+  const tree = await load();
+  await tree.signIn('al:pw');
+  expect(await undoLast(tree)).toBe(false);
+  await other.setData('/db', 'old');
+  expect(await undoLast(tree)).toBe(true);
 });

@@ -14,6 +14,7 @@
   import { pageSize } from '../../base/util/pageSize.svelte.ts';
   import type { ZnodeSearch } from './search/znodeSearch.svelte.ts';
   import type { TreeState } from './state/treeState.svelte.ts';
+  import { describeUndo } from './state/undoText.ts';
   import { exportSubtree } from './subtree/exportSubtree.ts';
 
   interface Props {
@@ -45,9 +46,11 @@
 
   const latest = $derived(tree.edits.undos[0]);
   const earlierActions: readonly MenuItem[] = $derived(
-    tree.edits.undos
-      .slice(1)
-      .map((undo) => ({ label: undo.description, onselect: () => void tree.edits.runUndo(undo) })),
+    tree.edits.undos.slice(1).map((undo) => ({
+      label: undo.description,
+      description: describeUndo(undo) || undefined,
+      onselect: () => void tree.edits.runUndo(undo),
+    })),
   );
 
   const isReadOnly = $derived(!canWrite || tree.znode?.isDeleted === true);

@@ -24,9 +24,13 @@ export async function problemOf(task: () => Promise<void>): Promise<string | nul
 export const readProblemOf = (task: () => Promise<void>): Promise<string | null> =>
   problemOf(() =>
     task().catch((error: unknown) => {
-      if (!isConnectionLoss(error) || error instanceof UnreadableReply) throw error;
+      if (!isRetried(error)) throw error;
     }),
   );
+
+/** Whether a read that failed with `error` can succeed after a reconnect. */
+export const isRetried = (error: unknown): boolean =>
+  isConnectionLoss(error) && !(error instanceof UnreadableReply);
 
 export const isNoNode = (error: unknown): boolean => hasCode(error, ErrorCode.NoNode);
 

@@ -7,9 +7,11 @@ import { JUTE_MAX_BUFFER_BYTES } from '../../../../core/wire/jute.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { aclText } from '../../../../inspect/data/aclText.ts';
 import { previewText } from '../../../views/znodes/contentViews.ts';
+import { RefusalError } from '../subtree/problem.ts';
 import {
   findAclProblem,
   findExposure,
+  findMaskedUser,
   hasExtraReaders,
   type Identity,
   mayAllow,
@@ -18,17 +20,20 @@ import {
 import { type Content, contentOf, type Found } from '../subtree/readZnodes.ts';
 import { sameBytes } from '../subtree/subtreeFile.ts';
 import { type Edit, REQUEST_BYTES, sizeOf } from './change.ts';
+import { findDisclosure } from './disclosure.ts';
 
 export interface Obstacle {
   readonly path: string;
   /**
    * A `conflict` means that the znode has changed since the user saw it. The other kinds forbid the
-   * edit, and two of them have their own advice. `closedParent`: the change itself creates the
+   * edit, and three of them have their own advice. `closedParent`: the change itself creates the
    * parent, with an ACL that forbids creating its children. `exposure`: the znode's ACL has readers
-   * who must not see the new data.
+   * who must not see the new data. `disclosure`: an Undo would give readers access to something newer.
    */
-  readonly kind: 'conflict' | 'blocker' | 'closedParent' | 'exposure';
+  readonly kind: 'conflict' | 'blocker' | 'closedParent' | 'exposure' | 'disclosure';
   readonly text: string;
+  /** The edit may be possible for another user. */
+  readonly needsSignIn?: boolean;
 }
 
 /** Without duplicates, since one parent can block many edits. */
@@ -36,24 +41,29 @@ export const textsOf = (obstacles: readonly Obstacle[]): readonly string[] => [
   ...new Set(obstacles.map(({ text }) => text)),
 ];
 
-export class ChangeRefusedError extends Error {
+export const needSignIn = (obstacles: readonly Obstacle[]): boolean =>
+  obstacles.some(({ needsSignIn }) => needsSignIn === true);
+
+export class ChangeRefusedError extends RefusalError {
   readonly paths: readonly string[];
   /**
    * True if all obstacles are conflicts, so the user can review the new state and confirm again.
    */
   readonly isConflict: boolean;
   readonly hasExposure: boolean;
+  readonly hasDisclosure: boolean;
 
   constructor(obstacles: readonly Obstacle[], options?: ErrorOptions) {
-    const [first, ...others] = textsOf(obstacles);
+    const [first = '', ...others] = textsOf(obstacles);
     const more =
       others.length === 1
         ? 'There is 1 more problem.'
         : `There are ${others.length} more problems.`;
-    super(others.length === 0 ? first : `${first} ${more}`, options);
+    super(others.length === 0 ? first : `${first} ${more}`, needSignIn(obstacles), options);
     this.paths = [...new Set(obstacles.map(({ path }) => path))];
     this.isConflict = obstacles.every(({ kind }) => kind === 'conflict');
     this.hasExposure = obstacles.some(({ kind }) => kind === 'exposure');
+    this.hasDisclosure = obstacles.some(({ kind }) => kind === 'disclosure');
   }
 }
 
@@ -96,20 +106,43 @@ export function findObstacle(
   isParentNew: boolean,
 ): Obstacle | null {
   const { path } = edit;
-  const as = (kind: Obstacle['kind'], text: string | null) => (text ? { path, kind, text } : null);
+  const as = (kind: Obstacle['kind'], text: string | null, needsSignIn = false) =>
+    text ? { path, kind, text, needsSignIn } : null;
   if (found !== undefined && isHidden(edit, found))
-    return as('blocker', `The ACL of ${pathText(path)} does not let this tab read it.`);
-  const isClosed = edit.kind === 'create' && isParentNew;
+    return as('blocker', `The ACL of ${pathText(path)} does not let this tab read it.`, true);
+  const blocker = edit.kind === 'create' && isParentNew ? 'closedParent' : 'blocker';
   const allowed = edit.kind === 'set' ? edit.afterAcl : undefined;
+  const acl = edit.kind === 'create' ? edit.after.acl : edit.kind === 'setAcl' ? edit.after : [];
+  const needsUser = findMaskedUser(acl) !== null || acl.some(({ id }) => id.scheme === 'auth');
+  const present = found && contentOf(found).acl;
   return (
     as('conflict', findConflict(edit, found, parent)) ??
-    as('blocker', findInvalidContent(edit, identity)) ??
-    as(isClosed ? 'closedParent' : 'blocker', findDenial(edit, found, parent, identity)) ??
-    as(
-      'exposure',
-      allowed && found ? findExposure(pathText(path), contentOf(found).acl, allowed) : null,
-    )
+    as('blocker', findInvalidContent(edit, identity), needsUser) ??
+    as(blocker, findImpossibility(edit, parent, identity)) ??
+    as(blocker, findDenial(edit, found, parent, identity), true) ??
+    (allowed && present
+      ? as(
+          'exposure',
+          findExposure(pathText(path), present, allowed),
+          findMaskedUser(present) !== null,
+        )
+      : null)
   );
+}
+
+/** Refuses an Undo that would show newer data or children. The text quotes neither, since others may see the screen. */
+export function findUndoObstacle(
+  edit: Edit,
+  found: Found | undefined,
+  deleted: ReadonlySet<string>,
+): Obstacle | null {
+  if (edit.kind !== 'setAcl' || edit.mayShow === undefined || found === undefined) return null;
+  const { path, mayShow } = edit;
+  const disclosure = findDisclosure(path, mayShow, found, deleted);
+  if (disclosure === null) return null;
+  const { part, isCertain } = disclosure;
+  const text = `The earlier ACL of ${pathText(path)} ${isCertain ? 'would' : 'could'} show newer ${part} to more readers.`;
+  return { path, kind: 'disclosure', text, needsSignIn: found.value === null };
 }
 
 const isHidden = ({ kind }: Edit, { value, access }: Found): boolean =>
@@ -170,10 +203,9 @@ const NEEDS = {
   setAcl: [Perms.ADMIN, 'set the ACL'],
 } as const;
 
-/** Why the znode or its parent does not allow the edit. */
-function findDenial(
+/** Why no ACL could allow the edit. */
+function findImpossibility(
   { kind, path }: Edit,
-  found: Found | undefined,
   parent: Found | undefined,
   identity: Identity,
 ): string | null {
@@ -181,6 +213,16 @@ function findDenial(
     return `${pathText(path)} cannot be created, because its parent is ephemeral.`;
   if (kind === 'delete' && !identity.mayDelete)
     return 'This tab’s link does not let it delete znodes.';
+  return null;
+}
+
+/** Why the ACL of the znode or its parent does not allow the edit. */
+function findDenial(
+  { kind, path }: Edit,
+  found: Found | undefined,
+  parent: Found | undefined,
+  identity: Identity,
+): string | null {
   const isOfParent = kind === 'create' || kind === 'delete';
   const access = (isOfParent ? parent : found)?.access;
   const [perms, action] = NEEDS[kind];

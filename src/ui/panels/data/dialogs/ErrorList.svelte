@@ -16,7 +16,7 @@
 {#if reasons.length > 0}
   <ErrorText {testid}>
     <strong>{title}</strong>
-    {#each reasons.slice(0, MAX_SHOWN_COUNT) as reason (reason)}<p>{reason}</p>{/each}
+    {#each reasons.slice(0, MAX_SHOWN_COUNT) as reason, index (index)}<p>{reason}</p>{/each}
     {#if reasons.length > MAX_SHOWN_COUNT}<p>… and {reasons.length - MAX_SHOWN_COUNT} more</p>{/if}
   </ErrorText>
 {/if}

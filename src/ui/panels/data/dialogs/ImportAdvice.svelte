@@ -12,8 +12,7 @@
   <Notice data-testid="import-exposures">
     ZooKeeper sets data and ACL in separate writes, and the data would be exposed in between.
     {#if plan.needsSignIn}
-      Sign in under “Edit ACL” as the file’s user who may read and write these znodes, or delete
-      them first.
+      Sign in as the file’s user who may read and write these znodes, or delete them first.
     {:else}
       Remove those readers under “Edit ACL”, or delete these znodes first.
     {/if}
@@ -23,10 +22,10 @@
   <Notice data-testid="import-advice">
     A new parent’s ACL forbids its children.
     {#if plan.isPublic}
-      Sign in under “Edit ACL” as a user who may create them, or import twice: first without “Import
-      ACLs”, then with it. Between the two imports, anyone can change the new znodes.
+      Sign in as a user who may create them, or import twice: first without “Import ACLs”, then with
+      it. Between the two imports, anyone can change the new znodes.
     {:else}
-      Sign in under “Edit ACL” as a user who may create them. If there is none, add the permission
+      Sign in as a user who may create them. If there is none, add the permission
       <code>c</code> to the parent’s ACL in the file.
     {/if}
   </Notice>

@@ -1,15 +1,24 @@
-<!-- Says before a change whether it can stop halfway, what its Undo would not restore, and whether that would be slow. -->
+<!-- Says before a change whether it can stop halfway, what its Undo would not restore, and which older Undos it would cost. -->
 <script lang="ts">
   import ErrorText from '../../../base/design/ErrorText.svelte';
   import { sizeText } from '../../../base/util/sizeText.ts';
   import type { Preview } from '../change/planChange.ts';
   import { describeDelay } from '../change/sequenceCounters.ts';
-  import { MAX_STORED_UNDO_BYTES } from '../state/undo.ts';
+  import type { Action } from '../state/undo.ts';
+  import type { UndoList } from '../state/undoList.svelte.ts';
   import ErrorList from './ErrorList.svelte';
 
-  const { preview, testid }: { preview: Preview; testid: string } = $props();
+  interface Props {
+    undos: UndoList;
+    action: Action;
+    preview: Preview;
+    testid: string;
+  }
+
+  const { undos, action, preview, testid }: Props = $props();
 
   const delay = $derived(describeDelay(preview.undoCounters));
+  const { isTooLarge, dropped, unstored } = $derived(undos.foresee(action, preview.undoBytes));
 </script>
 
 <ErrorList
@@ -17,11 +26,21 @@
   reasons={preview.undoLosses}
   {testid}
 />
-{#if preview.undoBytes > MAX_STORED_UNDO_BYTES}
+{#if isTooLarge}
   <ErrorText testid="undo-too-large">
-    Its Undo needs more than {sizeText(MAX_STORED_UNDO_BYTES)}, so it lasts only until a reload.
+    Its Undo needs more than {sizeText(undos.maxStoredBytes)}, so it lasts only until a reload.
   </ErrorText>
 {/if}
+<ErrorList
+  title="The list of Undos is full, so you can no longer undo:"
+  reasons={dropped.map(({ description }) => description)}
+  testid="undo-dropped"
+/>
+<ErrorList
+  title="Its Undo takes the space of older ones. After a reload, you can no longer undo:"
+  reasons={unstored.map(({ description }) => description)}
+  testid="undo-unstored"
+/>
 {#if preview.isSplit}
   <p class="muted small" data-testid="several-requests">
     This needs several requests, because a <code>multi</code> holds 1 MiB and cannot set an ACL. A

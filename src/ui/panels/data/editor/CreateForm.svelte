@@ -168,7 +168,7 @@
       {note}
     </p>
     {#if creation !== null && hasOutcome}
-      <div class="full"><CreationNotice {creation} /></div>
+      <div class="full"><CreationNotice {tree} {creation} /></div>
     {/if}
     <label for="{uid}-data">Data</label>
     <textarea

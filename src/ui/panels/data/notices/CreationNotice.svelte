@@ -2,8 +2,16 @@
 <script lang="ts">
   import Notice from '../../../base/design/Notice.svelte';
   import type { Creation } from '../state/creation.svelte.ts';
+  import type { TreeState } from '../state/treeState.svelte.ts';
+  import SignInOffer from './SignInOffer.svelte';
 
-  const { creation, ondismiss }: { creation: Creation; ondismiss?: () => void } = $props();
+  interface Props {
+    tree: TreeState;
+    creation: Creation;
+    ondismiss?: () => void;
+  }
+
+  const { tree, creation, ondismiss }: Props = $props();
 </script>
 
 <Notice
@@ -12,4 +20,5 @@
   data-testid={creation.isProblem ? 'problem' : 'creation'}
 >
   {creation.outcome.text}
+  {#if creation.outcome.needsSignIn}<SignInOffer {tree} />{/if}
 </Notice>

@@ -10,6 +10,7 @@
   import type { Creation } from '../state/creation.svelte.ts';
   import CreationNotice from './CreationNotice.svelte';
   import LineList from './LineList.svelte';
+  import SignInOffer from './SignInOffer.svelte';
   import StaleNotice from './StaleNotice.svelte';
   import StatusItem from './StatusItem.svelte';
   import StatusLine from './StatusLine.svelte';
@@ -46,6 +47,13 @@
     ongoto,
   }: Props = $props();
 
+  const INTERRUPTIONS = {
+    save: 'A save was interrupted.',
+    delete: 'A deletion was interrupted.',
+    acl: 'A change of ACLs was interrupted.',
+    import: 'An import was interrupted.',
+  } as const;
+
   const { edits, problems } = $derived(tree);
   const partial = $derived(
     edits.partialUndo?.problem === problems.shown ? edits.partialUndo : null,
@@ -72,6 +80,7 @@
   {#if problems.shown !== null && !hasDialog}
     <Notice tone="danger" ondismiss={() => problems.clear()} data-testid="problem">
       {problems.shown}
+      {#if problems.ofAction?.needsSignIn}<SignInOffer {tree} />{/if}
       {#if partial !== null}
         {const { length } = $derived(partial.skipped)}
         <div class="row partial">
@@ -91,6 +100,24 @@
       {/if}
     </Notice>
   {/if}
+  {#each edits.undoList.interrupted as undo (undo.id)}
+    <Notice ondismiss={() => edits.undoList.acknowledge(undo)} data-testid="interrupted">
+      <strong>{INTERRUPTIONS[undo.kind]}</strong>
+      {undo.description}
+      {#snippet actions()}
+        {#if undo.change.length > 0}
+          <button
+            class="link"
+            disabled={!isServing || limit === 'viewer'}
+            onclick={() => edits.runUndo(undo)}
+            data-destructive
+          >
+            Undo
+          </button>
+        {/if}
+      {/snippet}
+    </Notice>
+  {/each}
   {#if edits.undoList.problem !== null}
     <Notice
       tone="danger"
@@ -101,7 +128,7 @@
     </Notice>
   {/if}
   {#each creations.filter(({ isProblem }) => isProblem) as creation (creation)}
-    <CreationNotice {creation} ondismiss={() => edits.dismiss(creation)} />
+    <CreationNotice {tree} {creation} ondismiss={() => edits.dismiss(creation)} />
   {/each}
 </div>
 <StatusLine>
@@ -154,6 +181,11 @@
             Undo
           </button>
         {/snippet}
+      </StatusItem>
+    {/if}
+    {#if tree.signedInUser !== null && !hasDialog}
+      <StatusItem onexpire={() => (tree.signedInUser = null)} data-testid="signed-in">
+        Signed in as {tree.signedInUser}.
       </StatusItem>
     {/if}
     {#if strayDrafts.length > 0}

@@ -3,14 +3,17 @@
   import { pathText } from '../../../../events/narration/index.ts';
   import ErrorText from '../../../base/design/ErrorText.svelte';
   import WorkBar from '../../../base/scheduling/WorkBar.svelte';
+  import SignInOffer from '../notices/SignInOffer.svelte';
+  import type { TreeState } from '../state/treeState.svelte.ts';
   import type { SearchResult, ZnodeSearch } from './znodeSearch.svelte.ts';
 
   interface Props {
+    tree: TreeState;
     search: ZnodeSearch;
     onchoose: (path: string) => void;
   }
 
-  const { search, onchoose }: Props = $props();
+  const { tree, search, onchoose }: Props = $props();
 
   function summarize({ query, status, matchCount, paths }: SearchResult): string {
     if (status === 'needsEnter') return 'This tree is large. Press Enter to search all of it.';
@@ -38,6 +41,7 @@
           ? 'Skipped the children of 1 znode that this tab may not read.'
           : `Skipped the children of ${unreadableCount} znodes that this tab may not read.`}
       </p>
+      <div class="offer"><SignInOffer {tree} onsignedin={() => void search.run()} /></div>
     {/if}
     <ul translate="no" data-testid="search-results">
       {#each paths as path (path)}
@@ -55,7 +59,8 @@
     overflow-wrap: anywhere;
   }
 
-  p {
+  p,
+  .offer {
     padding: 0 var(--space-2) var(--space-1);
   }
 

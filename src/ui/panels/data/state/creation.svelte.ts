@@ -6,15 +6,17 @@ import { CreateMode, isSequential } from '../../../../core/wire/createModes.ts';
 import { ErrorCode, nullOn } from '../../../../core/wire/errorCodes.ts';
 import { pathText } from '../../../../events/narration/index.ts';
 import { describeDroppedWrite } from '../../../views/headline/actionCaption.ts';
-import { describeError, isConnectionLoss, isNoAuth } from '../../../views/znodes/problemText.ts';
+import { isConnectionLoss, isNoAuth } from '../../../views/znodes/problemText.ts';
 import { ancestorsOf } from '../../../views/znodes/znodeNames.ts';
+import { type Problem, toProblem } from '../subtree/problem.ts';
 import { type UnansweredWrite, wasDropped } from './droppedWrite.ts';
 
 /** `found`: the reply was lost and the znode exists, although another client may have created it. */
-type Outcome = { readonly text: string } & (
-  | { readonly kind: 'waiting' | 'created' | 'found' | 'failed' | 'dropped' }
-  | { readonly kind: 'unanswered'; readonly write: UnansweredWrite }
-);
+type Outcome = Problem &
+  (
+    | { readonly kind: 'waiting' | 'created' | 'found' | 'failed' | 'dropped' }
+    | { readonly kind: 'unanswered'; readonly write: UnansweredWrite }
+  );
 
 export class Creation {
   readonly path: string;
@@ -56,10 +58,11 @@ export class Creation {
       this.outcome = { kind: 'created', text: `Created ${pathText(created)}.` };
       return created;
     } catch (error) {
-      const text = describeError(error);
-      if (!isConnectionLoss(error)) this.outcome = { kind: 'failed', text };
+      const problem = toProblem(error);
+      if (!isConnectionLoss(error)) this.outcome = { kind: 'failed', ...problem };
       else if (!isSent) this.outcome = describeInterruption(path);
-      else this.outcome = { kind: 'unanswered', text, write: { op: 'create', path, seenZxid } };
+      else
+        this.outcome = { kind: 'unanswered', ...problem, write: { op: 'create', path, seenZxid } };
       return null;
     }
   }

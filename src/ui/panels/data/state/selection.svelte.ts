@@ -83,6 +83,8 @@ export class Selection {
     } catch (error) {
       if (!isNoNode(error)) {
         if (path === this.path) this.#showFailure(error);
+        // The editor shows a refusal in place of the data. It is no error, since any client can cause it.
+        if (isNoAuth(error)) return;
         throw error;
       }
       if (path !== this.path || path === '/') return;

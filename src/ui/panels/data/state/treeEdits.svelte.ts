@@ -13,6 +13,7 @@ import { type Change, type Edit, saveOf, withoutEdits, withoutSubtrees } from '.
 import { deleteAnyway } from '../change/deletion.ts';
 import { ChangeRefusedError, isConflict } from '../change/obstacles.ts';
 import type { Preview } from '../change/planChange.ts';
+import type { Problem } from '../subtree/problem.ts';
 import type { Creation } from './creation.svelte.ts';
 import { type UnansweredWrite, wasDropped } from './droppedWrite.ts';
 import type { Problems } from './problems.svelte.ts';
@@ -56,7 +57,7 @@ export class TreeEdits {
   offeredUndo: Undo | null = $state.raw(null);
   partialUndo: PartialUndo | null = $state.raw(null);
   #unanswered: (UnansweredWrite & { readonly action: Action }) | null = null;
-  #droppedText: string | null = null;
+  #dropped: Problem | null = null;
 
   constructor(tree: EditedTree) {
     this.tree = tree;
@@ -145,11 +146,10 @@ export class TreeEdits {
         if (written.length > 0)
           throw new Error(`Undo may be incomplete. ${describeError(cause)}`, { cause });
         if (!(cause instanceof ChangeRefusedError)) throw cause;
-        if (undo.kind === 'save' && cause.isConflict && !isCovered(undo, this.undos))
-          await this.#replace(undo, []);
+        const hasLater = isCovered(undo, this.undos);
+        if (undo.kind === 'save' && cause.isConflict && !hasLater) await this.#replace(undo, []);
         const skipped = cause.paths;
-        const advice = cause.hasExposure ? ' Restore the earlier ACL first.' : '';
-        const problem = `Cannot undo. ${cause.message}${advice}`;
+        const problem = ['Cannot undo.', cause.message, ...adviseOn(cause, hasLater)].join(' ');
         const rest = withoutSubtrees(change, skipped);
         if (rest.length > 0 || skipped.length > 1)
           this.partialUndo = { undo, problem, skipped, rest };
@@ -162,7 +162,7 @@ export class TreeEdits {
 
   /** Reports that a write was dropped, replacing the message "may or may not have been applied". */
   showDropped(path: string): void {
-    this.tree.problems.ofAction = this.#droppedText = describeDroppedWrite(path);
+    this.tree.problems.ofAction = this.#dropped = { text: describeDroppedWrite(path) };
   }
 
   /**
@@ -170,7 +170,7 @@ export class TreeEdits {
    * to be about the new outage.
    */
   hideDropped(): void {
-    if (this.tree.problems.ofAction === this.#droppedText) this.tree.problems.ofAction = null;
+    if (this.tree.problems.ofAction === this.#dropped) this.tree.problems.ofAction = null;
     this.creations = this.creations.filter(({ outcome }) => outcome.kind !== 'dropped');
   }
 
@@ -229,4 +229,11 @@ export class TreeEdits {
     if (this.offeredUndo === undo) this.offeredUndo = null;
     return this.undoList.replace(undo, change);
   }
+}
+
+/** @param hasLater whether later actions have changed the same znodes */
+function adviseOn(refusal: ChangeRefusedError, hasLater: boolean): readonly string[] {
+  if (refusal.hasExposure) return ['Restore the earlier ACL first.'];
+  if (hasLater && !refusal.needsSignIn) return ['Undo the later actions on it first.'];
+  return refusal.hasDisclosure ? ['To let them read it anyway, use “Edit ACL”.'] : [];
 }

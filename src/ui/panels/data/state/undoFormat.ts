@@ -12,11 +12,14 @@ import {
   nullable,
   oneOf,
   primitive,
+  readOrNull,
   shape,
   variants,
   whole,
 } from '../../../../core/wire/fieldCodec.ts';
 import type { Edit } from '../change/change.ts';
+import { hashOf, type Visible } from '../change/disclosure.ts';
+import { hasExtraReaders } from '../subtree/permissions.ts';
 import type { Content } from '../subtree/readZnodes.ts';
 import type { Undo } from './undo.ts';
 
@@ -30,6 +33,12 @@ const id = shape<Id>({ scheme: anyText, id: anyText });
 const acl = listOf(shape<ACL>({ perms: whole, id }), Infinity);
 const content = shape<Content>({ data, acl, ephemeral: flag });
 const nothing = primitive('null', (value) => value === null);
+const visible = shape<Visible>({
+  dataHash: maybe(bytes),
+  children: maybe(listOf(anyText, Infinity)),
+  mzxid: maybe(int64),
+  pzxid: maybe(int64),
+});
 const common = {
   path: anyText,
   isOptional: maybe(flag),
@@ -41,12 +50,41 @@ const edit = variants<'kind', Edit>('kind', {
   create: { ...common, before: nothing, after: content },
   delete: { ...common, before: content, after: nothing },
   set: { ...common, before: data, after: data, beforeAcl: maybe(acl), afterAcl: maybe(acl) },
-  setAcl: { ...common, before: acl, after: acl, data: maybe(data) },
+  setAcl: {
+    ...common,
+    before: acl,
+    after: acl,
+    data: maybe(data),
+    wasVisible: maybe(visible),
+    mayShow: maybe(visible),
+  },
 });
 
-export const undoField = shape<Undo>({
+/** Format 2 added `mayShow`, `atMs` and `isInterrupted`. A record of format 1 has no number. */
+const FORMAT = 2;
+
+const record = shape<Undo & { readonly format?: number | undefined }>({
+  format: maybe(whole),
   id: nonNegative,
   kind: oneOf('save', 'delete', 'acl', 'import'),
   description: anyText,
   change: listOf(edit, Infinity),
+  atMs: maybe(nonNegative),
+  isInterrupted: maybe(flag),
 });
+
+export const writeUndo = (undo: Undo): unknown => record.write({ ...undo, format: FORMAT });
+
+/** Null if the record is damaged. */
+export function readUndo(stored: unknown): Undo | null {
+  const undo = readOrNull(record, stored);
+  if (undo === null || undo.format !== undefined) return undo;
+  return { ...undo, change: undo.change.map(addMayShow) };
+}
+
+/** Format 1 has the data that was visible only for an import, and never the children. */
+function addMayShow(old: Edit): Edit {
+  if (old.kind !== 'setAcl' || !hasExtraReaders(old.after, old.before)) return old;
+  const mayShow = old.data === undefined ? {} : { dataHash: hashOf(old.data) };
+  return { ...old, data: undefined, mayShow };
+}

@@ -6,15 +6,13 @@
 
 import { promisifyRequest } from 'idb-keyval';
 import { errorMessage } from '../../../../core/base/errors.ts';
-import { readOrNull } from '../../../../core/wire/fieldCodec.ts';
 import {
   completed,
   createDurableStore,
   undoDatabaseName,
 } from '../../../../platform/browser/disk/diskRecords.ts';
-import { sizeOfChange } from '../change/change.ts';
-import { MAX_STORED_UNDO_BYTES, type Undo } from './undo.ts';
-import { undoField } from './undoFormat.ts';
+import { MAX_STORED_UNDO_BYTES, selectStored, sizeOfUndo, type Undo } from './undo.ts';
+import { readUndo, writeUndo } from './undoFormat.ts';
 
 interface Stored {
   /** Null if the Undo is stored in several parts, or its action is still running. */
@@ -24,16 +22,15 @@ interface Stored {
 }
 
 export class UndoStore {
+  readonly maxBytes: number;
   readonly #databaseName: string;
   readonly #sid: number;
-  readonly #maxBytes: number;
   readonly #stored = new Map<number, Stored>();
-  readonly #sizes = new WeakMap<Undo, number>();
 
   constructor(room: string, sid: number, maxBytes = MAX_STORED_UNDO_BYTES) {
     this.#databaseName = undoDatabaseName(room);
     this.#sid = sid;
-    this.#maxBytes = maxBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** Loads the stored list, newest first. Call this before the other methods. */
@@ -48,7 +45,7 @@ export class UndoStore {
     const partsById = new Map<number, (Undo | null)[]>();
     for (const [at, key] of keys.entries()) {
       const id = Number(Object(key)[1]);
-      partsById.set(id, [readOrNull(undoField, values[at]), ...(partsById.get(id) ?? [])]);
+      partsById.set(id, [readUndo(values[at]), ...(partsById.get(id) ?? [])]);
     }
     const undos: Undo[] = [];
     for (const [id, parts] of partsById) {
@@ -59,20 +56,24 @@ export class UndoStore {
       this.#stored.set(id, {
         undo,
         partCount: parts.length,
-        sizeBytes: undo ? this.#sizeOf(undo) : 0,
+        sizeBytes: undo ? sizeOfUndo(undo) : 0,
       });
     }
     return undos;
   }
 
-  /** Appends a part to the Undo of a running action, unless the Undo would become too large. */
-  async append(part: Undo): Promise<void> {
-    const { partCount = 0, sizeBytes: earlierBytes = 0 } = this.#stored.get(part.id) ?? {};
-    const sizeBytes = earlierBytes + this.#sizeOf(part);
-    if (sizeBytes > this.#maxBytes) return;
+  /**
+   * Appends a part to the Undo of a running action. If the Undo would become too large, the part
+   * has no edits, and only records that the action is running.
+   */
+  async append(whole: Undo): Promise<void> {
+    const { partCount = 0, sizeBytes: earlierBytes = 0 } = this.#stored.get(whole.id) ?? {};
+    const fits = earlierBytes + sizeOfUndo(whole) <= this.maxBytes;
+    const part = { ...whole, change: fits ? whole.change : [], isInterrupted: true };
+    const sizeBytes = earlierBytes + sizeOfUndo(part);
     this.#stored.set(part.id, { undo: null, partCount: partCount + 1, sizeBytes });
     await this.#use('readwrite', (records) => {
-      records.put(undoField.write(part), [this.#sid, part.id, partCount]);
+      records.put(writeUndo(part), [this.#sid, part.id, partCount]);
       return completed(records.transaction);
     });
   }
@@ -82,23 +83,20 @@ export class UndoStore {
    * @param runningIds of the actions whose parts must stay
    */
   async keep(undos: readonly Undo[], runningIds: ReadonlySet<number>): Promise<void> {
-    const usedBytes = { save: 0, delete: 0, acl: 0, import: 0 };
-    const kept = undos.filter((undo) => {
-      const sizeBytes = usedBytes[undo.kind] + this.#sizeOf(undo);
-      if (sizeBytes <= this.#maxBytes) usedBytes[undo.kind] = sizeBytes;
-      return sizeBytes <= this.#maxBytes && !runningIds.has(undo.id);
-    });
+    const kept = selectStored(undos, sizeOfUndo, this.maxBytes).filter(
+      ({ id }) => !runningIds.has(id),
+    );
     const added = kept.filter((undo) => this.#stored.get(undo.id)?.undo !== undo);
     const outdated = [...this.#stored]
       .filter(([id, { undo }]) => !runningIds.has(id) && (undo === null || !kept.includes(undo)))
       .map(([id]) => id);
     for (const id of outdated) this.#stored.delete(id);
     for (const undo of added)
-      this.#stored.set(undo.id, { undo, partCount: 1, sizeBytes: this.#sizeOf(undo) });
+      this.#stored.set(undo.id, { undo, partCount: 1, sizeBytes: sizeOfUndo(undo) });
     if (added.length + outdated.length === 0) return;
     await this.#use('readwrite', (records) => {
       for (const id of outdated) records.delete(keysFrom(this.#sid, id));
-      for (const undo of added) records.put(undoField.write(undo), [this.#sid, undo.id, 0]);
+      for (const undo of added) records.put(writeUndo(undo), [this.#sid, undo.id, 0]);
       return completed(records.transaction);
     }).catch((error: unknown) => {
       // The failed transaction changed nothing, so the next call must retry all of its writes.
@@ -106,12 +104,6 @@ export class UndoStore {
         this.#stored.set(id, { undo: null, partCount: 1, sizeBytes: 0 });
       throw error;
     });
-  }
-
-  #sizeOf(undo: Undo): number {
-    const sizeBytes = this.#sizes.get(undo) ?? sizeOfChange(undo.change);
-    this.#sizes.set(undo, sizeBytes);
-    return sizeBytes;
   }
 
   /** Each connection closes once its transaction has finished, so that none delays the room's deletion. */

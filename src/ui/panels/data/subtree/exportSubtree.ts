@@ -5,6 +5,7 @@ import type { LongWork } from '../../../base/scheduling/longWork.ts';
 import { saveFile } from '../../../base/util/saveFile.ts';
 import { nameOf } from '../../../views/znodes/znodeNames.ts';
 import { findMaskedUser } from './permissions.ts';
+import { RefusalError } from './problem.ts';
 import { checkFound, contentOf, readTree } from './readZnodes.ts';
 import { absolutePath, formatSubtree, type Subtree } from './subtreeFile.ts';
 
@@ -31,7 +32,8 @@ export async function exportSubtree(
   saveFile(`${root === '/' ? 'tree' : nameOf(root)}.json`, await formatSubtree(subtree, work));
   const masked = subtree.znodes.find(({ acl }) => findMaskedUser(acl) !== null);
   if (masked === undefined) return;
-  throw new Error(
-    `An import will skip ${absolutePath(root, masked.path)} and any other znode whose password hash the server hid. To include them, sign in under “Edit ACL” as a user with admin permission, then export again.`,
+  throw new RefusalError(
+    `An import will skip ${absolutePath(root, masked.path)} and any other znode whose password hash the server hid. To include them, sign in as a user with admin permission, then export again.`,
+    true,
   );
 }

@@ -16,6 +16,8 @@ import { listNextLevel } from './subtree.ts';
 export interface Found {
   readonly value: { data: Uint8Array | null; stat: { version: number; mzxid?: bigint } } | null;
   readonly access: Access | null;
+  /** Only after {@link withChildren}. */
+  readonly children?: readonly string[];
 }
 
 interface Access {
@@ -28,6 +30,9 @@ interface Access {
   /** `czxid` and `ephemeralOwner` are missing if the znode is only planned. */
   readonly czxid?: bigint;
   readonly ephemeralOwner?: bigint;
+  /** `mzxid` and `pzxid` are also missing once a planned edit has changed the data or the children. */
+  readonly mzxid?: bigint | undefined;
+  readonly pzxid?: bigint | undefined;
 }
 
 /**
@@ -74,6 +79,28 @@ async function readZnode(client: ZooKeeper, path: string, known: Found['value'])
   return { value, access: accessOf(reply) };
 }
 
+/** Adds the names of their children to the znodes at `paths`. */
+export async function withChildren(
+  client: ZooKeeper,
+  znodes: Znodes,
+  paths: readonly string[],
+  work: LongWork,
+): Promise<Znodes> {
+  const parents = paths.filter((path) => (znodes.get(path)?.access?.childCount ?? 0) > 0);
+  if (parents.length === 0) return znodes;
+  const result = new Map(znodes);
+  await eachOf(parents, withoutProgress(work), async (path) => {
+    const found = znodes.get(path);
+    const reply = await client
+      .getChildren(path)
+      .catch(nullOn(ErrorCode.NoNode))
+      .catch(nullIfHidden);
+    if (found === undefined) return;
+    result.set(path, reply ? { ...found, children: reply.children } : { ...found, value: null });
+  });
+  return result;
+}
+
 function nullIfHidden(error: unknown): null {
   if (isNoAuth(error)) return null;
   throw error;
@@ -83,6 +110,8 @@ const accessOf = ({ acl, stat }: Awaited<ReturnType<ZooKeeper['getACL']>>): Acce
   acl: acl ?? [],
   aversion: stat.aversion,
   czxid: stat.czxid,
+  mzxid: stat.mzxid,
+  pzxid: stat.pzxid,
   ephemeralOwner: stat.ephemeralOwner,
   ephemeral: stat.ephemeralOwner !== 0n,
   childCount: stat.numChildren,

@@ -303,7 +303,8 @@ export class LiveTree {
     }
     void this.previews.refresh();
     const problem = await readProblemOf(async () => {
-      for (const parent of this.#listWatches.takeOutdated()) await this.#readChildren(parent);
+      for (const parent of this.#listWatches.takeOutdated())
+        await this.#readChildrenIfAllowed(parent);
       await this.#revealNewZnodes();
     });
     if (problem === null) await this.#listener.onupdate(selected);
