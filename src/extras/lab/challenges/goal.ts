@@ -1,14 +1,12 @@
 /** The success condition of a challenge. It is evaluated after every event of the run. */
 
-import type { LabClientEvent } from '../labClient.ts';
-import type { LabWorld } from '../labWorld.ts';
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import type { LabWorld } from '../labWorld.ts';
+import type { RequestFates } from '../requestFates.ts';
 
 export interface Goal {
-  /** Called for each server event and each command. */
+  /** Called for each server event and each command. What became of a request is in `fates`. */
   record?(record: ProbeRecord): void;
-  /** Called for each client event. */
-  client?(name: string, event: LabClientEvent): void;
   /** Returns a sentence that describes what is still missing, or null if the goal is reached. */
-  missing(world: LabWorld): string | null;
+  missing(world: LabWorld, fates: RequestFates): string | null;
 }

@@ -1,17 +1,23 @@
 /**
  * Checks the replies that a run's clients receive for violations of ZooKeeper's guarantees. Each
- * reply carries its server's zxid and must reflect every acknowledged write up to that zxid. Server
- * events are used only to track who leads, who is serving and when sessions end.
+ * reply carries its server's zxid and must reflect every acknowledged write up to that zxid. The
+ * fate of a write that a reply lacks decides whether it was lost, or the server is only behind.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
-import { zxid as asZxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
-import type { LabClientEvent, RequestResult, LabClientRequest } from '../labClient.ts';
+import { maxZxid, NO_ZXID } from '../../../events/model/index.ts';
 import type { Pace } from '../../../inspect/runs/run.ts';
-import type { ClientViolation } from './clientViolation.ts';
-import { isWrite, ZnodeWrites, type AcknowledgedWrite } from './znodeWrites.ts';
+import type { LabClientEvent, LabClientRequest, RequestResult } from '../labClient.ts';
+import {
+  type ClientRequest,
+  isAcknowledged,
+  isWrite,
+  type ProposedWrite,
+  RequestFates,
+} from '../requestFates.ts';
+import type { ClientTimestamp, ClientViolation } from './clientViolation.ts';
 
 /**
  * A server that has lost its leader or its followers stops serving within this time. Until then,
@@ -19,21 +25,9 @@ import { isWrite, ZnodeWrites, type AcknowledgedWrite } from './znodeWrites.ts';
  */
 const GRACE_MS: Readonly<Record<Pace, number>> = { quick: 2_000, real: 20_000 };
 
-interface ClientState {
-  isReadOnly: boolean;
-  server: number;
-  sessionId: SessionId | null;
-  /** The highest zxid that the session has seen. Later replies must not be older. */
-  lastZxidSeen: Zxid;
-  /** Requests that await a reply, by id. */
-  readonly pending: Map<number, { readonly sentMs: number; readonly request: LabClientRequest }>;
-}
-
 interface Reply {
-  readonly client: string;
+  readonly asked: ClientRequest;
   readonly timeMs: number;
-  readonly sentMs: number;
-  readonly request: LabClientRequest;
   readonly zxid: Zxid;
   /** The znode's data on the server: null if it does not exist, undefined if it exists with unknown data. */
   readonly data: string | null | undefined;
@@ -41,14 +35,14 @@ interface Reply {
 
 export class ClientChecker {
   readonly #graceMs: number;
-  readonly #clients = new Map<string, ClientState>();
-  readonly #znodes = new Map<string, ZnodeWrites>();
+  readonly #fates = new RequestFates();
+  /** The highest zxid that each session has seen. Later replies must not be older. */
+  readonly #seenZxids = new Map<SessionId | null, Zxid>();
   readonly #sessionEnds = new Map<SessionId, { readonly zxid: Zxid; readonly timeMs: number }>();
   /** At most one violation is kept per path, so that its consequences are not reported as new violations. */
   readonly #violations = new Map<string, ClientViolation>();
   /** For each serving server, the start of its uninterrupted service and the time of its last event. */
   readonly #serving = new Map<number, { sinceMs: number; lastMs: number }>();
-  #leader: number | null = null;
 
   constructor(pace: Pace) {
     this.#graceMs = GRACE_MS[pace];
@@ -59,9 +53,10 @@ export class ClientChecker {
     return [...this.#violations.values()];
   }
 
-  record(timeMs: number, { sid, event }: ProbeRecord): void {
+  record(timeMs: number, record: ProbeRecord): void {
+    const { sid, event } = record;
+    this.#fates.record(record);
     const server = Number(sid);
-    if (event.topic === 'zab' && event.type === 'established') this.#leader = server;
     if (event.topic === 'peer' && event.type === 'serving') {
       if (event.serving) this.#serving.set(server, { sinceMs: timeMs, lastMs: timeMs });
       else this.#serving.delete(server);
@@ -73,26 +68,16 @@ export class ClientChecker {
   }
 
   client(timeMs: number, client: string, event: LabClientEvent): void {
-    const state = this.#stateOf(client);
-    switch (event.type) {
-      case 'connected':
-        if (event.sessionId !== state.sessionId) state.lastZxidSeen = asZxid(0n);
-        state.sessionId = event.sessionId;
-        state.server = event.server;
-        state.isReadOnly = event.readOnly === true;
-        return;
-      case 'asked':
-        state.pending.set(event.id, { sentMs: timeMs, request: event.request });
-        if (isWrite(event.request))
-          this.#writesTo(event.request.path).requestSent(client, event.id, event.request);
-        return;
-      case 'answered':
-        this.#handleReply(timeMs, client, event.id, event.outcome);
-        return;
-      case 'lost':
-      case 'watchFired':
-        return;
-    }
+    const asked = this.#fates.client(timeMs, client, event);
+    const outcome = asked?.answer?.outcome;
+    // A read-only server promises neither fresh nor committed data.
+    if (asked === null || outcome === undefined || outcome.kind === 'unknown' || asked.isReadOnly)
+      return;
+    const seenZxid = this.#seenZxids.get(asked.sessionId) ?? NO_ZXID;
+    const revealed = revealedState(asked.request, outcome);
+    if (revealed !== null)
+      this.#checkReply({ asked, timeMs, zxid: outcome.zxid, data: revealed.data }, seenZxid);
+    this.#seenZxids.set(asked.sessionId, maxZxid(seenZxid, outcome.zxid));
   }
 
   /** Called for each server event. If the server is serving, reports its clients whose oldest request is overdue. */
@@ -103,91 +88,78 @@ export class ClientChecker {
     if (timeMs - serving.lastMs > this.#graceMs / 4) serving.sinceMs = timeMs;
     serving.lastMs = timeMs;
     if (timeMs - serving.sinceMs < this.#graceMs) return;
-    for (const [client, state] of this.#clients) {
-      const [oldest] = state.pending.values();
-      if (oldest === undefined || state.server !== server) continue;
-      const { sentMs, request } = oldest;
-      if (timeMs - Math.max(sentMs, serving.sinceMs) < this.#graceMs) continue;
-      this.#report({ kind: 'noReply', client, path: request.path, timeMs, sentMs, server });
+    const checked = new Set<string>();
+    for (const { client, request, sentMs, server: connected } of this.#fates.pending) {
+      const isOverdue = timeMs - Math.max(sentMs, serving.sinceMs) >= this.#graceMs;
+      if (!isOverdue) return;
+      if (connected === server && !checked.has(client))
+        this.#report({ kind: 'noReply', client, path: request.path, timeMs, sentMs, server });
+      checked.add(client);
     }
   }
 
-  #handleReply(timeMs: number, client: string, id: number, outcome: RequestResult): void {
-    const state = this.#stateOf(client);
-    const pending = state.pending.get(id);
-    state.pending.delete(id);
-    if (pending === undefined || outcome.kind === 'unknown') return;
-    const { sentMs, request } = pending;
-    const { zxid } = outcome;
-    const writes = this.#writesTo(request.path);
-    writes.replyReceived(client, id);
-    // A read-only server promises neither fresh nor committed data.
-    if (state.isReadOnly) return;
-    const revealed = revealedState(request, outcome);
-    if (revealed !== null)
-      this.#checkReply({ client, timeMs, sentMs, request, zxid, data: revealed.data }, writes);
-    if (outcome.kind === 'done' && isWrite(request)) {
-      const written = this.#writesTo(outcome.text ?? request.path);
-      written.acknowledged({ client, timeMs }, zxid, request, state.sessionId);
-    }
-    if (zxid > state.lastZxidSeen) state.lastZxidSeen = zxid;
-  }
-
-  #checkReply(reply: Reply, writes: ZnodeWrites): void {
-    const { client, timeMs, sentMs, request, zxid, data } = reply;
-    const { lastZxidSeen } = this.#stateOf(client);
+  #checkReply(reply: Reply, seenZxid: Zxid): void {
+    const { asked, timeMs, zxid, data } = reply;
+    const { client, server, request, sentMs } = asked;
+    const { path } = request;
+    const writes = this.#fates
+      .writesTo(path)
+      .filter((each) => each !== asked && each.txn.path === path);
     // A write must see every write acknowledged before it was sent. A read may be stale for the grace period.
-    const acknowledgedByMs = isWrite(request) ? sentMs : sentMs - this.#graceMs;
-    const write = writes.latest(zxid > lastZxidSeen ? zxid : lastZxidSeen, acknowledgedByMs);
-    if (write === undefined || writes.isExplainedByPendingWrite(data)) return;
-    const end = write.owner === null ? undefined : this.#sessionEnds.get(write.owner);
-    if (end !== undefined) {
+    const acknowledgedByMs = isWrite(asked) ? sentMs : sentMs - this.#graceMs;
+    const at = writes.findLastIndex(
+      (each) =>
+        isAcknowledged(each) &&
+        (each.txn.zxid <= maxZxid(zxid, seenZxid) || stampOf(each).timeMs <= acknowledgedByMs),
+    );
+    const write = writes[at];
+    if (write === undefined) return;
+    // The server may have applied later writes whose clients have had no reply.
+    const explains = (later: ProposedWrite): boolean =>
+      later.txn.zxid <= zxid && isSameData(data, dataOf(later));
+    if (writes.slice(at + 1).some(explains)) return;
+    const owner = writes.slice(0, at + 1).findLast((each) => each.request.op !== 'set');
+    const isEphemeral = owner?.request.op === 'create' && owner.request.kind === 'ephemeral';
+    const end =
+      isEphemeral && owner.sessionId !== null ? this.#sessionEnds.get(owner.sessionId) : undefined;
+    const expected = dataOf(write);
+    if (end !== undefined && owner !== undefined) {
       if (data === null || end.zxid > zxid) return;
-      const owner = { client: write.client, timeMs: end.timeMs };
-      this.#report({ kind: 'orphanedEphemeral', client, path: request.path, timeMs, owner });
-    } else if (data === null && write.data !== null && request.op === 'create') {
-      this.#report({ kind: 'duplicateCreate', client, path: request.path, timeMs, first: write });
-    } else if (data !== undefined && data !== write.data) {
-      this.#report(
-        this.#missingWrite(reply, data, write, write.zxid > zxid && write.zxid > lastZxidSeen),
-      );
+      const ended = { client: owner.client, timeMs: end.timeMs };
+      this.#report({ kind: 'orphanedEphemeral', client, path, timeMs, owner: ended });
+    } else if (data === null && expected !== null && request.op === 'create') {
+      this.#report({ kind: 'duplicateCreate', client, path, timeMs, first: stampOf(write) });
+    } else if (data !== undefined && data !== expected) {
+      const found = { write: stampOf(write), expected, actual: data, server };
+      const isLeader = server === this.#fates.newestLeader;
+      const kind = this.#classify(write, isLeader, zxid < seenZxid && write.txn.zxid <= seenZxid);
+      this.#report({ kind, client, path, timeMs, ...found, isLeader });
     }
   }
 
-  #missingWrite(
-    { client, timeMs, request: { path } }: Reply,
-    actual: string | null,
-    write: AcknowledgedWrite,
-    isStale: boolean,
-  ): ClientViolation {
-    const { server } = this.#stateOf(client);
-    const kind = isStale ? 'staleRead' : 'lostWrite';
-    const isLeader = server === this.#leader;
-    return { kind, client, path, timeMs, write, expected: write.data, actual, server, isLeader };
+  /** Why a reply lacks an acknowledged write. The write is not lost while the newest leader has it. */
+  #classify(write: ProposedWrite, isFromLeader: boolean, wasSeen: boolean) {
+    const leader = this.#fates.newestLeader;
+    if (leader === null || isFromLeader || !this.#fates.has(leader, write)) return 'lostWrite';
+    return wasSeen ? 'wentBack' : 'staleRead';
   }
 
   #report(violation: ClientViolation): void {
     if (!this.#violations.has(violation.path)) this.#violations.set(violation.path, violation);
   }
-
-  #stateOf(client: string): ClientState {
-    const state = this.#clients.get(client) ?? {
-      server: 0,
-      isReadOnly: false,
-      sessionId: null,
-      lastZxidSeen: asZxid(0n),
-      pending: new Map(),
-    };
-    this.#clients.set(client, state);
-    return state;
-  }
-
-  #writesTo(path: string): ZnodeWrites {
-    const writes = this.#znodes.get(path) ?? new ZnodeWrites();
-    this.#znodes.set(path, writes);
-    return writes;
-  }
 }
+
+const stampOf = ({ client, answer }: ClientRequest): ClientTimestamp => ({
+  client,
+  timeMs: answer?.timeMs ?? Infinity,
+});
+
+/** Null for a delete. */
+const dataOf = ({ request }: ClientRequest): string | null =>
+  'data' in request ? request.data : null;
+
+const isSameData = (revealed: Reply['data'], written: string | null): boolean =>
+  revealed === undefined ? written !== null : revealed === written;
 
 /** What a reply reveals about the znode's state before the request, or null if it reveals nothing. */
 function revealedState(

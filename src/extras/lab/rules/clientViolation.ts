@@ -9,8 +9,11 @@ export interface ClientTimestamp {
 /** A violation that `client` observed on the znode `path` at `timeMs`. */
 export type ClientViolation = ClientTimestamp & { readonly path: string } & (
     | {
-        /** An acknowledged write is missing: it was lost, or the server has been stale for too long. */
-        readonly kind: 'lostWrite' | 'staleRead';
+        /**
+         * An acknowledged write is missing: it was lost, the server has been stale for too long, or
+         * the server is behind what the client has already seen.
+         */
+        readonly kind: 'lostWrite' | 'staleRead' | 'wentBack';
         readonly write: ClientTimestamp;
         /** The data that was written, and the data on the server. Null means that there is no znode. */
         readonly expected: string | null;
@@ -49,6 +52,14 @@ export function describeViolation(violation: ClientViolation): string {
           ? `${delay} later, server ${server} still tells ${client} that ${path} does not exist.`
           : `${delay} later, server ${server} still tells ${client} that ${path} is ${actual}.`;
       return `${describeWrite(write, path, expected)} ${read}`;
+    }
+    case 'wentBack': {
+      const { write, expected, actual, server } = violation;
+      const read =
+        actual === null
+          ? `${client} has moved to server ${server}, which is behind and says that ${path} does not exist.`
+          : `${client} has moved to server ${server}, which is behind and says that ${path} is ${actual}.`;
+      return `${describeWrite(write, path, expected)} ${read} The leader still has the write.`;
     }
     case 'duplicateCreate':
       return `${capitalize(violation.first.client)} created ${path} at ${formatMs(violation.first.timeMs)}. ${client} created it too at ${formatMs(timeMs)}, and both were told that they succeeded.`;

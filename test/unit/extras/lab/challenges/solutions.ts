@@ -2,6 +2,8 @@
 
 interface Solutions {
   readonly best: string;
+  /** Solutions that reach the same outcome in another way. */
+  readonly others?: readonly string[];
   /** Each with a part of the reason why it does not count. */
   readonly nearMisses: readonly (readonly [run: string, reason: string])[];
 }
@@ -44,16 +46,16 @@ export const SOLUTIONS: Readonly<Record<string, Solutions>> = {
   'read-the-past': {
     best: '@607.5 set Alice /hello 42\n@609 read Bob /hello',
     nearMisses: [
-      ['@607.5 set Alice /hello 42\n@620 read Bob /hello', 'returned the latest value'],
-      [
-        '@600 hold 1 3\n@601 set Alice /hello 42\n@601 read Bob /hello',
-        'returned the latest value',
-      ],
-      ['@600 hold 1 3\n@601 read Bob /hello', 'returned the latest value'],
+      ['@607.5 set Alice /hello 42\n@620 read Bob /hello', 'No read has missed'],
+      ['@600 hold 1 3\n@601 set Alice /hello 42\n@601 read Bob /hello', 'No read has missed'],
+      ['@600 hold 1 3\n@601 read Bob /hello', 'No read has missed'],
     ],
   },
   'lost-tail': {
     best: '@600 partition 3 | 1 2\n@601 set Alice /hello 42\n@4000 heal',
+    others: [
+      '@500 partition 1 2 | 3\n@510 set Alice /hello 42\n@3000 client Bob 1\n@3100 set Bob /hello 43\n@3500 heal',
+    ],
     nearMisses: [
       ['@600 partition 3 | 1 2\n@601 set Alice /hello 42', 'No server has thrown away'],
       ['@600 partition 3 | 1 2\n@601 set Alice /hello 42\n@900 heal', 'No server has thrown away'],
@@ -63,12 +65,12 @@ export const SOLUTIONS: Readonly<Record<string, Solutions>> = {
   'two-owners': {
     best: '@600 freeze Alice\n@5000 create Bob /lock Bob ephemeral',
     nearMisses: [
-      ['@600 freeze Alice\n@2000 create Bob /lock Bob ephemeral', 'one owner: Alice'],
-      ['@600 leave Alice\n@5000 create Bob /lock Bob ephemeral', 'one owner: Bob'],
-      ['@600 delete Bob /lock\n@700 create Bob /lock Bob ephemeral', 'one owner: Bob'],
+      ['@600 freeze Alice\n@2000 create Bob /lock Bob ephemeral', 'holds the lock: Alice'],
+      ['@600 leave Alice\n@5000 create Bob /lock Bob ephemeral', 'holds the lock: Bob'],
+      ['@600 delete Bob /lock\n@700 create Bob /lock Bob ephemeral', 'holds the lock: Bob'],
       [
         '@600 freeze Alice\n@4900 thaw Alice\n@5200 create Bob /lock Bob ephemeral',
-        'one owner: Bob',
+        'holds the lock: Bob',
       ],
     ],
   },
@@ -82,9 +84,14 @@ export const SOLUTIONS: Readonly<Record<string, Solutions>> = {
   },
   'no-answer': {
     best: '@600 set Alice /hello 42\n@600.8 crash 2',
+    others: [
+      '@600 delete Alice /hello\n@600.8 crash 2',
+      '@600 set Alice /hello 41\n@600.8 crash 2',
+    ],
     nearMisses: [
       ['@600 set Alice /hello 42\n@600.1 crash 2', 'was not committed'],
       ['@600 set Alice /hello 42\n@610 crash 2', 'Every write was answered'],
+      ['@600 set Alice /missing 1\n@600.8 crash 2', 'refused it'],
       ['@600 set Alice /hello 41\n@600.1 crash 2', 'was not committed'],
     ],
   },

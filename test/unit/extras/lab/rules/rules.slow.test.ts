@@ -33,7 +33,7 @@ const DESCRIPTIONS: Readonly<Record<Rule['id'], string>> = {
   epoch: CREATED_TWICE,
   ephemerals:
     "Alice's session ended at …. Its ephemeral znode /lock still exists, so Bob cannot create it.",
-  noWayBack: `Alice ${WRITTEN} Alice is now connected to server 3. ${MISSING}`,
+  noWayBack: `Alice ${WRITTEN} Alice has moved to server 3, which is behind and says that /hello does not exist. The leader still has the write.`,
   bothMajorities: CREATED_TWICE,
 };
 

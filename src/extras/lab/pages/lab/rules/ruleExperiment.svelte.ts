@@ -22,6 +22,7 @@ const EXAMPLE_SLOWDOWN = 10;
 const VIOLATION_TITLES = {
   lostWrite: 'An acknowledged write was lost.',
   staleRead: 'A client keeps reading old data.',
+  wentBack: 'A client went back in time.',
   duplicateCreate: 'Two clients created the same znode.',
   orphanedEphemeral: 'An ephemeral znode outlived its session.',
   noReply: 'A request gets no reply.',
