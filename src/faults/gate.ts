@@ -58,9 +58,12 @@ export function gatedDisk(disk: Disk, gate: () => Gate): Disk {
     remove: (name, done) => disk.remove(name, written(done)),
     ...(kept && {
       kept: {
+        ...kept,
         list: (done) => kept.list(read(done)),
         change: (change, done) => kept.change(change, written(done)),
-        listInTheWay: (needed, done) => kept.listInTheWay(needed, read(done)),
+        ...(kept.listInTheWay && {
+          listInTheWay: (needed, done) => kept.listInTheWay?.(needed, read(done)),
+        }),
       },
     }),
   };

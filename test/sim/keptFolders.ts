@@ -36,7 +36,6 @@ export class SimKeptFolders {
             paths: [`/data/${name}`],
             files: [...files.keys()],
             sizeBytes: [...files.values()].reduce((sum, { length }) => sum + length, 0),
-            modifiedMs: Infinity,
           })),
         ),
       listInTheWay: (_needed, done) => answer(done, () => []),
@@ -75,7 +74,11 @@ export function loadAlone(files: Files): string {
   const simulation = new Simulation(1);
   const machine = simulation.machine('copy', sid(1));
   for (const [name, bytes] of files) machine.disk.put(name, bytes);
-  const db = new ZKDatabase(machine.boot(), DEFAULT_DATABASE_OPTIONS, () => {});
+  const db = new ZKDatabase(
+    machine.boot(),
+    { ...DEFAULT_DATABASE_OPTIONS, extendedTypesEnabled: true },
+    () => {},
+  );
   let outcome = 'it is never loaded';
   db.load((loaded) => {
     if (!loaded.ok) throw new Error(`${[...files.keys()].join(', ')}: ${loaded.error.message}`);

@@ -62,7 +62,7 @@ export interface Disk {
   replace(name: string, chunks: readonly Uint8Array[], done: DiskCallback<void>): void;
   /** Durably removes the file. Succeeds if the file does not exist. */
   remove(name: string, done: DiskCallback<void>): void;
-  /** Without this, as in a tab and in the lab, a TRUNC or SNAP deletes the old history. */
+  /** Without this, as in the lab, a TRUNC or SNAP deletes the old history. */
   readonly kept?: KeptFolders;
 }
 
@@ -74,8 +74,16 @@ export interface KeptFolders {
   list(done: DiskCallback<readonly KeptFolder[]>): void;
   /** Completes once the change is durable. */
   change(change: KeptChange, done: DiskCallback<void>): void;
-  /** The names of the folders whose removal frees space on a file system that lacks the needed room. */
-  listInTheWay(needed: NeededSpace, done: DiskCallback<readonly string[]>): void;
+  /**
+   * The names of the folders whose removal frees space on a file system that lacks the needed room. A disk without this
+   * makes room by itself when it is full. It empties folders, and ignores later files for them.
+   */
+  readonly listInTheWay?: (needed: NeededSpace, done: DiskCallback<readonly string[]>) => void;
+  /**
+   * Set if keeping a history means copying it. It is then kept only if the leader may lack one of its writes. Writes at
+   * or below `scratchPath` do not count.
+   */
+  readonly selective?: { readonly scratchPath: string };
 }
 
 export interface NeededSpace {
@@ -90,8 +98,6 @@ export interface KeptFolder {
   readonly paths: readonly string[];
   readonly files: readonly string[];
   readonly sizeBytes: number;
-  /** A wall time. */
-  readonly modifiedMs: number;
   /** It is a symbolic link, or one leads into it. Its name is taken, but it must be neither changed nor removed. */
   readonly isLinked?: boolean;
 }

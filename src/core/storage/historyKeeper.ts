@@ -28,6 +28,7 @@ import {
   STANDALONE_PREFIX,
   warnOfFolder,
 } from './keptFolders.ts';
+import { findLastWrite } from './lastWrite.ts';
 import { loadSnapshot } from './snapshotReader.ts';
 import type { StorageContext } from './storageContext.ts';
 import { failure, type StorageDone } from './storageError.ts';
@@ -47,6 +48,14 @@ interface Marker {
   readonly folder: string | null;
   /** The copy for a TRUNC is durable. */
   readonly isCopied: boolean;
+}
+
+export interface HistoryChange {
+  /** The last zxid of the old history. */
+  readonly from: Zxid;
+  readonly to: Zxid;
+  /** Whether the new history is known to include this transaction of the old one. */
+  readonly leaderHas: (zxid: Zxid) => boolean;
 }
 
 export class HistoryKeeper {
@@ -91,7 +100,8 @@ export class HistoryKeeper {
         const message = `the log cannot be truncated to ${zxidToString(to)}, because no copy of it can be kept: ${reason}.`;
         done(failure('cannotTruncate', '', message));
       });
-    this.#plan('TRUNC', from, to, (planned) => {
+    const leaderHas = (zxid: Zxid): boolean => zxid <= to;
+    this.#plan('TRUNC', { from, to, leaderHas }, (planned) => {
       if (!planned.ok) return refuse(planned.error.message);
       const { marker, directory } = planned.value;
       const { folder } = marker;
@@ -112,7 +122,7 @@ export class HistoryKeeper {
   }
 
   /** Prepares the folder before the leader's snapshot is written to `file`. The history stays as it is. */
-  beforeSnapshot(from: Zxid, to: Zxid, file: FileToWrite, done: StorageDone<void>): void {
+  beforeSnapshot(change: HistoryChange, file: FileToWrite, done: StorageDone<void>): void {
     const finish: StorageDone<void> = (result) => {
       if (result.ok) return done(result);
       const { kind, file: name, message: reason } = result.error;
@@ -120,7 +130,7 @@ export class HistoryKeeper {
       done(failure(kind, name, message));
     };
     this.purge({ snapshotBytes: file.sizeBytes, logBytes: 0 }, () =>
-      this.#plan('SNAP', from, to, (planned) => {
+      this.#plan('SNAP', change, (planned) => {
         if (!planned.ok) return finish(planned);
         const { marker, directory } = planned.value;
         const { folder } = marker;
@@ -174,8 +184,7 @@ export class HistoryKeeper {
 
   #plan(
     sync: Marker['sync'],
-    logged: Zxid,
-    to: Zxid,
+    { from: logged, to, leaderHas }: HistoryChange,
     done: StorageDone<{ readonly marker: Marker; readonly directory: DataDirectory }>,
   ): void {
     this.#list((listed) => {
@@ -189,10 +198,16 @@ export class HistoryKeeper {
         earlier !== null &&
         from <= earlier.from &&
         folders.some(({ name }) => name === earlier.folder);
-      const folder =
-        from <= 0n || this.#isUnserved || isKept ? null : nextFolderName(folders, from);
-      const marker = { sync, from, to, folder, isCopied: false };
-      done({ ok: true, value: { marker, directory } });
+      const finish = (isNeeded: boolean): void => {
+        const folder = isNeeded ? nextFolderName(folders, from) : null;
+        const marker = { sync, from, to, folder, isCopied: false };
+        done({ ok: true, value: { marker, directory } });
+      };
+      const { selective } = this.#kept;
+      if (from <= 0n || this.#isUnserved || isKept) return finish(false);
+      if (selective === undefined) return finish(true);
+      const search = { from, to, ...selective };
+      findLastWrite(this.#context, directory, search, (zxid) => finish(!leaderHas(zxid)));
     });
   }
 
@@ -294,7 +309,7 @@ export class HistoryKeeper {
       this.#kept.list((listed) => {
         if (!listed.ok) return done(listed);
         const folder = listed.value.find((each) => each.name === name);
-        if (folder !== undefined) {
+        if (folder !== undefined && folder.files.length > 0) {
           const message = `${text} The old files are in ${describeFolder(folder)}`;
           warnOfFolder(this.#context, folder.name, message);
         }

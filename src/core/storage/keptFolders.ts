@@ -10,10 +10,9 @@ import type { StorageContext } from './storageContext.ts';
 /** Only a standalone server writes in epoch 0. Its data may exist nowhere else, so it is never purged. */
 export const STANDALONE_PREFIX = 'replaced';
 const MEMBER_PREFIX = 'superseded';
-const RETENTION_MS = 7 * 24 * 3_600_000;
 const MAX_NAMED_COUNT = 3;
 
-type Ports = Pick<World, 'clock' | 'probe'>;
+type Ports = Pick<World, 'probe'>;
 
 /** The folders with this prefix, oldest first. */
 export const listWithPrefix = (
@@ -70,8 +69,8 @@ export function warnOfFolder({ probe }: Ports, folder: string, message: string):
 }
 
 /**
- * Removes the folders that have expired, and then the oldest ones until there is the `needed` space. A folder may be the
- * last copy of its writes, so obsolete snapshots and logs go first. The server needs none of this, so a failure is only a warning.
+ * Removes the oldest folders until there is the `needed` space. A folder may be the last copy of its writes, so it never
+ * goes for its age, and obsolete snapshots and logs go first. The server needs none of this, so a failure is only a warning.
  */
 export function purgeKeptFolders(
   ports: StorageContext,
@@ -79,6 +78,8 @@ export function purgeKeptFolders(
   needed: NeededSpace,
   done: () => void,
 ): void {
+  const { listInTheWay } = kept;
+  if (listInTheWay === undefined) return done();
   const fail = (message: string): void => {
     warnOfFolder(ports, '', `Cannot purge the old histories: ${message}`);
     done();
@@ -102,22 +103,19 @@ export function purgeKeptFolders(
   };
   const purge = (folders: readonly KeptFolder[]): void => {
     if (folders.length === 0) return done();
-    const remove = (folder: KeptFolder, reason: string): void =>
+    const remove = (folder: KeptFolder): void =>
       kept.change({ kind: 'remove', folder: folder.name }, (removed) => {
         const message = removed.ok
-          ? `Purged the old history in ${describeFolder(folder)}, because ${reason}`
+          ? `Purged the old history in ${describeFolder(folder)}, because the disk is nearly full`
           : `Cannot purge the old histories: ${removed.error.message}`;
         warnOfFolder(ports, folder.name, message);
         purge(folders.filter((other) => other !== folder));
       });
-    const nowMs = ports.clock.wallTime();
-    const expired = folders.find(({ modifiedMs }) => nowMs - modifiedMs >= RETENTION_MS);
-    if (expired !== undefined) return remove(expired, 'it is seven days old');
-    kept.listInTheWay(needed, (names) => {
+    listInTheWay(needed, (names) => {
       if (!names.ok) return fail(names.error.message);
       const oldest = folders.find(({ name }) => names.value.includes(name));
       if (oldest === undefined) done();
-      else if (hasPurgedFiles) remove(oldest, 'the disk is nearly full');
+      else if (hasPurgedFiles) remove(oldest);
       else purgeFiles(() => purge(folders));
     });
   };

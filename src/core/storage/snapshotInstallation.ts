@@ -24,7 +24,7 @@ import {
   type DataFile,
 } from './dataDirectory.ts';
 import { inSequence } from './diskSteps.ts';
-import type { HistoryKeeper } from './historyKeeper.ts';
+import type { HistoryChange, HistoryKeeper } from './historyKeeper.ts';
 import { lastSealBytes } from './snapshotEnd.ts';
 import { readFinalSealChecksum, SEAL_BYTES } from './snapshotFormat.ts';
 import { tooLargeError } from './snapshotStream.ts';
@@ -48,10 +48,10 @@ interface Marker {
   readonly seal: number;
 }
 
-/** `last` is the last zxid of the old history. Passes the names of the superseded files to `done`. */
+/** Passes the names of the superseded files to `done`. */
 export function installSnapshot(
   ports: Ports,
-  { last, zxid }: { readonly last: Zxid; readonly zxid: Zxid },
+  change: HistoryChange,
   { file, chunks, sizeBytes, isTooLarge }: ReceivedSnapshot,
   done: StorageDone<readonly string[]>,
 ): void {
@@ -60,7 +60,7 @@ export function installSnapshot(
   if (isTooLarge) return disk.flush(() => done(tooLargeError(file)));
   const seal = checksumOf(file, lastSealBytes(chunks));
   if (seal === null) throw new RangeError('the snapshot does not end with a seal');
-  const marker = { zxid, sizeBytes, seal };
+  const marker = { zxid: change.to, sizeBytes, seal };
   const install = (): void =>
     inSequence(
       [
@@ -70,7 +70,7 @@ export function installSnapshot(
       (result) => (result.ok ? supersede(ports, file, done) : done(result)),
     );
   if (keeper === null) return install();
-  keeper.beforeSnapshot(last, zxid, { name: file, sizeBytes }, (prepared) =>
+  keeper.beforeSnapshot(change, { name: file, sizeBytes }, (prepared) =>
     prepared.ok ? install() : done(prepared),
   );
 }

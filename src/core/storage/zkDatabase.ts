@@ -19,16 +19,19 @@ import { applyTxn, createDatabaseState, type DatabaseState } from './databaseSta
 import { ExclusiveTasks } from './exclusiveTasks.ts';
 import { FrozenDatabase } from './frozenDatabase.ts';
 import { HistoryKeeper } from './historyKeeper.ts';
+import { isInLeaderTree } from './lastWrite.ts';
 import { Purger } from './purger.ts';
 import { installSnapshot } from './snapshotInstallation.ts';
 import { SnapshotStreamLoader } from './snapshotStreamLoader.ts';
 import { SnapshotWriter, type WrittenSnapshot } from './snapshotWriter.ts';
 import {
+  failure,
   isDiskErrorKind,
   type StorageDone,
   type StorageError,
   type StorageResult,
 } from './storageError.ts';
+import { findDisabledTTLs } from './ttlCheck.ts';
 import { truncateDatabase } from './truncation.ts';
 import { type LoggedHistory, readProposals } from './txnLogProposals.ts';
 import { TxnLogWriter } from './txnLogWriter.ts';
@@ -162,6 +165,8 @@ export class ZKDatabase {
       const startMs = this.#context.clock.now();
       loadDatabase(this.#context, (loaded) => {
         if (!loaded.ok) return finish(this.#failOnError(loaded));
+        const refusal = findDisabledTTLs(loaded.value);
+        if (refusal !== null) return finish(this.#failOnError(failure('incomplete', '', refusal)));
         this.#adopt(loaded.value);
         this.#unloggedZxid = findUnloggedSnapshot(loaded.value.directory)?.zxid;
         this.#reportLoaded(loaded.value, startMs);
@@ -426,8 +431,9 @@ export class ZKDatabase {
       // written after it.
       this.#writer.roll();
       const received = loader.finish(zxid);
-      const last = this.#lastAppendedZxid;
-      installSnapshot(this.#context, { last, zxid }, received, (installed) => {
+      const leaderHas = (own: Zxid): boolean => isInLeaderTree(own, this.tree, received.tree, zxid);
+      const change = { from: this.#lastAppendedZxid, to: zxid, leaderHas };
+      installSnapshot(this.#context, change, received, (installed) => {
         if (!installed.ok) return finish(this.#failOnError(installed));
         this.#context.keeper?.snapshotReceived();
         const { options, treeOptions } = this.#context;

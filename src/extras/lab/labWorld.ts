@@ -124,6 +124,8 @@ export class LabWorld {
       disabledRule: parseRuleId(setup.withoutRule),
       config: {
         ...config,
+        // Imported data may have TTL znodes.
+        ...(disks.size > 0 && { extendedTypesEnabled: true }),
         ...(setup.readOnlyMode === true && READ_ONLY_MODE),
         ...(setup.sasl === true && QUORUM_SASL),
         ...(setup.reconfig === true && RECONFIG),

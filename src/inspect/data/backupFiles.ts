@@ -3,7 +3,7 @@
 import type { FileEntry } from '../../core/ports/disk.ts';
 import { logName, logsFrom, readDirectory } from '../../core/storage/dataDirectory.ts';
 import { LOG_HEADER_BYTES, logHeader, TxnLogParser } from '../../core/storage/txnLogFormat.ts';
-import type { Zxid } from '../../core/wire/ids.ts';
+import { type Zxid, zxid as asZxid } from '../../core/wire/ids.ts';
 import type { NamedBytes } from './dataFiles.ts';
 
 /** The largest unpacked directory that Restore accepts. It needs about twice this memory. */
@@ -69,6 +69,19 @@ export async function readBackup(
     file.path === open?.name ? cutLog(file, snapshot.zxid) : file,
   );
   return { files, contents: fits(files) ? 'newest' : 'tooLarge' };
+}
+
+/**
+ * Adds an empty log to a backup that has none. Restore can then tell it from a `dataDir` whose `dataLogDir` was forgotten.
+ * Both Tabkeeper and ZooKeeper start on it.
+ */
+export function withLog(files: readonly NamedBytes[]): readonly NamedBytes[] {
+  const { logs, snapshots } = readDirectory(
+    files.map(({ path }) => ({ name: path, sizeBytes: 0 })),
+  );
+  const last = snapshots[0]?.zxid ?? 0n;
+  if (logs.length > 0 || last === 0n) return files;
+  return [...files, { path: logName(asZxid(last + 1n)), bytes: logHeader() }];
 }
 
 /** The log that was open when a snapshot was taken can be much larger than the tree. It is named after its first transaction. */

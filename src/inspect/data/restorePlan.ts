@@ -68,7 +68,9 @@ function startOn(
   const probe = { watches: () => false, emit: () => {} };
   const disk = new MemoryDisk(new Map(files.map(({ path, bytes }) => [path, [bytes]])), clock);
   const world = { clock, disk, probe };
-  const database = new ZKDatabase(world, DEFAULT_DATABASE_OPTIONS, () => {});
+  // As in a room.
+  const options = { ...DEFAULT_DATABASE_OPTIONS, extendedTypesEnabled: true };
+  const database = new ZKDatabase(world, options, () => {});
   const epochs = new EpochFiles(world);
   return new Promise((resolve) => {
     database.load((loaded) => {

@@ -77,7 +77,6 @@ export function surveyKept(folders: readonly string[]): readonly SurveyedFolder[
       paths,
       files: paths.flatMap(listFiles),
       sizeBytes: files.reduce((sum, file) => sum + usedBytes(file), 0),
-      modifiedMs: Math.max(...paths.map((path) => entryAt(path)?.mtimeMs ?? 0)),
       isLinked: paths.some(isLinked),
       devices: new Set(freed.map(({ dev }) => dev)),
     };

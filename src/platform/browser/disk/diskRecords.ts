@@ -31,6 +31,14 @@ export const ROOMS_DATABASE = 'tabkeeper';
 export const diskDatabaseName = (room: string, sid: number): string => `tabkeeper/${room}/${sid}`;
 /** Has the Undo lists of a room's seats. It is apart from their disks, so no download includes it. The number is the format's version. */
 export const undoDatabaseName = (room: string): string => `tabkeeper-undo-1-${room}`;
+/** Has the old histories of a room's servers (`oldHistories.ts`). The number is the format's version. */
+export const HISTORIES_PREFIX = 'tabkeeper-histories-1-';
+export const historiesDatabaseName = (room: string): string => HISTORIES_PREFIX + room;
+/** The inverse of {@link diskDatabaseName}. */
+export function parseDiskDatabaseName(name: string): { room: string; sid: number } {
+  const [, room = '', sid] = name.split('/');
+  return { room, sid: Number(sid) };
+}
 /** Returns the database name of another server in the same room. */
 export const otherDatabaseName = (databaseName: string, sid: number): string =>
   databaseName.replace(/[^/]*$/, String(sid));

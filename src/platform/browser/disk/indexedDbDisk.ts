@@ -13,6 +13,7 @@ import type {
   DiskResult,
   DiskCallback,
   FileEntry,
+  KeptFolders,
 } from '../../../core/ports/disk.ts';
 import {
   asBytes,
@@ -21,6 +22,7 @@ import {
   segmentKey,
   META_KEY,
   OWNER_KEY,
+  parseDiskDatabaseName,
   parseDiskMeta,
   createDurableStore,
   parseUnfinishedKey,
@@ -29,18 +31,24 @@ import {
   fileKeyRange,
 } from './diskRecords.ts';
 import { recoverForServer } from './journalRecovery.ts';
+import { keepHistories, makingRoom } from './keptHistories.ts';
 import { JOURNAL_KEY, parseKey } from './recordKeys.ts';
 import { DiskFile, joinRecords, plannedSegments, type Segment } from './diskFile.ts';
 import { DeletedError, convertStorageError, FencedError } from './diskFailure.ts';
+import { isUnreadable } from './storageErrorKinds.ts';
 import { watchWait } from './storageHealth.ts';
 
 /** How many records of a large file are written per transaction (1 MiB). A log flush may have to wait for one. */
 const SLICE_RECORDS_COUNT = 4;
 
+class MissingRecordError extends Error {}
+
 export class IndexedDbDisk implements Disk {
   /** A strict transaction costs as much CPU time as several writes. */
   readonly prefersLargeGroups = true;
   readonly meta: DiskMeta;
+  readonly kept: KeptFolders;
+  readonly #room: string;
   readonly #store: UseStore;
   readonly #owner: string;
   readonly #files = new Map<string, DiskFile>();
@@ -50,7 +58,13 @@ export class IndexedDbDisk implements Disk {
   #running = false;
   #failure: DiskError | null = null;
 
-  private constructor(meta: DiskMeta, store: UseStore, owner: string) {
+  private constructor(databaseName: string, meta: DiskMeta, store: UseStore, owner: string) {
+    const server = parseDiskDatabaseName(databaseName);
+    this.kept = keepHistories(server, {
+      read: (name, sizeBytes) => this.#readToKeep(name, sizeBytes),
+      remove: (name, done) => this.remove(name, done),
+    });
+    this.#room = server.room;
     this.meta = meta;
     this.#store = store;
     this.#owner = owner;
@@ -72,7 +86,7 @@ export class IndexedDbDisk implements Disk {
         `The data in ${databaseName} belongs to disk ${found.diskId}, not to ${meta.diskId}.`,
       );
     }
-    const disk = new IndexedDbDisk(found, store, owner);
+    const disk = new IndexedDbDisk(databaseName, found, store, owner);
     for (const key of await keys<IDBValidKey>(store)) disk.#addRecord(key);
     return disk;
   }
@@ -275,7 +289,7 @@ export class IndexedDbDisk implements Disk {
     for (const segment of segments) {
       const bytes = segment.bytes ?? found.get(segment) ?? new Uint8Array(0);
       if (bytes.length < segment.length) {
-        throw new Error(`record ${segment.offset} of ${name} is missing or damaged`);
+        throw new MissingRecordError(`record ${segment.offset} of ${name} is missing or damaged`);
       }
       const from = Math.max(offset, segment.offset);
       const to = Math.min(end, segment.offset + segment.length);
@@ -284,8 +298,27 @@ export class IndexedDbDisk implements Disk {
     return result;
   }
 
+  /** Unlike with `read`, a damaged file does not fail the disk, because the server no longer needs it. */
+  async #readToKeep(name: string, sizeBytes: number): Promise<Uint8Array | null> {
+    await this.#replacing.get(name);
+    const file = this.#files.get(name);
+    if (file === undefined) throw new Error(`There is no file ${name}.`);
+    const end = Math.min(sizeBytes, file.sizeBytes);
+    try {
+      return await this.#read(name, 0, end, file.covering(0, end));
+    } catch (error) {
+      if (error instanceof MissingRecordError || isUnreadable(error)) return null;
+      throw error;
+    }
+  }
+
+  /** Old histories give way to the server's own data. */
+  #write(change: StoreMutation): Promise<void> {
+    return makingRoom(this.#room, () => this.#writeOnce(change));
+  }
+
   /** Runs `change` in one write transaction, which is aborted if we no longer own the directory. */
-  async #write(change: StoreMutation): Promise<void> {
+  async #writeOnce(change: StoreMutation): Promise<void> {
     let refusal: Error | null = null;
     try {
       await this.#store('readwrite', (records) => {

@@ -5,7 +5,7 @@ import { initialMembership } from '../../../room/membership/seats/roomMembership
 import { allSids } from '../../../room/membership/seats/seats.ts';
 import { readRoomRecord } from '../../../room/membership/seats/storedRecord.ts';
 import { VOTER_COUNTS } from '../../../room/membership/invites/roomLink.ts';
-import { diskDatabaseName, undoDatabaseName } from './diskRecords.ts';
+import { diskDatabaseName, historiesDatabaseName, undoDatabaseName } from './diskRecords.ts';
 import { deleteJournal } from './journalAccess.ts';
 import { linkCopyKey, roomsStore, summaryKey } from './storedRooms.ts';
 
@@ -31,5 +31,6 @@ export async function deleteRoomData(room: string): Promise<void> {
     ]),
   );
   await promisifyRequest(indexedDB.deleteDatabase(undoDatabaseName(room)));
+  await promisifyRequest(indexedDB.deleteDatabase(historiesDatabaseName(room)));
   await delMany([room, linkCopyKey(room), summaryKey(room)], roomsStore);
 }

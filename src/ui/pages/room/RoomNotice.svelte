@@ -7,6 +7,7 @@
   import Notice from '../../base/design/Notice.svelte';
   import { watchHost } from '../../base/util/hostState.svelte.ts';
   import { docsUrl, FRONT_URL, NEW_ROOM_HASH } from '../../base/util/pageUrl.ts';
+  import DroppedHistoriesNotice from '../../panels/storage/DroppedHistoriesNotice.svelte';
   import { lacksLeaderWithoutFault, watchLateTimers } from './lateTimers.ts';
   import MissingServersNotice from './MissingServersNotice.svelte';
   import { describeObserver } from './observerText.ts';
@@ -165,4 +166,6 @@
   <Notice ondismiss={() => (room.isObserverNoticeDismissed = true)} data-testid="why-observer">
     {observerText}
   </Notice>
+{:else}
+  <DroppedHistoriesNotice room={room.server.room} />
 {/if}

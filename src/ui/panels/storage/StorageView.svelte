@@ -19,6 +19,7 @@
   import WorkBar from '../../base/scheduling/WorkBar.svelte';
   import { sizeText } from '../../base/util/sizeText.ts';
   import { type BrowserDisks, listDisksToCompare } from './downloadSource.ts';
+  import OldHistories from './OldHistories.svelte';
   import RestoreDialog from './RestoreDialog.svelte';
   import { makeStorageWorker } from './makeStorageWorker.ts';
   import { StorageState } from './storageState.svelte.ts';
@@ -167,6 +168,7 @@
     {:else if storage.listing !== null}
       <EmptyState title="No files yet">The server creates them when it first starts.</EmptyState>
     {/if}
+    {#if mayReadFiles}<OldHistories {storage} />{/if}
   </div>
 </div>
 

@@ -5,6 +5,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { zxidToString } from '../../../core/wire/ids.ts';
 import { MAX_RESTORE_BYTES } from '../../../inspect/data/backupFiles.ts';
 import { otherDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
+import type { OldHistory } from '../../../platform/browser/disk/oldHistories.ts';
 import type { StoredListing } from '../../../platform/browser/disk/storedDirectory.ts';
 import type { Admin } from '../../../room/membership/admin.ts';
 import type { LongWork } from '../../base/scheduling/longWork.ts';
@@ -18,6 +19,7 @@ import { describeContents, describeRefusal, describeSource } from './downloadSou
 import type { LabFile } from './labFile.ts';
 import { makeNewestDiskWorker } from './makeStorageWorker.ts';
 import type { DiskChoice, NewestDiskWorker } from './newestDiskWorker.ts';
+import { openRoomLike } from './openSeededRoom.ts';
 import type { StorageWorker, ZippedDirectory } from './storageWorker.ts';
 import { sumBytes } from './storedFiles.ts';
 
@@ -140,6 +142,22 @@ export class StorageState {
     } finally {
       worker.end();
     }
+  }
+
+  /** Opens the history as a new room in this tab. This room's data stays as it is. */
+  async openHistory(history: OldHistory): Promise<void> {
+    await this.#run('Opening a new room', async ({ signal }) => {
+      const worker = new OwnWorker<StorageWorker>(this.makeWorker);
+      try {
+        await worker.answer(worker.remote.planHistory(history), signal);
+        await openRoomLike(this.server, await this.server.control(), (link, settings) =>
+          worker.answer(worker.remote.restoreToNewRoom(link, settings), signal),
+        );
+        return 'Opening the new room…';
+      } finally {
+        worker.end();
+      }
+    });
   }
 
   /** Copies the data of every voting server whose disk is in this browser. */

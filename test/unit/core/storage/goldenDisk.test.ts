@@ -41,7 +41,7 @@ function worldOn(
   directory: GoldenDirectory,
   keep: (name: string) => boolean = () => true,
 ): StorageWorld {
-  const world = new StorageWorld();
+  const world = new StorageWorld({ extendedTypesEnabled: true });
   for (const [name, bytes] of filesOf(directory)) if (keep(name)) world.disk.put(name, bytes);
   return world;
 }

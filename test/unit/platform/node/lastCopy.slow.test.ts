@@ -411,12 +411,12 @@ describe('autopurge', () => {
     await call((done) => db.purge(3, done));
   }
 
-  it('removes a member’s history after seven days, and says so', async () => {
-    makeFolders({ 'replaced-1': 99, 'superseded-1': 7.1, 'superseded-2': 6.9, 'superseded-x': 99 });
+  it('keeps a history of any age while there is space', async () => {
+    makeFolders({ 'replaced-1': 999, 'superseded-1': 999, 'superseded-2': 8 });
     await purge();
     for (const directory of ['data', 'logs'])
-      expect(list(directory)).toEqual(['replaced-1', 'superseded-2', 'superseded-x', 'version-2']);
-    expect(warnings).toEqual([expect.stringMatching(/^Purged .*superseded-1 .*seven days old$/)]);
+      expect(list(directory)).toEqual(['replaced-1', 'superseded-1', 'superseded-2', 'version-2']);
+    expect(warnings).toEqual([]);
   });
 
   it('removes the oldest first on a full disk, until there is room', async () => {
