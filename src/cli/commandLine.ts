@@ -1,6 +1,6 @@
 /** Reads and checks the command line. Starts nothing and prints nothing. */
 
-import { parseArgs } from 'node:util';
+import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { HOSTING_FLAGS, type HostingOptions, readHostingOptions } from './hostingOptions.ts';
 import type { StandaloneArguments } from './serverConfig.ts';
 
@@ -43,8 +43,10 @@ interface RoomsCommand {
   readonly allInterfaces: boolean;
   readonly https: boolean;
   readonly mayOpenBrowser: boolean;
-  /** 0 selects any free port. */
-  readonly port: number;
+  /** Null if neither `--port` nor `PORT` names one. 0 selects any free port. */
+  readonly port: number | null;
+  /** No option says how to serve, so a Tabkeeper that is running already will do. */
+  readonly isPlain: boolean;
   /** Origins whose pages may embed or open the app. */
   readonly embedders: readonly string[];
   readonly hosting: HostingOptions;
@@ -92,7 +94,6 @@ const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map([
   ['show', { flags: SHOW_FLAGS, read: showCommand }],
 ]);
 
-const DEFAULT_PORT = '8080';
 const MAX_PORT = 65_535;
 
 /** Parses the command line. `args` excludes the program name, and `environmentPort` is the value of `PORT`. */
@@ -161,14 +162,25 @@ export function describeParseArgsError(error: unknown): string | null {
 function roomsCommand(values: Values, environmentPort: string | undefined): CliCommand {
   const hosting = readHostingOptions(values);
   if (typeof hosting === 'string') return bad(hosting);
-  const portText = values.port ?? (environmentPort || DEFAULT_PORT);
-  const port = readPort(portText);
-  if (port === null) return badPort(values.port === undefined ? 'PORT' : '--port', portText);
+  const portText = values.port ?? (environmentPort || null);
+  const port = portText === null ? null : readPort(portText);
+  if (portText !== null && port === null)
+    return badPort(values.port === undefined ? 'PORT' : '--port', portText);
   const { host: allInterfaces = false, https = false, embed: embedders = [] } = values;
   const invalid = [...embedders, ...hosting.origins].find((text) => !isOrigin(text));
   const mayOpenBrowser = values['no-open'] !== true;
+  const isPlain = isDeepStrictEqual(values, parse(mayOpenBrowser ? [] : ['--no-open']).values);
   if (invalid === undefined)
-    return { kind: 'rooms', allInterfaces, https, mayOpenBrowser, port, embedders, hosting };
+    return {
+      kind: 'rooms',
+      allInterfaces,
+      https,
+      mayOpenBrowser,
+      port,
+      isPlain,
+      embedders,
+      hosting,
+    };
   const flag = embedders.includes(invalid) ? '--embed' : '--allow-origin';
   return bad(
     `${flag} is "${invalid}", but an origin is a scheme, a host and an optional port, such as https://app.example:8443.`,

@@ -17,10 +17,6 @@ export const publicUrlText = (url: string, isCodespace: boolean): string =>
     ? `Invite links use this codespace’s address, ${url}\nTo let guests in, set the port’s visibility to Public in the Ports tab.\n`
     : `Invite links use the public address ${url}\n`;
 
-/** Warns that the port changed. Browsers treat a different port as a different origin, with separate storage. */
-export const formatPortTakenWarning = (requestedPort: number, port: number): string =>
-  `Port ${requestedPort} is taken; using port ${port} instead. Rooms opened at port ${requestedPort} are empty here.`;
-
 const READY_PREFIX = 'Tabkeeper is ready. Open this link';
 const NETWORK_HINT = '\nUse the link for the network that the other machines are on.\n';
 

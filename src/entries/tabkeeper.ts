@@ -13,7 +13,8 @@ import {
   readCommand,
   repeatedOptionWarnings,
 } from '../cli/commandLine.ts';
-import { formatPortTakenWarning, publicUrlText, readyText } from '../cli/readyText.ts';
+import type { ListenOptions } from '../roomServer/listener.ts';
+import { publicUrlText, readyText } from '../cli/readyText.ts';
 
 /** The conventional exit code for a usage error. */
 const EXIT_BAD_USAGE = 2;
@@ -22,6 +23,7 @@ const PACKAGE_FILE = new URL('../../package.json', import.meta.url);
 /** Avoids `localhost`, which may resolve to ::1, where another program could be listening on the same port. */
 const LOOPBACK_ADDRESS = '127.0.0.1';
 const ALL_INTERFACES = '0.0.0.0';
+const DEFAULT_PORT = 8080;
 
 async function run(command: CliCommand): Promise<void> {
   switch (command.kind) {
@@ -78,50 +80,73 @@ async function run(command: CliCommand): Promise<void> {
 }
 
 async function serveRooms(command: Extract<CliCommand, { kind: 'rooms' }>): Promise<void> {
-  const { allInterfaces, https, port: requestedPort, embedders, hosting } = command;
+  const { allInterfaces, https, port: namedPort, embedders, hosting } = command;
   const { startRoomServer } = await import('../roomServer/roomServer.ts');
   const { selfSignedCertificate } = await import('../roomServer/selfSignedCertificate.ts');
   const { listLanAddresses } = await import('../roomServer/lanAddresses.ts');
+  const { findPortFile, listenOnUsualPort } = await import('../cli/usualPort.ts');
   const { findCodespaceUrl, findIsolation, openBrowserIfInteractive } =
     await import('../cli/desktop.ts');
   const hosts = [LOOPBACK_ADDRESS, ...listLanAddresses().map(({ address }) => address)];
   const findPublicUrl = (port: number): string | null =>
     hosting.startsTunnel ? null : (hosting.publicUrl ?? findCodespaceUrl(process.env, port));
-  const server = await startRoomServer({
-    appFolder: APP_FOLDER,
-    host: allInterfaces ? ALL_INTERFACES : LOOPBACK_ADDRESS,
-    port: requestedPort,
-    nextIfTaken: requestedPort !== 0,
-    certificate: https ? await selfSignedCertificate(['localhost', ...hosts], Date.now()) : null,
-    embedders,
-    relayLimits: hosting.limits,
-    streamLimits: hosting.streamLimits,
-    callers: { ...hosting, codespaceUrl: (port) => findCodespaceUrl(process.env, port) },
-    ice: { ...hosting, turnSecret: readTurnSecret(hosting.turnSecretFile) },
-    ...(hosting.logs ? { log: logRooms } : { logRefusal: logRooms }),
-    sharing: {
-      listAddresses: listLanAddresses,
-      isolation: findIsolation(process.env),
-      report: console.log,
-      tunnelEnv: process.env,
-      publicUrl: findPublicUrl,
-    },
-  });
+  const certificate = https
+    ? await selfSignedCertificate(['localhost', ...hosts], Date.now())
+    : null;
+  const listen = (where: Omit<ListenOptions, 'host'>) =>
+    startRoomServer({
+      appFolder: APP_FOLDER,
+      host: allInterfaces ? ALL_INTERFACES : LOOPBACK_ADDRESS,
+      ...where,
+      certificate,
+      embedders,
+      relayLimits: hosting.limits,
+      streamLimits: hosting.streamLimits,
+      callers: { ...hosting, codespaceUrl: (port) => findCodespaceUrl(process.env, port) },
+      ice: { ...hosting, turnSecret: readTurnSecret(hosting.turnSecretFile) },
+      ...(hosting.logs ? { log: logRooms } : { logRefusal: logRooms }),
+      sharing: {
+        listAddresses: listLanAddresses,
+        isolation: findIsolation(process.env),
+        report: console.log,
+        tunnelEnv: process.env,
+        publicUrl: findPublicUrl,
+      },
+    });
+  const open = (url: string): void => {
+    // Only `npm start` sets this.
+    if (command.mayOpenBrowser && process.env['TABKEEPER_OPEN'] === '1')
+      openBrowserIfInteractive(url);
+  };
+  const usual = { file: findPortFile(process.env), firstPort: DEFAULT_PORT, report: console.log };
+  // A named port never moves, because a proxy or a tunnel may lead to it.
+  const outcome =
+    namedPort === null
+      ? await listenOnUsualPort({ ...usual, listen })
+      : ({
+          kind: 'started',
+          server: await listen({ port: namedPort, nextIfTaken: false }),
+        } as const);
+  if (outcome.kind === 'running') {
+    const url = `http://${LOOPBACK_ADDRESS}:${outcome.port}/`;
+    const running = `Tabkeeper is already running at ${url}`;
+    if (!command.isPlain)
+      throw new Error(`${running}\nStop it first, so that these options can apply.`);
+    console.log(running);
+    return open(url);
+  }
+  const { server } = outcome;
   closeOnSignal(() => server.close());
   process.on('SIGUSR2', () => void server.sendAway());
   const { port } = server;
   const link = (host: string): string => `${https ? 'https' : 'http'}://${host}:${port}/`;
-  if (requestedPort !== 0 && port !== requestedPort)
-    console.log(formatPortTakenWarning(requestedPort, port));
   const network = allInterfaces ? hosts.slice(1).map(link) : null;
   console.log(`\n${readyText(link(LOOPBACK_ADDRESS), network)}`);
   const publicUrl = findPublicUrl(port);
   if (publicUrl !== null) console.log(publicUrlText(publicUrl, hosting.publicUrl === null));
   console.log('Ctrl+C stops it. Rooms live on in the tabs that are open.');
   if (hosting.startsTunnel) await server.startTunnel();
-  // Only `npm start` sets this.
-  if (command.mayOpenBrowser && process.env['TABKEEPER_OPEN'] === '1')
-    openBrowserIfInteractive(link(LOOPBACK_ADDRESS));
+  open(link(LOOPBACK_ADDRESS));
 }
 
 /** @throws Error that omits the file name, in case the secret itself was passed by mistake */

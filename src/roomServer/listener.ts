@@ -18,6 +18,10 @@ export interface Listener {
   readonly close: () => Promise<void>;
 }
 
+export class PortTakenError extends Error {
+  override readonly name = 'PortTakenError';
+}
+
 /** Number of additional ports to try if the requested one is in use. */
 const MAX_PORT_TRY_COUNT = 20;
 const MAX_PORT = 65_535;
@@ -46,13 +50,15 @@ async function bindFreePort(server: Server, options: ListenOptions): Promise<num
     ? Math.min(options.port + MAX_PORT_TRY_COUNT, MAX_PORT)
     : options.port;
   for (let port = options.port; port <= last; port++) {
-    if (options.nextIfTaken && (await isAnsweredLocally(options.host, port))) continue;
+    if (await isAnsweredLocally(options.host, port)) continue;
     const result = await tryToListen(server, options.host, port);
     if (typeof result === 'number') return result;
     if (result.code !== 'EADDRINUSE') throw new Error(listenErrorText(result, options.host, port));
   }
   const ports = last === options.port ? `Port ${last} is` : `Ports ${options.port} to ${last} are`;
-  throw new Error(`${ports} taken. Choose another: npm start -- --port 9000`);
+  throw new PortTakenError(
+    `${ports} taken. Stop the other program, or choose another port with --port. Browsers store rooms per port.`,
+  );
 }
 
 /**

@@ -10,8 +10,8 @@ const problemOf = (...args: string[]): string => {
 };
 
 describe('the command line', () => {
-  it('serves this machine on port 8080 by default', () => {
-    const usual = { kind: 'rooms', allInterfaces: false, https: false, port: 8080, embedders: [] };
+  it('serves this machine on its usual port by default', () => {
+    const usual = { kind: 'rooms', allInterfaces: false, https: false, port: null, embedders: [] };
     expect(readCommand([], undefined)).toMatchObject(usual);
     expect(readCommand([], '')).toMatchObject(usual);
     expect(readCommand([], '9001')).toMatchObject({ ...usual, port: 9001 });
@@ -23,6 +23,11 @@ describe('the command line', () => {
       embedders: [],
     });
     expect(readCommand(['--port=0'], undefined)).toMatchObject({ ...usual, port: 0 });
+  });
+
+  it('accepts a running Tabkeeper only if no option says how to serve', () => {
+    expect(readCommand(['--no-open'], undefined)).toMatchObject({ isPlain: true });
+    expect(readCommand(['--host'], undefined)).toMatchObject({ isPlain: false });
   });
 
   it('prints its version and its usage', () => {

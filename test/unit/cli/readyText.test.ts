@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatPortTakenWarning, readyText } from '../../../src/cli/readyText.ts';
+import { readyText } from '../../../src/cli/readyText.ts';
 
 const HERE = 'http://127.0.0.1:8080/';
 const LINK = /^ {2}(http\S+)$/gm;
@@ -27,10 +27,4 @@ it('the start text says that no other machine can connect without a network', ()
   const text = readyText(HERE, []);
   expect(links(text)).toEqual([HERE]);
   expect(text).toContain('not on a network');
-});
-
-it('the start text says that another port has no rooms of the usual one', () => {
-  expect(formatPortTakenWarning(8080, 8081)).toBe(
-    'Port 8080 is taken; using port 8081 instead. Rooms opened at port 8080 are empty here.',
-  );
 });

@@ -63,9 +63,9 @@ await withLinks(['--port', String(wanted)], { PORT: String(taken.port) }, async 
   assert.equal(await embeddersAt(links[0]), "'self'");
 });
 
-await withLinks([], { PORT: String(taken.port) }, async ([link]) => {
-  const stepCount = Number(link.port) - taken.port;
-  assert.ok(stepCount >= 1 && stepCount <= 20, `${link} is not the next after ${taken.port}`);
+const free = await freePort();
+await withLinks([], { PORT: String(free) }, async ([link]) => {
+  assert.equal(Number(link.port), free);
   await embeddersAt(link);
 });
 
