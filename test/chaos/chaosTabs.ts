@@ -85,11 +85,13 @@ export class ChaosTabs {
   async openFirst(): Promise<void> {
     const tab = await this.#newTab(MEMBER_PROFILES[0]);
     const url = this.#urlOf(tab.profile);
-    await tab.page.goto(`${url}&sid=1`);
+    // This is the state of a tab that has just created its link.
+    await tab.page.goto(new URL('health', url).href);
+    await tab.page.evaluate((link) => history.replaceState({ isCreating: true }, '', link), url);
+    await tab.page.reload();
     await tab.page.waitForFunction(() => globalThis.tabkeeper !== undefined, null, {
       polling: 100,
     });
-    await tab.ask((plain) => history.replaceState(null, '', plain), url);
     tab.trouble = null;
   }
 

@@ -165,7 +165,7 @@ export class SimRoom {
     }
     const kept = observerSids(this.link.servers).slice(this.observerSeatCount ?? Infinity);
     ledger.learn(Object.fromEntries(kept.map((one) => [one, FORMER_VOTER])));
-    if (this.#startsOnce && this.requestedSids.size === 0 && this.histories.size > 1) {
+    if (this.#startsOnce && this.histories.size > 1) {
       this.violations.push(`started twice: by ${String(tab)}`);
     }
   }

@@ -1,7 +1,7 @@
 /**
  * The links with which the page opens a free seat in a new tab. Pure.
  *
- * A plain `&sid=` takes the seat over, and may start a second copy of the room. So these links add
+ * A plain `&sid=` takes the seat over. So these links add
  * `ifFree`, which makes the sid only a preference. The new tab removes both from its address.
  */
 

@@ -339,15 +339,25 @@ it('a new process takes no seat before it reaches the room server', async () => 
   expect(await joined).toContain('Connected to the room server.');
 });
 
-it('a process waits for a room that starts only once, and joins when it is there', async () => {
-  const marked = markStartOnce(link);
-  const visitor = open('a', marked);
-  const joined = visitor.member.join();
-  await vi.waitFor(() => expect(visitor.said.join()).toContain('Nobody is in this room'), WITHIN);
-  expect(await open('b', { ...marked, sid: 1 }).member.join()).toBe(1);
-  expect(await joined).toBe(2);
-  await vi.waitFor(() => expect(serves(visitor)).toBe(true), WITHIN);
-});
+it.each([null, 2])(
+  'a process with the id %s waits for a room that starts only once, and joins when it is there',
+  async (sid) => {
+    const marked = markStartOnce(link);
+    const visitor = open('a', { ...marked, sid });
+    const joined = visitor.member.join();
+    await vi.waitFor(() => expect(visitor.said.join()).toContain('Nobody is in this room'), WITHIN);
+    // Only a tab can create a link, so this process plays that tab.
+    const { join: joinSession } = RoomSession.prototype;
+    const asCreator = vi.spyOn(RoomSession.prototype, 'join');
+    asCreator.mockImplementation(function (this: RoomSession, request) {
+      asCreator.mockRestore();
+      return joinSession.call(this, request, true);
+    });
+    expect(await open('b', marked).member.join()).toBe(1);
+    expect(await joined).toBe(2);
+    await vi.waitFor(() => expect(serves(visitor)).toBe(true), WITHIN);
+  },
+);
 
 it('a process refuses a taken seat in words', async () => {
   await open('a').member.join();
