@@ -18,8 +18,8 @@ import { Perms, type Id } from '../wire/dataRecords.ts';
 import { ErrorCode } from '../wire/errorCodes.ts';
 import { recognizeProtocol } from '../wire/foreignProtocol.ts';
 import { sessionId, type SessionId, sessionIdToString, type Zxid } from '../wire/ids.ts';
-import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteWriter } from '../wire/jute.ts';
-import { Xid } from '../wire/opCodes.ts';
+import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteReader, JuteWriter } from '../wire/jute.ts';
+import { OpCode, Xid } from '../wire/opCodes.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
 import { writeWatcherEvent } from '../wire/watchRecords.ts';
 import { CnxnStats } from './cnxnStats.ts';
@@ -28,9 +28,12 @@ import {
   FLUSH_REPLIES_BYTES,
   MAX_AUTH_IDS_BYTES,
   MAX_AUTH_IDS_COUNT,
+  MAX_EVENT_BACKLOG_FACTOR,
   MAX_REQUESTS_BEFORE_YIELD,
   maxWaitingBytes,
+  REPLY_SLICE_BYTES,
   SESSIONLESS_CNXN_TIMEOUT_MS,
+  STALLED_READER_MS,
 } from './serverLimits.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
@@ -63,11 +66,23 @@ export type DisconnectReason =
   | 'not_serving';
 
 const LENGTH_BYTES = 4;
+/** A generous guess at the size of one name in a list of children. */
+const CHILD_NAME_BYTES = 64;
 const NO_FRAME = -1;
 const NO_SESSION = sessionId(0n);
 
 const withoutLength = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
   bytes.subarray(start + LENGTH_BYTES, end);
+
+/** A malformed request is answered with an error, which is small. */
+function readPath(request: JuteReader): string {
+  try {
+    return request.string() ?? '';
+  } catch (error) {
+    if (error instanceof JuteError) return '';
+    throw error;
+  }
+}
 
 export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly connection: Connection;
@@ -86,6 +101,8 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly #factory: ServerCnxnFactory;
   readonly #incoming = new ByteQueue();
   readonly #outgoing = new JuteWriter();
+  /** Replies and events that wait for the connection to drain. */
+  readonly #backlog = new ByteQueue();
   #server: ZooKeeperServer | null = null;
   #sessionId: SessionId = NO_SESSION;
   #sessionTimeoutMs = SESSIONLESS_CNXN_TIMEOUT_MS;
@@ -98,6 +115,12 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   #throttled = false;
   /** The client reads its replies too slowly. */
   #congested = false;
+  /** When the connection last became congested. It has not drained since. */
+  #congestedAtMs = 0;
+  /** At most this much of the backlog is watch events. */
+  #eventBacklogBytes = 0;
+  /** An estimate of the replies to the reads that wait in the pipeline. They may all be answered at once. */
+  #expectedBytes = 0;
   /** Set while reading has yielded with frames left. The socket is paused until it fires. */
   #resumeTimer: Timer | null = null;
   #flushScheduled = false;
@@ -189,6 +212,13 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
 
   drained(): void {
     this.#congested = false;
+    // The client's pings are not read while it has a backlog, so its progress counts instead.
+    if (this.#open && this.#backlog.length > 0) {
+      this.#factory.touch(this);
+      if (this.#server?.isRunning() === true)
+        this.#server.sessionTracker.touchSession(this.#sessionId, this.#sessionTimeoutMs);
+      this.#sendBacklog();
+    }
     this.#resumeReading();
   }
 
@@ -210,7 +240,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   }
 
   get #isPaused(): boolean {
-    return this.#throttled || this.#congested;
+    return this.#throttled || this.#congested || this.#expectedBytes > this.#maxWaitingBytes;
   }
 
   /** Reads the available frames: at most `limit` now, the others in later events. */
@@ -279,7 +309,9 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   #readFrame(frame: Uint8Array): void {
     try {
       if (this.#server !== null) {
+        const countBefore = this.#outstandingCount;
         this.#server.processPacket(this, frame);
+        if (this.#outstandingCount > countBefore) this.#expectReply(frame, this.#server);
         return;
       }
       const server = this.#factory.server;
@@ -293,6 +325,26 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
       if (!(error instanceof JuteError)) throw error;
       this.close('malformed_frame', `malformed request: ${error.message}`);
     }
+  }
+
+  /** Stops reading requests while large replies are due, so that they cannot pile up faster than any client could read. */
+  #expectReply(frame: Uint8Array, { db }: ZooKeeperServer): void {
+    const request = new JuteReader(frame);
+    request.int();
+    const type = request.int();
+    if (type === OpCode.multiRead) this.#expectedBytes += this.#maxWaitingBytes;
+    else if (
+      type === OpCode.getData ||
+      type === OpCode.getChildren ||
+      type === OpCode.getChildren2
+    ) {
+      const stat = db.tree.statOf(readPath(request));
+      this.#expectedBytes +=
+        type === OpCode.getData
+          ? (stat?.dataLength ?? 0)
+          : (stat?.numChildren ?? 0) * CHILD_NAME_BYTES;
+    }
+    if (this.#open && this.#isPaused) this.connection.pause();
   }
 
   packetReceived(sizeBytes: number): void {
@@ -343,6 +395,11 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     });
     if (xid <= 0) return;
     this.#outstandingCount -= 1;
+    if (this.#outstandingCount === 0 && this.#expectedBytes > 0) {
+      const wasWaiting = this.#expectedBytes > this.#maxWaitingBytes;
+      this.#expectedBytes = 0;
+      if (wasWaiting) this.#resumeReading();
+    }
     if (this.#server?.shouldThrottle(this.#outstandingCount) === false) this.enableReceive();
   }
 
@@ -360,6 +417,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
       writer.int(ErrorCode.Ok);
       writeWatcherEvent(writer, event);
     });
+    if (this.#backlog.length > 0) this.#eventBacklogBytes += sizeBytes;
     if (this.#server !== null) this.#server.counters.watch_bytes += sizeBytes;
     const { probe } = this.#factory.world;
     if (!probe.watches('request')) return;
@@ -409,14 +467,42 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     if (!this.#open || this.#outgoing.length === 0) return;
     const bytes = this.#outgoing.toBytes();
     this.#outgoing.reset();
-    if (this.connection.bufferedBytes > this.#maxWaitingBytes) {
-      this.close('slow_reader');
-      return;
+    if (this.#isSlowReader) this.close('slow_reader');
+    else if (this.#backlog.length === 0 && !this.#isFull && bytes.length <= REPLY_SLICE_BYTES)
+      this.#write(bytes);
+    else {
+      this.#backlog.push(bytes);
+      this.#sendBacklog();
     }
+  };
+
+  get #isFull(): boolean {
+    return this.#congested && this.connection.bufferedBytes >= REPLY_SLICE_BYTES;
+  }
+
+  /** The size of a backlog alone proves nothing, since one legal reply can exceed the limit. */
+  get #isSlowReader(): boolean {
+    if (!this.#congested) return false;
+    const limitBytes = this.#maxWaitingBytes;
+    if (this.#eventBacklogBytes > MAX_EVENT_BACKLOG_FACTOR * limitBytes) return true;
+    return (
+      this.#backlog.length + this.connection.bufferedBytes > limitBytes &&
+      this.#factory.world.clock.now() - this.#congestedAtMs >= STALLED_READER_MS
+    );
+  }
+
+  #sendBacklog(): void {
+    while (this.#backlog.length > 0 && !this.#isFull)
+      this.#write(this.#backlog.take(Math.min(this.#backlog.length, REPLY_SLICE_BYTES)));
+    this.#eventBacklogBytes = Math.min(this.#eventBacklogBytes, this.#backlog.length);
+  }
+
+  #write(bytes: Uint8Array): void {
     if (this.connection.write(bytes)) return;
+    if (!this.#congested) this.#congestedAtMs = this.#factory.world.clock.now();
     this.#congested = true;
     this.connection.pause();
-  };
+  }
 
   /** Sends plain text, the answer to a four-letter word, and closes the connection. */
   sendTextAndClose(text: Uint8Array): void {
@@ -433,6 +519,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
     if (!this.#open) return;
     this.#flush();
     if (!this.#open) return;
+    if (this.#backlog.length > 0) this.connection.write(this.#backlog.take(this.#backlog.length));
     this.connection.close();
     this.#end(reason, 'us', detail);
   }

@@ -3,6 +3,7 @@ import { ServerCnxn } from '../../../../src/core/server/serverCnxn.ts';
 import {
   MAX_REQUESTS_BEFORE_YIELD,
   maxWaitingBytes,
+  STALLED_READER_MS,
 } from '../../../../src/core/server/serverLimits.ts';
 import type { ServerWatchedEvent } from '../../../../src/core/tree/watcher.ts';
 import { writeCreateRequest, writeReadRequest } from '../../../../src/core/wire/clientRequests.ts';
@@ -14,7 +15,8 @@ import {
   JuteReader,
   type JuteWriter,
 } from '../../../../src/core/wire/jute.ts';
-import { OpCode } from '../../../../src/core/wire/opCodes.ts';
+import { writeMultiRequest } from '../../../../src/core/wire/multiRecords.ts';
+import { OpCode, Xid } from '../../../../src/core/wire/opCodes.ts';
 import { EventType, KeeperState } from '../../../../src/core/wire/watchTypes.ts';
 import { TestServer } from './testServer.ts';
 
@@ -210,7 +212,7 @@ describe('limits', () => {
     expect(testServer.server.requestsInProcess).toBe(0);
   });
 
-  test('the server stops reading from a client that does not read its events, and closes it when too many pile up', () => {
+  test('the server stops reading from a client that does not read its events, and closes it when too many have piled up for a while', () => {
     const testServer = new TestServer();
     const calls: string[] = [];
     let bufferedBytes = 0;
@@ -245,10 +247,44 @@ describe('limits', () => {
     expect(calls).toEqual(['pause']);
     cnxn.drained();
     expect(calls).toEqual(['pause', 'resume']);
-    while (cnxn.isOpen && bufferedBytes < 2 * MAX_WAITING_BYTES) cnxn.process(event);
+    for (let bytes = 0; bytes <= MAX_WAITING_BYTES; bytes += event.path.length) cnxn.process(event);
+    testServer.sleep(STALLED_READER_MS - 1);
+    cnxn.process(event);
+    expect(cnxn.isOpen).toBe(true);
+    testServer.sleep(1);
+    cnxn.process(event);
     expect(cnxn.isOpen).toBe(false);
     expect(calls.at(-1)).toBe('destroy');
-    expect(bufferedBytes).toBeLessThan(MAX_WAITING_BYTES + 200_000);
+  });
+
+  test('a client that reads gets a reply above the limit, and the watch event behind it', () => {
+    const testServer = new TestServer();
+    const client = testServer.connect();
+    client.call(OpCode.create, create('/big', new Uint8Array(1_000_000)));
+    client.call(OpCode.exists, read('/busy', true));
+    const ops = Array.from({ length: 20 }, () => ({
+      type: OpCode.getData,
+      path: '/big',
+      watch: false,
+    }));
+    client.send(OpCode.multiRead, (writer) => writeMultiRequest(writer, ops));
+    testServer.connect().send(OpCode.create, create('/busy'));
+    expect(client.reply().body.remaining).toBeGreaterThan(MAX_WAITING_BYTES);
+    expect(client.reply().xid).toBe(Xid.NOTIFICATION);
+    expect(client.call(OpCode.exists, read('/busy')).err).toBe(ErrorCode.Ok);
+  });
+
+  test('large reads behind a write are taken in only as far as their replies fit, and all are answered', () => {
+    const testServer = new TestServer();
+    const client = testServer.connect();
+    client.call(OpCode.create, create('/big', new Uint8Array(1_000_000)));
+    testServer.machine.disk.stall();
+    client.send(OpCode.create, create('/a'));
+    for (let count = 0; count < 40; count++) client.send(OpCode.getData, read('/big'));
+    testServer.sleep(20);
+    expect(testServer.server.requestsInProcess).toBe(1 + Math.ceil(MAX_WAITING_BYTES / 1_000_000));
+    testServer.machine.disk.release();
+    for (let count = 0; count <= 40; count++) expect(client.reply().err).toBe(ErrorCode.Ok);
   });
 });
 
