@@ -1,5 +1,5 @@
 /**
- * Parses a tar stream in the ustar, pax and GNU formats. The streaming libraries read no sparse files, and every
+ * Parses a tar stream in the v7, ustar, pax and GNU formats. The streaming libraries read no sparse files, and every
  * transaction log is one: bsdtar stores its holes without being asked.
  */
 
@@ -60,7 +60,7 @@ export class TarParser {
     for (let records: Records = []; ;) {
       const header = await this.#readOverhead(BLOCK_BYTES);
       if (lengthWithoutZeros(header) === 0) return await this.#readEnd();
-      checkHeader(header);
+      if (!isTarHeader(header)) throw new TarDamageError('a checksum is wrong');
       const type = textAt(header, FIELDS.type);
       const storedBytes = numberAt(header, FIELDS.size);
       if (/[xgLK]/.test(type)) {
@@ -257,14 +257,17 @@ function parseRecords(bytes: Uint8Array): Records {
   return records;
 }
 
-/** The checksum is the sum of the header's bytes, with spaces in its own place. */
-function checkHeader(header: Uint8Array): void {
+/**
+ * Goes by the checksum, since a label and the v7 format have no magic number. It is the sum of the header's bytes, with
+ * spaces in its own place.
+ */
+export function isTarHeader(header: Uint8Array): boolean {
   const [at, length] = FIELDS.checksum;
   const sum = header
     .slice()
     .fill(0x20, at, at + length)
     .reduce((total, byte) => total + byte, 0);
-  if (sum !== numberAt(header, FIELDS.checksum)) throw new TarDamageError('a checksum is wrong');
+  return header.length === BLOCK_BYTES && sum === octalAt(header, FIELDS.checksum);
 }
 
 type Field = readonly [at: number, length: number];
@@ -283,8 +286,11 @@ const textAt = (header: Uint8Array, [at, length]: Field): string =>
 function numberAt(header: Uint8Array, [at, length]: Field): number {
   if (header[at] === 0x80)
     return checked(header.subarray(at + 1, at + length).reduce((sum, byte) => 256 * sum + byte, 0));
-  return checked(Number(`0o0${textAt(header, [at, length]).trim()}`));
+  return checked(octalAt(header, [at, length]));
 }
+
+const octalAt = (header: Uint8Array, field: Field): number =>
+  Number(`0o0${textAt(header, field).trim()}`);
 
 const parseDecimal = (text: string): number => checked(/^\d+$/.test(text) ? Number(text) : NaN);
 

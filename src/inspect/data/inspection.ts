@@ -3,6 +3,7 @@
  * and the tree at any zxid. Results are plain values, so this can run in a Worker.
  */
 
+import { LOG_HEADER_BYTES } from '../../core/storage/txnLogFormat.ts';
 import { countWithoutRoot } from '../../core/tree/paths.ts';
 import { zxidFromString, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { opName } from '../../core/wire/opCodes.ts';
@@ -77,9 +78,16 @@ export class Inspection {
     const { places, logs } = readLogs(files.logs, findings, (done, total) =>
       progress('reading', done, total),
     );
+    // A backup of only a snapshot has an empty log, to show that no log is missing.
+    const isSnapshotOnly =
+      files.logs.length === 1 &&
+      files.logs[0]?.zxid === (files.snapshots[0]?.zxid ?? -1n) + 1n &&
+      files.logs[0].sizeBytes === LOG_HEADER_BYTES;
     for (const { reading } of logs) {
       reading.end();
-      findings.push(...reading.findings);
+      findings.push(
+        ...reading.findings.filter(({ weight }) => !isSnapshotOnly || weight === 'damage'),
+      );
     }
     const snapshots = usableSnapshots(files.snapshots, findings);
     const missing = detectMissingFiles(files, places, snapshots);

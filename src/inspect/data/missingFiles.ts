@@ -42,7 +42,7 @@ const withoutLogs = ({ name }: LoadedFile): MissingFiles => ({
     noteOn(
       name,
       'The directory has no log.* file, so it has no transactions after this snapshot. If dataLogDir is set, the logs are in ' +
-        'that folder: add both folders. Having no logs is normal for a server that has just received this snapshot, and for a room’s backup of a damaged disk.',
+        'that folder: add both folders. Having no logs is normal for a server that has just received this snapshot, and for a room’s backup from before Tabkeeper 4.0.',
     ),
   ],
 });

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { readDirectory } from '../../../../src/core/storage/dataDirectory.ts';
-import { readBackup } from '../../../../src/inspect/data/backupFiles.ts';
+import { readBackup, withLog } from '../../../../src/inspect/data/backupFiles.ts';
 import { groupFilesByServer, type NamedBytes } from '../../../../src/inspect/data/dataFiles.ts';
 import { selectStartupFiles } from '../../../../src/inspect/data/directoryFiles.ts';
 import { prepareRestore } from '../../../../src/inspect/data/restorePlan.ts';
@@ -66,4 +66,17 @@ test('a tree beyond the limit is still saved, and is marked as too large', async
   const { files, contents } = await backUp(100);
   expect(contents).toBe('tooLarge');
   expect(await restore(files)).toEqual(await restore(ALL));
+});
+
+test('a backup of only a snapshot is not taken for one whose logs are missing', async () => {
+  const [newest] = readDirectory(entriesOf(ALL)).snapshots;
+  const alone = ALL.filter(({ path }) => path === newest?.name);
+  const planOf = async (files: readonly NamedBytes[]) =>
+    (await prepareRestore(setOf(files), nodeClock)).plan;
+  expect(await planOf(withLog(alone))).toMatchObject({
+    report: { verdict: 'No damage found.', findings: [] },
+    started: await restore(alone),
+  });
+  expect((await planOf(alone)).report.verdict).toContain('The logs are missing');
+  expect(withLog(ALL)).toBe(ALL);
 });
