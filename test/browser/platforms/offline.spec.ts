@@ -78,7 +78,17 @@ test('menus, dialogs, panels, Workers and recordings need no host @gate', async 
 
   await page.getByTestId('tab-storage').click();
   const download = () => page.getByTestId('download-zip').click();
-  expect(await expectDownload(page, download)).toContain('version-2/snapshot.');
+  const zip = await expectDownload(page, download);
+  const buffer = Buffer.from(zip, 'latin1');
+  await choose(page, 'storage-menu', 'Restore…');
+  await page
+    .getByTestId('restore-files')
+    .setInputFiles({ name: 'backup.zip', mimeType: 'application/zip', buffer });
+  await expect(page.getByTestId('restore-plan')).toContainText('No damage found');
+  // The page must not leave for a new room, which could not load.
+  await page.getByTestId('restore-new-room').click();
+  await expect(page.getByTestId('restore-problem')).toContainText('does not answer');
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
 
   await page.getByTestId('tab-console').click();
   await expect(page.getByTestId('console-line')).toBeVisible();

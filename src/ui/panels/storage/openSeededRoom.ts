@@ -18,6 +18,7 @@ import { signFirstSettings } from '../../../room/control/roomSettings.ts';
 import { rememberVisit } from '../../base/rooms/recentRooms.ts';
 import { formatOwnAddress } from '../../base/rooms/roomAddress.ts';
 import { saveFrames } from '../../base/rooms/savedFrames.ts';
+import { checkHost } from '../../base/util/host.ts';
 import { chooseNewRoomSize, type OldRoom } from './newRoomSize.ts';
 
 /** Stores the new room's data. */
@@ -48,6 +49,11 @@ export async function openSeededRoom(
   { isRoomClosed: isClosed, viewersCannotEdit }: Choices,
   seed: Seed,
 ): Promise<void> {
+  // Leaving this page would stop its server, and the new page could not load.
+  if ((await checkHost()) === 'unreachable')
+    throw new Error(
+      `A new room needs ${location.host}, which does not answer. Try again when it does.`,
+    );
   const link = markStartOnce(newRoomLink(servers, new CryptoRandom()));
   assert(link.secret !== null, 'a new room has a control secret');
   const choices = { isClosed, viewersCannotEdit };
