@@ -1,7 +1,7 @@
 /** Notices snapshots and logs under a name or in a folder from which they are not loaded. */
 
 import { closeSync, type Dirent, openSync, readdirSync, readSync, realpathSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import { isKeptFolderName, readDirectory } from '../core/storage/dataDirectory.ts';
 
@@ -9,11 +9,17 @@ const SNAPSHOT_MAGIC = 'ZKSN';
 /** A data directory may be a large folder such as a home directory. */
 const MAX_SEARCHED_COUNT = 1_000;
 
-/** Returns a warning if the server has no transactions, but there is a snapshot in or below its folders. */
+interface Misplaced {
+  /** The snapshot lies beside `version-2`, where a restore by hand may leave it. One further down may be a stored backup. */
+  readonly isFatal: boolean;
+  readonly message: string;
+}
+
+/** Reports a snapshot in or below the folders of a server that has no transactions. */
 export function checkMisplacedSnapshots({
   dataDir,
   dataLogDir,
-}: Pick<PeerConfig, 'dataDir' | 'dataLogDir'>): string | null {
+}: Pick<PeerConfig, 'dataDir' | 'dataLogDir'>): Misplaced | null {
   const folder = join(dataDir, 'version-2');
   const { snapshots } = dataFilesIn(folder);
   // An earlier empty start has left `snapshot.0`.
@@ -22,11 +28,19 @@ export function checkMisplacedSnapshots({
     dataFilesIn(join(dataLogDir, 'version-2')).logs.length > 0;
   if (hasData) return null;
   const loaded = snapshots.map(({ name }) => join(folder, name));
-  const found = filesBelow([dataDir, dataLogDir]).findLast(
+  const roots = [dataDir, dataLogDir].map((root) => resolve(root));
+  const all = filesBelow([dataDir, dataLogDir]).filter(
     (file) => !loaded.includes(file) && isSnapshot(file),
   );
+  const beside = all.findLast((file) => roots.includes(resolve(dirname(file))));
+  const found = beside ?? all.at(-1);
   if (found === undefined) return null;
-  return `Starting with an empty tree, although ${found} looks like a snapshot. To restore it, stop the server and make it the only file in ${folder}, named snapshot.<zxid in hex, without 0x>`;
+  const restore = `make it the only file in ${folder}, named snapshot.<zxid in hex, without 0x>`;
+  const message =
+    beside === undefined
+      ? `Starting with an empty tree, although ${found} looks like a snapshot. To restore it, stop the server and ${restore}`
+      : `Cannot start: the tree would be empty, although ${found} looks like a snapshot. To restore it, ${restore}. To start empty, move it out of ${dirname(found)}`;
+  return { isFatal: beside !== undefined, message };
 }
 
 /** Returns an error if `dataDir` and `dataLogDir` differ, and one holds the other's files. */

@@ -89,7 +89,8 @@ async function run(source: string, read: () => ServerConfig): Promise<void> {
   }
   for (const file of parsed.environmentFiles) log('INFO', `Read the variables in ${file}`);
   const misplaced = checkMisplacedSnapshots(parsed.config);
-  if (misplaced !== null) warn(misplaced);
+  if (misplaced?.isFatal === true) return void failStartup(EXIT.dataDirectory, misplaced.message);
+  if (misplaced !== null) warn(misplaced.message);
   const network = new TcpNetwork(security.network, parsed.config);
   const config = await tryClientPort(parsed.config, network);
   const disk = config === null ? null : await tryDisk(config);

@@ -1,7 +1,6 @@
 /**
  * A server's metrics in Prometheus's text format, with the names, types and quantiles of
- * ZooKeeper's `PrometheusMetricsProvider`. Version 3.10 added `_total` to the name of every counter, and replaced the
- * quantile 0.9 with 0.95. Dashboards of both versions are in use, so both forms are exported.
+ * the `PrometheusMetricsProvider` of ZooKeeper 3.10.
  */
 
 import type { SummaryMetric } from '../base/serverMetrics.ts';
@@ -17,7 +16,7 @@ export interface MetricFamily {
   readonly samples: readonly (readonly [suffix: string, value: number])[];
 }
 
-const QUANTILES = { basic: [0.5], advanced: [0.5, 0.9, 0.95, 0.99] };
+const QUANTILES = { basic: [0.5], advanced: [0.5, 0.95, 0.99] };
 
 export const singleSample = (
   type: 'counter' | 'gauge',
@@ -35,17 +34,11 @@ export function collectMetrics(peer: MonitoredPeer): readonly MetricFamily[] {
       const number = value instanceof JavaDouble ? value.value : value;
       return typeof number === 'number' ? [singleSample('gauge', name, number)] : [];
     }),
-    ...Object.entries(counters).flatMap(([name, value]) =>
-      counterNames(name).map((each) => singleSample('counter', each, value)),
+    ...Object.entries(counters).map(([name, value]) =>
+      singleSample('counter', name.endsWith('_total') ? name : `${name}_total`, value),
     ),
     ...Object.entries(summaries).map(([name, summary]) => summaryFamily(name, summary)),
   ];
-}
-
-/** The counters that are new in 3.10 have no older name. */
-function counterNames(name: string): readonly string[] {
-  const current = name.endsWith('_total') ? name : `${name}_total`;
-  return /^(op_count|ttl_node)_/.test(name) ? [current] : [name, current];
 }
 
 function summaryFamily(name: string, summary: SummaryMetric): MetricFamily {

@@ -3,7 +3,7 @@
  * does not implement, so that it never starts with less protection than its operator expects.
  */
 
-import type { AuthConfig } from './authConfig.ts';
+import { type AuthConfig, requiredSchemes } from './authConfig.ts';
 import { ConfigError } from './configError.ts';
 import type { PropertyEntry } from './javaProperties.ts';
 import {
@@ -89,6 +89,20 @@ export function readAuthSettings(entries: readonly PropertyEntry[]): Partial<Aut
       ...(saslSuperUsers.length === 0 ? {} : { saslSuperUsers }),
       ...(providers.includes('SASL') ? { hasSaslProvider: true } : {}),
     },
+  );
+}
+
+/**
+ * Many guides recommend `requireClientAuthScheme=sasl`, which ZooKeeper ignores.
+ * @throws ConfigError if no other setting enforces it
+ */
+export function checkRequiredScheme(entries: readonly PropertyEntry[], config: AuthConfig): void {
+  const entry = entries.find(({ key }) => isSimilarKey('requireClientAuthScheme', key));
+  if (entry === undefined || !/sasl/i.test(entry.value)) return;
+  if (requiredSchemes(config).includes('sasl')) return;
+  throw new ConfigError(
+    entry.line,
+    `${entry.key}=${entry.value} has no effect, so clients would need no login; to require SASL, set sessionRequireClientSASLAuth=true, or else remove this setting`,
   );
 }
 

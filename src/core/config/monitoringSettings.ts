@@ -98,12 +98,7 @@ export const intendedRestriction = (
   )?.key;
 
 function readAdmin(cfg: Entries): AdminSettings | null {
-  if (!readFlag(cfg, 'admin.enableServer', cfg.get('admin.serverPort') !== null)) return null;
-  if (cfg.get('admin.enableServer') === null) {
-    const message =
-      'admin.serverPort opens the AdminServer, but ZooKeeper 3.10 keeps it closed; set admin.enableServer to true or false';
-    cfg.warn(cfg.get('admin.serverPort')?.line ?? null, 'admin.serverPort', message);
-  }
+  if (!readFlag(cfg, 'admin.enableServer', false)) return null;
   // ZooKeeper reads this interval as microseconds, despite its name.
   const intervalMs = readInteger(cfg, 'admin.rateLimiterIntervalInMS', 300_000, 0) / 1000;
   return {

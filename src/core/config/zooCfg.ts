@@ -5,7 +5,7 @@
 
 import { sid, type Sid } from '../wire/ids.ts';
 import type { AuthConfig } from './authConfig.ts';
-import { isAuthKey, readAuthSettings } from './authKeys.ts';
+import { checkRequiredScheme, isAuthKey, readAuthSettings } from './authKeys.ts';
 import { readClientAddresses } from './clientAddresses.ts';
 import { ConfigError, type ConfigWarning } from './configError.ts';
 import { findSessionIdClashes } from './serverIds.ts';
@@ -98,6 +98,7 @@ function parse(cfg: ZooCfg, sources: ConfigSources): ParsedConfig {
   if (problem !== undefined) {
     throw toConfigError(problem, cfg.lineOf(problem.key) ?? cfg.lineOfIgnoringCase(problem.key));
   }
+  checkRequiredScheme(cfg.all(), config);
   checkEndpoints(cfg, config);
   const monitoring = readMonitoringSettings(cfg);
   const adminUsesTls = Boolean(monitoring.admin?.tls);

@@ -198,10 +198,7 @@ export const KEYS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
     'snapshots are read with or without the last zxid, and written without it',
   ],
   ['audit.', UNSUPPORTED],
-  [
-    'requireClientAuthScheme',
-    'ZooKeeper ignores it too; to require SASL, set sessionRequireClientSASLAuth=true',
-  ],
+  ['requireClientAuthScheme', 'ZooKeeper ignores it too'],
   ['sasl.', JAVA_CLIENT],
   ['shuffleDnsResponse', JAVA_CLIENT],
   ['hostProvider.', JAVA_CLIENT],

@@ -148,6 +148,23 @@ const TABLE = {
     remedy:
       'Back up both. Move log.* to version-2 in dataLogDir, and snapshot.* to version-2 in dataDir.',
   },
+  snapshotBeside: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [/the tree would be empty, although /],
+    title: '{servers} could not start: a snapshot lies beside an empty version-2.',
+    cause: 'A snapshot is loaded only from version-2 in dataDir.',
+    remedy:
+      'To restore it, move it into version-2. To start empty, move it out of the data directory.',
+  },
+  disabledTTLs: {
+    kind: 'failedStart',
+    certainty: 'certain',
+    patterns: [/which would be deleted; set extendedTypesEnabled=true/],
+    title: '{servers} could not start: the data has TTL znodes, which are disabled.',
+    cause: 'The data comes from a room, or from a server with extendedTypesEnabled.',
+    remedy: 'Set extendedTypesEnabled=true on every server.',
+  },
   dataDirNotWritable: {
     kind: 'failedStart',
     certainty: 'certain',

@@ -25,15 +25,16 @@ const ROUTINE: readonly RegExp[] = [
   // Similar warnings from `tabkeeper server`, which follow the name of its zoo.cfg.
   /: the ensemble cannot tolerate a failure; /,
   /: \d+ participants tolerate no more failures than /,
-  /: admin\.serverPort opens the AdminServer, /,
   /: only one server\.N line: /,
   /: peerType=\w+, but the server\.N line says /,
   // These lines only say that other messages were repeated. The repeated messages are evaluated
   // themselves, and may be harmless, such as frequent snapshots.
   /^Suppressing repeated messages for a minute/,
   /^Refused \d+ more connections for similar reasons$/,
-  // Tabkeeper's notes on what went as planned.
+  // Only in the logs of Tabkeeper before 4.0.
+  /: admin\.serverPort opens the AdminServer, /,
   /^Purged the old history in .*, because it is seven days old$/,
+  // Tabkeeper's notes on what went as planned.
   /^A client tried the leader, which has leaderServes=no/,
   /^Joined as an observer because the room has all its voters/,
   /^All faults of server \d+ are over/,

@@ -89,7 +89,7 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'leaders.test.ts',
     'mixed ensembles: leaders killed under load, election results, observers of the other implementation',
   ],
-  ['monitoring.test.ts', 'the AdminServer’s JSON, and the Prometheus pages of 3.10 and 3.9'],
+  ['monitoring.test.ts', 'the AdminServer’s JSON, and the Prometheus page of 3.10'],
   [
     'reconfig.test.ts',
     'servers joining, leaving and changing roles in mixed ensembles, and the dynamic files',

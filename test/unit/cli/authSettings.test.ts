@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { readEnsembleSettings } from '../../../src/cli/ensembleSettings.ts';
 import { readConfig, standaloneConfig } from '../../../src/cli/serverConfig.ts';
+import { requiredSchemes } from '../../../src/core/config/authConfig.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-jaas-'));
@@ -222,7 +223,7 @@ describe('a security setting under a name that the server would ignore', () => {
   test('stops the server if it restricts a monitoring port that is open', () => {
     const flags = '-Dadmin.enableServer=false';
     expect(read('', null, flags).monitoring.admin).toBeNull();
-    expect(() => read('admin.serverPort=8080', null, flags)).toThrow(
+    expect(() => read('admin.enableServer=true', null, flags)).toThrow(
       'write -Dzookeeper.admin.enableServer',
     );
   });
@@ -250,4 +251,23 @@ test.each([
   await expect(started.then((ensemble) => ensemble.close())).rejects.toThrow(
     /has no TLS|settings has no option/,
   );
+});
+
+describe('requireClientAuthScheme=sasl', () => {
+  const LINE = 'requireClientAuthScheme=sasl';
+  const ENFORCE = 'enforce.auth.enabled=true\nenforce.auth.schemes';
+
+  test.each([
+    [LINE, ''],
+    [`${LINE}\nsessionRequireClientSASLAuth=false`, ''],
+    [`${LINE}\n${ENFORCE}=digest`, ''],
+    [`zookeeper.${LINE}`, ''],
+    ['', `-Dzookeeper.${LINE}`],
+  ])('stops the server if nothing enforces it: %j %s', (lines, flags) => {
+    expect(() => read(lines, ALL_SECTIONS, flags)).toThrow('set sessionRequireClientSASLAuth=true');
+  });
+
+  test.each(['sessionRequireClientSASLAuth=true', `${ENFORCE}=sasl`])('starts with %j', (lines) => {
+    expect(requiredSchemes(read(`${LINE}\n${lines}`, ALL_SECTIONS).config)).toEqual(['sasl']);
+  });
 });

@@ -108,19 +108,12 @@ const FOLDER = '/data/superseded-1 (1.0 KiB)';
 const KEEPER = 'core/storage/historyKeeper.ts';
 const MAIN = 'cli/serverMain.ts';
 const kept = (text: string): string => render(KEEPER, 'The old files are in', text, FOLDER);
-const purged = (reason: string): string =>
-  render(
-    'core/storage/keptFolders.ts',
-    'Purged the old',
-    FOLDER,
-    render('core/storage/keptFolders.ts', reason),
-  );
+const PURGED = render('core/storage/keptFolders.ts', 'Purged the old', FOLDER);
 
 /** Healthy servers log these too. */
 const HARMLESS: readonly LogMessage[] = [
   peerWarning(kept(render(KEEPER, 'takes this server from', 'SNAP', '0x1', '0x2'))),
   peerWarning(kept(render(KEEPER, 'has replaced the data'))),
-  peerWarning(purged('it is seven days old')),
   peerWarning(render('cli/repeatedLines.ts', 'Suppressing repeated')),
   at('WARN', 'ServerCnxn')(render('cli/refusalLog.ts', 'more connections')),
   ownWarning(`zoo.cfg: ${render('core/config/zooCfg.ts', 'cannot tolerate a failure')}`),
@@ -147,7 +140,7 @@ const OTHERS: readonly LogMessage[] = [
     render('core/storage/zkDatabase.ts', 'Starting without a new snapshot'),
     render('core/storage/keptFolders.ts', 'Cannot purge'),
     render(KEEPER, 'Cannot remove the unfinished'),
-    purged('the disk is nearly full'),
+    PURGED,
   ].map(peerWarning),
   at('WARN', 'Leader')(render('cli/serverLog.ts', 'Two servers have')),
   at(
@@ -173,6 +166,7 @@ const OTHERS: readonly LogMessage[] = [
     render(MAIN, 'Invalid configuration'),
     render(MAIN, 'clients cannot connect'),
     render(MAIN, 'another server uses'),
+    render('cli/misplacedSnapshots.ts', 'the tree would be empty'),
     render(MAIN, 'Storage error (full)'),
     `Cannot start: ${render('platform/node/symbolicLinks.ts', 'is a symbolic link')}`,
     render(MAIN, 'the data directory ('),
@@ -328,7 +322,7 @@ test('the lists above cover every place that logs a warning or an error', () => 
       "cli/monitoring/httpListener.ts 2",
       "cli/repeatedLines.ts 1",
       "cli/serverLog.ts 4",
-      "cli/serverMain.ts 18",
+      "cli/serverMain.ts 19",
       "core/election/electionListener.ts 1",
       "core/quorum/learner/learner.ts 1",
       "core/quorum/learner/observerMaster.ts 3",

@@ -17,6 +17,7 @@ import { build } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
+import { CreateMode } from '../../../src/core/wire/createModes.ts';
 import { IncidentHost } from '../../../src/extras/diagnose/incidentHost.ts';
 import { nodeClock, nodeRandom } from '../../../src/platform/node/nodeClock.ts';
 import { TcpNetwork } from '../../../src/platform/node/tcpNetwork.ts';
@@ -474,7 +475,11 @@ test('a Prometheus port that is in use stops the server with exit code 1', async
 test('a member whose AdminServer port is in use warns and keeps running', async () => {
   const taken = await listenOn(port(21));
   onTestFinished(() => void taken.close());
-  const admin = [`admin.serverAddress=${HOST}`, `admin.serverPort=${port(21)}`];
+  const admin = [
+    'admin.enableServer=true',
+    `admin.serverAddress=${HOST}`,
+    `admin.serverPort=${port(21)}`,
+  ];
   const server = run(['dataDir=DIR', ...LIMITS, ...members(), ...admin], {}, seat('1'));
   await until('it warns', () => /WARN.*AdminServer cannot listen/.test(server.log()));
   await until(
@@ -526,9 +531,8 @@ test(
     expect(await restored.zk.exists('/kept')).toEqual(await original.zk.exists('/kept'));
     expect(await restored.zk.create('/kept/new')).toBe('/kept/new');
     expect(original.log() + restored.log()).not.toContain('WARN');
-    for (const file of [name, join('version-2', 'backup.bin')]) {
-      expect((await restoreAs(file)).log()).toContain(`${file} looks like a snapshot`);
-    }
+    const misnamed = join('version-2', 'backup.bin');
+    expect((await restoreAs(misnamed)).log()).toContain(`${misnamed} looks like a snapshot`);
   },
 );
 
@@ -567,6 +571,23 @@ test('a lost log volume loses only the writes since the last start, and is diagn
   expect(log.match(/Snapshot taken .* snapshot\.3/g)).toHaveLength(1);
   expect(await findKinds()).toEqual(new Set(['crashedServer', 'lostData']));
 });
+
+test(
+  'a server refuses data with a TTL znode until extendedTypesEnabled is set',
+  { timeout: 30_000 },
+  async () => {
+    const [own, enabled] = [seat(null), ['extendedTypesEnabled=true']];
+    await runWhile(own, enabled, (zk) =>
+      zk.create('/lease', '', { mode: CreateMode.PERSISTENT_WITH_TTL, ttlMs: 86_400_000 }),
+    );
+    const { ended, log } = run(LOCAL, {}, own);
+    expect(await ended, log()).toBe(1);
+    expect((await findingOf(log())).causes).toMatchObject([
+      { remedy: FAILURES.disabledTTLs.remedy },
+    ]);
+    await runWhile(own, enabled, (zk) => zk.getData('/lease'));
+  },
+);
 
 describe('a used data directory', () => {
   let used: string;
@@ -622,7 +643,16 @@ describe('a used data directory', () => {
     ['notMember', 1, member, { '../myid': '9' }],
     ['clientPortInUse', 1, () => local(`clientPort=${port(22)}`)],
     ['quorumPortInUse', 14, () => [...member(port(22)), 'electionPortBindRetry=1']],
-    ['adminServer', 4, () => local(`admin.serverAddress=${HOST}`, `admin.serverPort=${port(22)}`)],
+    [
+      'adminServer',
+      4,
+      () =>
+        local(
+          'admin.enableServer=true',
+          `admin.serverAddress=${HOST}`,
+          `admin.serverPort=${port(22)}`,
+        ),
+    ],
     [
       'metricsPort',
       1,
@@ -637,6 +667,7 @@ describe('a used data directory', () => {
     ['directoryInUse', 3, local],
     ['swappedDirectories', 3, () => local('dataLogDir=DIR/logs')],
     ['swappedDirectories', 3, () => local('dataDir=DIR/new', 'dataLogDir=DIR')],
+    ['snapshotBeside', 3, local, { 'log.1': null, '../snapshot.3': 'ZKSN' }],
     ['missingSnapshot', 1, local, { 'snapshot.0': null }],
     ['damagedData', 1, local, { 'snapshot.0': 'damaged' }],
     ['damagedData', 1, local, { 'snapshot.9': 'damaged' }],

@@ -141,6 +141,7 @@ async function serverHasSaslAndMonitoring() {
     `clientPort=${port}`,
     'clientPortAddress=127.0.0.1',
     `java.security.auth.login.config=${jaas}`,
+    'admin.enableServer=true',
     'admin.serverAddress=127.0.0.1',
     `admin.serverPort=${adminPort}`,
     'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',

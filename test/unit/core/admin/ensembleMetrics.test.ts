@@ -105,7 +105,7 @@ test('without a quorum, commands say so, and Prometheus keeps the totals but has
   expect(scrape(1)).toContain('# TYPE quorum_size gauge\nquorum_size 3.0\n');
   ensemble.crash(2);
   ensemble.crash(3);
-  await ensemble.until(() => scrape(1).includes('looking_count 2.0'), 'server 1 is looking');
+  await ensemble.until(() => scrape(1).includes('looking_count_total 2.0'), 'server 1 is looking');
   expect(scrape(1)).not.toContain('gauge');
   expect(scrape(1)).toContain('election_time_count 1.0\n');
   expect(scrape(1)).toContain('readlatency{quantile="0.99",} NaN\n');
@@ -118,4 +118,12 @@ test('without a quorum, commands say so, and Prometheus keeps the totals but has
 test('a leader that accepts no clients still reports its followers', async () => {
   const { ask } = await start({ leaderServes: false });
   expect(await ask(3, 'mntr')).toMatchObject({ server_state: 'leader', synced_followers: 2 });
+});
+
+test('Prometheus gets each counter once, and only the quantiles of ZooKeeper 3.10', async () => {
+  const page = (await start()).scrape(3);
+  const counters = page.match(/(?<=^# TYPE )\w+(?= counter$)/gm) ?? [];
+  expect(counters).toContain('looking_count_total');
+  expect(counters.filter((name) => !name.endsWith('_total'))).toEqual([]);
+  expect(new Set(page.match(/(?<=quantile=")[\d.]+/g))).toEqual(new Set(['0.5', '0.95', '0.99']));
 });

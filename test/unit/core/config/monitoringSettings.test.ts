@@ -10,6 +10,7 @@ const parse = (...lines: readonly string[]) =>
 test.for([
   [[], undefined],
   [['admin.serverAddress=127.0.0.1'], undefined],
+  [['admin.serverPort=9090'], undefined],
   [['admin.enableServer=false', 'admin.serverPort=9090', 'admin.forceHttps=true'], undefined],
   [['admin.enableServer=TRUE'], 8080],
   [['admin.enableServer=true', 'admin.serverPort=9090'], 9090],
@@ -17,14 +18,6 @@ test.for([
   const { monitoring, warnings } = parse(...lines);
   expect(monitoring.admin?.port).toBe(port);
   expect(warnings).toEqual([]);
-});
-
-test('admin.serverPort alone opens the AdminServer, with a warning that ZooKeeper does not', () => {
-  const { monitoring, warnings } = parse('admin.serverPort=9090');
-  expect(monitoring.admin?.port).toBe(9090);
-  expect(warnings).toMatchObject([
-    { line: 3, message: expect.stringContaining('keeps it closed') },
-  ]);
 });
 
 test('only the Prometheus provider opens a metrics port', () => {

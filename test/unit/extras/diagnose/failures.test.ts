@@ -75,6 +75,14 @@ const EXCERPTS: Readonly<Record<FailureId, readonly (string | readonly string[])
   badMyid: [badConfig('/data/myid file is missing'), badConfig('serverid null is not a number')],
   notMember: [exit('java.lang.RuntimeException: My id 4 not in the peer list')],
   invalidConfig: [badConfig('initLimit is not set')],
+  snapshotBeside: [
+    error('Cannot start: the tree would be empty, although /a looks like a snapshot'),
+  ],
+  disabledTTLs: [
+    exit(
+      'the data has 1 TTL znode, such as /a, which would be deleted; set extendedTypesEnabled=true on every server',
+    ),
+  ],
   swappedDirectories: [
     exit(
       'org.apache.zookeeper.server.persistence.FileTxnSnapLog$SnapDirContentCheckException: Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.',
