@@ -346,7 +346,7 @@ test('three saves of one znode can be told apart, and the oldest names what to u
   await click('data-menu');
   await click('earlier-actions');
   await expect
-    .element(page.getByRole('menuitem', { name: /\d · Restores “one”|M · Restores “one”/ }))
+    .element(page.getByRole('menuitem', { name: /\d\d:\d\d:\d\d · Restores “one”/ }))
     .toBeVisible();
   await page.getByRole('menuitem', { name: /Restores “data”/ }).click();
   await expect

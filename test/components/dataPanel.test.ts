@@ -500,7 +500,7 @@ test('a znode that this tab may not read shows the reason and no data, and a sea
   await expect.element(znode('secret')).toBeVisible();
   await writer.setACL('/secret', CREATOR_ALL_ACL);
   await znode('secret').click();
-  await expect.element(page.getByTestId('problem')).toMatchTextContent(/ACL of \/secret/);
+  await expect.element(page.getByTestId('no-value')).toMatchTextContent('Its ACL does not let');
   await expect.element(field).not.toBeInTheDocument();
 
   await page.getByTestId('search').fill('part');

@@ -4,7 +4,8 @@ import { createRawSnippet } from 'svelte';
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { ProbeEvent, ProbeRecord } from '../../src/core/ports/probe.ts';
-import { sessionId, sid } from '../../src/core/wire/ids.ts';
+import { sessionId, sid, zxid } from '../../src/core/wire/ids.ts';
+import { OpCode } from '../../src/core/wire/opCodes.ts';
 import EventList from '../../src/ui/views/explain/EventList.svelte';
 import Headline from '../../src/ui/views/headline/Headline.svelte';
 import { snapshotOf } from '../unit/ui/snapshot/snapshotOf.ts';
@@ -334,4 +335,18 @@ test('the single event of a departure also says whether a quorum remained', asyn
   await expect
     .element(page.getByTestId('reasons'))
     .toMatchTextContent('Server 2 was closed. 2 of 3 servers remained, still a quorum.');
+});
+
+test('in a recording, a click on a write’s row leads to a moment at which a log has the write', async () => {
+  const fake = await afterElection();
+  const txn = { topic: 'txn', zxid: zxid(0x1_0000_0001n) } as const;
+  const proposed = { ...txn, sessionId: sessionId(1n), txnType: OpCode.create, paths: ['/lost'] };
+  await fake.addEvents([
+    at(60_000, { ...proposed, type: 'proposed' }),
+    at(60_005, { ...txn, type: 'flushed', groupCount: 1, tookMs: 5 }),
+    presence(70_000, 2, 'here'),
+  ]);
+  show(EventList, { cluster: fake.cluster, isWhole: true });
+  await page.getByText('create /lost').click();
+  await expect.poll(() => fake.cluster.playhead.momentMs).toBeCloseTo(60_005, 0);
 });

@@ -2,6 +2,7 @@
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { page } from 'vitest/browser';
+import { setProjector } from '../../src/ui/base/shell/theme.ts';
 import { quizSetting } from '../../src/ui/views/explain/quizSetting.svelte.ts';
 import { createTabServer } from '../sim/rooms/tabServer.ts';
 import { byId, SimulatedPage, textOf } from './harness/simulatedPage.ts';
@@ -137,4 +138,58 @@ describe('the hint of a serving tab gives the real reason for its wait', () => {
     await sim.click(byId('previous-decision'));
     await sim.until(() => expect(textOf(hint)).toContain('when you return to the present'));
   });
+});
+
+test('in projector mode, the 20-minute talk shows each scene that it stages', async () => {
+  await page.viewport(1920, 1080);
+  setProjector(true);
+  onTestFinished(async () => {
+    setProjector(false);
+    await page.viewport(1280, 900);
+  });
+  const sim = await SimulatedPage.openAtFollower();
+  const isServing = () => sim.room.tabs.every((tab) => tab.isServing);
+  /** Watches the screen until the headline says `outcome`, and for a while after. */
+  async function watch(outcome: string): Promise<void> {
+    const look = (): string => {
+      expect(byId('replay').query(), 'a replay').toBeNull();
+      expect(textOf(byId('why-now'))).not.toMatch(/Heal|Bring server/);
+      expect(textOf(byId('ring'))).not.toContain('steps down');
+      return textOf(byId('why-now'));
+    };
+    for (let ms = 0; !look().includes(outcome); ms += 200) {
+      expect(ms, look()).toBeLessThan(60_000);
+      await sim.run(200);
+    }
+    await sim.run(3_000);
+    expect(look()).toContain(outcome);
+  }
+  async function stage(testId: string): Promise<void> {
+    await sim.click(byId('replay-menu'));
+    await sim.click(byId(testId));
+  }
+  await sim.until(() => byId('ring').element());
+  await sim.run(2_000);
+  if (byId('back-to-live').query() !== null) await sim.click(byId('back-to-live'));
+  const slowMotion = page.getByRole('switch', { name: 'Slow motion' });
+  await sim.click(slowMotion);
+  await sim.run(1_000);
+  const { sid, browser } = sim.leader;
+  sim.leader.close();
+  await sim.until(() => expect(textOf(byId('ring'))).toMatch(/for S\d/));
+  const vote = byId('ballot').getByText(/^S\d$/).last().element();
+  expect(vote.getBoundingClientRect().height, 'the height of a vote').toBeGreaterThan(32);
+  await watch('took over');
+  sim.room.open(browser, {}, { lastSid: sid });
+  await sim.until(isServing);
+  await sim.click(slowMotion);
+  await sim.run(2_000);
+
+  await stage('stage-election');
+  await watch('The newest log won');
+  await sim.click(byId('heal'));
+  await sim.until(isServing);
+  await sim.run(2_000);
+  await stage('catch-up-trunc');
+  await watch('rolled back');
 });

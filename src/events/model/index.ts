@@ -16,19 +16,14 @@ export type { LinkPicture } from './servers/pictureLinks.ts';
 export type { RoleFacts } from './servers/roleFacts.ts';
 export { subjectOf, type SyncMethod } from './servers/serverFacts.ts';
 export type { FinalizeWait } from './servers/serverPicture.ts';
-export {
-  findLeaderTimeout,
-  isReadOnly,
-  isServing,
-  type ServerView,
-  serverViews,
-} from './servers/serverViews.ts';
+export { isReadOnly, isServing, type ServerView, serverViews } from './servers/serverViews.ts';
 export { type ExpiryCause, ExpiryCauses } from './servers/sessionEnd.ts';
 export type { Timeout } from './servers/timeouts.ts';
 export {
   buildSnapshot,
   type ClusterSnapshot,
   findLeaderWait,
+  findOverdueMs,
   findStalledMs,
   ignoresMajority,
   isInSync,
@@ -46,9 +41,11 @@ export {
   type ActionProgress,
   CATCH_UP_PATH,
   followAction,
+  isStaging,
   type OwnAction,
   type StagedScene,
 } from './snapshot/ownAction.ts';
+export { findShownTimeout } from './snapshot/shownTimeout.ts';
 export { canElect, reachUnder } from './snapshot/reach.ts';
 export { isUp, type Scene, sceneOf, sidsOf, type SnapshotServer } from './snapshot/servers.ts';
 export { listUnheardVoters } from './snapshot/situation.ts';

@@ -161,7 +161,10 @@ export class MemberList {
     // the member's server has started again.
     const logEnd = member?.reach.size === 0 ? undefined : member?.state.logEnd;
     const disk = this.#session.diskOf(sid);
-    const device = disk === 'here' ? undefined : this.#deviceOf(sid, member);
+    const held = this.#session.memory.record.held[sid];
+    const isGrantedHere =
+      disk === 'elsewhere' && held?.diskId === this.#session.roster.view.bindings[sid]?.diskId;
+    const device = disk === 'here' || isGrantedHere ? undefined : this.#deviceOf(sid, member);
     return {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
@@ -169,6 +172,7 @@ export class MemberList {
       ...(this.#isSpectator(sid, member) && { isSpectator: true }),
       mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
       disk,
+      ...(isGrantedHere && { isGrantedHere }),
       ...(device && { device }),
       presence:
         member === null && withLeader !== undefined ? 'cutOff' : this.#presence(sid, member),

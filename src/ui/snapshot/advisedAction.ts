@@ -39,3 +39,11 @@ export function advisesHeal(advice: RoomHealth | null): boolean {
     return problem.isSplit === true || problem.isObstructed === true;
   return findRemedy(advice)?.kind === 'heal';
 }
+
+/** Leaves out the advice to heal or to restart a server, either of which would end a staged scene. */
+export function withoutFaultAdvice(advice: RoomHealth): RoomHealth | null {
+  if (!advisesHeal(advice) && findRemedy(advice)?.kind !== 'endHalt') return advice;
+  if (advice.kind !== 'stopped') return null;
+  const { quorum: _, ...stopped } = advice;
+  return stopped;
+}

@@ -14,8 +14,10 @@ import {
   type CommitAges,
   type EnsemblePicture,
   findLeaderWait,
+  findOverdueMs,
   findStalledMs,
   followAction,
+  isStaging,
   isUp,
   listLagDeadlines,
   listUnheardVoters,
@@ -25,6 +27,7 @@ import {
 } from '../../events/model/index.ts';
 import { listActiveFaults } from '../../room/control/faultText.ts';
 import type { Member, RoomFault, TabServerStatus } from '../../room/membership/admin.ts';
+import { withoutFaultAdvice } from './advisedAction.ts';
 import { type EarlyWrites, trackEarlyWrites } from './earlyWrites.ts';
 import { assessHealth, type Circumstances, type RoomHealth } from './roomHealth.ts';
 import { readReports, type Reports, type RoomInput } from './roomReports.ts';
@@ -45,7 +48,7 @@ export interface RoomFacts {
   readonly health: RoomHealth;
   /**
    * Equals `health` if the user should be told about it now. Null while the room may still recover
-   * by itself.
+   * by itself. During a staged scene, it never advises ending the scene's faults.
    */
   readonly advice: RoomHealth | null;
   /** The voters that may complete a quorum, although this frozen or powered-off tab does not hear them. */
@@ -119,6 +122,8 @@ export function buildRoomSnapshot(
     (health.kind !== 'serving' && phase.kind === 'offline') ||
     phase.kind === 'settled' ||
     (health.kind === 'electing' && !isComing && nowMs >= adviceMs);
+  const progress = followAction(input.action ?? null, snapshot, previous?.room.progress ?? null);
+  const advice = isStaging(progress) ? withoutFaultAdvice(health) : health;
   const commits = trackCommits(servers, nowMs, previous?.room.commits);
   const earlyWrites = trackEarlyWrites(
     snapshot,
@@ -126,12 +131,14 @@ export function buildRoomSnapshot(
     nowMs,
     previous?.room.earlyWrites,
   );
+  const leaderWait = findLeaderWait(snapshot, timeline);
   const waits = [
     earlyWrites.expiresMs,
     ...listLagDeadlines(servers, commits),
     adviceMs,
     healMs,
-    findStalledMs(findLeaderWait(snapshot, timeline), isSlowed),
+    findStalledMs(leaderWait, isSlowed),
+    findOverdueMs(leaderWait),
     ...[...reports.arrivals.values()].map(({ untilMs }) => untilMs),
   ];
   return {
@@ -144,10 +151,10 @@ export function buildRoomSnapshot(
       isSlowMotion,
       circumstances,
       health,
-      advice: isDue ? health : null,
+      advice: isDue ? advice : null,
       unheardVoters: listUnheardVoters(snapshot.situation, servers, snapshot),
       isCurrent: leader !== null && self !== undefined && isInSync(self, { leader, reaches }),
-      progress: followAction(input.action ?? null, snapshot, previous?.room.progress ?? null),
+      progress,
       commits,
       earlyWrites,
       loadingUntilMs: input.loadingUntilMs ?? null,

@@ -54,7 +54,7 @@ export function listOwnedSeats(
 export const isThisBrowsers = ({ isSelf, disk }: Member): boolean => isSelf || disk === 'here';
 
 function findOwner(member: Member): OwnedSeat['owner'] {
-  if (isThisBrowsers(member)) return 'thisBrowser';
+  if (isThisBrowsers(member) || member.isGrantedHere === true) return 'thisBrowser';
   const { disk, presence } = member;
   // Any occupied seat counts as a guest's, because a watch-only tab does not learn which disks the
   // other spectators have.

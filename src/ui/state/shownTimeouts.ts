@@ -1,16 +1,13 @@
 /** The timeouts that a cluster draws at the shown moment. */
 
-import { findLeaderTimeout, type ServerView, type Timeout } from '../../events/model/index.ts';
+import { findShownTimeout, type ServerView, type Timeout } from '../../events/model/index.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
 import type { ClusterState } from './clusterState.svelte.ts';
 
 /** The timeout of a server that waits for a silent leader, or of a new leader that waits for its supporters. */
 export function getLeaderTimeout(cluster: ClusterState, server: ServerView): Timeout | undefined {
   if (cluster.focus?.hasTimeouts === false) return undefined;
-  const stalled = cluster.snapshot.stalledLeader;
-  if (stalled?.sid === server.sid) return stalled;
-  const timeout = findLeaderTimeout(server, cluster.servers, cluster.picture, cluster.timeline);
-  return cluster.timeline.localizeWait(timeout) ?? undefined;
+  return findShownTimeout(server, cluster.snapshot, cluster.timeline) ?? undefined;
 }
 
 /**

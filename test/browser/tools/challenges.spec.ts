@@ -72,6 +72,23 @@ test('somebody else’s answer is not the visitor’s progress', async ({ page, 
   await expect(page.getByTestId('challenge')).toContainText(/Your best\s*1/);
 });
 
+test('a new attempt after somebody’s answer survives a reload', async ({ page, appUrl }) => {
+  await page.goto(`${appUrl}learn.html#challenge=one-cut`);
+  await cutInHalf(page);
+  await page.getByTestId('copy-answer').click();
+  const link = await page.getByTestId('answer-link').inputValue();
+  await page.goto('about:blank');
+  await page.goto(link);
+  const standing = page.getByTestId('standing');
+  await expect(standing).toContainText('Solved with 1 fault.');
+  await page.getByTestId('restart-challenge').click();
+  await expect(standing).toHaveText('Server 4 leads, and clients can write.');
+  await page.getByTestId('crash-leader').click();
+  await expect(standing).toHaveText('Server 3 leads, and clients can write.');
+  await page.reload();
+  await expect(standing).toHaveText('Server 3 leads, and clients can write.');
+});
+
 test('a cut made while a challenge’s checker is still loading counts', async ({ page, appUrl }) => {
   let finishLoading = (): void => {};
   const isCut = new Promise<void>((resolve) => (finishLoading = resolve));

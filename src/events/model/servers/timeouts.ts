@@ -3,7 +3,7 @@
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
 import { originOf } from '../../recording/past/witness.ts';
-import { isRare } from '../../recording/thinning.ts';
+import { isHeartbeat, isRare } from '../../recording/thinning.ts';
 
 export interface Timeout {
   readonly endsAtMs: number;
@@ -40,6 +40,9 @@ const MAX_SESSION_COUNT = 32;
  * be in flight. If more pass on a healthy link, the pings are arriving but are not being recorded.
  */
 const MAX_MISSED_COUNT = 1;
+
+/** A room's leader pings once a second. */
+const MAX_PING_GAP_MS = 2_000;
 
 export class Timeouts {
   readonly #hasEveryPacket: boolean;
@@ -141,9 +144,11 @@ export class Timeouts {
       this.#learners.set(id, { ...learner, timeoutMs: event.timeoutMs ?? null });
     if (!('peer' in event) || Number(event.peer) !== learner.master) return;
     if (event.type === 'received' && (this.#hasEveryPacket || !isRare(event))) {
-      // Ignore packets that were inherited from another tab's history. That history has the packets
-      // of writes but no pings, so the learner has probably received a later packet.
-      const heard = originOf(record) === undefined ? record : null;
+      // An inherited past has the packets of writes, but pings at most around faults. Without a
+      // recent ping, the learner has probably received a later packet than this one.
+      const hasPings = learner.heard !== null && timeMs - learner.heard.timeMs < MAX_PING_GAP_MS;
+      const heard =
+        originOf(record) === undefined || isHeartbeat(event) || hasPings ? record : null;
       this.#learners.set(id, { ...learner, heard, missedCount: 0 });
     } else if (
       event.type === 'link' &&

@@ -33,6 +33,7 @@ interface LiveRoom {
   readonly members: readonly {
     readonly sid: Sid;
     readonly withLeader?: 'linked' | 'following' | undefined;
+    readonly isGrantedHere?: boolean | undefined;
   }[];
   readonly progress: ActionProgress | null;
   readonly commits: CommitAges;
@@ -60,7 +61,7 @@ export interface ClusterSnapshot<Room extends LiveRoom = LiveRoom> {
   /** A room's slow motion is in effect. */
   readonly isSlowed: boolean;
   /** In a room: a new leader that has waited a while for its supporters, and steps down at this timeout. */
-  readonly stalledLeader: LeaderWait | null;
+  readonly stalledLeader: (LeaderWait & { readonly isOverdue: boolean }) | null;
   /** The underlying details: votes, connections, timeouts, faults and the latest notable change. */
   readonly picture: EnsemblePicture;
   readonly txnLogs: TxnLogs;
@@ -147,12 +148,16 @@ export function buildSnapshot(
   const hasQuorum = (leader ?? unreachedLeader) !== null || canElect(voting, sources);
   const facts = { servers, membership, reaches, leader, hasQuorum, situation, picture };
   const isSlowed = live?.isSlowed ?? timeline.seats.isSlowed(atMs);
-  const wait = live !== null || isSlowed ? findLeaderWait(facts, timeline) : null;
+  const nowMs = live?.nowMs ?? atMs;
+  const wait = scene === 'room' || isSlowed ? findLeaderWait(facts, timeline) : null;
   return {
     ...facts,
     unreachedLeader,
     isSlowed,
-    stalledLeader: (live?.nowMs ?? atMs) >= findStalledMs(wait, isSlowed) ? wait : null,
+    stalledLeader:
+      wait !== null && nowMs >= findStalledMs(wait, isSlowed)
+        ? { ...wait, isOverdue: nowMs >= findOverdueMs(wait) }
+        : null,
     scene,
     disabledRule: timeline.disabledRule,
     phase: findPhase(facts, reports),
@@ -167,6 +172,10 @@ export const findStalledMs = (wait: LeaderWait | null, isSlowed: boolean): numbe
   wait === null
     ? Infinity
     : wait.endsAtMs - wait.timeoutMs + (isSlowed ? SLOW_MOTION_FACTOR : 1) * STALL_MS;
+
+/** From half of its limit on, a busy machine no longer explains a wait. */
+export const findOverdueMs = (wait: LeaderWait | null): number =>
+  wait === null ? Infinity : wait.endsAtMs - wait.timeoutMs / 2;
 
 export function findLeaderWait(
   { situation, picture }: Pick<ClusterSnapshot, 'situation' | 'picture'>,

@@ -35,6 +35,8 @@ export type OwnAction =
         readonly crashing: readonly number[];
       } | null;
     }
+  /** The servers of a staged election have crashed, and the others are electing. */
+  | { readonly kind: 'awaitingWinner' }
   | { readonly kind: 'stagingFailed'; readonly scene: StagedScene; readonly reason: string }
   /** A write from the Data panel got no reply, and has turned out not to be committed. */
   | { readonly kind: 'droppedWrite'; readonly path: string };
@@ -64,7 +66,8 @@ export function followAction(
   previous: ActionProgress | null,
 ): ActionProgress | null {
   if (action === null) return null;
-  if (action.kind === 'election') return { action, step: 'up', news: null };
+  if (action.kind === 'election' || action.kind === 'awaitingWinner')
+    return { action, step: 'up', news: null };
   const before = previous?.action === action ? previous : null;
   if (before?.step === 'past') return before;
   if (action.kind === 'catchUp' && before?.step !== 'result') {
@@ -78,4 +81,13 @@ export function followAction(
     snapshot.servers.some(({ sid, serving }) => sid === action.learner && serving);
   const news = before?.news ?? (snapshot.phase.kind === 'settled' && isComplete ? latest : null);
   return { action, step: (news ?? latest) === latest ? 'result' : 'past', news };
+}
+
+/** Whether a staged scene is under way. A catch-up lasts until the room has settled with its learner back. */
+export function isStaging(progress: ActionProgress | null | undefined): boolean {
+  if (!progress || progress.step === 'past') return false;
+  const { kind } = progress.action;
+  return kind === 'catchUp'
+    ? progress.news === null
+    : kind === 'election' || kind === 'awaitingWinner';
 }

@@ -1,6 +1,6 @@
 /**
  * Saves a room's past for a file, and opens it again. The content is what a new tab would inherit, but it has no size
- * limits and its reader has no tab in the room. Pure.
+ * limits, it has the pings around faults, and its reader has no tab in the room. Pure.
  */
 
 import { sid } from '../../../core/wire/ids.ts';
@@ -17,7 +17,7 @@ import { writeTimeline } from './timelinePast.ts';
 export const writeSavedPast = (
   timeline: Timeline,
   hasValues: boolean,
-): Sliced<readonly Uint8Array[]> => writeTimeline(timeline, hasValues, () => true);
+): Sliced<readonly Uint8Array[]> => writeTimeline(timeline, hasValues, true);
 
 /** Builds a timeline from a saved past. Returns null if any part is invalid. */
 export function openSavedPast(parts: readonly Uint8Array[], saver: Saver): Timeline | null {

@@ -21,6 +21,8 @@ const CHECKS_MS = 30_000;
  * event per this many transactions.
  */
 const LOG_STEP_TXN_COUNT = 10;
+/** Three rounds of pings, which shows both the last ping and whether pings were being recorded. */
+const PINGS_MS = 3_500;
 const SLICE_ENTRY_COUNT = 2_000;
 
 export interface Selection {
@@ -29,15 +31,19 @@ export interface Selection {
   readonly thinnedUntilMs: number;
 }
 
-export function* selectPast(timeline: Timeline): Sliced<Selection> {
+/** @param hasPings keeps the pings around each fault, from which a learner's countdown starts */
+export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Selection> {
   const { commits, seats } = timeline;
+  const silences = hasPings ? yield* filterInSlices([...timeline.entries], mayStartSilence) : [];
+  const isNearSilence = ({ atMs }: Entry): boolean =>
+    (silences[findIndexAtTime(silences, atMs - PINGS_MS)]?.atMs ?? Infinity) <= atMs + PINGS_MS;
   const listedFromMs = commits.at(-LISTED_TXN_COUNT)?.atMs ?? -Infinity;
   const lastWithoutReplayMs = commits.at(-REPLAYABLE_TXN_COUNT - 1)?.atMs ?? -Infinity;
   const isNewRole = trackRoles();
   const entries = yield* filterInSlices([...timeline.entries], (entry) => {
     const { event } = entry.record;
     if (event.type === 'seat') return isNewRole(event.peer, event.seat);
-    if (event.topic === 'packet' && isHeartbeat(event)) return false;
+    if (event.topic === 'packet' && isHeartbeat(event) && !isNearSilence(entry)) return false;
     // Leave out most events of watch-only guests. A large audience would otherwise use up the size limit.
     return isOfVisit(entry) || !seats.concernsSpectator(entry);
   });
@@ -64,8 +70,9 @@ export function* selectPast(timeline: Timeline): Sliced<Selection> {
     const { atMs, record } = entry;
     if (record.event.type === 'pingCheck') {
       const next = changes[findIndexAtTime(changes, atMs)] ?? entries.at(-1) ?? entry;
-      return next.atMs - atMs < CHECKS_MS;
+      return next.atMs - atMs < CHECKS_MS || isNearSilence(entry);
     }
+    if (record.event.topic === 'packet' && isHeartbeat(record.event)) return true;
     if (!isOfWrite(entry) || atMs >= thinnedUntilMs) return true;
     return atMs >= listedFromMs && (isNeededForRow(entry) || logEnds.has(entry));
   });
@@ -87,7 +94,10 @@ export function selectOpening(dropped: readonly Entry[]): readonly Entry[] {
 }
 
 const isOfWrite = ({ record: { event } }: Entry): boolean =>
-  !isRare(event) && event.type !== 'seat';
+  !isRare(event) && !isHeartbeat(event) && event.type !== 'seat';
+
+const mayStartSilence = ({ record: { event } }: Entry): boolean =>
+  isRoomFault(event) || (event.type === 'presence' && event.state === 'silent');
 
 /**
  * Whether the Events panel or a replay needs this event of a watch-only guest: its arrival, its departure or a write

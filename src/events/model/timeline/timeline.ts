@@ -17,6 +17,7 @@ import type { Sid } from '../../../core/wire/ids.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
 import { backdateDepartures, isDeparture, MAX_NEWS_DELAY_MS, mayBeLate } from './departures.ts';
 import { EnsemblePicture } from '../servers/ensemblePicture.ts';
+import { originOf } from '../../recording/past/witness.ts';
 import { isRoomFault } from '../../recording/recordedFaults.ts';
 import { EventContext } from './eventContext.ts';
 import { EntryReader } from './entryReader.ts';
@@ -230,6 +231,8 @@ export class Timeline {
    */
   localizeWait(wait: ReportedTimeout | null): Timeout | null {
     const local = wait && this.localize(wait);
+    // An inherited past has no countdown unless it has the pings, however old its writes are.
+    if (wait !== null && originOf(wait.record) !== undefined) return local;
     const { pingsFromMs, thinnedUntilMs } = this.#tracks;
     return local && local.endsAtMs - local.timeoutMs >= Math.max(pingsFromMs, thinnedUntilMs)
       ? local

@@ -127,9 +127,9 @@ function buildHeader(
 export function* writeTimeline(
   timeline: Timeline,
   hasValues: boolean,
-  fits?: () => boolean,
+  isForFile = false,
 ): Sliced<readonly Uint8Array[]> {
-  const selection = yield* selectPast(timeline);
+  const selection = yield* selectPast(timeline, isForFile);
   const toEvent = ({ record, missed, arrival }: Entry): PastEvent => ({
     witness: witnessOf(record, timeline.self),
     offsetMs: timeline.clocks.offsetMsOf(record),
@@ -145,7 +145,7 @@ export function* writeTimeline(
       header: buildHeader(timeline, selection, droppedCount),
       items: selectOpening(selection.entries.slice(0, droppedCount)),
     }),
-    fits,
+    isForFile ? () => true : undefined,
   );
 }
 

@@ -127,7 +127,18 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
       : { line: 'starting', summary: `Server ${sid} is starting.` };
     return { role: null, label: 'Running', isRunning: true, fault, ...texts };
   }
-  const withLeader = context.room?.members.find((one) => Number(one.sid) === sid)?.withLeader;
+  const { withLeader, isGrantedHere } =
+    context.room?.members.find((one) => Number(one.sid) === sid) ?? {};
+  if (isGrantedHere === true && server.presence === 'absent') {
+    return {
+      role: null,
+      label: 'Reserved',
+      isRunning: false,
+      fault,
+      line: 'for this browser',
+      summary: `Server ${sid} can start in this browser once the voters have confirmed its seat.`,
+    };
+  }
   if (condition === 'unreachable' && withLeader !== undefined) {
     return {
       role: null,

@@ -196,6 +196,7 @@ export class WriteGroups {
     const nearest = this.#timeline.entries[Math.max(0, this.#timeline.countAt(first.atMs) - 1)];
     if (nearest === undefined) return null;
     const committed = this.#events.findCommit(last);
+    const lost = writes.findLast((commit) => this.#writeOf(commit).fate.kind === 'lost');
     const group = {
       id: `write ${this.#events.keyOf(first)}`,
       kind: 'write',
@@ -207,7 +208,7 @@ export class WriteGroups {
         ),
       },
       atMs: first.atMs,
-      momentMs: this.#events.findOutcomeMs(first),
+      momentMs: this.#events.findOutcomeMs(lost ?? first),
       record: nearest.record,
       sinceRecordMs: first.atMs - nearest.atMs,
       deciding: committed?.why ?? null,

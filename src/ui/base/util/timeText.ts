@@ -25,10 +25,11 @@ export function preciseTimeOfDay(wallTimeMs: number): string {
 
 /** A virtual time: `8.66 ms`, `1.204 s`, `3 min 20.5 s`. */
 export function virtualTimeText(timeMs: number): string {
-  if (timeMs < 1_000) return `${timeMs.toFixed(2)} ms`;
-  const seconds = timeMs / 1_000;
-  if (seconds < 60) return `${seconds.toFixed(3)} s`;
-  return `${Math.floor(seconds / 60)} min ${(seconds % 60).toFixed(1)} s`;
+  // Round before choosing the unit, or 59.96 s would become "60.0 s".
+  if (Math.round(100 * timeMs) < 100_000) return `${timeMs.toFixed(2)} ms`;
+  if (Math.round(timeMs) < 60_000) return `${(timeMs / 1_000).toFixed(3)} s`;
+  const tenths = Math.round(timeMs / 100);
+  return `${Math.floor(tenths / 600)} min ${((tenths % 600) / 10).toFixed(1)} s`;
 }
 
 /** `350 ms ago`, `18 s ago`, `3 min ago` */

@@ -14,7 +14,7 @@ export function listOmissions({ inheritance }: Timeline, hasValues: boolean): re
       ? [`At most the last ${REPLAYABLE_TXN_COUNT} writes have a replay.`]
       : []),
     hasValues
-      ? 'It has no pings, and only the start of a long value.'
-      : 'It has no pings, znode values or ACLs.',
+      ? 'It has pings only around faults, and only the start of a long value.'
+      : 'It has no pings, znode values or ACLs, except for the pings around faults.',
   ];
 }

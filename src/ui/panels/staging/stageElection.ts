@@ -33,9 +33,10 @@ export async function stageElection(staging: Staging, cast: Cast): Promise<null>
   // it has the write too.
   await Promise.all(helpers.map((sid) => faults.crash(sid, Infinity)));
   await faults.crash(leader, Infinity);
-  room.setAction(null);
+  room.setAction({ kind: 'awaitingWinner' });
   await faults.dropHeldMessages();
   await staging.waitForLeader(first.epoch ?? 0n);
+  room.setAction(null);
   faults.leaveInForce();
   return null;
 }

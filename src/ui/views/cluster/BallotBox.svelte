@@ -105,4 +105,9 @@
     font-size: var(--text-sm);
     line-height: 1.15;
   }
+
+  .compact:not(.many) b {
+    font-size: 1rem;
+    line-height: 1;
+  }
 </style>

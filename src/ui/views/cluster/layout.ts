@@ -97,6 +97,12 @@ const MIN_MARGIN = 0.5;
 /** Larger areas than this enlarge the drawing, up to `MAX_SCALE`. */
 const NATURAL_AREA: Size = { width: 56, height: 30 };
 const MAX_SCALE = 1.3;
+/**
+ * A room's three cards grow sooner and further, because an audience reads them from the back. They
+ * need little height, so a projector's wide and low area has space for that.
+ */
+const ROOM_GROWTH = { voterCount: 3, area: { width: 52, height: 14.5 }, maxScale: 1.6 } as const;
+const SCALE_STEP = 0.1;
 /** For areas in which not even dots fit at their natural size. */
 const EMERGENCY_SCALES = [0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
@@ -148,7 +154,17 @@ export function layOut(input: LayoutInput): Layout {
   return layOut({ ...input, area: { width: 2 * width + 20, height: 2 * height + 15 } });
 }
 
-function plansFor({ area, voters, observers, corner, wantsBallots }: LayoutInput): readonly Plan[] {
+/** The scales to try for a room's cards before the usual ones, largest first. */
+function listRoomScales({ area, voters, hasFreeCorners }: LayoutInput): readonly number[] {
+  const { voterCount, area: natural, maxScale } = ROOM_GROWTH;
+  if (hasFreeCorners !== true || voters.length > voterCount) return [];
+  const growth = Math.min(area.width / natural.width, area.height / natural.height, maxScale);
+  const length = Math.ceil((growth - 1) / SCALE_STEP);
+  return Array.from({ length }, (_, index) => growth - index * SCALE_STEP);
+}
+
+function plansFor(input: LayoutInput): readonly Plan[] {
+  const { area, voters, observers, corner, wantsBallots } = input;
   // Do not use full cards below a banner. They would only just fit, and so would switch form
   // whenever the banner gains or loses a line.
   const hasBanner = corner.height > 0 && corner.width > area.width - MIN_MARGIN;
@@ -156,12 +172,24 @@ function plansFor({ area, voters, observers, corner, wantsBallots }: LayoutInput
   const growth = Math.min(area.width / NATURAL_AREA.width, area.height / NATURAL_AREA.height);
   const scales = growth > 1 ? [Math.min(growth, MAX_SCALE), 1] : [1];
   const cardScales = [...scales, 0.95, 0.9];
+  const roomScales = listRoomScales(input);
   const mayUseCards = count <= MAX_CARD_COUNT && !hasBanner && area.width >= MIN_CARD_AREA_WIDTH;
   const mayUseTiles = voters.length <= MAX_CARD_COUNT;
   const mayUseBallots = mayUseCards && wantsBallots === true;
   const plans: readonly (Plan | false)[] = [
-    mayUseBallots && { shape: 'card', rowShape: null, scales: cardScales, hasBallots: true },
-    mayUseBallots && { shape: 'tile', rowShape: null, scales, hasBallots: true },
+    mayUseBallots && {
+      shape: 'card',
+      rowShape: null,
+      scales: [...roomScales, ...cardScales],
+      hasBallots: true,
+    },
+    mayUseBallots && {
+      shape: 'tile',
+      rowShape: null,
+      scales: [...roomScales, ...scales],
+      hasBallots: true,
+    },
+    mayUseCards && { shape: 'card', rowShape: null, scales: roomScales },
     mayUseCards && { shape: 'card', rowShape: null, scales: cardScales },
     mayUseTiles &&
       count <= MAX_POLYGON_COUNT && { shape: 'tile', rowShape: null, scales: cardScales },

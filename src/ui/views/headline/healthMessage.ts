@@ -243,6 +243,15 @@ function describeMissingQuorum(
   switch (remedy.kind) {
     case 'endHalt': {
       const names = serverList(remedy.sids);
+      if (servers.length === 1 && nextVoters === undefined) {
+        const verb = remedy.areFrozen ? 'Resume it.' : 'Start it again.';
+        const next = mayControl ? verb : 'Ask the host to bring it back.';
+        return {
+          title: 'No quorum.',
+          detail: `The only voter, ${names}, is not running. ${next}`,
+          why,
+        };
+      }
       const own = remedy.areFrozen
         ? `Resume ${names} to reach ${goal}.`
         : `Bring ${names} back to reach ${goal}.`;

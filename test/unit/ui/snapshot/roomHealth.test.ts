@@ -3,6 +3,8 @@ import type { Member } from '../../../../src/room/membership/admin.ts';
 import { describeStep } from '../../../../src/ui/panels/guide/hintSteps.ts';
 import { listNeededGuests } from '../../../../src/ui/snapshot/roomHealth.ts';
 import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
+import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
+import { listReclaims } from '../../../../src/ui/pages/room/voterChanges.ts';
 import { snapshotOf } from './snapshotOf.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 
@@ -253,4 +255,31 @@ it('the minority’s tab advises no Heal if only its news of the majority is out
     { faults },
   );
   expect([found.hasQuorum, found.room.health]).toEqual([false, { kind: 'electing' }]);
+});
+
+it('a staged scene gets no advice to heal its own faults', () => {
+  const held = (from: number, server: number) =>
+    ({ kind: 'delay', from, server, delayMs: Infinity }) as const;
+  const faults = [held(3, 1), held(3, 2)];
+  const voters = [{ isSelf: true, epoch: epoch(1) }, gone, {}];
+  const adviceOf = (options: Parameters<typeof snapshotOf>[1]) => {
+    const previous = roomOf(voters, { faults, ...options });
+    return describeAdvice(roomOf(voters, { faults, ...options, previous, nowMs: 5_000 }));
+  };
+  expect(adviceOf({})?.detail).toContain('Heal');
+  const action = { kind: 'catchUp', method: 'TRUNC', learner: 3, hasLostWrite: true } as const;
+  expect(adviceOf({ action })).toBeNull();
+});
+
+it('a seat that this browser’s own tab is taking is not called another browser’s', () => {
+  const readSeat = (seat: Partial<Member>) => {
+    const snapshot = roomOf([{ isSelf: true }, {}, { ...gone, disk: 'elsewhere', ...seat }], {
+      circumstances: { mayControl: true },
+    });
+    const context = { ...snapshot, faults: [], directionOf: () => 'open' as const };
+    const cards = snapshot.servers.map((server) => describeCard(server, context));
+    return [cards[2]?.line, ...listReclaims(snapshot).map(({ label }) => label)];
+  };
+  expect(readSeat({})).toContain('Remove…');
+  expect(readSeat({ isGrantedHere: true })).toEqual(['for this browser']);
 });

@@ -3,6 +3,7 @@
 import type { ActiveFault } from '../../../../src/core/ports/command.ts';
 import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
 import { Membership } from '../../../../src/events/recording/membership.ts';
+import type { OwnAction } from '../../../../src/events/model/snapshot/ownAction.ts';
 import { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import type { Member, TabServerStatus } from '../../../../src/room/membership/admin.ts';
 import { buildRoomSnapshot, type RoomSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
@@ -17,6 +18,7 @@ interface Options {
   readonly previous?: RoomSnapshot;
   readonly isSlowed?: boolean;
   readonly nowMs?: number;
+  readonly action?: OwnAction;
   readonly loadingUntilMs?: number | null;
 }
 
@@ -49,6 +51,7 @@ export function snapshotOf(members: readonly Member[], options: Options = {}): R
       circumstances,
       loadingUntilMs: options.loadingUntilMs ?? null,
       nowMs,
+      action: options.action ?? null,
     },
     previous,
   );

@@ -480,6 +480,7 @@ test('a new leader that has lost its supporter counts down initLimit, and then s
   );
   const { endsAtMs = NaN } = leader.screen.snapshot.stalledLeader ?? {};
   await room.room.run(endsAtMs - leader.tab.input.nowMs - 100);
+  expect(leader.read().snapshot.stalledLeader?.isOverdue).toBe(true);
   expect(room.leader).toBeUndefined();
   await room.room.run(2_000);
   expect(room.leader).toBeDefined();

@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { ZooKeeper } from '../../../../src/client/zooKeeper.ts';
 import { MAX_EVENT_COUNT } from '../../../../src/events/recording/past/past.ts';
-import { openSavedPast, writeSavedPast } from '../../../../src/events/model/timeline/savedPast.ts';
 import { buildReplay } from '../../../../src/events/narration/replay/buildReplay.ts';
 import type { Timeline } from '../../../../src/events/model/timeline/timeline.ts';
 import { wordExplanation } from '../../../../src/events/narration/sentences/explanationText.ts';
@@ -15,17 +14,8 @@ import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline
 import { findLeaderTimeout } from '../../../../src/events/model/servers/serverViews.ts';
 import { findCell } from '../../../../src/events/model/writes/logGrid.ts';
 import { summarizeRoom } from '../../../../src/ui/pages/film/roomSummary.ts';
-import type { SimPage } from './simPage.ts';
+import { saveAndOpen } from './savedRoom.ts';
 import { WatchedRoom } from './watchedRoom.ts';
-
-function saveAndOpen({ timeline, tab }: SimPage, hasValues = false): Timeline {
-  const work = writeSavedPast(timeline, hasValues);
-  let slice = work.next();
-  while (slice.done !== true) slice = work.next();
-  const { nowMs } = tab.seated.parts.events;
-  const saver = { self: timeline.self, timeMs: nowMs, wallTimeMs: tab.clock.wallTime() };
-  return openSavedPast(slice.value, saver) ?? expect.fail('it does not open');
-}
 
 const readRows = (timeline: Timeline) =>
   groupEvents(timeline, Infinity, { clientNames: new Map(), nameWrite: null });
@@ -74,7 +64,9 @@ test.each([1, 2, 3])(
     const readSeconds = (of: Timeline) =>
       readRows(of).map(({ record }) => of.wallTimeOf(record) / 1_000);
     expect(readSeconds(saved)).toEqual(readSeconds(timeline).map((at) => expect.closeTo(at, 0)));
-    expect(listOmissions(saved, false)).toEqual(['It has no pings, znode values or ACLs.']);
+    expect(listOmissions(saved, false)).toEqual([
+      'It has no pings, znode values or ACLs, except for the pings around faults.',
+    ]);
   },
 );
 

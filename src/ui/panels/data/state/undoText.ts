@@ -2,12 +2,13 @@
 
 import { OPEN_ACL_UNSAFE } from '../../../../core/wire/dataRecords.ts';
 import { sizeText } from '../../../base/util/sizeText.ts';
+import { dateAndTime, timeOfDay } from '../../../base/util/timeText.ts';
 import { previewText } from '../../../views/znodes/contentViews.ts';
 import { hasExtraReaders } from '../subtree/permissions.ts';
 import type { Undo } from './undo.ts';
 
 export function describeUndo({ kind, change: [edit], atMs }: Undo): string {
-  const parts = atMs === undefined ? [] : [timeText(new Date(atMs))];
+  const parts = atMs === undefined ? [] : [timeText(atMs)];
   if (kind === 'save' && edit?.kind === 'set') {
     // Others may see the screen, so quote only a value that everyone could read.
     const isPublic = !hasExtraReaders(OPEN_ACL_UNSAFE, edit.afterAcl ?? []);
@@ -17,7 +18,5 @@ export function describeUndo({ kind, change: [edit], atMs }: Undo): string {
   return parts.join(' · ');
 }
 
-const timeText = (date: Date): string =>
-  date.toDateString() === new Date().toDateString()
-    ? date.toLocaleTimeString()
-    : date.toLocaleString();
+const timeText = (atMs: number): string =>
+  new Date(atMs).toDateString() === new Date().toDateString() ? timeOfDay(atMs) : dateAndTime(atMs);

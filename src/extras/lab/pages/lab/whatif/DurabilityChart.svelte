@@ -3,6 +3,7 @@
   how many its client has the reply. The slider below moves through those milliseconds.
 -->
 <script lang="ts">
+  import { counted } from '../../../../../events/narration/index.ts';
   import type { CurvePoint, DurabilityCurves } from '../../../durabilityCurves.ts';
   import { describeCurves } from './whatIfText.ts';
 
@@ -35,7 +36,7 @@
   </p>
   <div class="plot small muted">
     <div class="axis" aria-hidden="true">
-      <span>{curves.continuationCount} runs</span><span>0 runs</span>
+      <span>{counted(curves.continuationCount, 'run')}</span><span>0 runs</span>
     </div>
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
       <path class="grid" d="M0 0H100M0 100H100" />

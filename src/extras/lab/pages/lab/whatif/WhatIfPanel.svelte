@@ -1,5 +1,6 @@
 <!-- The "What if?" tab: how the moment shown could continue, when the last write became safe, and the run's branches. -->
 <script lang="ts">
+  import { counted } from '../../../../../events/narration/index.ts';
   import { firstCommandAfterFork } from '../../../branches.ts';
   import type { ContinuationFault } from '../../../continuations.ts';
   import ErrorText from '../../../../../ui/base/design/ErrorText.svelte';
@@ -88,7 +89,8 @@
       </div>
       <p class="muted small">
         {describeOutages(continuations)}
-        Based on {continuations.length} runs from this moment, each with its own random timing.
+        Based on {counted(continuations.length, 'run')} from this moment, each with its own random
+        timing.
         {explainShortOutages(continuations, lab.run.setup.pace)}
       </p>
     {/if}

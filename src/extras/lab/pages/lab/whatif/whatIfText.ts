@@ -1,6 +1,7 @@
 /** The questions of "What if?", and sentences for their results. Pure. */
 
 import { majorityOf } from '../../../../../events/recording/index.ts';
+import { counted } from '../../../../../events/narration/index.ts';
 import { parseRecordedCommand } from '../../../../../faults/command.ts';
 import type { DurabilityCurves } from '../../../durabilityCurves.ts';
 import type { Continuation, ContinuationFault } from '../../../continuations.ts';
@@ -62,12 +63,15 @@ export function tallyContinuations(continuations: readonly Continuation[]): read
   return [...leaders, { label: 'The last write survives', count: survivalCount }];
 }
 
+/** Results arrive one by one, so there may be only one. */
+function describeShare(count: number, totalCount: number): string {
+  if (count < totalCount) return `${count} of ${counted(totalCount, 'run')}`;
+  return totalCount === 1 ? 'the only run so far' : `all ${totalCount} runs`;
+}
+
 /** The most likely leader and the fate of the last write, for the headline. */
 export function describeContinuations(continuations: readonly Continuation[]): string {
-  const share = (count: number): string =>
-    count === continuations.length
-      ? `all ${count} runs`
-      : `${count} of ${continuations.length} runs`;
+  const share = (count: number): string => describeShare(count, continuations.length);
   const [leader = null, leaderCount = 0] = countLeaders(continuations)[0] ?? [];
   const leads =
     leader === null
@@ -151,13 +155,14 @@ export function describeCurves(curves: DurabilityCurves): string {
   const { continuationCount, durableAfterMs, earlyReplyCount } = curves;
   if (curves.isRefused) return 'The leader refuses this write, so there is nothing to lose.';
   if (curves.isLostLater) return 'A later fault of this run loses the write, so it is never safe.';
+  const unsafeCount = continuationCount - (curves.points.at(-1)?.safeCount ?? 0);
   const durability =
     durableAfterMs === null
-      ? `In some of ${continuationCount} runs, the write never becomes safe from a power failure.`
-      : `After ${durableAfterMs.toFixed(2)} ms, the write survives a power failure in all ${continuationCount} runs.`;
+      ? `In ${describeShare(unsafeCount, continuationCount)}, the write never becomes safe from a power failure.`
+      : `After ${durableAfterMs.toFixed(2)} ms, the write survives a power failure in ${describeShare(continuationCount, continuationCount)}.`;
   const replies =
     earlyReplyCount === 0
       ? 'No run acknowledges it before it is safe.'
-      : `In ${earlyReplyCount} of them, it is acknowledged while it can still be lost.`;
+      : `In ${counted(earlyReplyCount, 'run')}, it is acknowledged while it can still be lost.`;
   return `${durability} ${replies}`;
 }

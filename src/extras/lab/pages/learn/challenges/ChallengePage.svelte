@@ -73,6 +73,8 @@
     await lab.open(buildChallengeRun(challenge), undefined, getChallengeStartView(challenge));
     isOwnRun = true;
     clearAttempt(id);
+    // With the answer still in the address, a reload would open it in place of the new attempt.
+    history.replaceState(history.state, '', location.hash.replace(/&run=[^&]*/, ''));
   }
 
   onMount(() => {

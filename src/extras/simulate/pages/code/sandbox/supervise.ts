@@ -27,11 +27,11 @@ const NOT_STARTED = problem(
 );
 const SILENT = problem(
   'The code stopped responding',
-  `It was busy for ${limits.MAX_SILENCE_MS / 1_000} seconds without waiting, or it ran out of memory. Look for a loop or a recursion that never ends.`,
+  `It was busy for ${limits.MAX_SILENCE_MS / 1_000} seconds without waiting. This machine may be too busy: run it again. If it stops again, look for a recursion that never ends, or for code that runs out of memory.`,
 );
 const TOO_SLOW = problem(
   'The run takes too long',
-  `One run did not finish within ${limits.MAX_RUN_MS / 1_000} seconds. Look for a loop that never ends, or use fewer requests.`,
+  `One run did not finish within ${limits.MAX_RUN_MS / 1_000} seconds. This machine may be too busy: run it again. If it stops again, look for a wait that never ends, or use fewer requests.`,
 );
 
 /** Resolves with null if the signal aborts. */

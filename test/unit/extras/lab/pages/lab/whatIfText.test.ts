@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { explainShortOutages } from '../../../../../../src/extras/lab/pages/lab/whatif/whatIfText.ts';
+import { computeDurabilityCurves } from '../../../../../../src/extras/lab/durabilityCurves.ts';
+import {
+  describeCurves,
+  explainShortOutages,
+} from '../../../../../../src/extras/lab/pages/lab/whatif/whatIfText.ts';
 
 it('explains an outage that is shorter than ZooKeeper’s wait for a better vote', () => {
   const results = [3.5, 900].map((outageMs) => ({ leader: 2, outageMs }));
@@ -13,4 +17,16 @@ it.each([
   ['realistic timing, which always waits', 2, 3.5, 'real'],
 ] as const)('does not mention a skipped wait for %s', (_, leader, outageMs, pace) => {
   expect(explainShortOutages([{ leader, outageMs }], pace)).toBe('');
+});
+
+it.each([
+  [[null, null, null], 'In all 3 runs, the write never becomes safe'],
+  [[null, 2, null], 'In 2 of 3 runs, the write never becomes safe'],
+  [[null], 'In the only run so far, the write never becomes safe'],
+  [[1, 2], 'the write survives a power failure in all 2 runs'],
+])('counts the runs as the chart does, if the write is safe after %j ms', (times, text) => {
+  const curves = computeDurabilityCurves(
+    times.map((safeAfterMs) => ({ safeAfterMs, answeredAfterMs: null })),
+  );
+  expect(describeCurves(curves)).toContain(text);
 });

@@ -79,6 +79,9 @@ test('a sandbox that never starts, goes silent or finishes no run is given up', 
   expect(await absent.outcome).toMatchObject({ title: 'The sandbox did not start' });
   expect(await silent.outcome).toMatchObject({ title: 'The code stopped responding' });
   expect(await slow.outcome).toMatchObject({ title: 'The run takes too long' });
+  // A clock cannot tell wrong code from a starved machine.
+  for (const { outcome } of [silent, slow])
+    expect(await outcome).toMatchObject({ detail: expect.stringMatching(/too busy.*never ends/) });
 });
 
 test('a long search goes on while it makes progress, until it is cancelled', async () => {
