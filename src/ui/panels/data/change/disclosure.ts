@@ -32,7 +32,7 @@ export const visibleOf = (found: Found): Visible => ({
 const childrenOf = ({ value, children }: Found): Visible['children'] =>
   value === null ? undefined : (children ?? []);
 
-export interface Disclosure {
+interface Disclosure {
   readonly part: 'data' | 'children';
   /** False if the part cannot be compared, because it is unknown now or was unknown then. */
   readonly isCertain: boolean;
