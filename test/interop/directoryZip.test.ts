@@ -17,6 +17,8 @@ import { prepareRestore } from '../../src/inspect/data/restorePlan.ts';
 import { zip } from '../../src/inspect/data/zipArchive.ts';
 import type { Clock } from '../../src/core/ports/clock.ts';
 import { expectCleanLogs } from './frame/apacheLog.ts';
+import { withLog } from '../../src/inspect/data/backupFiles.ts';
+import { readDirectory } from '../../src/core/storage/dataDirectory.ts';
 import { newClient, withClient } from './frame/client.ts';
 import { mixedEnsemble } from './frame/ensemble.ts';
 import { populateTree } from './frame/populateTree.ts';
@@ -105,6 +107,39 @@ for (const writer of ['tabkeeper', 'apache'] as const) {
     },
   );
 }
+
+test(
+  'ZooKeeper starts on a backup of only a snapshot, and keeps its next write',
+  { retry: 0 },
+  async () => {
+    const server = (await mixedEnsemble({ 1: 'tabkeeper' }, { config: CONFIG })).server(1);
+    const restartAs = async (kind: Kind, meanwhile = () => {}): Promise<void> => {
+      await server.stop();
+      meanwhile();
+      server.start(kind);
+      await isStandalone(server);
+    };
+    await isStandalone(server);
+    await withClient([server.clientAddress], (client) => client.create('/saved'));
+    // A standalone server takes a snapshot when it starts.
+    await restartAs('tabkeeper');
+    await restartAs('apache', () => {
+      const files = filesOf(server);
+      const [newest] = readDirectory(
+        files.map(({ path }) => ({ name: path, sizeBytes: 0 })),
+      ).snapshots;
+      for (const { path } of files) rmSync(join(server.dataDir, 'version-2', path));
+      for (const { path, bytes } of withLog(files.filter((file) => file.path === newest?.name)))
+        writeFileSync(join(server.dataDir, 'version-2', path), bytes);
+    });
+    await withClient([server.clientAddress], (client) => client.create('/saved/later'));
+    await restartAs('apache');
+    const { children } = await withClient([server.clientAddress], (client) =>
+      client.getChildren('/saved'),
+    );
+    expect(children).toEqual(['later']);
+  },
+);
 
 const isSnapshot = (path: string): boolean => /(?:^|\/)snapshot\.[\da-f]+$/.test(path);
 
