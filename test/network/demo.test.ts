@@ -80,7 +80,12 @@ async function prepareTalk(stage: Stage) {
   const { key, cert } = await selfSignedCertificate([SPEAKER], Date.now());
   writeFileSync(join(folder, 'proxy.key'), key);
   writeFileSync(join(folder, 'proxy.crt'), cert);
-  const env = ['env', '-i', `NODE_EXTRA_CA_CERTS=${join(folder, 'proxy.crt')}`];
+  const env = [
+    'env',
+    '-i',
+    `XDG_STATE_HOME=${folder}`,
+    `NODE_EXTRA_CA_CERTS=${join(folder, 'proxy.crt')}`,
+  ];
   const server = new HostProcess(host, ...env, process.execPath, 'dist/node/tabkeeper.js');
   stage.keep(server);
   const [speaker, laptop, phone] = await Promise.all([
