@@ -19,12 +19,14 @@ function importViews(): Promise<typeof Views> {
 class ViewsLoader {
   value: typeof Views | null = $state.raw(null);
   hasFailed = $state(false);
-  #loading: Promise<unknown> | undefined;
+  #hasStarted = false;
 
   /** Calling it again has no effect. */
   load(): void {
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
     const onfailure = (): void => void (this.hasFailed = true);
-    this.#loading ??= loadPart('the room’s views', importViews, { onfailure }).then(
+    loadPart('the room’s views', importViews, { onfailure }).then(
       (views) => ([this.value, this.hasFailed] = [views, false]),
       (error: unknown) => {
         onfailure();

@@ -11,7 +11,7 @@ export class ReplayLoader {
     $state.raw(null);
   hasFailed = $state(false);
   #views: typeof Views | null = $state.raw(null);
-  #loading: Promise<unknown> | undefined;
+  #hasStarted = false;
 
   /** With `isBrief`, each replay has three steps in plain words. */
   constructor(clusterOf: () => ClusterState, { isBrief = false } = {}) {
@@ -32,12 +32,13 @@ export class ReplayLoader {
           // The player failed to load, so drop the request. Otherwise the replay could open by
           // itself much later.
           replays.request = null;
-        } else this.#loading ??= this.#load();
+        } else if (!this.#hasStarted) void this.#load();
       });
     });
   }
 
   async #load(): Promise<void> {
+    this.#hasStarted = true;
     const onfailure = (): void => void (this.hasFailed = true);
     try {
       this.#views = await loadPart('the replay', () => import('./replayViews.ts'), { onfailure });
