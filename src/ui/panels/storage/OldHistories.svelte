@@ -1,5 +1,6 @@
 <!-- The histories that this browser's servers had before a leader's TRUNC or SNAP. -->
 <script lang="ts">
+  import { parseDiskDatabaseName } from '../../../platform/browser/disk/diskRecords.ts';
   import { sizeText } from '../../base/util/sizeText.ts';
   import { describeHistory, watchOldHistories } from './oldHistories.svelte.ts';
   import type { StorageState } from './storageState.svelte.ts';
@@ -8,7 +9,8 @@
   const { storage }: { storage: StorageState } = $props();
 
   // svelte-ignore state_referenced_locally (the tab's storage never changes)
-  const stored = watchOldHistories(storage.server.room);
+  const { room } = parseDiskDatabaseName(storage.server.directory.databaseName);
+  const stored = watchOldHistories(room);
   const histories = $derived(stored.value.filter(({ files }) => files.length > 0).reverse());
 </script>
 
