@@ -223,7 +223,9 @@ const PUBLIC_MODULES = {
   'platform/browser/disk': [
     'databaseLock',
     'diskRecords',
+    'oldHistories',
     'roomData',
+    'storageErrors',
     'storageHealth',
     'storagePersistence',
     'storedDirectory',
@@ -273,7 +275,7 @@ const PUBLIC_MODULES = {
     'simRandom',
     'simWorld',
   ],
-  roomServer: ['lanAddresses', 'relayLimits', 'roomServer', 'selfSignedCertificate'],
+  roomServer: ['lanAddresses', 'listener', 'relayLimits', 'roomServer', 'selfSignedCertificate'],
   testing: [
     'ensemble',
     'ensembleFilm',

@@ -77,7 +77,7 @@ test(
     const repaired = guest.waitForEvent('download');
     await guest.getByRole('button', { name: 'Download this copy' }).click();
     const names = Object.keys(unzipSync(readFileSync(await (await repaired).path())));
-    expect(names.join().match(/\b(log|snapshot)(?=\.)/g)).toEqual(['snapshot']);
+    expect(names.join().match(/\b(log|snapshot)(?=\.)/g)).toEqual(['snapshot', 'log']);
     await expect(guest.getByTestId('other-copy')).not.toContainText('Restore will refuse');
     await guest.getByRole('button', { name: 'Join the other copy' }).click();
     await guest.getByTestId('join-other-copy').click();
