@@ -124,6 +124,8 @@ export interface PeerConfig extends AuthConfig {
    * instead of waiting `initLimit` ticks.
    */
   readonly stepDownEarly: boolean;
+  /** Set in production-like test ensembles, and has no key: a learner gets its leader's packets from 1 ms to this much later. */
+  readonly maxLearnerLagMs?: number;
   /** `leader.maxConcurrentSnapSyncs` */
   readonly maxConcurrentSnapSyncs: number;
   /** `leader.maxConcurrentDiffSyncs` */
@@ -145,6 +147,8 @@ export interface PeerConfig extends AuthConfig {
   readonly emulate353TTLNodes: boolean;
   /** `znode.container.checkIntervalMs` */
   readonly containerCheckIntervalMs: number;
+  /** Set in tests, and has no key: only checks that are this far apart delete TTL nodes. By default, every check does. */
+  readonly ttlCheckIntervalMs?: number;
   /** `znode.container.maxPerMinute`: how many containers and TTL nodes may be deleted per minute. */
   readonly maxContainersPerMinute: number;
   /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */

@@ -20,6 +20,7 @@ export function buildServerOptions(config: PeerConfig, sid: Sid): ServerOptions 
     extendedTypesEnabled: config.extendedTypesEnabled,
     emulate353TTLNodes: config.emulate353TTLNodes,
     containerCheckIntervalMs: config.containerCheckIntervalMs,
+    ttlCheckIntervalMs: config.ttlCheckIntervalMs,
     maxContainersPerMinute: config.maxContainersPerMinute,
     maxNeverUsedIntervalMs: config.maxNeverUsedIntervalMs,
     multiReadMaxOps: config.multiReadMaxOps,

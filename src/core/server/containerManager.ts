@@ -22,6 +22,7 @@ export class ContainerManager {
   readonly #first: RequestProcessor;
   #timer: Timer | null = null;
   #running = false;
+  #lastTtlCheckMs = 0;
 
   /** Deletions are submitted to `first`, the head of the processor chain. */
   constructor(server: ZooKeeperServer, first: RequestProcessor) {
@@ -32,6 +33,7 @@ export class ContainerManager {
   start(): void {
     if (this.#running) return;
     this.#running = true;
+    this.#lastTtlCheckMs = this.#server.world.clock.now();
     this.#after(this.#server.options.containerCheckIntervalMs, () => {
       this.#check();
     });
@@ -50,7 +52,11 @@ export class ContainerManager {
   }
 
   #check(): void {
-    this.#deleteNext(this.#candidates(), this.#server.world.clock.now());
+    const nowMs = this.#server.world.clock.now();
+    const { ttlCheckIntervalMs = 0 } = this.#server.options;
+    const checksTtls = nowMs - this.#lastTtlCheckMs >= ttlCheckIntervalMs;
+    if (checksTtls) this.#lastTtlCheckMs = nowMs;
+    this.#deleteNext(this.#candidates(checksTtls), nowMs);
   }
 
   /**
@@ -82,7 +88,7 @@ export class ContainerManager {
   }
 
   /** Empty containers that once had a child or were never used in time, and empty, expired TTL nodes. */
-  #candidates(): string[] {
+  #candidates(checksTtls: boolean): string[] {
     const { tree } = this.#server.db;
     const { maxNeverUsedIntervalMs } = this.#server.options;
     const nowMs = this.#server.world.clock.wallTime();
@@ -98,7 +104,7 @@ export class ContainerManager {
         tree.containers,
         (node) => node.cversion > 0 || isOlder(node, maxNeverUsedIntervalMs),
       ),
-      ...select(tree.ttls, (node) =>
+      ...select(checksTtls ? tree.ttls : new Set(), (node) =>
         isOlder(node, Number(ttlOfEphemeralOwner(node.ephemeralOwner))),
       ),
     ];

@@ -21,6 +21,7 @@ import { readMultiRequest, type MultiOp } from '../wire/multiRecords.ts';
 import { OpCode } from '../wire/opCodes.ts';
 import { encodeSubTxn, encodeTxn, type SubTxn, type Txn, type TxnHeader } from '../wire/txns.ts';
 import { DIGEST_VERSION } from '../tree/treeDigest.ts';
+import { describeOversizedClose } from './oversizedClose.ts';
 import type { Request } from './request.ts';
 import type { RequestProcessor } from './requestProcessor.ts';
 import { TxnPreparation, type CreateType, type TxnStamp } from './txnPreparation.ts';
@@ -101,6 +102,11 @@ export class PrepRequestProcessor implements RequestProcessor {
     if (txn.type !== OpCode.closeSession) throw refusal(ErrorCode.BadArguments);
     // Closing a session must never fail. Without the path list, each server deletes the session's
     // ephemerals from its own tree. The digest is omitted too.
+    const { probe } = this.#server.world;
+    if (probe.watches('peer')) {
+      const message = describeOversizedClose(request.sessionId, txn.paths2Delete?.length ?? 0);
+      probe.emit({ topic: 'peer', type: 'warning', message });
+    }
     const shortened: Txn = { type: txn.type, paths2Delete: null };
     const shortBytes = encodeTxn({ header, txn: shortened, digest: null });
     request.setTxn(header, shortened, null, shortBytes);

@@ -40,6 +40,8 @@ export interface ServerOptions {
    * (`znode.container.checkIntervalMs`).
    */
   readonly containerCheckIntervalMs: number;
+  /** See `PeerConfig.ttlCheckIntervalMs`. */
+  readonly ttlCheckIntervalMs?: number | undefined;
   /** `znode.container.maxPerMinute`: how many containers and TTL nodes may be deleted per minute. */
   readonly maxContainersPerMinute: number;
   /** `znode.container.maxNeverUsedIntervalMs`: when to delete a container that never had a child; 0 for never. */

@@ -3,6 +3,7 @@
  * whether the run has failed.
  */
 
+import { buildContainerChecks, UNUSED_CONTAINER_REMOVAL } from '../../core/config/testSettings.ts';
 import type { Timer } from '../../core/ports/clock.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
@@ -110,6 +111,8 @@ export class Run {
       },
     );
     this.ensemble = this.world.ensemble;
+    for (const sid of this.ensemble.sids)
+      this.ensemble.configure(sid, { ...buildContainerChecks(), ...UNUSED_CONTAINER_REMOVAL });
     this.time = this.world.time;
     this.addresses = this.ensemble.sids.map((sid) => this.ensemble.clientAddress(sid));
     this.faults = new FaultInjector(this, schedule.faults);

@@ -15,6 +15,7 @@ import { maxFieldBytes } from '../../wire/jute.ts';
 import type { RoleScope } from '../roleScope.ts';
 import { QuorumStream, type QuorumStreamOwner } from '../quorumStream.ts';
 import type { SendBatch } from '../sendBatch.ts';
+import { LaggingConnection } from './laggingConnection.ts';
 
 /** Maximum number of attempts, as in ZooKeeper 3.8's `Learner`. */
 const MAX_ATTEMPTS = 5;
@@ -164,7 +165,11 @@ export function connectToLeader(
         else checkTimer = scheduleCheck();
       });
     let checkTimer = scheduleCheck();
-    stream.attach(network.connect(leader.address, 'quorum', stream));
+    stream.attach(
+      config.maxLearnerLagMs === undefined
+        ? network.connect(leader.address, 'quorum', stream)
+        : new LaggingConnection(scope.world, leader.address, config.maxLearnerLagMs, stream),
+    );
   };
   dial(1, INITIAL_BACKOFF_MS);
 }
