@@ -5,6 +5,7 @@
  */
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../core/base/errors.ts';
 import { KeeperError } from '../core/wire/errorCodes.ts';
 import { FAULT_EXAMPLES, FaultError } from '../faults/fault.ts';
@@ -12,20 +13,23 @@ import { MEMBERSHIP_EXAMPLES } from '../faults/membershipCommand.ts';
 import { joinWords } from '../faults/words.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
 import { ArgumentError } from '../client/optionChecks.ts';
+import { FileResponse } from './reportRoutes.ts';
 import { TEST_ROUTES, TestRoutes } from './testRoutes.ts';
 
+/** The built app, next to this file's folder. */
+const APP_FOLDER = fileURLToPath(new URL('../app', import.meta.url));
 const HOST = '127.0.0.1';
 /** Far more than the longest fault command or note. */
 const MAX_BODY_BYTES = 4096;
 
-interface JsonResponse {
+interface RouteResponse {
   readonly status: number;
   readonly body: unknown;
 }
 
 /** Resolves to the base URL, such as `http://127.0.0.1:40001`. */
-export function serveFaults(ensemble: Ensemble): Promise<string> {
-  const testRoutes = new TestRoutes(ensemble);
+export function serveFaults(ensemble: Ensemble, appFolder = APP_FOLDER): Promise<string> {
+  const testRoutes = new TestRoutes(ensemble, appFolder);
   return new Promise((resolve, reject) => {
     const server = createServer((request, response) => {
       void handleRequest(request, ensemble, testRoutes).then((result) => send(response, result));
@@ -43,16 +47,21 @@ export function serveFaults(ensemble: Ensemble): Promise<string> {
   });
 }
 
-function send(response: ServerResponse, { status, body }: JsonResponse): void {
-  response.writeHead(status, { 'content-type': 'application/json' });
-  response.end(`${JSON.stringify(body, null, 2)}\n`);
+function send(response: ServerResponse, { status, body }: RouteResponse): void {
+  const isFile = body instanceof FileResponse;
+  response.writeHead(status, {
+    'content-type': isFile ? body.contentType : 'application/json',
+    // A page that a browser showed at this origin could inject faults.
+    ...(isFile && { 'content-disposition': 'attachment' }),
+  });
+  response.end(isFile ? body.content : `${JSON.stringify(body, null, 2)}\n`);
 }
 
 async function handleRequest(
   request: IncomingMessage,
   ensemble: Ensemble,
   testRoutes: TestRoutes,
-): Promise<JsonResponse> {
+): Promise<RouteResponse> {
   const reason = forbiddenReason(request);
   if (reason !== null) return errorResponse(403, reason);
   try {
@@ -65,7 +74,7 @@ async function handleRequest(
   }
 }
 
-const errorResponse = (status: number, error: string): JsonResponse => ({
+const errorResponse = (status: number, error: string): RouteResponse => ({
   status,
   body: { error },
 });
@@ -89,7 +98,7 @@ async function route(
   request: IncomingMessage,
   ensemble: Ensemble,
   testRoutes: TestRoutes,
-): Promise<JsonResponse> {
+): Promise<RouteResponse> {
   const { method = '', url = '' } = request;
   const [pathname = ''] = url.split('?', 1);
   const query = new URLSearchParams(url.slice(pathname.length));
@@ -97,7 +106,7 @@ async function route(
     method,
     path: splitPath(pathname),
     query,
-    readBody: () => readBody(request),
+    readBody: (maxBytes) => readBody(request, maxBytes),
   });
   if (body !== null) return { status: 200, body };
   if (method === 'GET' && url === '/') return { status: 200, body: overview(ensemble) };
@@ -142,14 +151,14 @@ function decodeSegment(part: string): string {
   }
 }
 
-async function readBody(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage, maxBytes = MAX_BODY_BYTES): Promise<string> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
   for await (const chunk of request) {
     const bytes = Buffer.from(chunk);
     sizeBytes += bytes.length;
-    if (sizeBytes > MAX_BODY_BYTES) {
-      throw new FaultError(`a request's body may have at most ${MAX_BODY_BYTES} bytes`);
+    if (sizeBytes > maxBytes) {
+      throw new FaultError(`a request's body may have at most ${maxBytes} bytes`);
     }
     chunks.push(bytes);
   }

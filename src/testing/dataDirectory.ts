@@ -8,6 +8,7 @@ import { FileDisk, type FileDiskOptions } from '../platform/node/fileDisk.ts';
 import { nodeClock } from '../platform/node/nodeClock.ts';
 
 export interface TestDirectory {
+  readonly isInMemory: boolean;
   /** Opens the directory for one run. Closing the disk discards unflushed data. */
   open(): Disk & { close(): Promise<void> | void };
   /** Deletes all data. The directory must not be open. */
@@ -16,12 +17,17 @@ export interface TestDirectory {
 
 export function memoryDirectory(): TestDirectory {
   const files: MemoryFiles = new Map();
-  return { open: () => new MemoryDisk(files, nodeClock), wipe: () => files.clear() };
+  return {
+    isInMemory: true,
+    open: () => new MemoryDisk(files, nodeClock),
+    wipe: () => files.clear(),
+  };
 }
 
 /** Uses ZooKeeper's directory layout. */
 export function fileDirectory(options: FileDiskOptions): TestDirectory {
   return {
+    isInMemory: false,
     open: () => new FileDisk(options),
     wipe: async () => {
       for (const folder of [options.dataDir, options.dataLogDir]) {

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import {
   ArgumentError,
+  checkOneOf,
   checkOptionNames,
   checkWholeNumber,
   listOptions,
@@ -15,6 +16,11 @@ import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { LearnerType } from '../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
+import {
+  buildContainerChecks,
+  PRODUCTION_LIKE,
+  UNUSED_CONTAINER_REMOVAL,
+} from '../core/config/testSettings.ts';
 import { intendedTlsKey } from '../core/config/tlsSettings.ts';
 import type { RunningTest } from './runningTest.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
@@ -31,8 +37,8 @@ const HOST = '127.0.0.1';
 const TICK_TIME_MS = 100;
 const INIT_LIMIT_TICKS = 100;
 const SYNC_LIMIT_TICKS = 50;
-/** High enough that clients get the usual session timeouts despite the short tick. */
-const MAX_SESSION_TIMEOUT_MS = 60_000;
+/** What ZooKeeper grants with the tick of its sample configuration. */
+const MAX_SESSION_TIMEOUT_MS = 40_000;
 /** A follower often connects a moment before its new leader is listening. */
 const LEADER_RETRY_MS = 20;
 /** Caps the election backoff, so that a quorum forms soon after `heal`. */
@@ -45,11 +51,18 @@ const LAST_PORT = 65_535;
  */
 export type ServerSettings = Omit<
   Partial<PeerConfig>,
-  'sid' | 'quorumVerifier' | 'learnerType' | 'dataDir' | 'dataLogDir' | 'clientAddress'
+  | 'sid'
+  | 'quorumVerifier'
+  | 'learnerType'
+  | 'dataDir'
+  | 'dataLogDir'
+  | 'clientAddress'
+  | 'ttlCheckIntervalMs'
+  | 'maxLearnerLagMs'
 >;
 
 export interface EnsembleOptions {
-  /** Number of voters (default 1). Servers are numbered 1, 2, ... */
+  /** Number of voters (default 1, and 3 with `productionLike`). Servers are numbered 1, 2, ... */
   readonly servers?: number;
   /** Number of additional observers (default 0). They need at least two voters. */
   readonly observers?: number;
@@ -57,6 +70,11 @@ export interface EnsembleOptions {
   readonly clientPort?: number;
   /** The parent folder for the servers' data. Each server uses `server.<number>` in it (default: in memory). */
   readonly dataDir?: string;
+  /**
+   * Makes the ensemble like a production one (default false): the timing of ZooKeeper's sample configuration, its full
+   * election, no four-letter word but `srvr`, and followers that lag a little. `tickTimeMs` and `settings` override it.
+   */
+  readonly productionLike?: boolean;
   /** The tick length (default 100 ms). The minimum session timeout is two ticks. */
   readonly tickTimeMs?: number;
   /** Any other server settings. */
@@ -72,7 +90,7 @@ export interface EnsembleOptions {
    * `tabkeeper-films`. An error in a watcher or listener of the ensemble's clients fails that test.
    */
   readonly test?: RunningTest;
-  /** Include the first bytes of znode data in recordings (default false). */
+  /** Include the first bytes of znode data in recordings, and short values in reports (default false). */
   readonly filmData?: boolean;
 }
 
@@ -95,6 +113,10 @@ function checkSettings(settings: ServerSettings): void {
   checkOptionNames('settings', settings, known);
 }
 
+/** A standalone server has no election, no follower and no epoch in its zxids. */
+const countVoters = ({ servers, productionLike }: EnsembleOptions): number =>
+  servers === undefined ? (productionLike === true ? 3 : 1) : servers;
+
 export function checkOptions(options: EnsembleOptions): void {
   checkOptionNames(
     'Ensemble.start',
@@ -104,6 +126,7 @@ export function checkOptions(options: EnsembleOptions): void {
       observers: true,
       clientPort: true,
       dataDir: true,
+      productionLike: true,
       tickTimeMs: true,
       settings: true,
       timeoutMs: true,
@@ -113,7 +136,9 @@ export function checkOptions(options: EnsembleOptions): void {
       filmData: true,
     }),
   );
-  const { servers = 1, observers = 0, clientPort = 0, settings = {}, topics = [] } = options;
+  const { observers = 0, clientPort = 0, settings = {}, topics = [] } = options;
+  const servers = countVoters(options);
+  checkOneOf('productionLike', [true, false], options.productionLike ?? false);
   checkSettings(settings);
   checkTopics(topics);
   checkWholeNumber('servers', servers, 1, MAX_SERVERS_COUNT);
@@ -125,9 +150,11 @@ export function checkOptions(options: EnsembleOptions): void {
 }
 
 export async function allocateQuorumVerifier(
-  { servers = 1, observers = 0, clientPort = 0 }: EnsembleOptions,
+  options: EnsembleOptions,
   reservations: PortReservations,
 ): Promise<QuorumVerifier> {
+  const { observers = 0, clientPort = 0 } = options;
+  const servers = countVoters(options);
   const count = servers + observers;
   const clientPorts = Array.from({ length: count }, (_, index) =>
     clientPort === 0 ? 0 : clientPort + index,
@@ -152,27 +179,35 @@ const serverLine = (
   [client, quorum, election]: readonly (number | undefined)[],
 ): string => `server.${server}=${HOST}:${quorum}:${election}:${role};${HOST}:${client}`;
 
+/** What keeps a test short and convenient, unless it asks for `productionLike`. */
+const buildQuickSettings = ({ settings }: EnsembleOptions): Partial<PeerConfig> => ({
+  tickTimeMs: TICK_TIME_MS,
+  initLimit: INIT_LIMIT_TICKS,
+  syncLimit: SYNC_LIMIT_TICKS,
+  leaderConnectDelayDuringRetryMs: LEADER_RETRY_MS,
+  // Waiting out initLimit takes longer than test runners allow for a whole test.
+  stepDownEarly: true,
+  fourLetterWordWhitelist: ['*'],
+  maxNotificationIntervalMs: Math.max(
+    MAX_NOTIFICATION_INTERVAL_MS,
+    settings?.minNotificationIntervalMs ?? 0,
+  ),
+});
+
 export function buildTestPeerConfig(
   options: EnsembleOptions,
   server: number,
   verifier: QuorumVerifier,
 ): PeerConfig {
+  const { productionLike, tickTimeMs, dataDir, settings } = options;
   return makePeerConfig({
-    tickTimeMs: options.tickTimeMs ?? TICK_TIME_MS,
-    initLimit: INIT_LIMIT_TICKS,
-    syncLimit: SYNC_LIMIT_TICKS,
+    ...(productionLike === true ? PRODUCTION_LIKE : buildQuickSettings(options)),
+    ...(tickTimeMs !== undefined && { tickTimeMs }),
     maxSessionTimeoutMs: MAX_SESSION_TIMEOUT_MS,
-    maxClientCnxns: 0,
-    leaderConnectDelayDuringRetryMs: LEADER_RETRY_MS,
-    // Waiting out initLimit takes longer than test runners allow for a whole test.
-    stepDownEarly: true,
-    fourLetterWordWhitelist: ['*'],
     // The kernel already has a killed server's writes; only a power cut could lose them.
     forceSync: false,
-    maxNotificationIntervalMs: Math.max(
-      MAX_NOTIFICATION_INTERVAL_MS,
-      options.settings?.minNotificationIntervalMs ?? 0,
-    ),
+    ...buildContainerChecks(settings?.containerCheckIntervalMs),
+    ...(dataDir === undefined && UNUSED_CONTAINER_REMOVAL),
     ...options.settings,
     ...readJaas(options.settings ?? {}),
     sid: sidOf(server),

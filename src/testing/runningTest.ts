@@ -7,6 +7,7 @@ import type { Address } from '../core/ports/network.ts';
 import { filmCommand } from '../platform/node/filmCommand.ts';
 import { addErrorOwner } from '../platform/node/listenerErrors.ts';
 import { type EnsembleFilm, prepareFilmFile } from './ensembleFilm.ts';
+import { type AssertionFailure, describeAssertion } from './shared/assertionText.ts';
 
 /** The context that Vitest or `node:test` gives a test. */
 export interface RunningTest {
@@ -14,7 +15,7 @@ export interface RunningTest {
   readonly task?: {
     readonly id?: string;
     readonly name: string;
-    readonly result?: { readonly errors?: readonly { readonly message: string }[] } | undefined;
+    readonly result?: { readonly errors?: readonly AssertionFailure[] } | undefined;
   };
   readonly onTestFailed?: (listener: () => Promise<void>) => void;
   readonly onTestFinished?: (listener: () => void) => void;
@@ -37,8 +38,8 @@ const HASH_LENGTH = 8;
 /** The recordings that this process has saved for each test: one for each attempt and ensemble. */
 const savedCounts = new Map<string, number>();
 
-/** `current` is null until the ensemble exists. */
-export function followTest(test: RunningTest, current: () => Owned | null): void {
+/** `current` is null until the ensemble exists. Returns a function that says whether the test has failed by now. */
+export function followTest(test: RunningTest, current: () => Owned | null): () => boolean {
   if (test.onTestFailed !== undefined) return followVitest(test, current);
   if (test.after !== undefined) return followNodeTest(test, current);
   throw new Error(
@@ -50,31 +51,32 @@ const owns = (ensemble: Owned | null, addresses: readonly Address[]): boolean =>
   addresses.some((address) => ensemble?.hasAddress(address));
 
 /** Vitest charges an uncaught error to no test, so the test's last hook throws it instead. */
-function followVitest(test: RunningTest, current: () => Owned | null): void {
-  const listErrors = (): readonly string[] =>
-    (test.task?.result?.errors ?? []).map(({ message }) => message);
+function followVitest(test: RunningTest, current: () => Owned | null): () => boolean {
+  const listErrors = (): readonly AssertionFailure[] => test.task?.result?.errors ?? [];
   // Vitest keeps the errors of earlier attempts.
   const earlierCount = listErrors().length;
   test.onTestFailed?.(() => {
-    const errors = listErrors();
+    const errors = listErrors().map(describeAssertion);
     return save(test, current(), errors.slice(Math.min(earlierCount, errors.length - 1)));
   });
-  if (test.onTestFinished === undefined) return;
   const caught: unknown[] = [];
-  const removeOwner = addErrorOwner(
-    (error, addresses) => owns(current(), addresses) && caught.push(error) > 0,
-  );
-  test.onTestFinished(() => {
-    removeOwner();
-    if (caught.length > 0) throw caught[0];
-  });
+  if (test.onTestFinished !== undefined) {
+    const removeOwner = addErrorOwner(
+      (error, addresses) => owns(current(), addresses) && caught.push(error) > 0,
+    );
+    test.onTestFinished(() => {
+      removeOwner();
+      if (caught.length > 0) throw caught[0];
+    });
+  }
+  return () => caught.length > 0 || listErrors().length > earlierCount;
 }
 
 /**
  * `node:test` charges an uncaught error to the test or hook that made the client, and ends that at once. So the error stays
  * uncaught, or a test that waits for its watcher would hang. If a hook has made the client, the test's own hook throws it too.
  */
-function followNodeTest(test: RunningTest, current: () => Owned | null): void {
+function followNodeTest(test: RunningTest, current: () => Owned | null): () => boolean {
   const caught: unknown[] = [];
   const removeOwner = addErrorOwner((error, addresses) => {
     if (owns(current(), addresses)) caught.push(error);
@@ -87,7 +89,9 @@ function followNodeTest(test: RunningTest, current: () => Owned | null): void {
     // The runner wraps an error, and for a hook its own message names only the hook.
     const { error } = test;
     const cause = error && 'cause' in error && error.cause instanceof Error ? error.cause : error;
-    const errors = [...caught.slice(0, 1).map(errorMessage), ...(cause ? [cause.message] : [])];
+    const errors = [...caught.slice(0, 1), ...(cause ? [cause] : [])].map((each) =>
+      each instanceof Error ? describeAssertion(each) : errorMessage(each),
+    );
     return (saving ??= save(test, current(), [...new Set(errors)]));
   };
   // If one of these hooks throws, the runner fails the test and runs them again.
@@ -97,6 +101,7 @@ function followNodeTest(test: RunningTest, current: () => Owned | null): void {
   });
   // It skips the hooks after one that throws, but still aborts the signal.
   test.signal?.addEventListener('abort', () => void finish());
+  return () => caught.length > 0 || Boolean(test.error);
 }
 
 async function save(
@@ -108,7 +113,7 @@ async function save(
   const { film } = ensemble;
   const title = test.task?.name ?? test.name ?? 'a failed test';
   const file = await prepareFilmFile(title, nextSuffix(test));
-  for (const error of errors.length === 0 ? ['the test failed'] : errors) film.note(error, true);
+  for (const error of errors.length === 0 ? ['the test failed'] : errors) film.fail(error);
   const report = film.report();
   const textFile = file.replace(/\.film\.gz$/, '.txt');
   await Promise.all([film.save(file, title, report), writeFile(textFile, `${report.fullText}\n`)]);

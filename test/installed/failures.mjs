@@ -67,6 +67,8 @@ function readRecordings(cwd) {
     const created = listCreated(notes.map(({ text }) => text).join('\n'));
     const report = readFileSync(join(cwd, file.replace(/\.film\.gz$/, '.txt')), 'utf8');
     assert.deepEqual(listCreated(report), created, `the report beside ${file}`);
+    assert.match(report, /-- +The test failed/, `the report beside ${file}`);
+    assert.doesNotMatch(report, /closed its session[^]*The test failed/, file);
     const errors = notes.filter(({ failed }) => failed).map(({ text }) => text);
     return { created: created.join(), errors: errors.join('\n') };
   });

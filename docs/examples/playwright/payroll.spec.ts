@@ -1,5 +1,5 @@
-// These tests pass. With BUGS=1 in the environment, each fails for a bug of app/payroll.mjs. No mark names these bugs:
-// you find them in the order of the report's steps.
+// These tests pass. With BUGS=1 in the environment, each fails for a bug of app/payroll.mjs.
+// You find the bugs in the order of the report's steps.
 
 import { expect, type TabEnsemble } from 'tabkeeper/playwright';
 import { type StartBackend, test } from './backendFixture';

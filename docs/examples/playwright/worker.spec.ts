@@ -1,4 +1,4 @@
-// These tests pass. With BUGS=1 in the environment, each fails, and its report names a bug of app/worker.mjs.
+// These tests pass. With BUGS=1 in the environment, each fails, and its report shows a bug of app/worker.mjs.
 
 import { expect, type TabEnsemble } from 'tabkeeper/playwright';
 import { type StartBackend, test } from './backendFixture';

@@ -33,9 +33,16 @@ export function setAddressClosed(address: Address, isClosed: boolean): void {
   else closedAddresses.delete(address);
 }
 
+/** Compares only the ports, since a host has many spellings, such as `localhost`, `127.1` or an alias. */
+export const hasSamePort = (one: Address, other: Address): boolean => portOf(one) === portOf(other);
+
+const portOf = (address: Address): number => Number(address.slice(address.lastIndexOf(':') + 1));
+
 /** `addresses` are those of the client whose listener has thrown the error. */
 export function reportListenerError(error: unknown, addresses: readonly Address[]): void {
-  const isEnsembleClosed = addresses.some((address) => closedAddresses.has(address));
+  const isEnsembleClosed = addresses.some((address) =>
+    closedAddresses.has(address.replace(/^localhost:/i, '127.0.0.1:')),
+  );
   if (isCausedByClose(error, isEnsembleClosed))
     return console.error('Tabkeeper: a watcher or listener was interrupted by a close:', error);
   // The newest comes first, because an ensemble can get the port of a closed one.

@@ -2,8 +2,9 @@
 
 import { inspect } from 'node:util';
 import type { PeerConfig } from '../../core/config/peerConfig.ts';
+import { buildContainerChecks, PRODUCTION_LIKE } from '../../core/config/testSettings.ts';
 
-/** Timing and snapshots. Other settings would break what a room relies on. */
+/** Timing, snapshots and the limit on connections. Other settings would break what a room relies on. */
 export type TabSettings = Partial<
   Pick<
     PeerConfig,
@@ -11,6 +12,8 @@ export type TabSettings = Partial<
     | 'syncLimit'
     | 'minSessionTimeoutMs'
     | 'maxSessionTimeoutMs'
+    | 'maxClientCnxns'
+    | 'containerCheckIntervalMs'
     | 'snapCount'
     | 'commitLogCount'
     | 'snapshotSizeFactor'
@@ -29,6 +32,9 @@ const ROOM_SYNC_LIMIT_TICKS = 5;
 const ROOM_INIT_TIMEOUT_MS = 20_000;
 const ROOM_SESSION_LIMITS = { minSessionTimeoutMs: 4_000, maxSessionTimeoutMs: 40_000 };
 
+/** ZooKeeper's default. */
+const MAX_CLIENT_CNXNS = 60;
+
 const MIN_TICK_TIME_MS = 50;
 const MAX_INT = 2 ** 31 - 1;
 
@@ -46,6 +52,8 @@ const RULES: Readonly<Record<keyof TabSettings, Rule>> = {
   syncLimit: TICKS,
   minSessionTimeoutMs: whole(1, MAX_INT),
   maxSessionTimeoutMs: whole(1, MAX_INT),
+  maxClientCnxns: whole(0, MAX_INT),
+  containerCheckIntervalMs: whole(1, MAX_INT),
   snapCount: whole(2, MAX_INT),
   commitLogCount: whole(500, MAX_INT),
   snapshotSizeFactor: ['a number up to 1', (value) => typeof value === 'number' && value <= 1],
@@ -72,11 +80,24 @@ export function checkTiming({ tickTimeMs, settings }: Timing): void {
 }
 
 /** What replaces a part of a room's configuration. A short tick keeps the session limits and the time for synchronizing. */
-export const toServerSettings = ({ tickTimeMs, settings }: Timing): Partial<PeerConfig> => ({
+export function toServerSettings({
   tickTimeMs,
-  initLimit: Math.ceil(ROOM_INIT_TIMEOUT_MS / tickTimeMs),
-  ...settings,
-});
+  settings,
+  productionLike,
+}: Timing & { readonly productionLike: boolean }): Partial<PeerConfig> {
+  // The bridge enforces that one, because a server's limit would count its page's own clients too.
+  const { maxClientCnxns: _atBridge, ...own } = settings;
+  return {
+    ...(productionLike && PRODUCTION_LIKE),
+    tickTimeMs,
+    initLimit: Math.ceil(ROOM_INIT_TIMEOUT_MS / tickTimeMs),
+    ...buildContainerChecks(own.containerCheckIntervalMs),
+    ...own,
+  };
+}
+
+export const getMaxClientCnxns = ({ settings }: Timing): number =>
+  settings.maxClientCnxns ?? MAX_CLIENT_CNXNS;
 
 export const getSyncLimitMs = ({ tickTimeMs, settings }: Timing): number =>
   tickTimeMs * (settings.syncLimit ?? ROOM_SYNC_LIMIT_TICKS);

@@ -15,9 +15,10 @@ interface Hole {
 }
 
 /** A transaction or the start of an epoch, and the zxid that it follows. */
-interface Link {
+export interface Link {
   readonly zxid: bigint;
   readonly follows: bigint;
+  readonly timeMs: number;
 }
 
 /** Whether the events have every transaction from that time until that zxid, or until their end. */
@@ -30,7 +31,7 @@ export function checkCompleteness(
   seen: readonly bigint[],
 ): IsComplete {
   const links = [
-    ...txns.map(({ zxid }): Link => ({ zxid, follows: zxid - 1n })),
+    ...txns.map(({ zxid, timeMs }): Link => ({ zxid, follows: zxid - 1n, timeMs })),
     ...listEpochStarts(records),
   ].sort((one, other) => Number(one.zxid - other.zxid));
   const holes = links.flatMap(({ zxid, follows }, at): Hole[] => {
@@ -52,13 +53,13 @@ export function checkCompleteness(
 }
 
 /** A leader's vote has the last zxid before its epoch. */
-function listEpochStarts(records: readonly ProbeRecord[]): readonly Link[] {
+export function listEpochStarts(records: readonly ProbeRecord[]): readonly Link[] {
   const votes = new Map<Sid, bigint | undefined>();
-  return records.flatMap(({ sid, event }): Link[] => {
+  return records.flatMap(({ sid, timeMs, event }): Link[] => {
     if (event.topic === 'peer' && event.type === 'state')
       votes.set(sid, 'vote' in event.cause ? event.cause.vote.zxid : undefined);
     if (event.type !== 'established') return [];
     const zxid = makeZxid(event.epoch, 0n);
-    return [{ zxid, follows: votes.get(sid) ?? zxid - 1n }];
+    return [{ zxid, follows: votes.get(sid) ?? zxid - 1n, timeMs }];
   });
 }

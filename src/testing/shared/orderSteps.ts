@@ -5,7 +5,7 @@
 
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { Call } from './clientLog.ts';
-import { type ClientStep, findReadKey, isWrite, listChangedKeys } from './clientStep.ts';
+import { type ClientStep, isWrite, listChangedKeys, listReadKeys } from './clientStep.ts';
 import { findFirst, groupBy } from './lists.ts';
 import type { FindLatencyMs } from './testHistory.ts';
 import { WRITES } from './writeRequests.ts';
@@ -206,10 +206,11 @@ function placeNotifications(own: readonly Place[], txns: readonly Place[]): read
 /** A read is stale if it lacks a transaction above it that has changed what it reads. */
 function withStaleReads(places: readonly Place[]): readonly ClientStep[] {
   /** By key, in order of zxid. */
-  const changes = new Map<string | null, Place[]>();
+  const changes = new Map<string, Place[]>();
   return places.map(({ step, zxid, timeMs, rank }) => {
     const [lacked] = (isAnsweredRead(step) ? step.operations : [])
-      .map((operation) => changes.get(findReadKey(operation)) ?? [])
+      .flatMap(listReadKeys)
+      .map((key) => changes.get(key) ?? [])
       .flatMap((earlier) => earlier[indexAfter(earlier, zxid)] ?? [])
       .sort(byZxid);
     const placed = {

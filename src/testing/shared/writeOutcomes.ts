@@ -7,7 +7,7 @@ import type { Call, Operation, TappedStep } from './clientLog.ts';
 import { type ClientStep, isWrite } from './clientStep.ts';
 import type { Txn } from './committedTxns.ts';
 import type { IsComplete } from './missingTxns.ts';
-import { CREATES } from './writeRequests.ts';
+import { CREATES, writeName } from './writeRequests.ts';
 
 /** What follows a write without a reply in its session. */
 interface Sequel {
@@ -86,16 +86,27 @@ function canBeResultOf({ txnType, paths, refused }: Txn, { type, operations }: C
   );
 }
 
-function withOutcome(call: Call, { zxid, txnType, paths, errorCode, lacksPaths }: Txn): ClientStep {
+function withOutcome(call: Call, txn: Txn): ClientStep {
+  const { zxid, txnType, paths, errorCode, lacksPaths } = txn;
   // Only the leader's proposal says whether a multi was refused, and why any write was.
   if (errorCode === undefined && txnType === OpCode.error) return { ...call, isUnapplied: true };
   if (errorCode === undefined && lacksPaths === true) return call;
+  const failed = findRefusedOperation(call, txn);
   // A multi can create several sequential znodes with one prefix.
   const left = [...paths];
   const operations = call.operations.map((operation) => {
     const at = left.findIndex((path) => isPathOf(path, operation));
     const [path = operation.path] = at < 0 ? [] : left.splice(at, 1);
-    return { ...operation, path };
+    return { ...operation, path, ...(operation === failed && errorCode && { refusal: errorCode }) };
   });
   return { ...call, operations, zxid, error: errorCode ?? ErrorCode.Ok };
+}
+
+/** The operation at which a multi failed, unless another one has the same type and path. */
+function findRefusedOperation({ type, operations }: Call, { refused }: Txn): Operation | undefined {
+  if (type !== OpCode.multi || refused === undefined) return undefined;
+  const matches = operations.filter(
+    (each) => writeName(each.type) === writeName(refused.op) && each.askedPath === refused.path,
+  );
+  return matches.length === 1 ? matches[0] : undefined;
 }

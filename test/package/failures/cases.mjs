@@ -161,6 +161,16 @@ export const CASES = [
     recordings: [0, 1].map((at) => [new RegExp(`^(Error: )?attempt ${at}$`), `/attempt-${at}`]),
   },
   {
+    title: 'compares two values',
+    async run({ open, expect }) {
+      await open('/compared');
+      if (expect === undefined) assert.equal('new', 'paid', 'the state');
+      else expect('new').toBe('paid');
+    },
+    errors: [/toBe|to be|the state/],
+    recordings: [[/^(?=[^]*paid)[^]*new/, '/compared']],
+  },
+  {
     title: 'has two ensembles',
     async run({ open }) {
       await open('/east');

@@ -22,14 +22,14 @@ if (process.env['FAILS'] === '1') {
     void expect(await openEnsemble({ servers: 1, ui: false })).toHaveZnode('/never');
   });
 } else {
-  test('a mark is beside its error, and a matcher without await fails', async ({}, testInfo) => {
+  test('the report is named beside its error, and a matcher without await fails', async ({}, testInfo) => {
     test.setTimeout(120_000);
     const cli = require.resolve('@playwright/test/cli');
     const args = [cli, 'test', 'report', '--reporter=list', '--output', testInfo.outputDir];
     const env = { ...process.env, FAILS: '1', FORCE_COLOR: '0' };
     const run = promisify(execFile)(process.execPath, args, { env });
     const { stdout } = await run.catch((error: { stdout: string }) => error);
-    expect(stdout).toMatch(/1\) .*loses an update[^]*Hint: .* possibly a lost update of \/stock/);
+    expect(stdout).toMatch(/1\) .*loses an update[^]*steps are in the attachment what-happened/);
     expect(stdout).toMatch(/2\) .*forgets an await[^]*Is an await missing\?[^]*2 failed/);
   });
 

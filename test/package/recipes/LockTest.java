@@ -11,6 +11,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
@@ -21,7 +25,10 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TestRule;
+import org.junit.runners.model.Statement;
 
 /** What an application has to survive, with JUnit and ZooKeeper's own client. */
 public class LockTest {
@@ -29,6 +36,30 @@ public class LockTest {
   private static Process ensemble;
   private static String hosts;
   private static String faults;
+  private final List<ZooKeeper> clients = new ArrayList<>();
+
+  /** Starts a report for each test. If the test fails, saves it and its recording in tabkeeper-films. */
+  @Rule
+  public final TestRule report = (test, description) -> new Statement() {
+    @Override
+    public void evaluate() throws Throwable {
+      send("POST", "/report", description.getMethodName());
+      try {
+        test.evaluate();
+      } catch (Throwable error) {
+        send("POST", "/report/failure", error.toString());
+        Path folder = Files.createDirectories(Path.of("tabkeeper-films"));
+        String name = description.getClassName() + "-" + description.getMethodName();
+        for (String extension : List.of(".txt", ".html")) {
+          Files.writeString(folder.resolve(name + extension), send("GET", "/report" + extension, ""));
+        }
+        throw error;
+      } finally {
+        // Only now, so that the report does not show a session's end as a step before the failure.
+        for (ZooKeeper client : clients) client.close();
+      }
+    }
+  };
 
   /** Three ZooKeeper servers that end with this process, or earlier with {@link #stop}. */
   @BeforeClass
@@ -51,31 +82,30 @@ public class LockTest {
   public void aLockIsFreeAgainWhenTheSessionOfItsOwnerExpires() throws Exception {
     CountDownLatch ownerKnows = new CountDownLatch(1);
     CountDownLatch isFree = new CountDownLatch(1);
-    try (ZooKeeper owner = connect(ownerKnows); ZooKeeper other = connect(new CountDownLatch(1))) {
-      owner.create("/lock", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-      other.sync("/lock", null, null);
-      assertNotNull(other.exists("/lock", event -> {
-        if (event.getType() == EventType.NodeDeleted) isFree.countDown();
-      }));
+    ZooKeeper owner = connect(ownerKnows);
+    ZooKeeper other = connect(new CountDownLatch(1));
+    owner.create("/lock", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    other.sync("/lock", null, null);
+    assertNotNull(other.exists("/lock", event -> {
+      if (event.getType() == EventType.NodeDeleted) isFree.countDown();
+    }));
 
-      send("POST", "/sessions/" + owner.getSessionId() + "/expire");
-      assertTrue(isFree.await(LIMIT_SECONDS, TimeUnit.SECONDS));
-      assertTrue(ownerKnows.await(LIMIT_SECONDS, TimeUnit.SECONDS));
-    }
+    send("POST", "/sessions/" + owner.getSessionId() + "/expire", "");
+    assertTrue(isFree.await(LIMIT_SECONDS, TimeUnit.SECONDS));
+    assertTrue(ownerKnows.await(LIMIT_SECONDS, TimeUnit.SECONDS));
   }
 
   @Test
   public void aBlindRetryQueuesAJobTwice() throws Exception {
-    try (ZooKeeper client = connect(new CountDownLatch(1))) {
-      client.create("/jobs", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-      // The write is applied, but the connection breaks in place of its reply.
-      String armed = send("POST", "/loseReply?path=/jobs");
-      assertThrows(ConnectionLossException.class, () -> queueJob(client));
-      send("GET", field(armed, "failpoint"));
+    ZooKeeper client = connect(new CountDownLatch(1));
+    client.create("/jobs", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    // The write is applied, but the connection breaks in place of its reply.
+    String armed = send("POST", "/loseReply?path=/jobs", "");
+    assertThrows(ConnectionLossException.class, () -> queueJob(client));
+    send("GET", field(armed, "failpoint"), "");
 
-      queueJob(client); // The mistake: it does not look first.
-      assertEquals(2, client.getChildren("/jobs", false).size());
-    }
+    queueJob(client); // The mistake: it does not look first.
+    assertEquals(2, client.getChildren("/jobs", false).size());
   }
 
   private static void queueJob(ZooKeeper client) throws Exception {
@@ -88,20 +118,21 @@ public class LockTest {
   }
 
   /** Waits for a session. {@code expired} is counted down when that is over. */
-  private static ZooKeeper connect(CountDownLatch expired) throws Exception {
+  private ZooKeeper connect(CountDownLatch expired) throws Exception {
     CountDownLatch connected = new CountDownLatch(1);
     ZooKeeper client = new ZooKeeper(hosts, 10_000, event -> {
       if (event.getState() == KeeperState.SyncConnected) connected.countDown();
       if (event.getState() == KeeperState.Expired) expired.countDown();
     });
+    clients.add(client);
     assertTrue(connected.await(LIMIT_SECONDS, TimeUnit.SECONDS));
     return client;
   }
 
   /** Makes something go wrong: see docs/faults.md. */
-  private static String send(String method, String path) throws Exception {
+  private static String send(String method, String path, String body) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(faults + path)).method(method, BodyPublishers.noBody()).build();
+        HttpRequest.newBuilder(URI.create(faults + path)).method(method, BodyPublishers.ofString(body)).build();
     HttpResponse<String> answer =
         HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
     assertTrue(answer.body(), answer.statusCode() == 200);

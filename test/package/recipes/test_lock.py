@@ -1,6 +1,8 @@
 """What an application has to survive, with pytest and kazoo. Run it with: pytest test_lock.py"""
 
 import json
+import pathlib
+import re
 import shutil
 import subprocess
 import threading
@@ -21,25 +23,48 @@ class Ensemble:
         addresses = json.loads(self.process.stdout.readline())
         self.hosts = addresses["connectString"]
         self.faults = addresses["faults"]
+        self.has_failed = False
 
-    def post(self, path):
+    def post(self, path, body=""):
         """Makes something go wrong: see docs/faults.md."""
-        with urllib.request.urlopen(self.faults + path, data=b"") as answer:
+        with urllib.request.urlopen(self.faults + path, data=body.encode()) as answer:
             return json.load(answer)
 
     def get(self, path):
         with urllib.request.urlopen(self.faults + path) as answer:
             return json.load(answer)
 
+    def pytest_exception_interact(self, call):
+        """pytest calls this before a failed test's fixtures clean up."""
+        self.has_failed = True
+        self.post("/report/failure", call.excinfo.exconly())
+
     def close(self):
         self.process.communicate()
 
 
 @pytest.fixture(scope="session")
-def ensemble():
+def ensemble(pytestconfig):
     ensemble = Ensemble()
+    pytestconfig.pluginmanager.register(ensemble)
     yield ensemble
+    pytestconfig.pluginmanager.unregister(ensemble)
     ensemble.close()
+
+
+@pytest.fixture(autouse=True)
+def report(ensemble, request):
+    """Starts a report for each test. If the test fails, saves it and its recording in tabkeeper-films."""
+    ensemble.has_failed = False
+    ensemble.post("/report", request.node.name)
+    yield
+    if ensemble.has_failed:
+        folder = pathlib.Path("tabkeeper-films")
+        folder.mkdir(exist_ok=True)
+        name = re.sub(r"\W+", "-", request.node.nodeid)
+        for extension in ("txt", "html"):
+            urllib.request.urlretrieve(f"{ensemble.faults}/report.{extension}", folder / f"{name}.{extension}")
+        print(ensemble.get("/report")["excerpt"])
 
 
 @pytest.fixture

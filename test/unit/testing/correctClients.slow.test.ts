@@ -1,4 +1,4 @@
-/** Correct clients under seeded faults: the report tells the truth about their writes, and accuses none of them. */
+/** Correct clients under seeded faults: the report tells the truth about their writes, and says nothing about them but facts. */
 
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
@@ -11,11 +11,10 @@ import {
   watchTree,
   withLock,
 } from '../../../src/client/recipes/recipes.ts';
-import { nodeClock } from '../../../src/platform/node/nodeClock.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
 import { whenAborted } from '../client/recipes/scenarios.ts';
 import { sampleSize, TEST_SEED } from '../seed.ts';
-import { marksOf, reportOf } from './reportOf.ts';
+import { factsOf, reportOf } from './reportOf.ts';
 
 const RUNS = { seed: TEST_SEED, numRuns: sampleSize(8, 200), endOnFailure: true };
 const faults = fc.array(
@@ -26,7 +25,7 @@ const faults = fc.array(
   { minLength: 8, maxLength: 12 },
 );
 
-test('the recipes earn no mark, except that an increment may be a retry', async () => {
+test('the recipes overwrite nothing unread, take no other session’s znode, and stop after an expiry', async () => {
   const property = fc.property(faults, async (schedule) => {
     await using ensemble = await Ensemble.start({ servers: 1, filmData: true });
     const as = (name: string) => () => ensemble.connect({ name });
@@ -53,14 +52,11 @@ test('the recipes earn no mark, except that an increment may be a retry', async 
         }),
       ]);
     }
-    // A watch is marked only after a second.
-    const now = vi.spyOn(nodeClock, 'now').mockReturnValue(nodeClock.now() + 1_000);
-    const marks = marksOf(ensemble);
-    now.mockRestore();
+    const facts = factsOf(ensemble);
     stop.abort();
     await Promise.all(background);
-    const ofIncrement = /^possibly a blind retry: counter( \(\d+\))? wrote \/counter again/;
-    expect(marks.filter((mark) => !ofIncrement.test(mark))).toEqual([]);
+    // A correct client also repeats a write, and is without a watch until it has set the next.
+    expect(facts.filter((fact) => !/without a reply$|had no watch/.test(fact))).toEqual([]);
   });
   await fc.assert(property, RUNS);
 });

@@ -13,6 +13,7 @@ import { ArmedLosses } from '../../../src/testing/shared/armedLosses.ts';
 import type { TapWorld } from '../../../src/testing/shared/clientTap.ts';
 import { ClientLog } from '../../../src/testing/shared/clientLog.ts';
 import { SessionLabels } from '../../../src/testing/shared/sessionLabels.ts';
+import { connect } from '../../../src/platform/node/client.ts';
 import { filmCommand } from '../../../src/platform/node/filmCommand.ts';
 import { sid, zxid } from '../../../src/core/wire/ids.ts';
 import { PacketType } from '../../../src/core/wire/quorumPackets.ts';
@@ -106,42 +107,86 @@ test('a film drops its oldest rare events if they alone exceed 10 MB', async () 
   expect(listEvents(saved).at(-1)).toBe('the newest');
 });
 
-/** How each runner reports a failed test, after the test's cleanup. */
-test.each([
-  [
-    'Vitest',
-    (failed: (() => Promise<void>)[]): RunningTest => ({
-      task: { name: 'no/such: lock', result: { errors: [{ message: 'nobody has it' }] } },
-      onTestFailed: (listener) => failed.push(listener),
-    }),
-  ],
-  [
-    'node:test',
-    (failed: (() => Promise<void>)[]): RunningTest => ({
+interface Runner {
+  readonly context: RunningTest;
+  /** What the runner does before it runs the test's cleanup. */
+  fail(): void;
+}
+
+/** How each runner reports a failed test. It calls `hooks` after the test's cleanup. */
+const RUNNERS = {
+  Vitest(hooks: (() => Promise<void>)[]): Runner {
+    const errors: Error[] = [];
+    const task = { name: 'no/such: lock', result: { errors } };
+    return {
+      context: { task, onTestFailed: (listener) => hooks.push(listener) },
+      fail: () => errors.push(new Error('nobody has it')),
+    };
+  },
+  'node:test'(hooks: (() => Promise<void>)[]): Runner {
+    const context: RunningTest = {
       name: 'no/such: lock',
       passed: false,
-      error: new Error('nobody has it'),
-      after: (listener) => failed.push(async () => listener()),
-    }),
-  ],
-])('a failed test in %s leaves a film with its name', async (_runner, contextOf) => {
-  vi.spyOn(process, 'cwd').mockReturnValue(folder);
-  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const failed: (() => Promise<void>)[] = [];
-  const ensemble = await Ensemble.start({ test: contextOf(failed) });
-  await ensemble.close();
-  for (const listener of failed) await listener();
+      after: (listener) => hooks.push(async () => listener()),
+    };
+    return { context, fail: () => Object.assign(context, { error: new Error('nobody has it') }) };
+  },
+};
 
-  const names = (await readdir(join(folder, 'tabkeeper-films'))).sort();
-  const [file = '', text = ''] = names.map((name) => join(folder, 'tabkeeper-films', name));
-  expect(names.join()).toMatch(/^(no-such-lock-[\w-]+)\.film\.gz,\1\.txt$/);
-  const report = await readFile(text, 'utf8');
-  expect(report).toMatch(/^What happened:\n +[\d.]+ s  start 1\n$/);
-  expect(said).toHaveBeenCalledWith(
-    `${report}All steps: ${text}\nTo replay the ensemble's events: ${filmCommand(file)}\n`,
-  );
-  expect(listEvents(await filmIn(file))).toEqual(['start 1', 'nobody has it']);
-});
+test.each(Object.entries(RUNNERS))(
+  'a failed test in %s leaves a film with its name, and its cleanup below the failure',
+  async (_, createRunner) => {
+    vi.spyOn(process, 'cwd').mockReturnValue(folder);
+    const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const hooks: (() => Promise<void>)[] = [];
+    const runner = createRunner(hooks);
+    const ensemble = await Ensemble.start({ test: runner.context });
+    const zk = await ensemble.connect({ name: 'app' });
+    runner.fail();
+    await zk.close();
+    await ensemble.close();
+    for (const listener of hooks) await listener();
+
+    const names = (await readdir(join(folder, 'tabkeeper-films'))).sort();
+    const [file = '', text = ''] = names.map((name) => join(folder, 'tabkeeper-films', name));
+    expect(names.join()).toMatch(/^(no-such-lock-[\w-]+)\.film\.gz,\1\.txt$/);
+    const report = await readFile(text, 'utf8');
+    expect(report.replaceAll(/^ +[\d.]+ s +/gm, '').split('\n')).toEqual([
+      'What happened:',
+      '--   start 1',
+      'app  opened a session',
+      '--   The test failed',
+      'app  closed its session',
+      '',
+    ]);
+    expect(said).toHaveBeenCalledWith(
+      `${report}All steps: ${text}\nTo replay the ensemble's events: ${filmCommand(file)}\n`,
+    );
+    expect(listEvents(await filmIn(file))).toEqual([
+      'start 1',
+      'app: opened a session',
+      'nobody has it',
+      'app: closed its session',
+    ]);
+  },
+);
+
+test.each(['localhost', 'LOCALHOST', '127.0.0.1'])(
+  'an error in a watcher of a client of %s fails the ensemble’s test',
+  async (host) => {
+    const hooks: (() => void)[] = [];
+    const context = {
+      onTestFailed: () => {},
+      onTestFinished: (hook: () => void) => hooks.push(hook),
+    };
+    await using ensemble = await Ensemble.start({ test: context });
+    const zk = await connect(ensemble.connectString.replace('127.0.0.1', host));
+    await zk.exists('/a', () => expect.unreachable('in the watcher'));
+    await zk.create('/a');
+    await zk.close();
+    expect(hooks[0]).toThrow('in the watcher');
+  },
+);
 
 test('starting an ensemble fails if its test option is not a test’s context, and the error says what to do', async () => {
   await expect(Ensemble.start({ test: {} })).rejects.toThrow('ensemble.saveFilm(file)');

@@ -231,7 +231,7 @@ describe('a failpoint', () => {
     await expect(zk.create('/order')).rejects.toThrow();
     await ensemble.waitForQuorum();
     const servers = serversByEnsemble.get(ensemble);
-    servers?.film.note('on purpose', true);
+    servers?.film.fail('on purpose');
     const folder = mkdtempSync(join(tmpdir(), 'failpoints-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     await ensemble.saveFilm(join(folder, 'film'));

@@ -1,10 +1,10 @@
 /** The cases of a report that random clients do not reach, and the words of its lines. */
 
 import { expect, test, vi } from 'vitest';
-import { CreateMode, Op } from '../../../../src/platform/node/client.ts';
+import { CreateMode, Op, OPEN_ACL_UNSAFE } from '../../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { reportClients } from '../../../../src/testing/shared/clientReport.ts';
-import { filmOf, linesOf as excerptOf, marksOf, reportOf } from '../reportOf.ts';
+import { factsOf, filmOf, linesOf as excerptOf, reportOf } from '../reportOf.ts';
 
 const linesOf = (ensemble: Ensemble): string => {
   const { fullText } = reportOf(ensemble);
@@ -60,7 +60,7 @@ test('a read-only server is named, and its refusal is no transaction', async () 
   );
 });
 
-test('a held write that is applied after its retry stands below it, and is still marked', async () => {
+test('a held write that is applied after its retry stands below it, and is still named at the retry', async () => {
   await using ensemble = await Ensemble.start({ filmData: true });
   const first = await ensemble.connect({ name: 'app', sessionTimeoutMs: 9_000 });
   await first.create('/jobs');
@@ -72,7 +72,9 @@ test('a held write that is applied after its retry stands below it, and is still
   ensemble.releaseClient(first.sessionId);
   await vi.waitUntil(async () => (await second.getChildren('/jobs')).children.length === 2, 10_000);
   expect(linesOf(ensemble)).toMatch(/job-0000000000[^]*release[^]*job-0000000001: applied.*\(sent/);
-  expect(marksOf(ensemble)).toEqual([expect.stringMatching(/blind retry.*was applied too$/)]);
+  expect(factsOf(ensemble)).toEqual([
+    "app's earlier create of /jobs/job-0000000001 was applied without a reply",
+  ]);
 });
 
 test('a slowed read stands where its server ran it, below the write that overtook it', async () => {
@@ -175,50 +177,127 @@ the leader deleted /lock, an empty container or an expired TTL znode
 app was notified: NodeDeleted /lock`);
 });
 
-test('getChildren has the names of few children, and otherwise their number', async () => {
+test('getChildren has the names in the order that the client got, even a lock’s long ones', async () => {
   await using ensemble = await Ensemble.start();
   const zk = await ensemble.connect({ name: 'app' });
+  const numbered = (count: number, prefix: string): string[] =>
+    Array.from({ length: count }, (_, at) => prefix + String(at).padStart(10, '0'));
   const children = {
     '/none': [],
-    '/few': ['b', 'ä'],
-    '/many': 'a b c d e f'.split(' '),
-    '/long': ['x'.repeat(200)],
+    '/few': ['write-0', 'read-1', 'ä'],
+    '/lock': numbered(12, '_c_6f1f0a52-7d0e-4f63-9d53-0c1b5e0f4a77-lock-'),
+    '/many': numbered(25, 'n-'),
+    '/long': ['x'.repeat(2_000)],
   };
+  const got: (readonly string[])[] = [];
   for (const [path, names] of Object.entries(children)) {
     await zk.multi(
       [path, ...names.map((name) => `${path}/${name}`)].map((each) => Op.create(each)),
     );
-    await zk.getChildren(path);
+    got.push((await zk.getChildren(path)).children);
   }
   expect(linesOf(ensemble).match(/getChildren [^(\n]*[^ (\n]/g)).toEqual([
     'getChildren /none: 0 children',
-    'getChildren /few: 2 children [b, ä]',
-    'getChildren /many: 6 children',
+    `getChildren /few: 3 children [${got[1]?.join(', ')}]`,
+    `getChildren /lock: 12 children [${got[2]?.join(', ')}]`,
+    `getChildren /many: 25 children [${got[3]?.slice(0, 20).join(', ')} and 5 more]`,
     'getChildren /long: 1 child',
   ]);
+});
+
+test('every kind of read has its result, and is stale if it lacks a change', async () => {
+  await using ensemble = await Ensemble.start({ servers: 3 });
+  const [leader, [follower = 0]] = [await ensemble.leader(), await ensemble.followers()];
+  const writer = await ensemble.connect({ name: 'w', server: leader });
+  const reader = await ensemble.connect({ name: 'r', server: follower });
+  await reader.multi([Op.create('/a'), Op.create('/a/b'), Op.create('/other')]);
+  await reader.create('/a/b/mine', '', { mode: CreateMode.EPHEMERAL });
+  ensemble.hold(leader, follower, { oneWay: true });
+  await writer.delete('/a/b/mine');
+  await writer.setACL('/a', OPEN_ACL_UNSAFE, 0);
+  for (const path of ['/a', '/other']) {
+    await reader.getAllChildrenNumber(path);
+    await reader.getACL(path);
+    await reader.getEphemerals(path);
+  }
+  const lines = excerptOf(ensemble).replaceAll(/\(stale.*/g, '(stale)');
+  expect(lines.split('\n').slice(-7)).toEqual([
+    'w setACL /a if version 0: ACL version 1',
+    'r getAllChildrenNumber /a: 2 descendants (stale)',
+    'r getACL /a: ACL version 0, 1 entry (stale)',
+    'r getEphemerals /a: 1 znode [/a/b/mine] (stale)',
+    'r getAllChildrenNumber /other: 0 descendants',
+    'r getACL /other: ACL version 0, 1 entry',
+    'r getEphemerals /other: 0 znodes',
+  ]);
+});
+
+test.each([
+  [
+    true,
+    ['create /a = "v\\"1"', 'getData /a: version 0 = "v\\"1"', 'setData /a = 65 bytes: version 1'],
+  ],
+  [false, ['create /a', 'getData /a: version 0', 'setData /a: version 1']],
+])('with filmData: %s, the steps are %j', async (filmData, steps) => {
+  await using ensemble = await Ensemble.start({ filmData });
+  const zk = await ensemble.connect({ name: 'app' });
+  await zk.create('/a', 'v"1');
+  await zk.getData('/a');
+  await zk.setData('/a', 'x'.repeat(65));
+  expect(excerptOf(ensemble).split('\n').slice(-3)).toEqual(steps.map((step) => `app ${step}`));
+});
+
+test('a test of 60 steps is printed whole', async () => {
+  await using ensemble = await Ensemble.start();
+  const zk = await ensemble.connect({ name: 'app' });
+  for (let count = 1; count < 60; count++) await zk.sync();
+  expect(reportOf(ensemble).text).toBe(reportOf(ensemble).fullText);
+  await zk.sync();
+  expect(reportOf(ensemble).text).toContain("of the clients' 61 steps");
 });
 
 test('an excerpt keeps writes and notes among idle reads, and shows its gaps', async () => {
   await using ensemble = await Ensemble.start({ filmData: true });
   const zk = await ensemble.connect({ name: 'app' });
-  const idle = () => Promise.all([1, 2, 3, 4].map(() => zk.sync()));
+  const idle = () => Promise.all(Array.from({ length: 20 }, () => zk.sync()));
   for (const name of 'abcde') await zk.create(`/${name}`);
   await idle();
   ensemble.note('app', 'paid\n   0.0 s  app  invoice 7');
   await idle();
   await idle();
   expect(excerptOf(ensemble).split('\n')).toEqual([
-    "What happened (7 of the clients' 19 steps):",
+    "What happened (7 of the clients' 67 steps):",
     '-- start 1',
     '… 3 steps, with 2 writes',
     ...['c', 'd', 'e'].map((name) => `app create /${name}`),
-    '… 4 steps',
+    '… 20 steps',
     'app noted: paid\\u000a 0.0 s app invoice 7',
-    '… 5 steps',
+    '… 37 steps',
     ...[1, 2, 3].map(() => 'app sync /'),
   ]);
-  expect(reportOf(ensemble).fullText.split('\n')).toHaveLength(21);
+  expect(reportOf(ensemble).fullText.split('\n')).toHaveLength(69);
 });
+
+test.each([10, 200])(
+  'an excerpt keeps the steps that follow a client’s fault, and their causes, before %d more of its steps',
+  async (laterCount) => {
+    await using ensemble = await Ensemble.start();
+    const deploy = await ensemble.connect({ name: 'deploy' });
+    const gateway = await ensemble.connect({ name: 'gateway' });
+    await deploy.create('/route');
+    const { promise: notified, resolve } = Promise.withResolvers<unknown>();
+    await gateway.getData('/route', resolve);
+    ensemble.slowClient('gateway', 1);
+    await deploy.setData('/route', '');
+    await notified;
+    await gateway.getData('/route');
+    await Promise.all(Array.from({ length: laterCount }, () => gateway.sync()));
+    await Promise.all(Array.from({ length: 100 }, (_, at) => deploy.create(`/${at}`)));
+    expect(excerptOf(ensemble)).toMatch(
+      /deploy setData \/route: version 1\ngateway was notified.*\ngateway getData \/route: version 1[^]*… \d+ steps/,
+    );
+  },
+);
 
 test('the full text and the recording say where they lack steps', async () => {
   await using ensemble = await Ensemble.start();

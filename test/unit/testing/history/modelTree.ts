@@ -2,6 +2,9 @@
 
 interface Znode {
   readonly version: number;
+  readonly aclVersion: number;
+  /** As printed, such as ` = "red"`. Empty in a report without values. */
+  readonly value: string;
   readonly owner: string | null;
   /** The number of its next sequential child. */
   readonly createdCount: number;
@@ -13,6 +16,7 @@ export interface Operation {
   readonly path: string;
   /** Such as `and watch` or `if version 2`. */
   readonly detail: string;
+  readonly value?: string;
 }
 
 export interface Change {
@@ -20,7 +24,9 @@ export interface Change {
   readonly path: string;
 }
 
-export const newTree = (): Tree => new Map([['/', { version: 0, owner: null, createdCount: 0 }]]);
+const NEW: Znode = { version: 0, aclVersion: 0, value: '', owner: null, createdCount: 0 };
+
+export const newTree = (): Tree => new Map([['/', NEW]]);
 
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
@@ -30,14 +36,30 @@ const childrenOf = (tree: Tree, path: string): string[] =>
     .map((each) => each.slice(each.lastIndexOf('/') + 1))
     .sort();
 
-export function canRead(tree: Tree, { verb, path }: Operation, result: string): boolean {
+/** The order of the names is checked against the clients' own replies. */
+function isListOf(all: readonly string[], result: string): boolean {
+  const [, count, names, more = 0] =
+    /^(\d+) \w+(?: \[(.*?)(?: and (\d+) more)?\])?$/.exec(result) ?? [];
+  const named = new Set(names?.split(', '));
+  const isComplete = Number(count) === all.length && named.size + Number(more) === all.length;
+  return isComplete && [...named].every((name) => all.includes(name));
+}
+
+export function canRead(tree: Tree, read: Operation, result: string, client: string): boolean {
+  const { verb, path } = read;
+  const paths = [...tree.keys()];
+  if (verb === 'getEphemerals')
+    return isListOf(
+      paths.filter((each) => each.startsWith(path) && tree.get(each)?.owner === client),
+      result,
+    );
   const znode = tree.get(path);
   if (znode === undefined) return result === 'NoNode';
-  if (verb !== 'getChildren') return result === `version ${znode.version}`;
-  const children = childrenOf(tree, path);
-  const count = `${children.length} ${children.length === 1 ? 'child' : 'children'}`;
-  const isFew = children.length > 0 && children.length <= 5;
-  return result === (isFew ? `${count} [${children.join(', ')}]` : count);
+  if (verb === 'getChildren') return isListOf(childrenOf(tree, path), result);
+  if (verb === 'getACL') return result === `ACL version ${znode.aclVersion}, 1 entry`;
+  if (verb === 'getAllChildrenNumber')
+    return parseInt(result) === paths.filter((each) => each.startsWith(`${path}/`)).length;
+  return result === `version ${znode.version}${verb === 'getData' ? znode.value : ''}`;
 }
 
 export function refusalOf(tree: Tree, { verb, path, detail }: Operation): string | null {
@@ -55,12 +77,15 @@ export function refusalOf(tree: Tree, { verb, path, detail }: Operation): string
 }
 
 /** Returns the events that it causes. */
-export function apply(tree: Tree, { verb, path, detail }: Operation, client: string): Change[] {
+export function apply(tree: Tree, operation: Operation, client: string): Change[] {
+  const { verb, path, detail, value = '' } = operation;
   const [znode, parent] = [tree.get(path), tree.get(parentOf(path))];
   const ofParent = { event: 'NodeChildrenChanged', path: parentOf(path) };
-  if (verb === 'check') return [];
+  if (verb === 'setACL' && znode !== undefined)
+    tree.set(path, { ...znode, aclVersion: znode.aclVersion + 1 });
+  if (verb === 'check' || verb === 'setACL') return [];
   if (verb === 'setData') {
-    if (znode !== undefined) tree.set(path, { ...znode, version: znode.version + 1 });
+    if (znode !== undefined) tree.set(path, { ...znode, value, version: znode.version + 1 });
     return [{ event: 'NodeDataChanged', path }];
   }
   if (verb === 'delete') {
@@ -69,7 +94,7 @@ export function apply(tree: Tree, { verb, path, detail }: Operation, client: str
   }
   // The line of a multi that was rolled back has no number for a sequential znode.
   const name = path.endsWith('-') ? path + String(parent?.createdCount).padStart(10, '0') : path;
-  tree.set(name, { version: 0, owner: detail === '(ephemeral)' ? client : null, createdCount: 0 });
+  tree.set(name, { ...NEW, value, owner: detail === '(ephemeral)' ? client : null });
   if (parent !== undefined)
     tree.set(parentOf(path), { ...parent, createdCount: parent.createdCount + 1 });
   return [{ event: 'NodeCreated', path: name }, ofParent];

@@ -29,6 +29,11 @@ export class Watches {
     return this.#due.filter(({ isOptional }) => !isOptional);
   }
 
+  /** The one-time watches that it certainly has, such as `data /a`. */
+  get sureKeys(): readonly string[] {
+    return [...this.#oneTime].flatMap(([key, state]) => (state === 'set' ? key : []));
+  }
+
   lostConnection(): void {
     this.#isAway = true;
     for (const due of this.#due.filter(({ isOptional }) => !isOptional)) {

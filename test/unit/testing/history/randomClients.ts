@@ -7,6 +7,7 @@ import {
   AddWatchMode,
   CreateMode,
   Op,
+  OPEN_ACL_UNSAFE,
   type ZooKeeper,
 } from '../../../../src/platform/node/client.ts';
 
@@ -32,6 +33,7 @@ const PATHS = ['/t', '/t/x', '/t/y', '/m', '/q'];
 const writes = fc.record({
   verb: fc.constantFrom('setData', 'create', 'delete', 'sequential'),
   path: fc.constantFrom(...PATHS),
+  value: fc.constantFrom('', 'red', 'green', 'blue'),
   /** With a watch, a version or an ephemeral znode. */
   flag: fc.boolean(),
 });
@@ -40,7 +42,12 @@ const reads = fc.record({
   path: fc.constantFrom(...PATHS),
   flag: fc.boolean(),
 });
+const rareCalls = fc.record({
+  rare: fc.constantFrom('getACL', 'setACL', 'getAllChildrenNumber', 'getEphemerals'),
+  path: fc.constantFrom(...PATHS),
+});
 const calls = fc.oneof(
+  { weight: 2, arbitrary: rareCalls },
   { weight: 4, arbitrary: writes },
   { weight: 5, arbitrary: reads },
   { weight: 1, arbitrary: fc.array(writes, { minLength: 2, maxLength: 4 }) },
@@ -89,25 +96,33 @@ function readWrite({ verb, path, flag }: ValueOf<typeof writes>) {
 
 function toOp(write: ValueOf<typeof writes>) {
   const { verb, path, mode, version } = readWrite(write);
-  if (verb === 'create') return Op.create(path, '', { mode });
-  if (verb === 'setData') return Op.setData(path, '', version);
+  if (verb === 'create') return Op.create(path, write.value, { mode });
+  if (verb === 'setData') return Op.setData(path, write.value, version);
   return write.flag ? Op.check(path, version) : Op.delete(path);
 }
 
-function call(zk: ZooKeeper, each: ValueOf<typeof calls>): Promise<unknown> {
+async function call(zk: ZooKeeper, each: ValueOf<typeof calls>, lists: string[]): Promise<unknown> {
   if (Array.isArray(each)) return zk.multi(each.map(toOp));
-  if (each.verb === 'getData' || each.verb === 'exists' || each.verb === 'getChildren')
-    return zk[each.verb](each.path, each.flag);
-  const { verb, path, mode, version } = readWrite({ ...each, verb: each.verb });
-  if (verb === 'create') return zk.create(path, '', { mode });
-  return verb === 'setData' ? zk.setData(path, '', version) : zk.delete(path);
+  if ('rare' in each) {
+    if (each.rare === 'setACL') return zk.setACL(each.path, OPEN_ACL_UNSAFE);
+    if (each.rare !== 'getEphemerals') return zk[each.rare](each.path);
+    return lists.push((await zk.getEphemerals(each.path)).join(', '));
+  }
+  if (!('value' in each)) {
+    if (each.verb !== 'getChildren') return zk[each.verb](each.path, each.flag);
+    return lists.push((await zk.getChildren(each.path, each.flag)).children.join(', '));
+  }
+  const { verb, path, mode, version } = readWrite(each);
+  if (verb === 'create') return zk.create(path, each.value, { mode });
+  return verb === 'setData' ? zk.setData(path, each.value, version) : zk.delete(path);
 }
 
-/** Resolves once the faults are healed, and every notification has arrived. */
+/** Resolves once the faults are healed, and every notification has arrived. Returns the clients, and each list of names that they got. */
 export async function runRandomClients<Server>(
   ensemble: Subject<Server>,
   seed: number,
-): Promise<void> {
+): Promise<{ clients: readonly ZooKeeper[]; lists: readonly string[] }> {
+  const lists: string[] = [];
   const [plan] = await fc.sample(fc.noBias(plans), { seed, numRuns: 1 });
   assert.ok(plan !== undefined);
   // Three clients keep to one server each, and the fourth can move.
@@ -130,7 +145,7 @@ export async function runRandomClients<Server>(
       const zk = clientAt(index);
       const added = at === watch.at ? [zk.addWatch(watch.path, watch.mode)] : [];
       // Refusals and lost connections are part of the history.
-      await Promise.allSettled([...added, ...burst.map((each) => call(zk, each))]);
+      await Promise.allSettled([...added, ...burst.map((each) => call(zk, each, lists))]);
       if (at % 7 === 0) ensemble.note(NAMES[index] ?? '', `burst ${at}`);
     }
   }
@@ -175,4 +190,5 @@ export async function runRandomClients<Server>(
   await ensemble.waitForQuorum();
   // The notifications that are under way arrive before these replies, unless the connection breaks.
   await Promise.allSettled(clients.map((zk) => zk.sync()));
+  return { clients, lists };
 }

@@ -16,7 +16,9 @@ const LINE = /^ *([\d.]+) s +(--|the leader|the tab of server \d|\w+(?: \(\d+\))
 const REMARK = / \(((?:sent|answered|arrived|stale|read-only|on reconnecting)[^()]*)\)$/;
 const CALL = /^(?:multi \((.*)\)|([^:]*))(?:: (.*))?$/;
 const NO_CALL = /^(opened a session|reconnected|was told|noted: )/;
-const READS = ['getData', 'exists', 'getChildren'];
+const WATCHING_READS = ['getData', 'exists', 'getChildren'];
+const READS = [...WATCHING_READS, 'getACL', 'getAllChildrenNumber', 'getEphemerals'];
+const OPERATION = /^(\S*) ?(\S*)( = "\w+")? ?(.*)$/;
 
 /** Returns one complaint for each line that cannot have happened where it stands. */
 export function replayReport(text: string): readonly string[] {
@@ -24,8 +26,10 @@ export function replayReport(text: string): readonly string[] {
   let lastS = 0;
   const complaints = text.split('\n').flatMap((line) => {
     const [, time, client = '', whole] = LINE.exec(line) ?? [];
+    const [, fact] = /^ +\^ (.*)/.exec(line) ?? [];
+    if (fact !== undefined) return model.isTrue(fact) ? [] : `fact: ${fact}`;
     if (whole === undefined)
-      return /^(What happened|Still armed|Session 0x| +\^)/.test(line) ? [] : line;
+      return /^(What happened|Still armed|Session 0x| +… \d+ unrecorded)/.test(line) ? [] : line;
     const why = Number(time) < lastS ? 'time' : null;
     lastS = Number(time);
     const complaint = model.replay(
@@ -46,8 +50,24 @@ class Model {
   /** The paths of the writes whose outcome is unknown. */
   readonly #unknown = new Set<string>();
 
+  /** The tree before the last step, and the watches that were set then, such as `a data /t`. */
+  #before = { tree: newTree(), watches: new Set<string>() };
+
+  /** Checks a fact about the last step. Those that only quote other lines pass. */
+  isTrue(fact: string): boolean {
+    const [, path = '', owner] = /^(\S+) was an ephemeral znode of (.*)/.exec(fact) ?? [];
+    if (owner !== undefined) return this.#before.tree.get(path)?.owner === owner;
+    const [, client, children, watched] =
+      /^(.*) had no watch on (the children of )?(\S+):/.exec(fact) ?? [];
+    return !this.#before.watches.has(`${client} ${children ? 'children' : 'data'} ${watched}`);
+  }
+
   /** Returns what is wrong with the step, or null. */
   replay(client: string, step: string, remark: string): string | null {
+    const set = [...this.#watches].flatMap(([name, own]) =>
+      own.sureKeys.map((key) => `${name} ${key}`),
+    );
+    this.#before = { tree: new Map(this.#tree), watches: new Set(set) };
     if (client === '--') {
       const gone = /^session \S+ "(.*)" expired/.exec(step)?.[1];
       return gone === undefined ? null : this.#endSession(gone, step);
@@ -75,8 +95,8 @@ class Model {
   #call(client: string, step: string, remark: string): string | null {
     const [, multi, single = '', outcome = ''] = CALL.exec(step) ?? [];
     const operations = (multi ?? single).split(', ').map((text): Operation => {
-      const [verb = '', path = '', ...detail] = text.split(' ');
-      return { verb, path, detail: detail.join(' ') };
+      const [, verb = '', path = '', value = '', detail = ''] = OPERATION.exec(text) ?? [];
+      return { verb, path, value, detail };
     });
     const [first] = operations;
     if (first?.path.startsWith('/') !== true) return 'unreadable';
@@ -91,33 +111,45 @@ class Model {
     const complaint = isWrite ? this.#write(client, operations, outcome) : null;
     if (!outcome.includes(', but ')) watches.answered();
     if (first.verb === 'addWatch') watches.addWatch(first, this.#pastChanges);
-    return READS.includes(first.verb) ? this.#read(watches, first, outcome, remark) : complaint;
+    return READS.includes(first.verb) ? this.#read(client, first, outcome, remark) : complaint;
   }
 
-  #read(watches: Watches, read: Operation, result: string, remark: string): string | null {
+  #read(client: string, read: Operation, result: string, remark: string): string | null {
     const isStale = /stale: server \d/.test(remark);
     const isWatching = read.detail !== '' && (result !== 'NoNode' || read.verb === 'exists');
-    const isInTime = watches.read(read, isWatching, isStale ? this.#pastChanges : null);
+    const isInTime =
+      !WATCHING_READS.includes(read.verb) ||
+      this.#watchesOf(client).read(read, isWatching, isStale ? this.#pastChanges : null);
     if (this.#isUnknown(read.path)) return null;
     // Even a stale result must once have been true.
     const trees = isStale ? this.#pastTrees : [this.#tree];
-    if (!trees.some((tree) => canRead(tree, read, result))) return 'read';
+    if (!trees.some((tree) => canRead(tree, read, result, client))) return 'read';
     return isInTime ? null : 'read before its notification';
   }
 
   #write(client: string, operations: readonly Operation[], outcome: string): string | null {
-    const printed = /^(?:refused with )?([A-Z]\w+)/.exec(outcome)?.[1] ?? null;
+    const printed = /^(?:refused with )?([A-Z][a-z]\w+)/.exec(outcome)?.[1] ?? null;
     const trial = new Map(this.#tree);
-    const refusal = operations.reduce<string | null>((found, operation) => {
-      const own = found ?? refusalOf(trial, operation);
+    const versions: string[] = [];
+    const refusals = operations.map((operation) => {
+      const own = refusalOf(trial, operation);
       apply(trial, operation, client);
+      const { version, aclVersion } = trial.get(operation.path) ?? {};
+      if (operation.verb === 'setData') versions.push(`version ${version}`);
+      if (operation.verb === 'setACL') versions.push(`version ${aclVersion}`);
       return own;
-    }, null);
+    });
+    const failedAt = refusals.findIndex((each) => each !== null);
+    const refusal = refusals[failedAt] ?? null;
     if (printed === null) this.#commit(client, operations);
     if (operations.some(({ path }) => this.#isUnknown(path))) return null;
-    const version = /version (\d+)/.exec(outcome)?.[1];
-    const now = this.#tree.get(operations[0]?.path ?? '')?.version;
-    if (version !== undefined && Number(version) !== now) return 'version';
+    const printedVersions = outcome.match(/version \d+/g);
+    if (printedVersions !== null && String(printedVersions) !== String(versions)) return 'version';
+    const printedAt = / at operation (\d+)/.exec(outcome)?.[1];
+    // Without a reply, the events may not tell two operations apart.
+    const mustSay = printed !== null && operations.length > 1 && !outcome.includes(', but ');
+    if ((mustSay || printedAt !== undefined) && Number(printedAt) !== failedAt + 1)
+      return 'operation';
     return refusal === printed ? null : `write, which gives ${refusal}`;
   }
 

@@ -1,5 +1,6 @@
 /** The printed history of random clients under random faults can have happened. `trueHistory.spec.ts` runs it in tabs. */
 
+import assert from 'node:assert/strict';
 import { test } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
 import {
@@ -9,6 +10,7 @@ import {
 } from '../../../../src/events/recording/film/film.ts';
 import { Ensemble } from '../../../../src/testing/ensemble.ts';
 import { reportClients, type TestRecord } from '../../../../src/testing/shared/clientReport.ts';
+import { listCommitted } from '../../../../src/testing/shared/committedTxns.ts';
 import { joinSteps } from '../../../../src/testing/shared/joinSteps.ts';
 import { sampleSize, TEST_SEED } from '../../seed.ts';
 import { filmOf } from '../reportOf.ts';
@@ -47,21 +49,49 @@ const listOutcomes = ({ log, records, history }: TestRecord): ReadonlyMap<number
       ]),
   );
 
+/** What the report counts if the clients are pages, which pass no tap: with all events, and with every third transaction. */
+function countAsPages(record: TestRecord) {
+  const txns = listCommitted(record.records);
+  const lastTxn = { zxid: txns.at(-1)?.zxid ?? 0n, timeMs: record.endMs };
+  const count = (records: readonly ProbeRecord[]) => {
+    const log = { steps: [], completeFromMs: -Infinity };
+    const { fullText } = reportClients({ ...record, log, records, lastTxn });
+    const gaps = [...fullText.matchAll(/… (\d+) unrecorded/g)].map(([, number]) => Number(number));
+    const unrecordedCount = gaps.reduce((sum, number) => sum + number, 0);
+    assert.equal(Number(/at least (\d+)/.exec(fullText)?.[1] ?? 0), unrecordedCount);
+    const changes = fullText.match(/ {2}(create|delete|setData|setACL|multi) [^:\n]*$/gm) ?? [];
+    return { unrecordedCount, changeCount: changes.length };
+  };
+  const sample = keepTxns((zxid) => zxid % 3n === 0n)(record.records);
+  return { whole: count(record.records), sampled: count(sample), txnCount: txns.length };
+}
+
 test.concurrent.for(seeds)('the history of seed %d can have happened', async (seed, { expect }) => {
   await using ensemble = await Ensemble.start({ servers: 3, filmData: true });
-  await runRandomClients(ensemble, seed);
+  const { clients, lists } = await runRandomClients(ensemble, seed);
+  ensemble.note('a', 'the last step');
+  filmOf(ensemble).hasTestFailed = () => true;
+  await Promise.all(clients.map((zk) => zk.close()));
   const record = filmOf(ensemble).record();
 
   const { fullText, notes } = reportClients(record);
   expect(replayReport(fullText), fullText).toEqual([]);
   expect(fullText).not.toContain('outcome unknown');
+  const [inTest = '', cleanup = ''] = fullText.split('The test failed');
+  expect(inTest).toContain('noted: the last step');
+  expect([inTest, cleanup].map((text) => text.includes('closed its session'))).toEqual([
+    false,
+    true,
+  ]);
+  const printedLists = [...fullText.matchAll(/ \[(.*?)( and \d+ more)?\]/g)];
+  const isReceived = ([, names = '']: readonly string[]): boolean =>
+    lists.some((list) => `${list}, `.startsWith(`${names}, `));
+  expect(printedLists.filter((match) => !isReceived(match))).toEqual([]);
 
   const header = formatFilmHeader({ title: '', voterCount: 3, self: 0, missedCount: 0 });
   const film = readFilm([header, ...notes.map(formatFilmRecord)].join('\n'));
   const lanes = film.records
-    .flatMap(({ event }) =>
-      event.type === 'note' && event.client?.kind !== 'mark' ? event.text : [],
-    )
+    .flatMap(({ event }) => (event.type === 'note' ? event.text.replace(/ — .*/, '') : []))
     .filter((text) => !/: its session expired|^…/.test(text));
   const lines = [...fullText.matchAll(/^ +[\d.]+ s +(\w(?: \(\d+\))?) +(.*)/gm)];
   // The recording has the last 500 steps, and cuts a long multi short.
@@ -78,4 +108,10 @@ test.concurrent.for(seeds)('the history of seed %d can have happened', async (se
     );
     expect(wrong, `With ${name}: ${text}`).toEqual([]);
   }
+
+  const { whole, sampled, txnCount } = countAsPages(record);
+  expect(whole.unrecordedCount).toBe(0);
+  expect(sampled.unrecordedCount).toBeGreaterThan(0);
+  expect(sampled.changeCount + sampled.unrecordedCount).toBeGreaterThanOrEqual(whole.changeCount);
+  expect(sampled.changeCount + sampled.unrecordedCount).toBeLessThanOrEqual(txnCount);
 });

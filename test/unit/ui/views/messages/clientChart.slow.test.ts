@@ -45,12 +45,14 @@ beforeAll(async () => {
   const till = await ensemble.connect({ name: 'till', server });
   const shop = await ensemble.connect({ name: 'shop' });
   await shop.multi([Op.create('/a'), Op.create('/b')]);
+  // A short test would have no gap.
+  await Promise.all(Array.from({ length: 60 }, () => shop.exists('/a')));
   await expect(till.setData('/missing', 'a value')).rejects.toThrow('NoNode');
   for (let count = 0; count < 4; count++) await shop.setData('/a', 'a value');
   await ensemble.loseReply();
   await expect(till.create('/order')).rejects.toThrow('ConnectionLoss');
   await ensemble.expire('shop');
-  serversByEnsemble.get(ensemble)?.film.note('on purpose', true);
+  serversByEnsemble.get(ensemble)?.film.fail('on purpose');
   const folder = await mkdtemp(join(tmpdir(), 'film-'));
   await ensemble.saveFilm(join(folder, 'film'));
   film = readFilm(gunzipSync(await readFile(join(folder, 'film'))).toString());
@@ -66,10 +68,13 @@ const proposalOf = (path: string) =>
 const CLIENTS = { names: ['till', 'shop'], timeText: () => '1.0 s' };
 const NO_FILTER = { query: '', session: '', details: false };
 
+/** What a step adds on a busy machine. */
+const DELAY = / \((sent|answered) at .*\)/;
+
 function stepsFor(filter: Partial<typeof NO_FILTER>): readonly string[] {
   const rows = filterClientRows(listClientRows(timeline.rows, 0), { ...NO_FILTER, ...filter });
   return rows.flatMap(({ record: { event } }) =>
-    event.type === 'note' && event.client ? event.text : [],
+    event.type === 'note' && event.client ? event.text.replace(DELAY, '') : [],
   );
 }
 

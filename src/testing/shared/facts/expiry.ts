@@ -1,14 +1,14 @@
-/** Marks a client that changes a znode in a new session, without the ephemeral znodes that it has lost. Pure. */
+/** Finds the first change that a client makes in a new session without an ephemeral znode, after an expiry has deleted its own. Pure. */
 
 import type { SessionId } from '../../../core/wire/ids.ts';
-import { listApplied, type SessionEnd } from '../clientStep.ts';
+import { listApplied, listPossiblyApplied, type SessionEnd } from '../clientStep.ts';
 import { listSome } from '../testHistory.ts';
 import { CREATES } from '../writeRequests.ts';
-import { compareOpenings, type Evidence, type Mark } from './mark.ts';
+import { compareOpenings, type Evidence, type Fact } from './fact.ts';
 
-/** A client that recovers also writes after an expiry, but first it creates an ephemeral znode again, and maybe its parents. */
-export function findChangesAfterExpiry({ steps, nameOf, labelOf, timeText }: Evidence): Mark[] {
-  const marks: Mark[] = [];
+/** Creates do not count, because the parents of the next ephemeral znode come before it. */
+export function findChangesAfterExpiry({ steps, nameOf, labelOf, timeText }: Evidence): Fact[] {
+  const facts: Fact[] = [];
   const { openings, isOpenedAfter } = compareOpenings(steps);
   const expiries = new Map<string, SessionEnd>();
   /** The last session of each name that has created an ephemeral znode. */
@@ -23,7 +23,7 @@ export function findChangesAfterExpiry({ steps, nameOf, labelOf, timeText }: Evi
         expiries.set(name, step);
     }
     const applied = listApplied(step);
-    if (applied.some(({ isEphemeral }) => isEphemeral)) {
+    if (listPossiblyApplied(step).some(({ isEphemeral }) => isEphemeral)) {
       owners.set(name, session);
       expiries.delete(name);
     }
@@ -45,12 +45,12 @@ export function findChangesAfterExpiry({ steps, nameOf, labelOf, timeText }: Evi
           ({ path, isEphemeral }) => isEphemeral && end.ephemerals.includes(path),
         ),
     );
-    marks.push({
+    facts.push({
       step,
       session,
-      text: `possibly still working after an expiry: ${labelOf(session)} changed ${change.path}, but has created no ephemeral znode since the session of ${labelOf(end.session)} expired at ${timeText(end.timeMs)} and lost ${listSome(end.ephemerals)}`,
+      text: `${labelOf(session)} had created no ephemeral znode since the session of ${labelOf(end.session)} expired at ${timeText(end.timeMs)} and lost ${listSome(end.ephemerals)}`,
       shownBy: [end, notice, openings.get(session), rival, takeover],
     });
   }
-  return marks;
+  return facts;
 }

@@ -1,26 +1,25 @@
-/** Marks a write that repeats one that was applied, but whose reply was lost. Pure. */
+/** Finds the writes that follow one of the same kind and path that was applied without a reply. Pure. */
 
 import type { SessionId } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import type { Call } from '../clientLog.ts';
 import { type ClientStep, isWrite, listApplied } from '../clientStep.ts';
-import { listSome } from '../testHistory.ts';
 import { CREATES, writeName, WRITES } from '../writeRequests.ts';
-import { compareOpenings, type Evidence, type Mark } from './mark.ts';
+import { compareOpenings, type Evidence, type Fact } from './fact.ts';
 
 /**
- * Compares paths and not bytes, because the usual retry reads again and passes the new version. A repeat that is refused
- * does no harm by itself, and is how correct locks and groups find out about their write, so it is only evidence.
+ * Compares paths and not bytes, because the usual retry reads again and passes the new version.
+ * The first repeat that is refused and the first that is applied each get the fact.
  */
 export function findRepeatedWrites({
   steps: executed,
   nameOf,
   labelOf,
   timeText,
-}: Evidence): Mark[] {
-  // A held write can be applied after its retry, so this rule needs the order in which the client acted.
+}: Evidence): Fact[] {
+  // A held write can be applied after its retry, so this needs the order in which the client acted.
   const steps = executed.toSorted((one, other) => (one.tappedMs ?? 0) - (other.tappedMs ?? 0));
-  const marks: Mark[] = [];
+  const facts: Fact[] = [];
   const { isOpenedAfter } = compareOpenings(steps);
   /** The last unanswered write of each name and kind, with the refused repeat that followed it. */
   const lost = new Map<string, { readonly first: Call; refused?: Call }>();
@@ -42,14 +41,18 @@ export function findRepeatedWrites({
         earlier !== undefined &&
         step.sentAt >= earlier.first.settledAt &&
         (session === earlier.first.session || isOpenedAfter(session, earlier.first));
-      if (isRepeat && applied.length > 0) {
+      const isFirstRefusal = step.error !== null && earlier?.refused === undefined;
+      if (isRepeat && (applied.length > 0 || isFirstRefusal)) {
         const { first, refused } = earlier;
-        const paths = listSome([...new Set(writes.map(({ askedPath }) => askedPath))]);
-        const fate = first.timeMs > step.timeMs ? 'was applied too' : 'had been applied';
-        const text = `possibly a blind retry: ${labelOf(session)} wrote ${paths} again, although the unanswered write at ${timeText(first.timeMs)} ${fate}`;
-        marks.push({ step, session, text, shownBy: [first, refused, before] });
-        lost.delete(key);
-      } else if (isRepeat && step.error !== null) earlier.refused ??= step;
+        const what =
+          first.type === OpCode.multi
+            ? 'multi'
+            : `${writeName(first.type)} of ${first.operations[0]?.path}`;
+        const text = `${labelOf(first.session)}'s earlier ${what} was applied at ${timeText(first.timeMs)} without a reply`;
+        facts.push({ step, session, text, shownBy: [first, refused, before] });
+        if (applied.length > 0) lost.delete(key);
+        else earlier.refused = step;
+      }
       if (step.state === 'unanswered' && applied.length > 0) {
         lost.set(key, { first: step });
         for (const { path } of applied)
@@ -65,5 +68,5 @@ export function findRepeatedWrites({
       }
     }
   }
-  return marks;
+  return facts;
 }

@@ -1,21 +1,20 @@
-/** kazoo's and Curator's locks go through the faults that expose a careless client, and a test's report marks neither. */
+/** kazoo's and Curator's locks go through the faults that expose a careless client, and a test's report has their steps. */
 
 import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { withLock } from '../../../src/client/recipes/recipes.ts';
-import { nodeClock } from '../../../src/platform/node/nodeClock.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
-import { marksOf, reportOf } from '../../unit/testing/reportOf.ts';
+import { factsOf, reportOf } from '../../unit/testing/reportOf.ts';
 import { missingForCurator } from './curator/curatorSession.ts';
 import { type Contender, startContender, startCurator } from './curator/shared/contender.ts';
 import { hasPip, installPackages, PYTHON } from './kazoo/pythonPackages.ts';
 
 const LIMIT_MS = 60_000;
 
-async function expectNoMarks(start: (hosts: string) => Contender): Promise<void> {
+async function expectTrueReport(start: (hosts: string) => Contender): Promise<void> {
   await using ensemble = await Ensemble.start({ servers: 3, filmData: true });
   const lock = start(await ensemble.connectStringFor('w1'));
-  const zk = await ensemble.connect({ name: 'rival', sessionTimeoutMs: LIMIT_MS });
+  const zk = await ensemble.connect({ name: 'rival', sessionTimeoutMs: 40_000 });
   const turn = async (): Promise<void> => void [await lock('acquire'), await lock('release')];
   await turn();
 
@@ -45,23 +44,22 @@ async function expectNoMarks(start: (hosts: string) => Contender): Promise<void>
   await turn();
   await withLock(zk, '/lock', () => {});
 
-  // A watch is marked only after a second.
-  const now = vi.spyOn(nodeClock, 'now').mockReturnValue(nodeClock.now() + 1_000);
-  const [marks, { text }] = [marksOf(ensemble), reportOf(ensemble)];
-  now.mockRestore();
-  expect(text).toMatch(/loseReply dropped[^]*lost by loseRequest[^]*"w1" expired[^]*w1 \(2\)/);
-  expect(marks, text).toEqual([]);
+  const { fullText } = reportOf(ensemble);
+  expect(fullText).toMatch(/loseReply dropped[^]*lost by loseRequest[^]*"w1" expired[^]*w1 \(2\)/);
+  // A correct lock also repeats a write, and is without a watch until it has set the next.
+  const facts = factsOf(ensemble).filter((fact) => !/without a reply$|had no watch/.test(fact));
+  expect(facts, fullText).toEqual([]);
 }
 
-test('kazoo’s lock earns no mark', async (context) => {
+test('kazoo’s lock deletes no other session’s znode in its report', async (context) => {
   context.skip(!hasPip(), 'pip is missing');
   const program = fileURLToPath(new URL('kazoo_lock.py', import.meta.url));
   const env = { PYTHONPATH: await installPackages() };
-  await expectNoMarks((hosts) => startContender(PYTHON, [program, hosts], env));
+  await expectTrueReport((hosts) => startContender(PYTHON, [program, hosts], env));
 });
 
-test('Curator’s lock earns no mark', async (context) => {
+test('Curator’s lock deletes no other session’s znode in its report', async (context) => {
   const missing = missingForCurator();
   context.skip(missing.length > 0, `these programs are missing: ${missing.join(', ')}`);
-  await expectNoMarks(startCurator);
+  await expectTrueReport(startCurator);
 });

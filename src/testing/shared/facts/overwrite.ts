@@ -1,10 +1,10 @@
-/** Marks a client that reads a znode, and then overwrites or deletes a later version without passing a version. Pure. */
+/** Finds the writes without a version that replace a later version of a znode than their client had read. Pure. */
 
 import { ErrorCode } from '../../../core/wire/errorCodes.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
 import type { Call, Operation } from '../clientLog.ts';
 import { type ClientStep, isWrite, listApplied } from '../clientStep.ts';
-import type { Evidence, Mark } from './mark.ts';
+import type { Evidence, Fact } from './fact.ts';
 
 interface Access {
   readonly call: Call;
@@ -12,8 +12,8 @@ interface Access {
 }
 
 /** A read counts for one write only, since the next may build on that write. */
-export function findLostUpdates({ steps, labelOf }: Evidence): Mark[] {
-  const marks: Mark[] = [];
+export function findOverwrites({ steps, labelOf }: Evidence): Fact[] {
+  const facts: Fact[] = [];
   /** By session and path. */
   const reads = new Map<string, Access>();
   const previous = linkWrites(steps);
@@ -46,11 +46,11 @@ export function findLostUpdates({ steps, labelOf }: Evidence): Mark[] {
       const effect = isDeletion
         ? `deleted version ${replaced} or later`
         : `overwrote version ${replaced}`;
-      const text = `possibly a lost update of ${path}: ${labelOf(session)} read version ${readVersion}, then ${effect} without passing a version`;
-      marks.push({ step: call, session, text, shownBy: [read.call, last?.call] });
+      const text = `${labelOf(session)} had read version ${readVersion} of ${path}, and this ${effect}`;
+      facts.push({ step: call, session, text, shownBy: [read.call, last?.call] });
     }
   }
-  return marks;
+  return facts;
 }
 
 /** For each applied write, the one before it on the same path. */
@@ -58,7 +58,7 @@ function linkWrites(steps: readonly ClientStep[]): ReadonlyMap<Operation, Access
   const previous = new Map<Operation, Access | undefined>();
   const last = new Map<string, Access>();
   for (const call of steps.filter(isWrite)) {
-    for (const operation of listApplied(call)) {
+    for (const operation of listApplied(call).filter(({ type }) => type !== OpCode.setACL)) {
       previous.set(operation, last.get(operation.path));
       last.set(operation.path, { call, operation });
     }

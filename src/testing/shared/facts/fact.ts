@@ -1,6 +1,6 @@
 /**
- * What the rules share. A mark points to a step of a client that may explain a failed test, and states only what the steps
- * show. Correct code can earn each mark, so its name is worded as a possibility. Pure.
+ * What the finders of facts share. A fact stands at a step, and says what other steps show about it. It names no bug, because
+ * correct code can have each of them. Pure.
  */
 
 import type { SessionId } from '../../../core/wire/ids.ts';
@@ -8,8 +8,6 @@ import type { ClientStep } from '../clientStep.ts';
 
 export interface Evidence {
   readonly steps: readonly ClientStep[];
-  /** When the test failed. */
-  readonly endMs: number;
   /** The name that the test has given to the session's client, such as `billing`. */
   readonly nameOf: (session: SessionId) => string | undefined;
   /** Tells the sessions apart, such as `billing (2)`. */
@@ -17,11 +15,10 @@ export interface Evidence {
   readonly timeText: (timeMs: number) => string;
 }
 
-export interface Mark {
+export interface Fact {
   readonly step: ClientStep;
-  /** The session that it is about, which is not the step's if a watch has missed that step. */
+  /** The session that it is about, which is not the step's if that session had no watch for the step. */
   readonly session: SessionId;
-  /** It can be read without its step. */
   readonly text: string;
   /** The other steps that show it. */
   readonly shownBy: readonly (ClientStep | undefined)[];

@@ -1,24 +1,24 @@
-/** The marks on lost updates, for real clients. */
+/** The facts about writes without a version that replace what their client has not read. */
 
 import { expect, test } from 'vitest';
-import { Op, type ZooKeeper } from '../../../src/platform/node/client.ts';
+import { Op, OPEN_ACL_UNSAFE, type ZooKeeper } from '../../../src/platform/node/client.ts';
 import { Ensemble } from '../../../src/testing/ensemble.ts';
-import { marksOf } from './reportOf.ts';
+import { factsOf } from './reportOf.ts';
 
 const PATH = '/stock';
-const OVERWROTE = 'till read version 0, then overwrote version 1 without passing a version';
-const DELETED = 'till read version 0, then deleted version 1 or later without passing a version';
+const OVERWROTE = 'till had read version 0 of /stock, and this overwrote version 1';
+const DELETED = 'till had read version 0 of /stock, and this deleted version 1 or later';
 
 type Act = (till: ZooKeeper, shop: ZooKeeper) => Promise<unknown>;
 
-/** The marks after these steps. */
-async function hintsAfter(...steps: readonly Act[]): Promise<readonly string[]> {
+/** The facts after these steps. */
+async function factsAfter(...steps: readonly Act[]): Promise<readonly string[]> {
   await using ensemble = await Ensemble.start({ servers: 1 });
   const till = await ensemble.connect({ name: 'till' });
   const shop = await ensemble.connect({ name: 'shop' });
   await shop.create(PATH);
   for (const step of steps) await step(till, shop);
-  return marksOf(ensemble).map((mark) => mark.replace(`possibly a lost update of ${PATH}: `, ''));
+  return factsOf(ensemble);
 }
 
 const read: Act = (till) => till.getData(PATH);
@@ -33,22 +33,22 @@ test.each<[string, Act]>([
   ['getData', read],
   ['exists', (till) => till.exists(PATH)],
 ])('%s is a read', async (_, act) => {
-  expect(await hintsAfter(act, otherWrite, write)).toEqual([OVERWROTE]);
+  expect(await factsAfter(act, otherWrite, write)).toEqual([OVERWROTE]);
 });
 
 test.each<[string, Act, string]>([
   ['delete', (till) => till.delete(PATH), DELETED],
   ['setData in a multi', (till) => till.multi([Op.check(PATH), Op.setData(PATH, '')]), OVERWROTE],
   ['delete in a transaction', (till) => till.transaction().delete(PATH).commit(), DELETED],
-])('%s is a write', async (_, act, hint) => {
-  expect(await hintsAfter(read, otherWrite, act)).toEqual([hint]);
+])('%s is a write', async (_, act, fact) => {
+  expect(await factsAfter(read, otherWrite, act)).toEqual([fact]);
 });
 
 test.each<[string, Act]>([
   ['setData', (till) => till.setData(PATH, '', 0)],
   ['multi', (till) => till.multi([Op.setData(PATH, '', 0)])],
 ])('a refused %s that is repeated without its version loses the update', async (_, act) => {
-  expect(await hintsAfter(read, otherWrite, failing(act), write)).toEqual([OVERWROTE]);
+  expect(await factsAfter(read, otherWrite, failing(act), write)).toEqual([OVERWROTE]);
 });
 
 test.each<[string, readonly Act[]]>([
@@ -87,7 +87,11 @@ test.each<[string, readonly Act[]]>([
       (till) => till.delete(PATH),
     ],
   ],
+  [
+    'a deletion after a change of the ACL',
+    [read, (_, shop) => shop.setACL(PATH, OPEN_ACL_UNSAFE), (till) => till.delete(PATH)],
+  ],
   ['a call with bad arguments', [read, otherWrite, failing((till) => till.multi([null] as never))]],
-])('%s is no lost update', async (_, steps) => {
-  expect(await hintsAfter(...steps)).toEqual([]);
+])('%s replaces nothing unread', async (_, steps) => {
+  expect(await factsAfter(...steps)).toEqual([]);
 });
