@@ -43,7 +43,5 @@ export function advisesHeal(advice: RoomHealth | null): boolean {
 /** Leaves out the advice to heal or to restart a server, either of which would end a staged scene. */
 export function withoutFaultAdvice(advice: RoomHealth): RoomHealth | null {
   if (!advisesHeal(advice) && findRemedy(advice)?.kind !== 'endHalt') return advice;
-  if (advice.kind !== 'stopped') return null;
-  const { quorum: _, ...stopped } = advice;
-  return stopped;
+  return advice.kind === 'stopped' ? { ...advice, quorum: undefined } : null;
 }

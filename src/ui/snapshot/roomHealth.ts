@@ -82,7 +82,7 @@ export type RoomHealth =
       /** A full-disk fault stopped the server, so `reason` describes only the full disk. */
       readonly hadFullDisk?: boolean;
       /** Set if a fault halted this server and the other servers have no quorum either. */
-      readonly quorum?: RoomHealth;
+      readonly quorum?: RoomHealth | undefined;
       /** If this server's data was deleted: whether the voters of other browsers can still form a quorum. */
       readonly deletedData: 'recoverable' | 'lost' | null;
       /** If the browser cannot read this server's data: whether the other voters can still form a quorum. */

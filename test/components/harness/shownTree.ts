@@ -71,6 +71,7 @@ export async function showTree(isServing = true) {
     sessions,
     isServing,
     hasStoredData: false,
+    aclChangeCount: 0,
     onhistory,
   });
   host.style.cssText = 'display: flex; flex-direction: column; height: 36rem; width: 36rem';

@@ -2,7 +2,6 @@
 
 import { SvelteSet } from 'svelte/reactivity';
 import { errorMessage } from '../../../../core/base/errors.ts';
-import { explainStorageError } from '../../../../platform/browser/disk/storageErrors.ts';
 import type { Change } from '../change/change.ts';
 import {
   type Action,
@@ -149,11 +148,14 @@ export class UndoList {
 
   #enqueue(failure: string, task: () => Promise<void>): Promise<void> {
     return (this.#queue = this.#queue.then(task).catch((error: unknown) => {
-      const { isFull } = explainStorageError(
-        error instanceof Error ? (error.cause ?? error) : error,
-      );
-      const reason = isFull ? 'this site’s storage quota is full.' : errorMessage(error);
+      const reason = isOverQuota(error)
+        ? 'this site’s storage quota is full.'
+        : errorMessage(error);
       this.problem = `${failure}: ${reason}`;
     }));
   }
 }
+
+/** Chromium gives this error no message. */
+const isOverQuota = (error: unknown): boolean =>
+  error instanceof Error && (error.name === 'QuotaExceededError' || isOverQuota(error.cause));
