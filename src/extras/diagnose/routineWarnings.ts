@@ -35,6 +35,7 @@ const ROUTINE: readonly RegExp[] = [
   /: admin\.serverPort opens the AdminServer, /,
   /^Purged the old history in .*, because it is seven days old$/,
   // Tabkeeper's notes on what went as planned.
+  /^Session 0x\w+ ended with \d+ ephemeral znodes, whose paths do not fit/,
   /^A client tried the leader, which has leaderServes=no/,
   /^Joined as an observer because the room has all its voters/,
   /^All faults of server \d+ are over/,

@@ -114,6 +114,7 @@ const PURGED = render('core/storage/keptFolders.ts', 'Purged the old', FOLDER);
 const HARMLESS: readonly LogMessage[] = [
   peerWarning(kept(render(KEEPER, 'takes this server from', 'SNAP', '0x1', '0x2'))),
   peerWarning(kept(render(KEEPER, 'has replaced the data'))),
+  peerWarning(render('core/server/oversizedClose.ts', 'do not fit', '0x1', '20000')),
   peerWarning(render('cli/repeatedLines.ts', 'Suppressing repeated')),
   at('WARN', 'ServerCnxn')(render('cli/refusalLog.ts', 'more connections')),
   ownWarning(`zoo.cfg: ${render('core/config/zooCfg.ts', 'cannot tolerate a failure')}`),
@@ -329,6 +330,7 @@ test('the lists above cover every place that logs a warning or an error', () => 
       "core/quorum/readOnly/readOnlyMode.ts 1",
       "core/server/clientAuthentication.ts 1",
       "core/server/clientPorts.ts 1",
+      "core/server/prepRequestProcessor.ts 1",
       "core/server/txnPreparation.ts 3",
       "core/storage/historyKeeper.ts 2",
       "core/storage/keptFolders.ts 4",
