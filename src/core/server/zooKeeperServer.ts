@@ -12,6 +12,7 @@ import type { ProcessorQueues, ServerMode } from '../ports/inside.ts';
 import type { World } from '../ports/world.ts';
 import type { ZKDatabase } from '../storage/zkDatabase.ts';
 import { digestIds } from '../tree/authenticationProviders.ts';
+import { ephemeralTypeOf } from '../tree/ephemeralType.ts';
 import { x509Ids } from '../tree/x509Ids.ts';
 import type { ProcessTxnResult } from '../tree/treeTransactions.ts';
 import { readAuthPacket, type AuthPacket, type ReconfigRequest } from '../wire/clientRequests.ts';
@@ -166,6 +167,8 @@ export abstract class ZooKeeperServer implements SessionExpirer {
     this.hzxid = this.db.tree.lastProcessedZxid;
     const { tree, sessionsWithTimeouts } = this.db;
     for (const owner of [...tree.sessionsWithEphemerals.keys()]) {
+      // A learner without `extendedTypesEnabled` may have received TTL znodes from its leader.
+      if (ephemeralTypeOf(owner, { extendedTypesEnabled: true }) === 'TTL') continue;
       if (!sessionsWithTimeouts.has(owner)) tree.killSession(owner, tree.lastProcessedZxid, null);
     }
   }

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { OPEN_ACL_UNSAFE } from '../../../../src/core/wire/dataRecords.ts';
 import { sessionId } from '../../../../src/core/wire/ids.ts';
 import { OpCode } from '../../../../src/core/wire/opCodes.ts';
-import { encodeTxn, type Txn } from '../../../../src/core/wire/txns.ts';
+import { decodeTxn, encodeTxn, type Txn } from '../../../../src/core/wire/txns.ts';
+import { TestServer } from '../server/testServer.ts';
 import { StorageWorld, txnAt, z } from './storageWorld.ts';
 
 const NODE = { path: '/lease', data: null, acl: OPEN_ACL_UNSAFE, parentCVersion: -1 };
@@ -39,4 +40,14 @@ test('an ephemeral znode loads although its session, of server 255, looks like a
   world.crash();
   world.load();
   expect([...world.db.tree.ephemerals(clientId)]).toEqual(['/lease']);
+});
+
+test('a server that received a TTL znode from its leader keeps it when it takes over', () => {
+  const { server } = new TestServer();
+  const { header, txn } = decodeTxn(
+    txnAt(z(1, 1), { ...NODE, type: OpCode.createTTL, ttl: 86_400_000n }).bytes,
+  );
+  server.db.processTxn(header, txn, null);
+  server.loadData();
+  expect(server.db.tree.getNode('/lease')).not.toBeNull();
 });
