@@ -85,14 +85,14 @@ export function toServerSettings({
   settings,
   productionLike,
 }: Timing & { readonly productionLike: boolean }): Partial<PeerConfig> {
-  // The bridge enforces that one, because a server's limit would count its page's own clients too.
-  const { maxClientCnxns: _atBridge, ...own } = settings;
   return {
     ...(productionLike && PRODUCTION_LIKE),
     tickTimeMs,
     initLimit: Math.ceil(ROOM_INIT_TIMEOUT_MS / tickTimeMs),
-    ...buildContainerChecks(own.containerCheckIntervalMs),
-    ...own,
+    ...buildContainerChecks(settings.containerCheckIntervalMs),
+    ...settings,
+    // The bridge enforces this limit, because a server's would count its page's own clients too.
+    maxClientCnxns: 0,
   };
 }
 

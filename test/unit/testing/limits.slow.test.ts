@@ -37,7 +37,7 @@ test('the settings lift both limits', async () => {
 });
 
 test('a session whose ephemeral znodes do not fit into one transaction ends with a warning', async () => {
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
   onTestFinished(() => warn.mockRestore());
   await using ensemble = await Ensemble.start({ servers: 3 });
   const [leaky, tidy] = [await ensemble.connect({ name: 'leaky' }), await ensemble.connect()];
@@ -50,7 +50,7 @@ test('a session whose ephemeral znodes do not fit into one transaction ends with
     );
   await leaky.close();
   const warning = /ended with 3000 ephemeral znodes.*ZOOKEEPER-4306/;
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(warning)]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(warning), 'TabkeeperWarning']]);
   expect(reportOf(ensemble).text).toMatch(
     new RegExp(`warned: Session \\S+ "leaky" ${warning.source}`),
   );
