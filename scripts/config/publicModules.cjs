@@ -21,6 +21,7 @@ const PUBLIC_MODULES = {
     'quorumOracleMaj',
     'quorumServer',
     'quorumVerifier',
+    'testSettings',
     'tlsSettings',
     'writePolicy',
     'zooCfg',
@@ -38,6 +39,7 @@ const PUBLIC_MODULES = {
     'startMember',
   ],
   'core/sasl': ['authenticatingNetwork', 'digestMd5', 'directives', 'handshakeGate'],
+  'core/server': ['fourLetterWords', 'oversizedClose'],
   'core/storage': [
     'adler32',
     'configStore',
@@ -282,6 +284,7 @@ const PUBLIC_MODULES = {
     'ensembleOptions',
     'ensembleServers',
     'shared/arguments',
+    'shared/assertionText',
     'shared/ensembleEvents',
   ],
   cli: ['commandLine', 'ensembleSettings'],

@@ -33,6 +33,10 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
   ],
   ['clientPort.test.ts', 'the limit on connections from one address'],
   [
+    'clients/buggyClients.test.ts',
+    'clients with common bugs, which must fail on a production-like test ensemble as they do there',
+  ],
+  [
     'clients/clients.test.ts',
     'output of kazoo, node-zookeeper-client, zkCli.sh and the C client against three servers of each implementation',
   ],
@@ -50,8 +54,8 @@ export const COMPARED: ReadonlyMap<string, string> = new Map([
     'kazoo’s own client, read-only and SASL tests, run against three Tabkeeper servers',
   ],
   [
-    'clients/lockMarks.test.ts',
-    'kazoo’s and Curator’s locks under client faults, which a test’s report must not mark',
+    'clients/lockReports.test.ts',
+    'kazoo’s and Curator’s locks under client faults, as a test’s report shows them',
   ],
   [
     'clients/readOnly.test.ts',
