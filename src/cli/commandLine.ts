@@ -28,6 +28,8 @@ export interface EnsembleArguments {
   readonly clientPort: number;
   /** The `zoo.cfg` keys and values given with `--set`, in order. */
   readonly settings: readonly (readonly [key: string, value: string])[];
+  readonly productionLike: boolean;
+  readonly filmData: boolean;
 }
 
 export interface ShowArguments {
@@ -66,6 +68,8 @@ const ENSEMBLE_FLAGS = {
   observers: { type: 'string' },
   port: { type: 'string' },
   set: { type: 'string', multiple: true },
+  'production-like': { type: 'boolean' },
+  'film-data': { type: 'boolean' },
 } as const;
 
 const SHOW_FLAGS = { port: ROOMS_FLAGS.port, 'no-open': ROOMS_FLAGS['no-open'] } as const;
@@ -138,7 +142,8 @@ function toCommand(
     return bad(values.turn === undefined ? unknownCommand(name) : STRAY_SECRET);
   }
   if (stray === undefined) return roomsCommand(values, environmentPort);
-  return bad(`--${stray.name} needs a command: tabkeeper ensemble --${stray.name} ${stray.value}`);
+  const example = `tabkeeper ensemble --${stray.name} ${stray.value ?? ''}`.trimEnd();
+  return bad(`--${stray.name} needs a command: ${example}`);
 }
 
 /** Returns a warning for each single-valued option that is repeated. The last value wins, as in most programs. */
@@ -192,7 +197,7 @@ const isOrigin = (text: string): boolean =>
 
 function ensembleCommand(
   [operand]: readonly string[],
-  { servers = '3', observers = '0', port = '0', set = [] }: Values,
+  { servers = '3', observers = '0', port = '0', set = [], ...flags }: Values,
 ): CliCommand {
   if (operand !== undefined) {
     return bad(
@@ -212,7 +217,8 @@ function ensembleCommand(
     return [text.slice(0, at).trim(), text.slice(at + 1).trim()] as const;
   });
   const counts = { servers: Number(servers), observers: Number(observers) };
-  return { kind: 'ensemble', ...counts, clientPort, settings };
+  const { 'production-like': productionLike = false, 'film-data': filmData = false } = flags;
+  return { kind: 'ensemble', ...counts, clientPort, settings, productionLike, filmData };
 }
 
 function showCommand([file, more]: readonly string[], values: Values): CliCommand {

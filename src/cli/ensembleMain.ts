@@ -10,15 +10,16 @@ import { serveFaults } from './faultServer.ts';
 import { ParentWatch } from './parentWatch.ts';
 
 /** Prints one line of JSON once all servers are serving. Nothing else goes to standard output. */
-export async function runEnsemble(args: EnsembleArguments): Promise<void> {
-  const { servers, observers, clientPort } = args;
+export async function runEnsemble(args: EnsembleArguments, appFolder: string): Promise<void> {
+  const { servers, observers, clientPort, productionLike, filmData } = args;
   const { settings, warnings } = readEnsembleSettings(args.settings, process.env);
   for (const warning of warnings) console.error(warning);
   const exitProcess = (): void => process.exit();
   const parent = new ParentWatch(exitProcess);
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.once(signal, exitProcess);
-  const ensemble = await Ensemble.start({ servers, observers, clientPort, settings });
-  const faults = await serveFaults(ensemble);
+  const options = { servers, observers, clientPort, settings, productionLike, filmData };
+  const ensemble = await Ensemble.start(options);
+  const faults = await serveFaults(ensemble, appFolder);
   parent.start();
   console.log(JSON.stringify({ connectString: ensemble.connectString, faults }));
 }

@@ -5,7 +5,6 @@
  */
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../core/base/errors.ts';
 import { KeeperError } from '../core/wire/errorCodes.ts';
 import { FAULT_EXAMPLES, FaultError } from '../faults/fault.ts';
@@ -16,8 +15,6 @@ import { ArgumentError } from '../client/optionChecks.ts';
 import { FileResponse } from './reportRoutes.ts';
 import { TEST_ROUTES, TestRoutes } from './testRoutes.ts';
 
-/** The built app, next to this file's folder. */
-const APP_FOLDER = fileURLToPath(new URL('../app', import.meta.url));
 const HOST = '127.0.0.1';
 /** Far more than the longest fault command or note. */
 const MAX_BODY_BYTES = 4096;
@@ -27,8 +24,8 @@ interface RouteResponse {
   readonly body: unknown;
 }
 
-/** Resolves to the base URL, such as `http://127.0.0.1:40001`. */
-export function serveFaults(ensemble: Ensemble, appFolder = APP_FOLDER): Promise<string> {
+/** Resolves to the base URL, such as `http://127.0.0.1:40001`. `appFolder` is the built app, for recordings. */
+export function serveFaults(ensemble: Ensemble, appFolder: string): Promise<string> {
   const testRoutes = new TestRoutes(ensemble, appFolder);
   return new Promise((resolve, reject) => {
     const server = createServer((request, response) => {

@@ -47,7 +47,7 @@ async function run(command: CliCommand): Promise<void> {
     }
     case 'ensemble': {
       const { runEnsemble } = await import('../cli/ensembleMain.ts');
-      return runEnsemble(command);
+      return runEnsemble(command, APP_FOLDER);
     }
     case 'bridge': {
       const { runBridge } = await import('../cli/bridgeCommand.ts');

@@ -66,13 +66,27 @@ describe('the command line', () => {
   });
 
   it('starts an ensemble for tests, of three servers by default', () => {
-    const usual = { kind: 'ensemble', servers: 3, observers: 0, clientPort: 0, settings: [] };
+    const usual = {
+      kind: 'ensemble',
+      servers: 3,
+      observers: 0,
+      clientPort: 0,
+      settings: [],
+      productionLike: false,
+      filmData: false,
+    };
     expect(readCommand(['ensemble'], undefined)).toEqual(usual);
     expect(readCommand(['ensemble', '--servers', '5', '--observers=1'], undefined)).toEqual({
       ...usual,
       servers: 5,
       observers: 1,
     });
+    expect(readCommand(['ensemble', '--production-like', '--film-data'], undefined)).toEqual({
+      ...usual,
+      productionLike: true,
+      filmData: true,
+    });
+    expect(problemOf('--film-data')).toMatch(/tabkeeper ensemble --film-data$/);
     expect(problemOf('ensemble', '5')).toContain('tabkeeper ensemble --servers 5');
     expect(problemOf('ensemble', '--servers', 'many')).toContain(
       '"many" is not a number of servers',

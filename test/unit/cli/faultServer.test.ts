@@ -13,7 +13,7 @@ let address: string;
 
 beforeAll(async () => {
   ensemble = await Ensemble.start({ servers: 3, timeoutMs: LIMIT_MS });
-  address = await serveFaults(ensemble);
+  address = await serveFaults(ensemble, 'dist/app');
 }, LIMIT_MS);
 afterAll(() => ensemble.close());
 

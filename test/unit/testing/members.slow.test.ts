@@ -72,7 +72,7 @@ test('updateServerList moves a session off a server that is no longer listed', a
 });
 
 test('tabkeeper ensemble changes members over HTTP', async () => {
-  const url = await serveFaults(await start({ servers: 3 }));
+  const url = await serveFaults(await start({ servers: 3 }), 'dist/app');
   const post = (path: string, body = '') => fetch(url + path, { method: 'POST', body });
   expect(await (await post('/faults', 'add 4 5')).json()).toMatchObject({
     voters: [1, 2, 3, 4, 5],

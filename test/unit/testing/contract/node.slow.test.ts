@@ -41,7 +41,7 @@ const toParameters = (fields: object, prefix = ''): [string, string][] =>
 
 async function startHttp() {
   const ensemble = await start([]);
-  const address = await serveFaults(ensemble);
+  const address = await serveFaults(ensemble, 'dist/app');
   const ask = async (method: string, path: string, query: object = {}, body?: string) => {
     const url = new URL(path, address);
     url.search = String(new URLSearchParams(toParameters(query)));
