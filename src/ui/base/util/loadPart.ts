@@ -65,6 +65,3 @@ export async function loadPart<Part>(
     wait?.end();
   }
 }
-
-export const loadForAction = <Part>(name: string, load: () => Promise<Part>): Promise<Part> =>
-  loadPart(name, load, { isAction: true });
