@@ -76,9 +76,12 @@ async function runDirectedTest(mutant) {
   const { startVitest } = await import('vitest/node');
   const options = {
     config: false,
+    // The cache does not tell one mutant from another.
+    fsModuleCache: false,
     include: [
       'test/unit/room/membership/seats/*.test.ts',
       'test/unit/room/control/wipeGuard.slow.test.ts',
+      'test/unit/room/viewers/*.test.ts',
     ],
     testNamePattern: mutant.test,
     testTimeout: 240_000,
