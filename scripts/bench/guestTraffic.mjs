@@ -1,6 +1,6 @@
 /** Measures what a watch-only guest receives during the demo. It has no WebRTC, so everything passes the room server, as through a tunnel. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { inviteSpectators, openBrowser, openTabs } from './roomTabs.mjs';
+import { inviteViewers, openBrowser, openTabs } from './roomTabs.mjs';
 
 /** Lets the demo's workers connect and the guest catch up. */
 const WARM_UP_MS = 5_000;
@@ -26,7 +26,7 @@ async function startDemo(context, appUrl) {
   await openTabs(context, host.url(), 2);
   await host.getByRole('tab', { name: 'Demo' }).click();
   await host.getByTestId('start-demo').click();
-  return inviteSpectators(host);
+  return inviteViewers(host);
 }
 
 export async function measureGuestTraffic(appUrl) {

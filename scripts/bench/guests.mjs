@@ -11,13 +11,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { compareCheckouts, parseCount } from './comparison.mjs';
-import {
-  inviteSpectators,
-  launchOptions,
-  openTabs,
-  splitByLeader,
-  startServer,
-} from './roomTabs.mjs';
+import { inviteViewers, launchOptions, openTabs, splitByLeader, startServer } from './roomTabs.mjs';
 import { countCpuOf, waitUntilReady } from './tabMeasurements.mjs';
 
 const USAGE =
@@ -92,7 +86,7 @@ async function inNewRoom(checkout, measure) {
     await first.waitForFunction(() => globalThis.tabkeeper?.status());
     const voters = [first, ...(await openTabs(context, first.url(), 2))];
     await waitUntilReady(voters);
-    const link = await inviteSpectators(first);
+    const link = await inviteViewers(first);
     await first.keyboard.press('Escape');
     return await measure({ checkout, hostBrowser, guestBrowser, voters, link });
   } finally {
@@ -116,7 +110,7 @@ const waitUntilServing = (page, timeout, fromEpoch = 1) =>
   page.waitForFunction(
     (epoch) => {
       const status = globalThis.tabkeeper?.status();
-      return status?.serving && status.epoch >= epoch;
+      return (status?.serving || status?.readsFrom) && status.epoch >= epoch;
     },
     fromEpoch,
     { timeout, polling: 200 },

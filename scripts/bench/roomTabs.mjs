@@ -70,7 +70,11 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
     }),
   );
   for (const page of pages) {
-    await page.waitForFunction(() => globalThis.tabkeeper?.status().serving, null, {
+    const isServed = () => {
+      const status = globalThis.tabkeeper?.status();
+      return status?.serving || status?.readsFrom;
+    };
+    await page.waitForFunction(isServed, null, {
       // Loading keeps every core busy, so more tabs take longer.
       timeout: TIMEOUT_MS * Math.ceil(count / 3),
       polling: 50,
@@ -80,8 +84,9 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
 }
 
 /** Opens Invite, and returns the link for watch-only guests. */
-export async function inviteSpectators(host) {
+export async function inviteViewers(host) {
   await host.getByTestId('share').click();
+  await host.getByTestId('change-role').click();
   await host.getByTestId('invite-watch').check();
   return host.getByTestId('room-link').inputValue();
 }

@@ -101,6 +101,7 @@ export async function measureLoading(appUrl) {
     await host.getByTestId('run-in-window').click();
     await host.waitForFunction(() => globalThis.tabkeeper?.status().serving);
     await host.getByTestId('share').click();
+    await host.getByTestId('change-role').click();
     await host.getByTestId('invite-watch').check();
     const url = await host.getByTestId('room-link').inputValue();
     const parts = ['[data-testid=ring]', '[role=treeitem]'];
@@ -109,11 +110,11 @@ export async function measureLoading(appUrl) {
     return {
       'the front page shows text, ms': frontTextMs,
       'the front page is usable, ms': frontMs,
-      'a spectator sees text, ms': textMs,
-      'a spectator sees the diagram, ms': diagramMs,
-      'a spectator sees the tree, ms': treeMs,
-      'a spectator sees the diagram over plain HTTP, ms': plainDiagramMs,
-      'a spectator sees the tree over plain HTTP, ms': plainTreeMs,
+      'a viewer sees text, ms': textMs,
+      'a viewer sees the diagram, ms': diagramMs,
+      'a viewer sees the tree, ms': treeMs,
+      'a viewer sees the diagram over plain HTTP, ms': plainDiagramMs,
+      'a viewer sees the tree over plain HTTP, ms': plainTreeMs,
     };
   } finally {
     await close();

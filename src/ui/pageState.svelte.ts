@@ -1,11 +1,11 @@
 /** What a tab that was opened with a room's link is showing. */
 
-import type { TabServer } from '../platform/browser/tabServer.ts';
+import type { RoomTab } from '../platform/browser/roomTab.ts';
 import type { RoomLink } from '../room/membership/invites/roomLink.ts';
 import type { WaitReason } from '../room/membership/seats/seating.ts';
 
 export interface JoinedRoom {
-  readonly server: TabServer;
+  readonly server: RoomTab;
   /** The room server's address, or null if the site has none. */
   readonly signallingUrl: string | null;
   /** The page was opened from a link, and this browser had no data for the room at this origin. */

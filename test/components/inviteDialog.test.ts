@@ -16,7 +16,13 @@ const ROOM = `#room=-${SECRET}&servers=3&key=${SECRET}`;
 const code = page.getByRole('img', { name: 'QR code of the link' });
 const field = page.getByRole('textbox', { name: 'Room link' });
 const roles = page.getByRole('group', { name: 'What the link allows' });
-const choose = (name: string): Promise<void> => page.getByLabelText(name, { exact: true }).click();
+async function showRoles(): Promise<void> {
+  if (roles.query() === null) await page.getByTestId('change-role').click();
+}
+async function choose(name: string): Promise<void> {
+  await showRoles();
+  await page.getByLabelText(name, { exact: true }).click();
+}
 const showMoreOptions = (): Promise<void> =>
   page.getByText('More options', { exact: true }).click();
 
@@ -65,6 +71,25 @@ test('the complete text of the dialog, for an audience', async () => {
   expect(textOf(page.getByRole('dialog').element())).toMatchSnapshot();
 });
 
+test('the link comes first, and the roles are behind one line', async () => {
+  invite(`${LAN}/${ROOM}&control=${SECRET}`);
+  await expect.element(field).toBeInViewport();
+  await expect.element(page.getByTestId('change-role')).toMatchTextContent('Viewer');
+  expect(page.getByRole('radio').elements()).toEqual([]);
+});
+
+test('a room with a guest confirms the arrival, and is never called not shared', async () => {
+  invite(`http://127.0.0.1:2180/${ROOM}&control=${SECRET}`, { guestCount: 2 });
+  await expect.element(page.getByTestId('guest-count')).toMatchTextContent('2 guests are here');
+  expect(page.getByRole('dialog').element().textContent).not.toContain('not shared');
+});
+
+test('a room without roles promises no privacy', async () => {
+  invite(`${LAN}/#room=old&servers=3&key=${SECRET}`);
+  await choose('Observer');
+  await expect.element(roles).toHaveAccessibleDescription(/all data, whatever its ACLs/);
+});
+
 test('a link to this computer says so beside Copy', async () => {
   invite(`http://127.0.0.1:2180/${ROOM}&control=${SECRET}`);
   await expect
@@ -82,7 +107,7 @@ test('the QR code is an image, which forced colours and extensions do not repain
 
 test('each role has its own link and QR code, with only that role’s secrets', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
-  await choose('Watch only');
+  await choose('Viewer');
   await choose('Full control');
   const reveal = page.getByRole('button', { name: 'Show QR code' });
   await expect.element(reveal).toBeVisible();
@@ -92,7 +117,7 @@ test('each role has its own link and QR code, with only that role’s secrets', 
   for (const [name, ending] of [
     ['Full control', /^&control=[\w-]{22}$/],
     ['Can join as a server', /^&vote=[\w-]{22}$/],
-    ['Watch only', /^&observer$/],
+    ['Viewer', /^&observer$/],
     ['Audience', /^&audience$/],
   ] as const) {
     await choose(name);
@@ -103,7 +128,7 @@ test('each role has its own link and QR code, with only that role’s secrets', 
   expect(codes.size).toBe(4);
 });
 
-const ROLES = ['Watch only', 'Can join as a server', 'Audience', 'Full control'];
+const ROLES = ['Viewer', 'Can join as a server', 'Audience', 'Full control'];
 
 describe.each([
   ['a laptop', 1366, 650],
@@ -117,6 +142,7 @@ describe.each([
       await expect
         .element(page.getByTestId('share-panel'))
         .toMatchTextContent(/not shared yet|Shared on/);
+      await showRoles();
       const controls = ['input', 'button.ghost', '.settings', 'a'].flatMap((selector) => [
         ...page.getByRole('dialog').element().querySelectorAll(selector),
       ]);
@@ -141,15 +167,15 @@ describe.each([
 });
 
 test.each([
-  ['Watch only', /a copy of all data, and cannot change it/],
-  ['Audience', /no diagram or copy of the data\. They cannot change/],
+  ['Viewer', /data that its ACLs allow, and cannot change it/],
+  ['Audience', /no diagram\. They cannot change/],
 ])('%s says what its guests get', async (name, text) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
   await choose(name);
   await expect.element(page.getByTestId('link-allows')).toMatchTextContent(text);
 });
 
-test.each(['Watch only', 'Audience'])('%s says so if the host lets viewers edit', async (name) => {
+test.each(['Viewer', 'Audience'])('%s says so if the host lets viewers edit', async (name) => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`, {}, false);
   await choose(name);
   await expect.element(page.getByTestId('edit-warning')).toMatchTextContent('can change');
@@ -168,7 +194,7 @@ test.each([
     await expect.element(page.getByTestId('share-panel')).toMatchTextContent(label);
     await expect.element(field).toHaveValue(`${origin}/${ROOM}&observer`);
     await expect.element(page.getByLabelText('Viewers cannot edit')).not.toBeInViewport();
-    await choose('Watch only');
+    await choose('Viewer');
     await choose('Full control');
     expect(page.getByTestId('control-warning').elements()).toHaveLength(
       label.includes('internet') ? 1 : 0,
@@ -190,7 +216,7 @@ test('polls start only on request, after the dialog has named the znodes that th
 
 test.each([
   [`${ROOM}&vote=${SECRET}`, 'Can join as a server', 'run a server, and can change data', 3],
-  [`${ROOM}&observer`, 'Watch only', 'a copy of all data', 2],
+  [`${ROOM}&observer`, 'Viewer', 'data that its ACLs allow', 2],
   [
     `#room=old&servers=3&key=${SECRET}`,
     'Can join as a server',
@@ -257,9 +283,10 @@ test.each([
 
 test('each role says whom it is for, outside the name by which programs find it', async () => {
   invite(`${LAN}/${ROOM}&control=${SECRET}`);
+  await showRoles();
   for (const [name, purpose] of [
     ['Can join as a server', /vote/],
-    ['Watch only', /diagram/],
+    ['Viewer', /diagram/],
     ['Audience', /large class/],
     ['Full control', /co-host/],
   ] as const) {
@@ -291,11 +318,12 @@ test.each([
 
 test('the keyboard chooses a role', async () => {
   invite(`${LAN}/${ROOM}&vote=${SECRET}`);
+  await showRoles();
   await page.getByRole('radio', { checked: true }).click();
   await userEvent.keyboard('{ArrowDown}');
   await expect.element(page.getByTestId('invite-audience')).toBeChecked();
   await userEvent.tab();
-  await expect.element(field).toHaveFocus();
+  await expect.element(page.getByTestId('more-options')).toHaveFocus();
 });
 
 test('at a public address, the first link only watches, and has its code', async () => {
@@ -318,6 +346,7 @@ test.each([true, false])(
   'a server’s link says how to get a vote only if the seats are taken: %s',
   async (areSeatsTaken) => {
     invite(`${LAN}/${ROOM}&control=${SECRET}`, { role: 'server', areSeatsTaken });
+    await showRoles();
     await expect
       .element(roles)
       .toHaveAccessibleDescription(
@@ -337,6 +366,7 @@ test.each([
       areSeatsTaken: true,
       hasClosedSeat,
     });
+    await showRoles();
     await expect.element(roles).toHaveAccessibleDescription(text);
   },
 );

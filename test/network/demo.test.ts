@@ -153,7 +153,7 @@ async function giveTalk(
   await expectRefusedWrite(viewer);
 
   for (const tab of others) await closeTab(tab);
-  await expect.poll(async () => (await status(viewer)).serving).toBe(false);
+  await expect.poll(async () => (await status(viewer)).readsFrom).toBeNull();
   const back = [
     await openTab(talk.speaker, ownLink),
     await openTab(talk.speaker, ownLink),

@@ -5,7 +5,7 @@ import type { Sid } from '../wire/ids.ts';
 import type { AuthConfig } from './authConfig.ts';
 import type { LearnerType } from './quorumServer.ts';
 import type { QuorumVerifier } from './quorumVerifier.ts';
-import type { WritePolicy } from './writePolicy.ts';
+import type { WritePolicy, WordPolicy } from './writePolicy.ts';
 
 /** Comments give the `zoo.cfg` key where it differs. A tick is `tickTimeMs` long. */
 export interface PeerConfig extends AuthConfig {
@@ -44,6 +44,7 @@ export interface PeerConfig extends AuthConfig {
    */
   readonly restrictedReconfig?: true;
   readonly writePolicy?: WritePolicy;
+  readonly wordPolicy?: WordPolicy;
   /**
    * For a host that delays the messages of elections and synchronizations: the longest round trip that it adds. Every
    * timeout that spans those messages grows by it. It may change at any time.

@@ -1,4 +1,4 @@
-/** A hook with which a server's host refuses writes by where they come from. ZooKeeper has no such hook. */
+/** Hooks with which a server's host refuses requests by where they come from. ZooKeeper has no such hooks. */
 
 import type { Address } from '../ports/network.ts';
 import type { ACL } from '../wire/dataRecords.ts';
@@ -33,3 +33,6 @@ export interface WriteFacts {
 
 /** The leader asks this before it validates a write. False gives NoAuth, whatever the ACL and the credentials. */
 export type WritePolicy = (source: WriteSource, write: ZnodeWrite, facts: WriteFacts) => boolean;
+
+/** Returns the reply that refuses a four-letter word to a client at this host, or null to answer the word. */
+export type WordPolicy = (client: string, word: string) => string | null;

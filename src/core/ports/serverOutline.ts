@@ -10,6 +10,8 @@ export interface TxnSummary {
   readonly path: string | null;
   /** The type of a multi's first write. Absent in older recordings. */
   readonly writeType?: number | undefined;
+  /** See `ProbeRecord.publicDepth`. */
+  readonly publicDepth?: number | undefined;
 }
 
 /** Consecutive transactions of one epoch. */

@@ -64,9 +64,11 @@ export interface ReportedStatus {
   readonly lastSent?: readonly LastSent[] | undefined;
   /** Only in a room, while the server is stopped or frozen. A tab also fills it in for a voter that it does not hear. */
   readonly logEnd?: LogEnd | undefined;
+  /** Only in a room, and only if there are any: the viewers that its tab has a peer link to. */
+  readonly viewerCount?: number | undefined;
 }
 
-/** What only the server's own page is told. It is paced. */
+/** What only the pages that read their tree from this server need. It is paced. */
 export interface LocalStatus {
   /** Changes with each ACL that the server sets, for which no watch fires. */
   readonly aclChangeCount?: number | undefined;
@@ -88,6 +90,7 @@ const FIELDS: Readonly<Record<keyof ReportedStatus, 'urgent' | 'paced'>> = {
   outline: 'paced',
   lastSent: 'paced',
   logEnd: 'urgent',
+  viewerCount: 'paced',
 };
 
 export const NOT_STARTED: ReportedStatus = {

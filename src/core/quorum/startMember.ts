@@ -50,6 +50,7 @@ export function newCnxnFactory(
     fourLetterWordWhitelist: config.readOnlyModeEnabled
       ? [...fourLetterWordWhitelist, 'isro']
       : fourLetterWordWhitelist,
+    wordPolicy: config.wordPolicy,
     version: RELEASE,
     dataDir,
     dataLogDir,

@@ -10,6 +10,7 @@ import type { Address, Connection, ConnectionHandler } from '../ports/network.ts
 import type { World } from '../ports/world.ts';
 import type { SessionId } from '../wire/ids.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
+import type { WordPolicy } from '../config/writePolicy.ts';
 import { type ClientAddresses, ClientPorts } from './clientPorts.ts';
 import { ExpiryQueue } from './expiryQueue.ts';
 import { runFourLetterWord, decodeFourLetterWord } from './fourLetterWords.ts';
@@ -31,6 +32,7 @@ export interface ServerCnxnFactoryOptions extends ClientAddresses {
    * Four-letter words that are answered; `*` allows all. ZooKeeper's default is only `srvr`.
    */
   readonly fourLetterWordWhitelist: readonly string[];
+  readonly wordPolicy?: WordPolicy | undefined;
   /** The version in `srvr` and `mntr`: see `versionText`. */
   readonly version: string;
   /** The values of `dataDir` and `dataLogDir` in `conf`. */
@@ -251,9 +253,10 @@ export class ServerCnxnFactory {
     if (word === null) return false;
     cnxn.packetReceived(4);
     cnxn.disableReceive();
-    runFourLetterWord(this, word, cnxn.isSecurePort, (text) => {
-      cnxn.sendTextAndClose(encodeUtf8(text));
-    });
+    const reply = (text: string): void => cnxn.sendTextAndClose(encodeUtf8(text));
+    const refusal = this.options.wordPolicy?.(cnxn.hostAddress, word) ?? null;
+    if (refusal === null) runFourLetterWord(this, word, cnxn.isSecurePort, reply);
+    else reply(refusal);
     return true;
   }
 

@@ -62,6 +62,11 @@ export class NodeHashMap {
     return this.#table.countPaths(`${path}/`);
   }
 
+  /** Every znode but the root, in no particular order. */
+  values(): Iterable<DataNode> {
+    return this.#table.nodes();
+  }
+
   /** Allocates a znode without data. Set its data, then {@link put} it. */
   make(path: string, acl: number, stat: StatPersisted): DataNode {
     return this.#table.add(path, acl, stat);

@@ -43,6 +43,13 @@ export class NodeTable implements NodeStore {
     return count;
   }
 
+  /** Yields every znode but the root, whose path is empty like that of a free row. */
+  *nodes(): Iterable<DataNode> {
+    for (const [number, block] of this.#blocks.entries())
+      for (const [index, path] of block.paths.entries())
+        if (path !== '') yield new DataNode(this, block, (number << ROW_BITS) | index);
+  }
+
   /** Frees the znode's storage. `node` must not be used afterwards. */
   remove(node: DataNode): void {
     this.data.release(node);

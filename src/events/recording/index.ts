@@ -44,8 +44,10 @@ export {
   REPLAYABLE_TXN_COUNT,
   type Sliced,
 } from './past/past.ts';
+export { ViewerFilter } from './past/forViewers.ts';
 export { withoutValues } from './past/withoutValues.ts';
 export { isSameEvent } from './past/witness.ts';
 export { cutsLink, type FaultSpan, findFaultSpans, findHalt, type Halt } from './recordedFaults.ts';
 export { SLOW_MESSAGE_MS, SLOW_VOTE_MS } from './slowMotion.ts';
 export { EventSampler, isHeartbeat, isRare } from './thinning.ts';
+export { VIEWER_ID } from './viewerId.ts';

@@ -8,10 +8,12 @@ import type { ProbeTopic, ServerRecord } from '../../core/ports/probe.ts';
 import type { ServerState } from '../../core/wire/serverStates.ts';
 
 export interface AutomationStatus {
+  /** 0 in a viewer's tab, which runs no server. */
   readonly sid: number;
   /** An alias of `sid`. Events and `tabkeeper/testing` use this name. */
   readonly server: number;
-  readonly state: ServerState;
+  /** In a viewer's tab, `leader`, `epoch` and `zxid` are those of the voter that it reads from. */
+  readonly state: ServerState | 'VIEWER';
   /** The leader's sid; null while there is none. */
   readonly leader: number | null;
   readonly epoch: number;
@@ -24,6 +26,8 @@ export interface AutomationStatus {
   readonly readOnly: boolean;
   /** Why the server has stopped, or null if it is running. */
   readonly stopped: string | null;
+  /** Only in a viewer's tab: the voter that it reads from, or null while none serves. */
+  readonly readsFrom?: number | null;
 }
 
 export interface AutomationMember {
@@ -71,7 +75,7 @@ export interface Automation {
    * contains no znode data unless the test set the `filmData` option of `tabkeeper/playwright`.
    */
   film(title?: string): Promise<string>;
-  /** Subscribes to additional event topics. */
+  /** Subscribes to additional event topics. Like `stop` and `start`, it throws in a viewer's tab. */
   watch(topics: readonly ProbeTopic[]): void;
   stop(): void;
   start(): void;

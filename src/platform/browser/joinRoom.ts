@@ -4,45 +4,21 @@
  */
 
 import type { ClaimedSeat } from '../../room/membership/seats/claimSeat.ts';
-import { getRoomRight, type RoomLink } from '../../room/membership/invites/roomLink.ts';
+import { type RoomLink } from '../../room/membership/invites/roomLink.ts';
 import { type JoinHandler, JoiningMember } from '../../room/member/joiningMember.ts';
 import { linkMismatchText } from '../../room/membership/seats/refusals.ts';
-import { detectOwnDevice } from './detectDevice.ts';
 import { explainStorageError } from './disk/storageErrors.ts';
-import { whenNetworkChanges, whenPageIsShown } from './net/networkChanges.ts';
 import type { RoomSession } from '../../room/session/roomSession.ts';
-import { Sealer } from '../../room/membership/signalling/sealing.ts';
-import { newId } from '../../room/membership/signalling/signalling.ts';
-import type { WaitReason } from '../../room/membership/seats/seating.ts';
 import { browserDisks } from './disk/browserDisks.ts';
 import { StoredRoomMemory } from './disk/roomMemoryStore.ts';
-import { BroadcastSignalling } from './net/broadcastSignalling.ts';
-import { hasLocks, lockSeat, lockTab, watchTab } from './net/browserLocks.ts';
-import { createRoomTransports } from './net/peerLinks.ts';
 import { ServerWorker } from './serverWorker.ts';
 import { type TabParts, TabServer } from './tabServer.ts';
-import { CryptoRandom } from './worker/workerWorld.ts';
-
-/** Why a tab could not become a server, and what to do about it. The message is shown to users. */
-export class JoinError extends Error {
-  override readonly name = 'JoinError';
-  /** The link is good, but the room has no seat for it. */
-  readonly isFull: boolean;
-
-  constructor(message: string, isFull = false) {
-    super(message);
-    this.isFull = isFull;
-  }
-}
+import { JoinError, type SessionOptions, createTabWorld, followPage } from './tabSession.ts';
 
 /** Opens one item of the tab's `sessionStorage`. */
 type SidStorage = (key: string) => { read(): string | null; write(text: string | null): void };
 
-export interface JoinOptions {
-  /** The page's URL without its fragment. Invite links are built from it. */
-  readonly pageUrl: string;
-  /** The room server's signalling URL. If it is null, only tabs of this browser can join. */
-  readonly signallingUrl: string | null;
+export interface JoinOptions extends SessionOptions {
   readonly makeWorker: () => Worker;
   readonly loadCode: TabParts['loadCode'];
   /**
@@ -53,10 +29,6 @@ export interface JoinOptions {
   readonly deviceStore: TabParts['deviceStore'];
   /** This tab has just created the link. */
   readonly isNewRoom?: boolean;
-  /** The page was reloaded, and not opened with a link. */
-  readonly isReload?: boolean;
-  /** Called repeatedly while the tab waits for a seat. `serverProblem` says why the room server is unusable. */
-  readonly waiting?: (reason: WaitReason, serverProblem: string | null) => void;
 }
 
 /** @throws JoinError */
@@ -83,19 +55,16 @@ export async function joinRoom(link: RoomLink, options: JoinOptions): Promise<Ta
     });
     const { session } = joining;
     opened = session;
-    whenPageGoes(leave);
-    whenNetworkChanges(globalThis, navigator, () => session.networkChanged());
-    whenPageIsShown(document, () => session.pageShown());
+    followPage(session, leave);
     // The page's timers run in the Worker, so without it the claim would never time out.
     const seat = await Promise.race([
       takeSeat(joining, link, options, test?.wantsNewObserver),
       worker.broken.then(refuse),
     ]);
-    // A busy browser kills a page that does not handle "pagehide" within half a second, so warn the others early.
-    globalThis.addEventListener('beforeunload', () => session.aboutToLeave());
+
     if (test !== null) await test.seated(seat.sid);
     const { pageUrl, loadCode, deviceStore } = options;
-    server = new TabServer(link, { pageUrl, loadCode, deviceStore, seat, joining, worker });
+    server = new TabServer({ pageUrl, loadCode, deviceStore, seat, joining, worker });
     test?.started(server);
     session.reportEarlierProblems();
     return server;
@@ -114,64 +83,43 @@ async function openMember(
   handler: JoinHandler,
 ): Promise<JoiningMember> {
   const { room } = link;
-  const { clock } = worker;
-  const random = new CryptoRandom();
-  const sealer = new Sealer(room, link.key, random);
-  const { relayName } = sealer;
-  const tab = newId(random);
+  const { tab, sealer, world, locked } = createTabWorld(link, serverUrl, worker.clock);
   const [memory] = await Promise.all([
-    StoredRoomMemory.open(room, link.servers, relayName),
-    // Must precede the first announcement: a tab that watches this lock and finds it free assumes a crash.
-    lockTab(room, tab),
+    StoredRoomMemory.open(room, link.servers, sealer.relayName),
+    locked,
   ]);
-  const world = {
-    clock,
-    random,
-    memory,
-    device: detectOwnDevice(),
-    ...createRoomTransports(serverUrl, relayName, link.key, clock, random),
-    locks: {
-      areReal: hasLocks(),
-      seat: (sid: number, shouldWait: boolean) => lockSeat(room, sid, shouldWait),
-      watch: (other: string, gone: () => void) => watchTab(room, other, gone),
-    },
-    disks: browserDisks(room),
-    nearby: (received: (sealed: Uint8Array) => void) =>
-      new BroadcastSignalling(relayName, tab, received),
-  };
-  return new JoiningMember(tab, link, sealer, world, worker, handler);
+  return new JoiningMember(
+    tab,
+    link,
+    sealer,
+    { ...world, memory, disks: browserDisks(room) },
+    worker,
+    handler,
+  );
 }
 
 /** @throws JoinError */
 async function takeSeat(
   joining: JoiningMember,
   link: RoomLink,
-  { sidStorage, isNewRoom, isReload }: JoinOptions,
+  { sidStorage, isNewRoom }: JoinOptions,
   wantsNewObserver = false,
 ): Promise<ClaimedSeat> {
   const { knownServers, knowsAnotherKey } = joining.session;
   if (knownServers !== link.servers || knowsAnotherKey) {
     return refuse(linkMismatchText(knownServers, link.servers));
   }
-  // A reload gains a vote if another tab has stored one meanwhile, but keeps its seat.
-  const ownSid = readLastSid(link, sidStorage);
-  const watchingSid = isReload === true ? readLastSid({ ...link, secret: null }, sidStorage) : null;
-  const lastSid = ownSid ?? watchingSid;
+  const lastSid = readLastSid(link, sidStorage);
   const result = await joining.claimSeat(lastSid, isNewRoom, wantsNewObserver);
   if (result.kind === 'refused') throw new JoinError(result.reason, result.isFull);
-  if (ownSid !== null || result.seat.sid !== watchingSid)
-    preferSeat(link, result.seat.sid, sidStorage);
+
+  preferSeat(link, result.seat.sid, sidStorage);
   return result.seat;
 }
 
 /** Makes this tab try that seat first whenever it joins the room. */
 export function preferSeat(link: RoomLink, sid: number, sidStorage: SidStorage | null): void {
   sidStorage?.(lastSidKey(link)).write(String(sid));
-}
-
-/** Call when a tab opens a link, so that a reload before it is seated does not return to the seat from which it watched. */
-export function forgetWatchingSeat(link: RoomLink, sidStorage: SidStorage): void {
-  if (getRoomRight(link) !== 'watch') sidStorage(lastSidKey({ ...link, secret: null })).write(null);
 }
 
 function refuse(reason: string): never {
@@ -185,23 +133,11 @@ function readLastSid(link: RoomLink, sidStorage: SidStorage | null): number | nu
 
 /**
  * The `sessionStorage` key that keeps the tab's sid across reloads. A duplicated tab inherits the value, but finds the
- * sid taken. Watching has its own key, so that a link that can vote does not return to an observer's seat.
+ * sid taken.
  */
-function lastSidKey(link: RoomLink): string {
-  const { room } = link;
-  return getRoomRight(link) === 'watch' ? `tabkeeper/${room}/watchingSid` : `tabkeeper/${room}/sid`;
-}
+const lastSidKey = ({ room }: RoomLink): string => `tabkeeper/${room}/sid`;
 
 function startOver(link: RoomLink, sidStorage: SidStorage | null): void {
-  for (const secret of [link.secret, null])
-    sidStorage?.(lastSidKey({ ...link, secret })).write(null);
+  sidStorage?.(lastSidKey(link)).write(null);
   location.reload();
-}
-
-function whenPageGoes(leave: () => void): void {
-  globalThis.addEventListener('pagehide', leave, { once: true });
-  globalThis.addEventListener('pageshow', (event) => {
-    // Restored from the back-forward cache. It already left the room, so it joins again.
-    if (event.persisted) location.reload();
-  });
 }

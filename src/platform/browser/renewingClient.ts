@@ -1,4 +1,4 @@
-/** Keeps a client of the tab's own server available by replacing it when its session ends. */
+/** Keeps a tab's client available by replacing it when its session ends. */
 
 import type { ClientState, ZooKeeper } from '../../client/zooKeeper.ts';
 

@@ -186,6 +186,8 @@ export class ServerWorker implements MemberServer {
         return this.#handler?.stopped(this.#breakdown ?? message.failure);
       case 'events':
         return this.#handler?.events(message.records, message.missedCount);
+      case 'protectedPaths':
+        return this.#handler?.protectedPaths(message.paths);
       case 'reconfigured':
         return this.#handler?.reconfigured(message.config);
       case 'unreadable':

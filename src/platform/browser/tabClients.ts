@@ -1,11 +1,12 @@
-/** A tab's ZooKeeper clients: two for its own server, and the network for clients of the room's other servers. */
+/** A tab's ZooKeeper clients: two for its own server or a viewer's voter, and the network for clients of the room's other servers. */
 
 import { readOnlyOptions } from '../../client/readOnlyMode.ts';
 import type { ZooKeeper } from '../../client/zooKeeper.ts';
 import type { World } from '../../core/ports/world.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
-import type { Admin } from '../../room/membership/admin.ts';
-import { formatSeatHost } from '../../room/membership/seats/seats.ts';
+import type { RoomAdmin } from '../../room/membership/admin.ts';
+import { formatSeatHost, ANY_SERVER } from '../../room/membership/seats/seats.ts';
+import { VIEWER_ID } from '../../events/recording/index.ts';
 import { RenewingClient } from './renewingClient.ts';
 import { openClient } from './openClient.ts';
 
@@ -13,38 +14,42 @@ import { openClient } from './openClient.ts';
  * This is within ZooKeeper's limits for a tick of 2 s. A hidden tab still pings, since its timers run in the Worker.
  */
 const SESSION_TIMEOUT_MS = 10_000;
+/** A viewer's clients cross a network, and their voter may be busy letting a whole class in. */
+const VIEWER_SESSION_TIMEOUT_MS = 30_000;
 /** The pause can be short, because a failed attempt to reach the page's own server is cheap. */
 const RECONNECT_PAUSE_MS = 100;
 
 export interface TabClientsHost extends Pick<
-  Admin,
+  RoomAdmin,
   'status' | 'members' | 'roomEvents' | 'right' | 'control'
 > {
   readonly sid: number;
   readonly readOnlyMode: boolean;
 }
 
-export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvents' | 'right'> {
+export class TabClients implements Pick<RoomAdmin, 'status' | 'members' | 'roomEvents' | 'right'> {
   /** The ports for creating clients of any server in the room. Server 2 has the address `tab-2:2181`. */
   readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
   /** Called whenever one of the two clients has connected. */
   onSession: ((id: SessionId) => void) | null = null;
   readonly #server: TabClientsHost;
-  readonly #client: RenewingClient;
+  readonly #open: () => RenewingClient;
+  #client: RenewingClient | null;
   readonly #pageClient: RenewingClient;
 
   /** `renewed` is called when an expired session has been replaced. */
   constructor(server: TabClientsHost, clientWorld: TabClients['clientWorld'], renewed: () => void) {
     this.#server = server;
     this.clientWorld = clientWorld;
+    const isViewer = server.sid === VIEWER_ID;
     const open = (): ZooKeeper => {
       const client = openClient(
         this.clientWorld,
         {
-          addresses: [formatSeatHost(server.sid)],
-          sessionTimeoutMs: SESSION_TIMEOUT_MS,
+          addresses: [isViewer ? ANY_SERVER : formatSeatHost(server.sid)],
+          sessionTimeoutMs: isViewer ? VIEWER_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS,
           maxReconnectPauseMs: RECONNECT_PAUSE_MS,
-          isBesideServer: true,
+          isBesideServer: !isViewer,
           ...readOnlyOptions({ canBeReadOnly: server.readOnlyMode }),
         },
         server.right,
@@ -54,13 +59,15 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
       });
       return client;
     };
-    this.#client = new RenewingClient(open, renewed);
-    this.#pageClient = new RenewingClient(open, renewed);
+    this.#open = () => new RenewingClient(open, renewed);
+    // Opening a session is a write, which every page is told about. Most viewers never use this one.
+    this.#client = isViewer ? null : this.#open();
+    this.#pageClient = this.#open();
   }
 
   /** A client of this tab's own server. It is replaced with a new client when its session ends. */
   get client(): ZooKeeper {
-    return this.#client.current;
+    return (this.#client ??= this.#open()).current;
   }
 
   /**
@@ -75,23 +82,23 @@ export class TabClients implements Pick<Admin, 'status' | 'members' | 'roomEvent
     return this.#server.readOnlyMode;
   }
 
-  get right(): Admin['right'] {
+  get right(): RoomAdmin['right'] {
     return this.#server.right;
   }
 
-  status(): ReturnType<Admin['status']> {
+  status(): ReturnType<RoomAdmin['status']> {
     return this.#server.status();
   }
 
-  members(): ReturnType<Admin['members']> {
+  members(): ReturnType<RoomAdmin['members']> {
     return this.#server.members();
   }
 
-  control(): ReturnType<Admin['control']> {
+  control(): ReturnType<RoomAdmin['control']> {
     return this.#server.control();
   }
 
-  roomEvents(): ReturnType<Admin['roomEvents']> {
+  roomEvents(): ReturnType<RoomAdmin['roomEvents']> {
     return this.#server.roomEvents();
   }
 }

@@ -1,15 +1,21 @@
 /**
- * The leader's write policy. Enforces "Viewers cannot edit", and who may change each part of a
- * poll. Pure.
+ * What a room's servers refuse to clients without `vote`: writes while "Viewers cannot edit" is on, most changes of a
+ * poll, and the four-letter words that ignore ACLs. Pure.
  */
 
-import type { WriteFacts, WritePolicy, ZnodeWrite } from '../../core/config/writePolicy.ts';
+import type {
+  WriteFacts,
+  WritePolicy,
+  ZnodeWrite,
+  WordPolicy,
+} from '../../core/config/writePolicy.ts';
 import { CreateMode } from '../../core/wire/createModes.ts';
 import type { WriteRights } from '../membership/admin.ts';
 import { isDemoWrite } from '../demo/viewerWrites.ts';
 import { TRUSTED_SEATLESS } from '../transport/pipeMux.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
 import { ANSWERS_PREFIX, AUDIENCE_PATH, COUNTER_PATH } from '../../events/recording/index.ts';
+import { parseSeatAddress } from '../membership/seats/seats.ts';
 import { ANSWER_NAME, MAX_CHILD_COUNT, RECEIPT_SUFFIX } from './question.ts';
 
 /** The source id of a server's own page. */
@@ -24,25 +30,37 @@ const MAX_DATA_BYTES = 1;
 const MAX_ACL_COUNT = 2;
 const DIGEST_ID = /^(speaker|[0-9a-f]{32}):[A-Za-z0-9+/]{27}=$/;
 
+/** `dump` names every ephemeral znode, and a short value could be guessed from the digests that `hash` prints. */
+const PRIVATE_WORDS: readonly string[] = ['dump', 'hash'];
+
 /**
- * `readRights` returns null in a room without roles.
- *
- * A client cannot forge its address, because addresses come from the peer link and not from the
- * data sent over it. A learner does report its client's address itself, so the leader trusts that
- * address only if the learner may edit too. A viewer's observer therefore cannot give its clients
- * extra rights.
+ * A client cannot forge its address, because addresses come from the peer link and not from the data sent over it. A
+ * seat's address belongs to a member that has proven `vote` on that link.
  */
+const hasVote = (client: string | null): boolean =>
+  client !== null &&
+  (client === remoteOf(OWN_PAGE) ||
+    client === remoteOf(TRUSTED_SEATLESS) ||
+    parseSeatAddress(client) !== null);
+
+/** `readRights` returns null in a room without roles. */
+export const createWordPolicy =
+  (readRights: () => WriteRights | null): WordPolicy =>
+  (client, word) =>
+    PRIVATE_WORDS.includes(word) && readRights() !== null && !hasVote(client)
+      ? `${word} is not executed because it ignores ACLs. It needs a link that can join as a server.\n`
+      : null;
+
+/** `readRights` returns null in a room without roles. */
 export const createViewerPolicy =
   (readRights: () => WriteRights | null): WritePolicy =>
-  ({ learner, client }, write, facts) => {
+  ({ client }, write, facts) => {
     // This check applies to editors too, because the tally relies on one answer per session.
     if (write.op === 'create' && IN_POLL.test(write.path)) return isFirstAnswer(write, facts);
     const rights = readRights();
     if (rights === null || isAudienceUpdate(write) || isDemoWrite(write, facts)) return true;
     if (rights.viewersMayEdit && !`${write.path}/`.startsWith(`${AUDIENCE_PATH}/`)) return true;
-    const seats = rights.editors;
-    if (learner !== null && !seats.some((sid) => remoteOf(sid) === learner)) return false;
-    return [OWN_PAGE, TRUSTED_SEATLESS, ...seats].some((source) => remoteOf(source) === client);
+    return hasVote(client);
   };
 
 const isAudienceUpdate = ({ op, path, data }: ZnodeWrite): boolean =>

@@ -8,6 +8,7 @@ import type { RoomMemory } from '../membership/seats/memory.ts';
 import type { TabId } from '../membership/signalling/messages.ts';
 import type { Roster } from '../membership/seats/roster.ts';
 import type { Refusal } from '../membership/seats/voterChange.ts';
+
 import type { FaultCommand, FaultOrder } from './controlMessages.ts';
 import type { SharedFaults } from './sharedFaults.ts';
 
@@ -20,9 +21,11 @@ export interface ControlWorld {
   readonly sid: number;
   readonly roster: Pick<
     Roster,
-    'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'mayVote' | 'holderOf' | 'report'
+    'members' | 'sendControl' | 'voters' | 'occupiedSeats' | 'holderOf' | 'report'
   >;
   readonly sharedFaults: SharedFaults;
+  /** Omitted by members without peer links. */
+  readonly links?: { sendControl(tab: TabId, text: string): void };
   /** Returns the leader's sid, or null if there is no leader. */
   leader(): number | null;
   /** Resolves with null on success, or with a message for the user if the order is refused. See `SeatFaults`. */
@@ -38,6 +41,15 @@ export interface ControlWorld {
   /** `reportedAtMs` is when a member sent the report, by our wall clock. */
   changed(reportedAtMs?: number): void;
 }
+
+/** For a member that has no server, and gives no commands. */
+export const WITHOUT_SERVER = {
+  leader: () => null,
+  carryOut: () => Promise.resolve('This member has no server.'),
+  sessionsAt: () => Promise.resolve([]),
+  ownFaults: () => [],
+  endOwnFaults: () => {},
+} satisfies Partial<ControlWorld>;
 
 /** Maps the sid of each server that is present to its tab, or to null for this tab. */
 export function mapTabs({ sid, roster }: ControlWorld): ReadonlyMap<number, TabId | null> {

@@ -3,6 +3,8 @@
  * others. The tab sends only a signed reference to the replay and its current step. Each guest
  * builds the replay from its own events. The presentation (a "show") ends with that tab, so nothing
  * is stored or forwarded.
+ *
+ * Messages take both signalling and the peer link, so that a show goes on if the room server stops.
  */
 
 import { tryParseJson } from '../../core/base/json.ts';
@@ -20,7 +22,7 @@ import type { ReplayReference } from '../../events/narration/index.ts';
 import { type ControlKey, isSignedFor, type SignedText } from '../membership/invites/control.ts';
 import type { RosterEntry } from '../membership/seats/roster.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
-import { type ControlMessage, NO_RIGHT } from './controlMessages.ts';
+import { type ControlMessage, NO_RIGHT, type Following } from './controlMessages.ts';
 import type { ControlWorld } from './controlWorld.ts';
 
 /** Limits on a received replay. Both exceed anything that a real tab sends. */
@@ -62,7 +64,8 @@ export interface ShownReplay {
    * Stays the same from **Show to guests** until the show ends, even if other replays are opened.
    */
   readonly id: string;
-  /** The server of the tab that shows it. */
+  /** The tab that shows it, and its server. */
+  readonly tab: TabId;
   readonly sid: number;
   readonly replay: ReplayReference;
 }
@@ -70,7 +73,11 @@ export interface ShownReplay {
 export class ShownReplays {
   readonly #room: string;
   readonly #key: ControlKey | null;
-  readonly #world: Pick<ControlWorld, 'tab' | 'roster'>;
+  readonly #world: Pick<ControlWorld, 'tab' | 'roster' | 'links'>;
+  /** What each guest last said about following our presentation. */
+  readonly #followers = new Map<TabId, Following>();
+  /** The tab whose presentation we follow, or last followed. */
+  #followed: { readonly tab: TabId; readonly following: Following } | null = null;
   readonly #listeners = new Set<() => void>();
   #own: { readonly version: Version; readonly text: string } | null = null;
   /**
@@ -80,7 +87,11 @@ export class ShownReplays {
   /** For each member, the state of its connection when we last sent it our presentation. */
   readonly #connections = new WeakMap<RosterEntry, string>();
 
-  constructor(room: string, key: ControlKey | null, world: Pick<ControlWorld, 'tab' | 'roster'>) {
+  constructor(
+    room: string,
+    key: ControlKey | null,
+    world: Pick<ControlWorld, 'tab' | 'roster' | 'links'>,
+  ) {
     this.#room = room;
     this.#key = key;
     this.#world = world;
@@ -93,9 +104,30 @@ export class ShownReplays {
       const member = this.#world.roster.members.get(tab);
       if (replay === null || member === undefined || member.reach.has('broadcast')) continue;
       const sid = seatSid(member.state.seat);
-      if (sid !== null) return { id: `${tab} ${startNumber}`, sid, replay };
+      if (sid !== null) return { id: `${tab} ${startNumber}`, tab, sid, replay };
     }
     return null;
+  }
+
+  /** The number of guests whose page moves with our presentation. */
+  get followerCount(): number {
+    const { members } = this.#world.roster;
+    return [...this.#followers].filter(
+      ([tab, { isFollowing }]) => isFollowing && members.get(tab)?.silent === false,
+    ).length;
+  }
+
+  /** Tells the tab that shows a replay whether this page moves with it. */
+  follow(tab: TabId, isFollowing: boolean): void {
+    const number = (this.#followed?.following.number ?? 0) + 1;
+    this.#followed = { tab, following: { isFollowing, number } };
+    this.#sendFollowing(tab);
+  }
+
+  receiveFollowing(from: TabId, following: Following): void {
+    if (following.number <= (this.#followers.get(from)?.number ?? 0)) return;
+    this.#followers.set(from, following);
+    this.#notify();
   }
 
   /** Returns an unsubscribe function. */
@@ -126,7 +158,21 @@ export class ShownReplays {
    * tab may have missed it.
    */
   sendTo(tab: TabId): void {
-    if (this.#own !== null) this.#world.roster.sendControl(tab, this.#own.text);
+    if (this.#own !== null) this.#send(tab, this.#own.text);
+    this.#sendFollowing(tab);
+  }
+
+  #sendFollowing(tab: TabId): void {
+    if (this.#followed?.tab !== tab) return;
+    this.#send(
+      tab,
+      JSON.stringify({ kind: 'following', ...this.#followed.following } satisfies ControlMessage),
+    );
+  }
+
+  #send(tab: TabId, text: string): void {
+    this.#world.roster.sendControl(tab, text);
+    this.#world.links?.sendControl(tab, text);
   }
 
   receive(from: TabId, signed: SignedText): void {
@@ -152,8 +198,9 @@ export class ShownReplays {
       this.#connections.set(member, connection);
       this.sendTo(member.tab);
     }
-    if (this.#received.size === 0) return;
-    for (const tab of this.#received.keys()) if (!members.has(tab)) this.#received.delete(tab);
+    if (this.#received.size + this.#followers.size === 0) return;
+    for (const known of [this.#received, this.#followers])
+      for (const tab of known.keys()) if (!members.has(tab)) known.delete(tab);
     this.#notify();
   }
 

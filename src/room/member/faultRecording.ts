@@ -8,9 +8,9 @@ import { findHalt } from '../../events/recording/index.ts';
 import { FaultEvents } from '../control/faultEvents.ts';
 import { listActiveFaults } from '../control/faultText.ts';
 import type { EventFeed } from '../session/eventReceiver.ts';
-import type { SeatedMember } from './seatedMember.ts';
+import type { PresentMember } from './presentMember.ts';
 
-export function recordFaults(member: SeatedMember, feed: EventFeed): FaultEvents {
+export function recordFaults(member: PresentMember, feed: EventFeed): FaultEvents {
   const { clock, session, events } = member.parts;
   const faultEvents = new FaultEvents({
     sid: member.sid,
@@ -32,7 +32,7 @@ export function recordFaults(member: SeatedMember, feed: EventFeed): FaultEvents
   return faultEvents;
 }
 
-export function recordLinkTimeouts(member: SeatedMember): void {
+export function recordLinkTimeouts(member: PresentMember): void {
   const { session, events } = member.parts;
   const quiet = new Set<Sid>();
   member.onChange(() => {

@@ -3,7 +3,7 @@
 import { assert } from '../../core/base/assert.ts';
 import { parseQuorumVerifier } from '../../core/config/configText.ts';
 import type { PeerConfig } from '../../core/config/peerConfig.ts';
-import type { WritePolicy } from '../../core/config/writePolicy.ts';
+import type { WritePolicy, WordPolicy } from '../../core/config/writePolicy.ts';
 import type { Clock } from '../../core/ports/clock.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import type { Probe, ProbeEvent } from '../../core/ports/probe.ts';
@@ -29,6 +29,7 @@ import type { RunOptions, ServerHandler } from './memberPlatform.ts';
 import { OutlineTracker } from './outlineTracker.ts';
 import { SessionCensus } from './sessionCensus.ts';
 import { SlowedNetwork } from './slowedNetwork.ts';
+import { PublicNames } from './publicNames.ts';
 
 /** How often the member gets a status in which only zxids or sessions have changed. State changes are reported at once. */
 const STATUS_INTERVAL_MS = 200;
@@ -48,6 +49,7 @@ interface RunContext {
   readonly random: Random;
   readonly faults: ServerFaults;
   readonly writePolicy: WritePolicy;
+  readonly wordPolicy: WordPolicy;
   readonly handler: ServerHandler;
   isSlowed(): boolean;
   isFrozen(): boolean;
@@ -76,6 +78,7 @@ export class HostedRun implements ServerParts {
   readonly #context: RunContext;
   readonly #census: SessionCensus;
   readonly #outline: OutlineTracker;
+  readonly #names = new PublicNames(() => this.#peer?.runningServer ?? null);
   #config: PeerConfig;
   #peer: ReturnType<typeof startMember> | null = null;
   #slowed: SlowedNetwork | null = null;
@@ -87,13 +90,17 @@ export class HostedRun implements ServerParts {
   #lastStatus: OwnStatus | null = null;
 
   constructor(options: RunOptions, platform: RunPlatform, context: RunContext) {
-    const { clock, faults, handler, writePolicy } = context;
+    const { clock, faults, handler, writePolicy, wordPolicy } = context;
     this.#platform = platform;
     this.#context = context;
     // Slow motion delays both a vote and its reply, so an election needs twice the delay.
     const extraElectionTimeMs = (): number => (context.isSlowed() ? 2 * SLOW_VOTE_MS : 0);
-    this.#config = { ...roomConfig(options, false), writePolicy, extraElectionTimeMs };
-    this.#census = new SessionCensus(options.sid, () => this.#peer?.cnxnFactory?.cnxns ?? []);
+    this.#config = { ...roomConfig(options, false), writePolicy, wordPolicy, extraElectionTimeMs };
+    this.#census = new SessionCensus(
+      options.sid,
+      () => this.#peer?.cnxnFactory?.cnxns ?? [],
+      (id) => (this.#peer?.db.tree.ephemerals(id).size ?? 0) > 0,
+    );
     this.#outline = new OutlineTracker(options.sid, () => this.#nowMs);
     this.#roleChangedMs = this.#nowMs;
     this.random = context.random;
@@ -108,8 +115,11 @@ export class HostedRun implements ServerParts {
         ),
       clock,
     );
-    this.batches = new BatchingProbe(sidOf(options.sid), clock, (records, missedCount) =>
-      handler.events(records, missedCount),
+    this.batches = new BatchingProbe(
+      sidOf(options.sid),
+      clock,
+      (records, missedCount) => handler.events(records, missedCount),
+      (record) => this.#names.mark(record),
     );
   }
 
@@ -233,7 +243,9 @@ export class HostedRun implements ServerParts {
   reportStatus(): void {
     if (this.#peer === null) return;
     const own = toOwnStatus(this.#peer.status());
-    const outline = this.#outline.describe(this.#peer.db, own);
+    const protectedPaths = this.#names.takeProtectedPaths();
+    if (protectedPaths !== null) this.#context.handler.protectedPaths(protectedPaths);
+    const outline = this.#outline.describe(this.#peer.db, own, this.#names);
     const lastSent = this.#peer.listLastSent();
     const status = {
       ...own,

@@ -8,7 +8,7 @@ import type { Random } from '../../core/ports/random.ts';
 import type { ServerCondition } from '../../faults/serverCondition.ts';
 import type { ServerFaults } from '../../faults/serverFaults.ts';
 import { ServerHost } from '../../faults/serverHost.ts';
-import { createViewerPolicy } from '../audience/viewerPolicy.ts';
+import { createViewerPolicy, createWordPolicy } from '../audience/viewerPolicy.ts';
 import type { WriteRights } from '../membership/admin.ts';
 import { loopback } from '../transport/loopback.ts';
 import { TICK_MS } from '../transport/peerLink.ts';
@@ -130,16 +130,13 @@ export class HostedServer implements MemberServer {
   #createRun(options: RunOptions, platform: RunPlatform, faults: ServerFaults): HostedRun {
     assert(this.#handler !== null, 'a member listens to its server');
     this.#failure = null;
-    const policy = createViewerPolicy(() => this.#writeRights);
-    const isReadOnlyViewer = (): boolean =>
-      this.#writeRights?.editors.length === 0 && !this.#writeRights.viewersMayEdit;
+    const readRights = (): WriteRights | null => this.#writeRights;
     const run: HostedRun = new HostedRun(options, platform, {
       clock: this.#clock,
       random: this.#random,
       faults,
-      // A viewer's server never leads, but it refuses writes too. If it forwarded them, the content
-      // of the viewer's rejected writes would appear in its events.
-      writePolicy: (...write) => !isReadOnlyViewer() && policy(...write),
+      writePolicy: createViewerPolicy(readRights),
+      wordPolicy: createWordPolicy(readRights),
       handler: this.#handler,
       isSlowed: () => this.#isSlowed,
       isFrozen: () => this.host.condition.isFrozen,

@@ -12,13 +12,14 @@ import { RoomSession } from '../session/roomSession.ts';
 import type { RoomSessionHandler, SessionWorld } from '../session/sessionWorld.ts';
 import { EventLog } from './eventLog.ts';
 import type { MemberServer, SeatPlatform } from './memberPlatform.ts';
-import { type MemberParts, SeatedMember } from './seatedMember.ts';
+import { SeatedMember, type SeatedParts } from './seatedMember.ts';
+import { forwardToMember } from './presentMember.ts';
 
 export type JoinHandler = Pick<RoomSessionHandler, 'event' | 'ownsDisk' | 'unseated' | 'waiting'>;
 
 export class JoiningMember {
   readonly session: RoomSession;
-  readonly #parts: MemberParts;
+  readonly #parts: SeatedParts;
   #seated: SeatedMember | null = null;
 
   constructor(
@@ -36,18 +37,15 @@ export class JoiningMember {
     watch(events.subscriptions);
     const session: RoomSession = new RoomSession(tab, link, sealer, world, {
       ...handler,
-      changed: () => this.#seated?.membersChanged(),
+      ...forwardToMember(() => this.#seated),
       incoming: (from, port, pipe) =>
         server.accept({ port, to: session.seat?.sid ?? 0, from }, pipe),
-      events: (from, sid, text) => this.#seated?.eventSharing.received(from, sid, text),
-      control: (member, text) => this.#seated?.control.received(member, text),
-      linkUp: (other, sid) => this.#seated?.eventSharing.linkUp(other, sid),
-      tabGone: (other) => this.#seated?.eventSharing.tabGone(other),
     });
     server.listen({
       status: (status) => this.#seated?.statusChanged(status),
       stopped: (failure) => this.#seated?.serverStopped(failure),
       events: (records, missedCount) => events.add(records, missedCount),
+      protectedPaths: (paths) => this.#seated?.protectedPathsChanged(paths),
       reconfigured: (config) => session.roster.voters.learn(toRoomMembership(link.servers, config)),
       tick: () => (this.#seated === null ? session.tick(null) : this.#seated.tick()),
       dial: ({ to, port }, pipeHandler) => session.links.dial(to, port, pipeHandler),
@@ -63,9 +61,8 @@ export class JoiningMember {
     wantsNewObserver = false,
   ): Promise<ClaimResult> {
     const { link } = this.#parts;
-    const right = getRoomRight(link);
-    const observer = link.observer || right === 'watch';
-    const mayControl = right === 'control';
+    const { observer } = link;
+    const mayControl = getRoomRight(link) === 'control';
     const request = { sid: link.sid, observer, lastSid, wantsNewObserver, mayControl };
     return this.session.join(request, isNewRoom);
   }

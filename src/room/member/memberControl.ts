@@ -42,6 +42,7 @@ export function connectControl(
     tab,
     sid,
     roster,
+    links,
     sharedFaults,
     leader: () => {
       // Other members' reports lag behind when a leader hands over.

@@ -12,7 +12,6 @@ import { readLogEnd, readStatus } from '../membership/signalling/serverReport.ts
 import { sid as sidOf } from '../../core/wire/ids.ts';
 import { findLeaderContacts } from '../session/leaderContacts.ts';
 import type { RoomSession } from '../session/roomSession.ts';
-import type { RoomRight } from '../membership/invites/roomLink.ts';
 import type { VoterDevices } from './voterDevices.ts';
 
 /**
@@ -24,7 +23,7 @@ const LINK_REPORT_LAG_MS = 4_000;
 export class MemberList {
   readonly #sid: number;
   readonly #session: RoomSession;
-  readonly #right: RoomRight;
+
   readonly #devices: VoterDevices;
   /**
    * For each voter that this tab considers gone, the time since which other members have reported a
@@ -32,28 +31,27 @@ export class MemberList {
    */
   #linkedSinceMs: ReadonlyMap<number, number> = new Map();
   #overdue: readonly number[] = [];
-  readonly #spectatorSids = new Set<number>();
 
-  constructor(sid: number, session: RoomSession, right: RoomRight, devices: VoterDevices) {
+  constructor(sid: number, session: RoomSession, devices: VoterDevices) {
     this.#devices = devices;
-    this.#right = right;
+
     this.#sid = sid;
     this.#session = session;
   }
 
-  /** Returns the voters and then the observers, each in sid order. */
-  members(own: KnownStatus): readonly Member[] {
+  /** Returns the voters and then the observers, each in sid order. `own` is null for a viewer, which is not listed. */
+  members(own: KnownStatus | null): readonly Member[] {
     const here = this.#listPresent();
     const { voters, view } = this.#session.roster;
     const next = findNextVoters(view);
     const overdue = this.#session.links.listOverdue();
     const contacts = findLeaderContacts(this.#session);
-    const observers = [...new Set([...here.keys(), this.#sid, ...(next ?? [])])].filter(
-      (sid) => !voters.has(sid),
-    );
+    const observers = [
+      ...new Set([...here.keys(), ...(own === null ? [] : [this.#sid]), ...(next ?? [])]),
+    ].filter((sid) => !voters.has(sid));
     const sids = [...voters.sids, ...observers.sort((a, b) => a - b)];
     return sids.map((sid) => ({
-      ...(sid === this.#sid
+      ...(own !== null && sid === this.#sid
         ? this.#self(own)
         : this.#other(sid, here.get(sid) ?? null, overdue.includes(sid), contacts.get(sid))),
       isNextVoter: next?.includes(sid),
@@ -64,23 +62,13 @@ export class MemberList {
    * Like {@link members}, but lists only the voters. Cheap enough to call on every change in a
    * large room.
    */
-  voters(own: KnownStatus): readonly Member[] {
+  voters(own: KnownStatus | null): readonly Member[] {
     const here = this.#listPresent();
     return this.#session.roster.voters.sids.map((sid) =>
-      sid === this.#sid ? this.#self(own) : this.#other(sid, here.get(sid) ?? null, false),
+      own !== null && sid === this.#sid
+        ? this.#self(own)
+        : this.#other(sid, here.get(sid) ?? null, false),
     );
-  }
-
-  /**
-   * See {@link Member.isSpectator}. For an empty seat, returns the result for its last holder,
-   * because a guest's last events arrive after its goodbye.
-   */
-  isSpectator(sid: number): boolean {
-    const holder = this.#session.roster.holderOf(sid);
-    if (holder === null && sid !== this.#sid) return this.#spectatorSids.has(sid);
-    if (this.#isSpectator(sid, holder)) this.#spectatorSids.add(sid);
-    else this.#spectatorSids.delete(sid);
-    return this.#spectatorSids.has(sid);
   }
 
   /**
@@ -135,7 +123,7 @@ export class MemberList {
       sid: sidOf(this.#sid),
       kind: this.#kindOf(this.#sid),
       isSelf: true,
-      ...(this.#isSpectator(this.#sid, null) && { isSpectator: true }),
+
       presence: 'here',
       disk: 'here',
       ...own,
@@ -169,8 +157,7 @@ export class MemberList {
       sid: sidOf(sid),
       kind: this.#kindOf(sid),
       isSelf: false,
-      ...(this.#isSpectator(sid, member) && { isSpectator: true }),
-      mayVote: member === null ? undefined : this.#session.roster.mayVote(member),
+
       disk,
       ...(isGrantedHere && { isGrantedHere }),
       ...(device && { device }),
@@ -183,6 +170,7 @@ export class MemberList {
       outline,
       links,
       leader: report?.leader,
+      aclChangeCount: report?.aclChangeCount,
       lacksSignalling: member?.reach.size === 0,
       clientCount: report?.clientCount ?? 0,
       link: member === null ? null : this.#session.links.linkTo(member.tab),
@@ -201,14 +189,6 @@ export class MemberList {
     if (device !== undefined && seat.kind === 'holding' && this.#kindOf(sid) === 'participant')
       this.#devices.set(seat.diskId, device);
     return device;
-  }
-
-  #isSpectator(sid: number, holder: RosterMember | null): boolean {
-    const lacksProof =
-      sid === this.#sid
-        ? this.#right === 'watch'
-        : holder !== null && holder.state.proof === undefined;
-    return lacksProof && this.#right !== 'unguarded' && this.#kindOf(sid) === 'observer';
   }
 
   #kindOf(sid: number): Member['kind'] {

@@ -52,6 +52,8 @@ export interface ServerHandler {
   /** The server has released its disk. `failure` is null after a requested shutdown. */
   stopped(failure: string | null): void;
   events(records: readonly ProbeRecord[], missedCount: number): void;
+  /** The znodes whose children an ACL has hidden since their creation. Called whenever that may have changed. */
+  protectedPaths(paths: readonly string[]): void;
   /** The server reports its active configuration, during or after a reconfiguration. */
   reconfigured(config: ConfigView): void;
   /** Called twice a second, unless the server is frozen. */

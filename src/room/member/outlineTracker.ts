@@ -8,6 +8,7 @@ import type { CommittedProposal, ZKDatabase } from '../../core/storage/zkDatabas
 import { type Epoch, makeZxid, type Zxid } from '../../core/wire/ids.ts';
 import { MAX_CONNECTION_COUNT, MAX_RANGE_COUNT } from '../../events/recording/index.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
+import type { PublicNames } from './publicNames.ts';
 
 type Database = Pick<
   ZKDatabase,
@@ -40,15 +41,19 @@ export class OutlineTracker {
     }
   }
 
-  describe(db: Database, { serving, zxid, epoch }: ReportedStatus): ServerOutline {
+  describe(
+    db: Database,
+    { serving, zxid, epoch }: ReportedStatus,
+    names: Pick<PublicNames, 'markTxns'>,
+  ): ServerOutline {
     if (serving) this.#committedZxid = atLeastEpoch(zxid, epoch);
-    const logKey = `${db.minCommittedLog} ${db.maxCommittedLog}`;
+    const logKey = `${db.minCommittedLog} ${db.maxCommittedLog} ${serving}`;
     if (logKey !== this.#logKey) {
       const { committedLog } = db;
       this.#logKey = logKey;
       this.#log = {
         ranges: listRanges(committedLog),
-        recentTxns: summarizeRecentTxns(committedLog),
+        recentTxns: names.markTxns(summarizeRecentTxns(committedLog)),
       };
     }
     return {

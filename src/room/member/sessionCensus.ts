@@ -7,6 +7,7 @@ import type { Connection } from '../../core/ports/network.ts';
 import type { SessionEvent } from '../../core/ports/probe.ts';
 import { MAX_LISTED_SESSION_COUNT, type ServerSessions } from '../../core/ports/serverStatus.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
+import { VIEWER_ID } from '../../events/recording/index.ts';
 import { parseSeatAddress } from '../membership/seats/seats.ts';
 import { remoteOf } from '../transport/pipeNetwork.ts';
 
@@ -21,13 +22,15 @@ interface Cnxn {
 export class SessionCensus {
   readonly #sid: number;
   readonly #cnxns: () => Iterable<Cnxn>;
+  readonly #hasEphemerals: (id: SessionId) => boolean;
   /**
    * The ids of the client sessions that have connected to this server and have not ended. The most
    * recent is last.
    */
   readonly #seen = new Set<SessionId>();
 
-  constructor(sid: number, cnxns: () => Iterable<Cnxn>) {
+  constructor(sid: number, cnxns: () => Iterable<Cnxn>, hasEphemerals: (id: SessionId) => boolean) {
+    this.#hasEphemerals = hasEphemerals;
     this.#sid = sid;
     this.#cnxns = cnxns;
   }
@@ -53,7 +56,10 @@ export class SessionCensus {
       if (cnxn.sessionId === 0n) continue;
       const tab = this.#tabOf(cnxn);
       if (tab === null) connected.add(cnxn.sessionId);
-      else pages.push({ id: cnxn.sessionId, tab });
+      // Pages use this list to name the owners of ephemeral znodes. Every keep-alive to every viewer has it, so
+      // listing all viewers' sessions would make the traffic grow with the square of their number.
+      else if (tab !== VIEWER_ID || this.#hasEphemerals(cnxn.sessionId))
+        pages.push({ id: cnxn.sessionId, tab });
     }
     const dropped = [...this.#seen].filter((id) => !connected.has(id));
     for (const id of dropped.splice(0, dropped.length - MAX_LISTED_SESSION_COUNT)) {
@@ -68,10 +74,11 @@ export class SessionCensus {
   }
 
   /**
-   * If one of the room's own pages opened the connection, returns the sid of that page's tab.
-   * Returns null for any other client.
+   * If one of the room's own pages opened the connection, returns the sid of that page's tab, or
+   * `VIEWER_ID`. Returns null for any other client.
    */
   #tabOf({ connection: { remoteAddress } }: Cnxn): number | null {
+    if (remoteAddress === remoteOf(VIEWER_ID)) return VIEWER_ID;
     return remoteAddress === remoteOf(0) ? this.#sid : parseSeatAddress(remoteAddress);
   }
 }

@@ -28,6 +28,7 @@ export class BatchingProbe implements Probe {
   readonly #sid: Sid;
   readonly #clock: Clock;
   readonly #send: (records: ProbeRecord[], missedCount: number) => void;
+  readonly #mark: (record: ProbeRecord) => ProbeRecord;
   #watched: ReadonlySet<ProbeTopic> = new Set();
   #records: ProbeRecord[] = [];
   #missedCount = 0;
@@ -38,7 +39,14 @@ export class BatchingProbe implements Probe {
   #flushMs = Infinity;
   #flushing: Timer | null = null;
 
-  constructor(sid: Sid, clock: Clock, send: (records: ProbeRecord[], missedCount: number) => void) {
+  /** `mark` completes each record that is not sampled away, while the server is still emitting its event. */
+  constructor(
+    sid: Sid,
+    clock: Clock,
+    send: (records: ProbeRecord[], missedCount: number) => void,
+    mark = (record: ProbeRecord): ProbeRecord => record,
+  ) {
+    this.#mark = mark;
     this.#sid = sid;
     this.#clock = clock;
     this.#send = send;
@@ -73,13 +81,15 @@ export class BatchingProbe implements Probe {
       this.#records.shift();
       this.#missedCount++;
     }
-    this.#records.push({
-      sid: this.#sid,
-      timeMs: readEventClock(this.#clock),
-      wallTimeMs: this.#clock.wallTime(),
-      sequence: ++this.#sequence,
-      event,
-    });
+    this.#records.push(
+      this.#mark({
+        sid: this.#sid,
+        timeMs: readEventClock(this.#clock),
+        wallTimeMs: this.#clock.wallTime(),
+        sequence: ++this.#sequence,
+        event,
+      }),
+    );
     const delayMs = isRareRecord ? BATCH_MS : FREQUENT_BATCH_MS;
     this.#flushWithin(isHeartbeat(event) ? HEARTBEAT_BATCH_MS : delayMs, nowMs);
   }

@@ -4,7 +4,8 @@
  * server sees the connections close.
  */
 
-import type { LinkLossCause } from '../../core/ports/probe.ts';
+import type { LinkLossCause, RoomEvent } from '../../core/ports/probe.ts';
+import { VIEWER_ID } from '../../events/recording/index.ts';
 import { seatSid, type TabId } from '../membership/signalling/messages.ts';
 import type { Departure, RosterEntry } from '../membership/seats/rosterEntry.ts';
 import type { Roster } from '../membership/seats/roster.ts';
@@ -84,7 +85,11 @@ export class MemberPresence {
     cause?: LinkLossCause,
   ): void {
     const link = { peer: sidOf(sid), state, ...toTransportFields(via), reason };
-    this.#handler.event({ topic: 'room', type: 'link', ...link, ...(cause && { cause }) });
+    // Viewers come and go without events, which every other viewer would have to be sent.
+    const emit = (event: RoomEvent): void => {
+      if (sid !== VIEWER_ID) this.#handler.event(event);
+    };
+    emit({ topic: 'room', type: 'link', ...link, ...(cause && { cause }) });
     const member = this.#parts.roster.members.get(tab);
     const wasUp = this.#linkedTabs.delete(tab);
     if (state === 'up' || state === 'silent') this.departures.delete(sid);
@@ -95,7 +100,7 @@ export class MemberPresence {
       // Report presence only if the link was not up. A switch to another transport does not change
       // the tab's presence.
       if (!wasUp)
-        this.#handler.event({
+        emit({
           topic: 'room',
           type: 'presence',
           peer: sidOf(sid),
@@ -104,7 +109,7 @@ export class MemberPresence {
         });
     } else if (state === 'silent') {
       this.#parts.roster.setSilent(tab, true);
-      this.#handler.event({ topic: 'room', type: 'presence', peer: sidOf(sid), state });
+      emit({ topic: 'room', type: 'presence', peer: sidOf(sid), state });
     } else if (state === 'down' && member !== undefined && member.reach.size === 0) {
       this.#parts.roster.remove(tab, 'cutOff');
     } else if (state === 'down' && !this.#locks.areReal && member?.reach.has('server') === false) {

@@ -87,29 +87,32 @@ export class ServerContact {
 
   #connect(connect: NonNullable<SessionWorld['roomServer']>): RoomServerChannel {
     const { roster, signalling, presence, otherVersions } = this.#parts;
-    const channel = connect({
-      received: (sealed, identified) => signalling.received(sealed, 'server', identified),
-      connected: (peerCount) => {
-        this.#contact = peerCount;
-        if (peerCount === 0) otherVersions.aloneAtRoomServer();
-        this.#parts.counted();
-        this.#report('connected', 'the room server is there');
-        roster.sayHello();
-        this.#parts.connected();
+    const channel = connect(
+      {
+        received: (sealed, identified) => signalling.received(sealed, 'server', identified),
+        connected: (peerCount) => {
+          this.#contact = peerCount;
+          if (peerCount === 0) otherVersions.aloneAtRoomServer();
+          this.#parts.counted();
+          this.#report('connected', 'the room server is there');
+          roster.sayHello();
+          this.#parts.connected();
+        },
+        away: (reason) => {
+          const isNews = this.#contact !== reason;
+          this.#contact = reason;
+          if (isNews) this.#report('away', reason);
+          for (const tab of [...roster.members.keys()]) presence.lostByServer(tab);
+        },
+        left: (tab) => {
+          otherVersions.leftRoomServer(tab);
+          // Without Web Locks, nothing else reports that a tab of this browser has crashed.
+          if (!this.#world.locks.areReal) roster.lostReach(tab, 'broadcast');
+          presence.lostByServer(tab, roster.isLeaving(tab));
+        },
       },
-      away: (reason) => {
-        const isNews = this.#contact !== reason;
-        this.#contact = reason;
-        if (isNews) this.#report('away', reason);
-        for (const tab of [...roster.members.keys()]) presence.lostByServer(tab);
-      },
-      left: (tab) => {
-        otherVersions.leftRoomServer(tab);
-        // Without Web Locks, nothing else reports that a tab of this browser has crashed.
-        if (!this.#world.locks.areReal) roster.lostReach(tab, 'broadcast');
-        presence.lostByServer(tab, roster.isLeaving(tab));
-      },
-    });
+      this.#world.isViewer === true ? '/viewer' : undefined,
+    );
     signalling.addChannel(channel);
     return channel;
   }

@@ -68,12 +68,16 @@ export interface SessionWorld {
   readonly locks: RoomLocks;
   readonly makeLink: LinkManagerWorld['makeLink'];
   readonly disks: SeatDisks;
+  /** The member only watches, and never takes a seat. */
+  readonly isViewer?: boolean;
   /** The device name that other browsers show on this member's card. */
   readonly device?: Device | undefined;
   /** Opens the signalling channel to the other tabs of this browser. */
   nearby(received: (sealed: Uint8Array) => void): SignallingChannel;
   /** Opens the signalling channel to the room server. Null if there is none. */
-  readonly roomServer: ((handler: RoomServerHandler, suffix?: '/hub') => RoomServerChannel) | null;
+  readonly roomServer:
+    | ((handler: RoomServerHandler, suffix?: '/hub' | '/viewer') => RoomServerChannel)
+    | null;
 }
 
 export interface RoomSessionHandler {

@@ -12,7 +12,8 @@ import type {
   Network,
   Port,
 } from '../../core/ports/network.ts';
-import { formatSeatHost, parseSeatAddress } from '../membership/seats/seats.ts';
+import { VIEWER_ID } from '../../events/recording/index.ts';
+import { formatSeatHost, parseSeatAddress, ANY_SERVER } from '../membership/seats/seats.ts';
 import { ByteSocket } from './byteSocket.ts';
 import type { Pipe, PipeHandler } from './pipe.ts';
 import { type PipeHeader, SEATLESS, TRUSTED_SEATLESS } from './pipeMux.ts';
@@ -81,7 +82,7 @@ export class PipeNetwork implements Network {
 
   connect(address: Address, port: Port, handler: ConnectionHandler): Connection {
     const socket = new ByteSocket(this.#nextConnection++, address, handler);
-    const to = parseSeatAddress(address);
+    const to = address === ANY_SERVER ? VIEWER_ID : parseSeatAddress(address);
     if (to === null) {
       queueMicrotask(() =>
         socket.pipeHandler.closed(
@@ -136,5 +137,6 @@ export class PipeNetwork implements Network {
 export function remoteOf(from: number): Address {
   if (from === TRUSTED_SEATLESS) return 'trusted-client';
   if (from === SEATLESS) return 'client';
+  if (from === VIEWER_ID) return 'viewer';
   return from === 0 ? 'page' : formatSeatHost(from);
 }

@@ -4,7 +4,7 @@
  * reordered or modified.
  *
  * Each end first sends random bytes in the clear, from which both derive this connection's keys, then an encrypted
- * proof that it has the room's key.
+ * proof that it has the key.
  */
 
 import { bytesToHex } from '@noble/hashes/utils.js';
@@ -31,7 +31,7 @@ const CREDIT_BATCH_BYTES = WINDOW_BYTES / 4;
 export interface RelaySecrets {
   /** The link's random id, never used before. */
   readonly id: string;
-  /** The room's key, from its invite link. */
+  /** The room's key, or between two servers a key that is derived from `vote`. */
   readonly key: Uint8Array;
   readonly random: Random;
 }

@@ -184,7 +184,7 @@ export function roleOf({ tabs, silent, faults }: RoomState, server: number): Ser
   const stop = faults.find((fault) => fault.server === server && stopsServer(fault));
   if (stop?.part === 'sleep') return 'frozen';
   if (stop !== undefined || tab.stopped !== null) return 'down';
-  return tab.serving ? ROLE_BY_STATE[tab.state] : 'looking';
+  return tab.serving && tab.state !== 'VIEWER' ? ROLE_BY_STATE[tab.state] : 'looking';
 }
 
 /** Every server has a copy of a client's fault, but it gets one line. */

@@ -218,11 +218,6 @@ export function listNeededGuests(members: readonly Member[]): readonly Sid[] {
     : guests.map(({ sid }) => sid);
 }
 
-/** The servers of other browsers that are here with a link that may vote. */
+/** The servers of other browsers that are here. */
 export const listVotingGuests = (members: readonly Member[]): readonly Sid[] =>
-  sidsOf(
-    members.filter(
-      ({ presence, disk, isSpectator }) =>
-        presence === 'here' && disk !== 'here' && isSpectator !== true,
-    ),
-  );
+  sidsOf(members.filter(({ presence, disk }) => presence === 'here' && disk !== 'here'));

@@ -111,6 +111,7 @@ export function buildRoomSnapshot(
     ...(self?.condition === 'starting' && { stopped: null, isLoading: true }),
     ...(self?.halt && { serving: false, readOnly: false, leader: null }),
   };
+  const source = self ?? servers.find(({ sid }) => sid === Number(status.readsFrom));
   const members = reports.members.map((member) => mergeMember(member, snapshot));
   const health = assessHealth(status, { ...snapshot, members, isObstructed }, circumstances);
 
@@ -153,7 +154,7 @@ export function buildRoomSnapshot(
       health,
       advice: isDue ? advice : null,
       unheardVoters: listUnheardVoters(snapshot.situation, servers, snapshot),
-      isCurrent: leader !== null && self !== undefined && isInSync(self, { leader, reaches }),
+      isCurrent: source !== undefined && isInSync(source, { leader, reaches }),
       progress,
       commits,
       earlyWrites,

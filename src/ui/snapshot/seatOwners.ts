@@ -21,7 +21,7 @@ export interface OwnedSeat extends Pick<Member, 'device'> {
    * tab does not hear the server.
    */
   readonly isServing: boolean;
-  /** An observer that is in sync, and whose link may vote. */
+  /** An observer that is in sync. */
   readonly isPromotable: boolean;
   readonly isSelf: boolean;
 }
@@ -31,7 +31,7 @@ export function listOwnedSeats(
   servers: readonly SnapshotServer[],
 ): readonly OwnedSeat[] {
   return members.map((member) => {
-    const { kind, serving, mayVote, isSpectator, isSelf, presence, device, withLeader } = member;
+    const { kind, serving, isSelf, presence, device, withLeader } = member;
     const sid = Number(member.sid);
     const { condition } = servers.find((server) => server.sid === sid) ?? {};
     const hasLeft = presence === 'absent' || presence === 'closed' || presence === 'crashed';
@@ -45,7 +45,7 @@ export function listOwnedSeats(
         withLeader === undefined &&
         (condition === 'unreachable' || (hasLeft && condition !== 'unknown')),
       isServing: serving || withLeader === 'following',
-      isPromotable: kind === 'observer' && serving && mayVote !== false && isSpectator !== true,
+      isPromotable: kind === 'observer' && serving,
       isSelf,
     };
   });
@@ -56,8 +56,7 @@ export const isThisBrowsers = ({ isSelf, disk }: Member): boolean => isSelf || d
 function findOwner(member: Member): OwnedSeat['owner'] {
   if (isThisBrowsers(member) || member.isGrantedHere === true) return 'thisBrowser';
   const { disk, presence } = member;
-  // Any occupied seat counts as a guest's, because a watch-only tab does not learn which disks the
-  // other spectators have.
+  // An occupied seat counts as a guest's even before this tab has learned of its disk.
   return disk === 'elsewhere' || presence !== 'absent' ? 'guest' : 'nobody';
 }
 
@@ -78,13 +77,18 @@ export const awaitsLeadersLinks = (
       state === 'LEADING' && link !== null && (links === undefined || late.has(Number(sid))),
   );
 
-/** An audience's pages have no seat, and count as their server's clients. */
-export const hasGuests = ({
+/** Viewers and an audience's pages have no seat, and are counted by the servers that they are linked to. */
+export const countGuests = ({
   seats,
   members,
 }: {
   readonly seats: readonly OwnedSeat[];
   readonly members: readonly Member[];
-}): boolean =>
-  seats.some(({ owner, isAbsent }) => owner === 'guest' && !isAbsent) ||
-  members.some(({ clientCount }) => clientCount > 0);
+}): number =>
+  seats.filter(({ owner, isAbsent }) => owner === 'guest' && !isAbsent).length +
+  countViewers(members) +
+  members.reduce((sum, { clientCount }) => sum + clientCount, 0);
+
+/** Each voter has a peer link to every viewer. */
+export const countViewers = (members: readonly Member[]): number =>
+  Math.max(0, ...members.map(({ viewerCount = 0 }) => viewerCount));

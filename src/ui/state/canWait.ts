@@ -10,14 +10,13 @@ import type { Timeline } from '../../events/model/index.ts';
 /**
  * Whether drawing this event can be delayed. Add the record to the timeline before calling this.
  */
-export function canWait(record: ProbeRecord, { seats, labels }: Timeline): boolean {
+export function canWait(record: ProbeRecord, { labels }: Timeline): boolean {
   const { event } = record;
   if (isHeartbeat(event) || event.type === 'pingCheck') return true;
   // These can wait, because the page also gets the room's reports and draws their urgent parts at
   // once, including the state of links.
   if (event.type === 'seat' || (event.type === 'link' && event.state === 'connecting')) return true;
-  // Events about other spectators can wait, because each is only a dot in the diagram.
-  if (seats.concernsSpectator({ record, atMs: Infinity })) return true;
+
   // An opened connection without a peer id can wait, because the packet that names the learner
   // follows.
   if (event.topic === 'connection') return event.type === 'opened' && (event.peer ?? 0n) < 0n;

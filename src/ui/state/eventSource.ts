@@ -9,11 +9,6 @@ export interface EventSource {
   listen(listener: (batch: Batch) => void): () => void;
   /** Asks for these topics too. Events that come with every write are limited to `perSecondCount` for each server. */
   watch(topics: readonly ProbeTopic[], perSecondCount: number): void;
-  /**
-   * Requests the messages of other watch-only guests. By default, a watch-only guest's tab does not
-   * receive them.
-   */
-  showSpectators(isShown: boolean): void;
 }
 
 /** Enough for every event of writes at a human pace, also on the leader of a large room. */

@@ -2,14 +2,14 @@
 
 import { askFourLetterWord } from '../../client/fourLetterWord.ts';
 import type { World } from '../../core/ports/world.ts';
-import type { Admin, Member } from '../../room/membership/admin.ts';
+import type { RoomAdmin, Member } from '../../room/membership/admin.ts';
 import { formatSeatHost } from '../../room/membership/seats/seats.ts';
 import { sidOfSession, zxid, zxidToString } from '../../core/wire/ids.ts';
 import { type SessionEnding, SessionEndings } from './sessionEndings.ts';
 import { type Holder, SessionHolders } from './sessionHolders.ts';
 import { SessionOwners } from './sessionOwners.ts';
 
-export type SessionsServer = Pick<Admin, 'members' | 'roomEvents'> & {
+export type SessionsServer = Pick<RoomAdmin, 'members' | 'roomEvents'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network'>;
 };
 

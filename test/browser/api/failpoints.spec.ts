@@ -9,6 +9,7 @@ import {
   thaw,
   write,
 } from '../../../src/testing/playwright/fixtures.ts';
+import { withoutControl } from '../../../src/room/membership/invites/invitations.ts';
 import { expect, test } from '../harness/servers.ts';
 
 test('a failpoint cuts a tab’s batch at its step, and its crash is a fault of the room @gate', async ({
@@ -77,9 +78,9 @@ test('settings reach reopened and reloaded tabs, but no link, and a failpoint ne
     expect((await ensemble.connect({ sessionTimeoutMs: asked })).sessionTimeoutMs).toBe(granted);
   }
 
-  const viewerLink = `${formatRoomLink({ ...link.link, secret: null })}&observer`;
-  const viewer = await seated(await openTab(context, new URL(viewerLink, ensemble.url).href));
-  await expect(ensemble.failpoint(viewer, 'afterElection')).rejects.toThrow(
+  const guestLink = `${formatRoomLink(withoutControl(link.link))}&observer`;
+  const guest = await seated(await openTab(context, new URL(guestLink, ensemble.url).href));
+  await expect(ensemble.failpoint(guest, 'afterElection')).rejects.toThrow(
     'needs the control right',
   );
 });

@@ -7,6 +7,7 @@ import {
   openTab,
   PATIENCE_MS,
   servesWithout,
+  serving,
   status,
 } from '../../../src/testing/playwright/tabs.ts';
 import { showViews } from '../../../src/testing/playwright/testChannel.ts';
@@ -26,10 +27,12 @@ export interface Room {
  */
 export async function ready(...pages: readonly Page[]): Promise<void> {
   const isReady = (): boolean =>
-    globalThis.tabkeeper?.status().serving === true &&
-    globalThis.tabkeeper.client.state === 'connected' &&
+    globalThis.tabkeeper?.client.state === 'connected' &&
     document.querySelector('[data-testid=ring], [data-testid=server-line]') !== null;
-  for (const page of pages) await page.waitForFunction(isReady, null, { timeout: PATIENCE_MS });
+  for (const page of pages) {
+    await serving(page);
+    await page.waitForFunction(isReady, null, { timeout: PATIENCE_MS });
+  }
 }
 
 /** Resolves when every tab is {@link ready}. No tab of this context has views until {@link showViews}. */

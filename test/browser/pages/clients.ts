@@ -3,7 +3,8 @@
 import { deriveSignallingUrl } from '../../../src/platform/browser/net/signallingUrl.ts';
 import { openRoomClient } from '../../../src/platform/browser/openRoomClient.ts';
 import { ZooKeeper } from '../../../src/client/zooKeeper.ts';
-import { ANY_SERVER, type RoomClient } from '../../../src/room/session/roomClient.ts';
+import { ANY_SERVER } from '../../../src/room/membership/seats/seats.ts';
+import type { RoomClient } from '../../../src/room/session/roomClient.ts';
 import { createDemo } from '../../../src/room/demo/director.ts';
 import { Phone } from '../../../src/room/demo/phone.ts';
 import { ErrorCode, KeeperError } from '../../../src/core/wire/errorCodes.ts';

@@ -51,9 +51,7 @@ export async function showSequence(messageCount: number): Promise<number> {
       resolve();
       return () => undefined;
     };
-    cluster.listen(
-      Promise.resolve({ listen, watch: () => undefined, showSpectators: () => undefined }),
-    );
+    cluster.listen(Promise.resolve({ listen, watch: () => undefined }));
   });
   await heard;
   Object.assign(document.body.style, { display: 'flex', height: '40rem' });

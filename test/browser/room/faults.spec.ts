@@ -3,7 +3,7 @@
 import { expect, test } from '../harness/servers.ts';
 import type { Page } from '@playwright/test';
 import { write } from '../../../src/testing/playwright/tabs.ts';
-import { openTab, seated, sees, status } from '../harness/room.ts';
+import { openTab, sees, serving, status } from '../harness/room.ts';
 import { shareEnsemble } from '../harness/sharedRoom.ts';
 
 test('a server starts again straight after a crash', async ({ openEnsemble }) => {
@@ -30,8 +30,7 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
 
   const edited = room.url.replace(/&control=[\w-]+/, '&observer');
   const spectator = await openTab(context, edited);
-  expect(await seated(spectator)).toBe(4);
-  await room.showViews(spectator);
+  await serving(spectator);
   await expect(spectator.getByTestId('faults')).toContainText(oneWay);
   await expect(spectator.getByTestId('server-menu')).toHaveCount(0);
   await expect(spectator.getByTestId('heal')).toHaveCount(0);
@@ -46,13 +45,10 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   await room.heal();
   await expect(spectator.getByTestId('faults')).toHaveCount(0);
 
-  // All four servers report their part of it.
-  await room.fault('partition 4 | 1 2 3');
+  await room.fault('partition 3 | 1 2');
   await expect(spectator.getByTestId('faults').getByRole('listitem')).toHaveText([
-    /^\s*Server 4 is cut off from servers 1, 2 and 3/,
+    /^\s*Server 3 is cut off from servers 1 and 2/,
   ]);
-  await spectator.getByTestId('heal-own').click();
-  await expect(spectator.getByTestId('heal-own')).toHaveCount(0);
   await opener.getByTestId('heal').click();
   await expect(spectator.getByTestId('faults')).toHaveCount(0);
 });

@@ -3,6 +3,7 @@
 import type { BrowserContext, Page, Route } from '@playwright/test';
 import { DEFAULT_RELAY_LIMITS } from '../../../src/roomServer/relayLimits.ts';
 import { startRoomServer } from '../../../src/roomServer/roomServer.ts';
+import { chooseRole } from '../harness/invite.ts';
 import { prefixProxy } from '../harness/prefixProxy.ts';
 import { canMount } from '../harness/profile.ts';
 import { linked, newLink, openTab, removeSecret, seated, serving } from '../harness/room.ts';
@@ -71,7 +72,7 @@ test('two browsers agree on their seats behind a proxy with a path prefix, and e
   }).toPass();
   await expect(first.getByTestId('room-server-away')).toHaveCount(0);
   await first.getByTestId('share').click();
-  await first.getByTestId('invite-control').check();
+  await chooseRole(first, 'control');
   await expect(first.getByTestId('room-link')).toHaveValue(url);
   await second.goto(proxy.url);
   await second.getByTestId('to-inspect').click();

@@ -10,6 +10,7 @@ import { built } from '../harness/built.ts';
 import { read, ready, write } from '../harness/ensemble.ts';
 import {
   closeTab,
+  status,
   newLink,
   openTab,
   openWithoutViews,
@@ -105,10 +106,10 @@ test('the address only watches in another browser, which is told how to get a se
   await openTab(context, host.url());
   await serving(guest);
   expect(await readRight(guest)).toBe('watch');
-  await expect(guest.getByTestId('why-observer')).toContainText('Can join as a server');
+  expect(await status(guest)).toMatchObject({ state: 'VIEWER' });
 });
 
-test('a tab that has only watched takes a free voter’s seat with a voting link, but not by a reload', async ({
+test('a tab that has only watched takes a free voter’s seat with a voting link', async ({
   context,
   browser,
   appUrl,
@@ -117,19 +118,10 @@ test('a tab that has only watched takes a free voter’s seat with a voting link
   await seated(host);
   await serving(await openWithoutViews(context, host.url()));
   const guests = await browser.newContext();
-  const first = await openWithoutViews(guests, host.url());
-  await serving(first);
-  const second = await openWithoutViews(guests, host.url());
-  expect([await seated(first), (await serving(second)).sid]).toEqual([4, 5]);
+  const third = await openWithoutViews(guests, host.url());
+  expect(await serving(third)).toMatchObject({ sid: 0, state: 'VIEWER' });
 
   const votingLink = invitationUrl(await readLink(host), withoutControl);
-  await Promise.all([first.waitForEvent('load'), first.goto(`${votingLink}&observer`)]);
-  expect([await seated(first), await readRight(first)]).toEqual([4, 'vote']);
-  await second.reload();
-  expect(await seated(second)).toBe(5);
-
-  const third = await openWithoutViews(await browser.newContext(), host.url());
-  expect((await serving(third)).sid).toBe(6);
   await Promise.all([third.waitForEvent('load'), third.goto(votingLink)]);
   expect(await serving(third)).toMatchObject({ sid: 3, state: 'FOLLOWING' });
   await third.reload();
@@ -248,23 +240,6 @@ test.describe('away from loopback', () => {
     expect([await seated(tab), await readRight(tab)]).toEqual([1, 'vote']);
     await closeTab(tab);
     expect(await seated(await visit(context, link))).toBe(1);
-  });
-
-  test('a former spectator that reloads before its click still takes a voter’s seat', async ({
-    context,
-  }) => {
-    const link = invitationUrl(HOSTED + newLink(1), withoutControl);
-    const tab = await visit(context, HOSTED);
-    await tab.evaluate(
-      (room) => sessionStorage.setItem(`tabkeeper/${room}/watchingSid`, '2'),
-      readRoomId(link),
-    );
-    await tab.goto('about:blank');
-    await tab.goto(link);
-    await expect(tab.getByTestId('join-room')).toBeVisible();
-    await tab.reload();
-    await tab.getByTestId('join-room').click();
-    expect(await seated(tab)).toBe(1);
   });
 
   test('the creator’s tabs and the fixtures’ need no click', async ({ context }) => {

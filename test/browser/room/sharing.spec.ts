@@ -83,7 +83,7 @@ test(
   },
 );
 
-test('a viewer’s Console says why it is refused, and its tab offers no way to its files', async ({
+test('a viewer’s Console says why it is refused, and its tab has no files', async ({
   context,
   appUrl,
 }) => {
@@ -96,7 +96,7 @@ test('a viewer’s Console says why it is refused, and its tab offers no way to 
   await expect(guest.getByTestId('znode-history')).toHaveCount(0);
   await guest.getByTestId('tab-console').click();
   for (const [line, reason] of [
-    ['create /RUDE', 'watch-only link forbids writes'],
+    ['create /RUDE', 'viewers cannot edit'],
     ['deleteall /talk', 'does not let it delete znodes'],
     ['reconfig -remove 1', 'does not let it control the room'],
   ] as const) {
@@ -109,12 +109,7 @@ test('a viewer’s Console says why it is refused, and its tab offers no way to 
   await expect(host.getByRole('log').filter({ hasText: '/later' })).toBeVisible();
   expect(await host.content()).not.toContain('RUDE');
 
-  await guest.getByTestId('tab-storage').click();
-  await expect(guest.getByTestId('stored-file').first()).toBeVisible();
-  await guest.getByTestId('storage-menu').click();
-  await expect(guest.getByTestId('take-snapshot')).toBeVisible();
-  await expect(guest.getByTestId(/^(open-history|download-zip|try-in-lab)$/)).toHaveCount(0);
-  await expect(guest.getByTitle('Open in History')).toHaveCount(0);
+  await expect(guest.getByTestId('tab-storage')).toHaveCount(0);
 });
 
 test('Stop sharing ends the WebRTC links of a viewer and a phone, until the host lets them back', async ({
@@ -137,7 +132,7 @@ test('Stop sharing ends the WebRTC links of a viewer and a phone, until the host
   await expect(phoneState).not.toHaveAttribute('data-server', '1');
   await expect(phone.getByRole('heading', { name: 'stopped sharing' })).toBeVisible();
   await write(page, '/afterwards', '');
-  expect((await status(guest)).serving).toBe(false);
+  expect((await status(guest)).readsFrom).toBeNull();
   await press(page, 'Let viewers back');
   await expect(phoneState).toHaveAttribute('data-server', '1');
   await share(page);
@@ -224,9 +219,7 @@ test('a viewer is told to wait while the speaker has no quorum, and then continu
   await serving(guest);
   await closeTab(page);
   await expect(guest.getByTestId('missing-servers')).toContainText('resumes by itself');
-  await expect(guest.getByTestId('continue-in-new-room')).toBeHidden();
-  await guest.getByRole('button', { name: 'Gone for good?' }).click();
-  await expect(guest.getByTestId('continue-in-new-room')).toBeVisible();
+  await expect(guest.getByRole('button', { name: 'Gone for good?' })).toHaveCount(0);
   await openTab(context, ownLink);
   await serving(guest);
   expect(await read(guest, '/talk')).toBe('prepared');

@@ -117,7 +117,7 @@ test('a newcomer is told whose data is missing when the empty seats are reserved
   // Only server 2's tab has seen it leave. Without that tab, a page knows only where the data is.
   await closeTab(second);
   await newcomer.reload();
-  await expect(thirdCard).toContainText(/Reserved\s+for another browser/);
+  await expect(thirdCard).toContainText('Closed');
   await openWithoutViews(home, url);
   await openWithoutViews(away, url);
   await serving(newcomer);

@@ -99,7 +99,7 @@ test('the host gets the votes of guests who have left back @demanding', async ({
   await ready(await openWithoutViews(context, url), await openWithoutViews(context, url), first);
   await first.bringToFront();
   await expect(tag(first, 4)).toHaveText('iPhone');
-  await expect(card(first, 5)).toContainText('Reserved');
+  await expect(card(first, 5)).toContainText('Closed');
   await expect(first.getByTestId('room-warning')).toContainText('One more failure would stop');
   await expect.poll(() => listCutTags(first)).toEqual([]);
   await look(first, '5-next-day');

@@ -142,11 +142,7 @@ test('where a policy forbids its script, a recording says to download it', async
   }
 });
 
-test('a watch-only guest can save a recording, but not with values', async ({
-  browser,
-  context,
-  appUrl,
-}) => {
+test('a viewer can save a recording, but not with values', async ({ browser, context, appUrl }) => {
   const host = await openSingleServer(context, appUrl);
   await using guests = await browser.newContext();
   const guest = await openTab(guests, invitationUrl(await readLink(host), toObserverLink));

@@ -44,7 +44,7 @@ test('guests follow the host’s replay, leave and rejoin it, and are never inte
   await ready(guest);
   await guest.getByTestId('share').focus();
   await show.click();
-  await expect(banner(guest)).toContainText('The host is showing this replay');
+  await expect(banner(guest)).toContainText(/The host is showing step \d+ of \d+/);
   await expect(guest.getByTestId('share')).toBeFocused();
   await expect(guest.getByTestId('show-to-guests')).toBeHidden();
   for (let step = 1; step < (await host.getByTestId('replay-step').count()); step++) {
@@ -62,11 +62,12 @@ test('guests follow the host’s replay, leave and rejoin it, and are never inte
   const late = await openTab(phones, url);
   await expectSameStep(host, late);
   await saveScreenshot(late, 'show-phone');
+  await expect(host.getByTestId('follower-count')).toContainText('2');
 
   await late.getByRole('button', { name: 'Back', exact: true }).click();
   await expect(banner(late)).toContainText(/The host is on step \d/);
   await late.getByRole('button', { name: 'Next', exact: true }).click();
-  await expect(banner(late)).toContainText('The host is showing this replay');
+  await expect(banner(late)).toContainText(/The host is showing step \d+ of \d+/);
 
   await late.getByRole('button', { name: 'Stop following' }).click();
   await host.keyboard.press('ArrowLeft');
@@ -81,6 +82,7 @@ test('guests follow the host’s replay, leave and rejoin it, and are never inte
   for (const page of [guest, late]) {
     await expect(banner(page)).toBeHidden();
     await expect(page.getByTestId('ribbon')).toContainText('Live');
+    await expect(page.getByTestId('show-ended')).toBeVisible();
   }
 
   await write(host, '/shown', 'value');

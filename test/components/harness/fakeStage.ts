@@ -17,7 +17,6 @@ export class FakeStage {
   /** On the events' clock. */
   nowMs = 0;
   /** Whether the views have asked for the messages of other watch-only guests. */
-  showsSpectators = false;
   readonly cluster: ClusterState;
   readonly #seats = new Seats(sid(1));
   #listener: ((batch: Batch) => void) | null = null;
@@ -35,7 +34,6 @@ export class FakeStage {
           return () => undefined;
         },
         watch: () => undefined,
-        showSpectators: (isShown) => (fake.showsSpectators = isShown),
       }),
     );
     await Promise.resolve();

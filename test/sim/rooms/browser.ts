@@ -50,6 +50,8 @@ export class SimBrowser implements Machine {
   storeMs: number;
   /** Pages on plain HTTP have no Web Locks. */
   hasLocks = true;
+  /** A tab of it has been a viewer of the room. */
+  hasWatched = false;
   readonly #seatLocks = new Map<number, SimTab>();
   readonly #watches = new Set<{ tab: string; gone: () => void }>();
 

@@ -8,7 +8,92 @@ const removal = (test: string, module: string, from: string, to: string) => ({
   to,
 });
 
+const leak = (path: string, test: string, file: string, from: string, to: string) => ({
+  name: `a viewer gets at secrets through ${path}`,
+  test,
+  file,
+  from,
+  to,
+});
+
 export const ROOM_MUTANTS = [
+  leak(
+    'live events',
+    'watches a protected directory',
+    'room/session/eventSharing.ts',
+    'sid === VIEWER_ID ? this.#world.viewerFilter().record(record) : record',
+    'record',
+  ),
+  leak(
+    'the past',
+    'watches a protected directory',
+    'room/session/past/pastDonor.ts',
+    "if (reader === 'viewer')",
+    'if (false)',
+  ),
+  leak(
+    'keep-alives',
+    'watches a protected directory',
+    'room/member/seatedMember.ts',
+    'this.viewerFilter.outline(outline)',
+    'outline',
+  ),
+  leak(
+    'packets',
+    'watches a protected value',
+    'events/recording/past/forViewers.ts',
+    'return keepHeader(event)',
+    'return event',
+  ),
+  leak(
+    'a pending ACL',
+    'watches a directory that is opened again',
+    'room/member/publicNames.ts',
+    'return isSettled && ',
+    'return ',
+  ),
+  leak(
+    'a znode that was protected later',
+    'protecting a znode hides',
+    'room/member/seatedMember.ts',
+    'new ViewerFilter(paths)',
+    'new ViewerFilter([])',
+  ),
+  leak(
+    'a stale server',
+    'a server that was down',
+    'room/member/seatedMember.ts',
+    'this.#status.serving && this.#viewerFilter',
+    'this.#viewerFilter',
+  ),
+  leak(
+    'dump',
+    'watches a protected directory',
+    'room/audience/viewerPolicy.ts',
+    'PRIVATE_WORDS.includes(word) &&',
+    'false &&',
+  ),
+  leak(
+    'the quorum port',
+    'a viewer cannot connect to the quorum port',
+    'room/session/linkManager.ts',
+    "sid === VIEWER_ID && port !== 'client'",
+    'false',
+  ),
+  leak(
+    'a copied announcement',
+    'only a copied announcement',
+    'room/session/linkManager.ts',
+    'expected === undefined || expected === proof',
+    'true',
+  ),
+  leak(
+    'a relayed link',
+    'takes over a voter’s relayed link',
+    'room/session/linkManager.ts',
+    'handler, right?.relayKey',
+    'handler',
+  ),
   removal(
     'a founder whose record was deleted gives out no more seats',
     'ledger',
@@ -60,7 +145,7 @@ export const ROOM_MUTANTS = [
   removal(
     'a voter does not count for a grant while it links to one that lacks it',
     'grantRules',
-    'state.hasStalePeer !== true',
+    '!state.hasStalePeer',
     'true',
   ),
   removal(
@@ -159,14 +244,14 @@ export const ROOM_MUTANTS = [
   {
     name: 'servers of different histories link to each other',
     file: 'room/membership/seats/admission.ts',
-    from: 'history?.id !== view.history.id',
+    from: 'history.id !== view.history.id',
     to: 'false',
   },
   {
     name: 'any member gives out a seat that it believes unused',
     file: 'room/membership/seats/historyChoice.ts',
-    from: '(target), isFounder: false',
-    to: '(target), isFounder: true',
+    from: 'history && { history: { ...history, isFounder: false',
+    to: 'history && { history: { ...history, isFounder: true',
     also: [
       {
         file: 'room/membership/seats/recordInvariants.ts',

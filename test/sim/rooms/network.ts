@@ -25,7 +25,7 @@ import type { SimSignallingServer } from './signallingServer.ts';
 import { SimWebRtcLink } from './webRtcLink.ts';
 import { Wire } from './wire.ts';
 
-const RELAY_KEY = new Uint8Array(16);
+const RELAY_KEY: Uint8Array = new Uint8Array(16);
 const FIRST_RETRANSMISSION_MS = 200;
 
 /** The sender doubles its timeout after each loss. So a gap of 2 s delays a packet by 3 s, and one of 3 to 6 s by 6.2 s. */
@@ -54,10 +54,11 @@ export interface Endpoint {
   readonly id: string;
   readonly clock: SimClock;
   readonly browser: Machine;
+  readonly isViewer?: boolean;
 }
 
-/** What a tab receives besides its server's sockets. */
-export type Traffic = 'signalling' | 'keepAlive' | 'events';
+/** What a tab receives. `sockets` has only what arrives on the sockets that the tab has opened. */
+export type Traffic = 'signalling' | 'keepAlive' | 'events' | 'sockets';
 
 export class RoomNetwork {
   /** The messages for which a real room server would have disconnected their sender. */
@@ -111,7 +112,8 @@ export class RoomNetwork {
       const { browser, clock } = tab;
       const makeWire = () =>
         this.#makeWire([browser], () => browser.latencyMs + browser.signallingDelayMs);
-      const openSocket = () => signallingServer.open(tab, isClient, makeWire);
+      const openSocket = () =>
+        signallingServer.open(tab, isClient || tab.isViewer === true, makeWire);
       return new WebSocketSignalling(openSocket, clock, handler);
     }
     this.#handlers.set(tab, {
@@ -142,7 +144,8 @@ export class RoomNetwork {
 
   #relay(from: Endpoint, to: string | null, deliver: (handler: RoomServerHandler) => void): void {
     for (const other of this.#connected) {
-      if (other === from || (to ?? other.id) !== other.id) continue;
+      if (other === from || (to ?? other.id) !== other.id || (from.isViewer && other.isViewer))
+        continue;
       const [a, b] = [from.browser, other.browser];
       const path =
         this.#paths.get(from.id + other.id) ??
@@ -164,7 +167,9 @@ export class RoomNetwork {
       if (handler === undefined || this.#connected.has(tab)) return;
       if (!this.#reachesServer(tab)) return handler.away('it does not answer');
       this.#connected.add(tab);
-      handler.connected(this.#connected.size - 1);
+      handler.connected(
+        [...this.#connected].filter((other) => other !== tab && !other.isViewer).length,
+      );
     });
   }
 
@@ -230,11 +235,12 @@ export class RoomNetwork {
     id: string,
     opens: boolean,
     handler: PeerLinkHandler,
+    relayKey = RELAY_KEY,
   ): PeerLink | RefusedLink {
     const isOnlyWay = kind === 'broadcast' && tab.browser.connection === 'offline';
     if (kind !== 'webrtc' && !this.hasFallbacks && !isOnlyWay)
       return { refused: 'this room has only WebRTC' };
-    const link = this.#makeLink(tab, kind, id, opens, {
+    const link = this.#makeLink(tab, kind, id, opens, relayKey, {
       ...handler,
       control: (text) => {
         this.onReceived?.(tab, 'keepAlive', text);
@@ -246,6 +252,16 @@ export class RoomNetwork {
       },
     });
     if (!this.carriesEvents) link.closeEvents();
+    if (this.onReceived === undefined) return link;
+    const open = link.open.bind(link);
+    link.open = (purpose, pipeHandler) =>
+      open(purpose, {
+        ...pipeHandler,
+        message: (message) => {
+          this.onReceived?.(tab, 'sockets', message);
+          pipeHandler.message(message);
+        },
+      });
     return link;
   }
 
@@ -254,6 +270,7 @@ export class RoomNetwork {
     kind: LinkKind,
     id: string,
     opens: boolean,
+    key: Uint8Array,
     handler: PeerLinkHandler,
   ): PeerLink {
     const { browser, clock } = tab;
@@ -263,7 +280,7 @@ export class RoomNetwork {
       const makeWire = () =>
         this.#makeWire([browser], () => browser.latencyMs + (browser.linkDelayMs ?? 0));
       const open = this.#streams.opener(clock, makeWire, () => this.#reachesServer(tab));
-      return new RelayLink({ id, key: RELAY_KEY, random: this.#random }, opens, open, handler);
+      return new RelayLink({ id, key, random: this.#random }, opens, open, handler);
     }
     const link = new SimWebRtcLink(clock, opens, handler);
     const offer = this.#offers.get(id);

@@ -115,7 +115,7 @@ const WEIGHTED = ACTIONS.flatMap(([weight, action]) => Array<Action>(weight).fil
 const visit: Action = (room) => {
   room.tabs.find(({ sid }) => sid !== null && sid > room.link.servers)?.close();
   const browser = room.addBrowser();
-  return open(({ random }) => (random.chance(0.5) ? { secret: null } : {}))(room, browser);
+  return open(({ random }) => ({ observer: random.chance(0.5) }))(room, browser);
 };
 const WITH_VISITORS = [...WEIGHTED, ...Array<Action>(50).fill(visit)];
 
@@ -162,7 +162,9 @@ export async function runRoom(seed: number, { hasFallbacks = true } = {}): Promi
   // The user who follows the advice can do nothing about a restart, and waits for its end.
   const restartMs = room.network.restartedAtMs - room.time.nowMs;
   if (seed % 3 === 0 && restartMs > 0) await room.run(restartMs);
-  const stuck = room.tabs.filter(({ clock, isServing }) => clock.running && !isServing);
+  const stuck = room.tabs.filter(
+    ({ clock, isServing, isViewer }) => clock.running && !isServing && !isViewer,
+  );
   if (seed % 3 === 0 && stuck.length > 0 && room.violations.length === 0) {
     const tab = plan.pick(stuck);
     steps.push(
@@ -200,10 +202,7 @@ async function recover(room: SimRoom): Promise<number> {
     }
     await room.run(1_500);
     for (const facts of viable()) {
-      // A watch-only guest's write is refused by design. A hand-made room has no secret, so all may write.
-      const writer = serversOf(facts).findLast(
-        ({ link }) => link.secret !== null || room.link.secret === null,
-      );
+      const writer = serversOf(facts).at(-1);
       if (writer !== undefined) void room.write(writer);
     }
     await room.run(200);

@@ -18,6 +18,7 @@ interface Connection extends SharedEnd {
   readonly id: number;
   readonly browser: Machine;
   readonly isClient: boolean;
+  readonly isViewer: boolean;
   isDead: boolean;
   send(data: string | ArrayBuffer): void;
 }
@@ -33,7 +34,11 @@ export class SimSignallingServer {
   }
 
   /** `makeWire` makes one direction of the WebSocket. */
-  open({ browser, clock }: Endpoint, isClient: boolean, makeWire: () => Wire): SocketToRoomServer {
+  open(
+    { browser, clock, isViewer = false }: Endpoint,
+    isClient: boolean,
+    makeWire: () => Wire,
+  ): SocketToRoomServer {
     const [up, down] = [makeWire(), makeWire()];
     const toServer = (action: () => void): void => up.carry(() => connection.isDead || action());
     const socket = {
@@ -48,6 +53,7 @@ export class SimSignallingServer {
       id: ++this.openedCount,
       browser,
       isClient,
+      isViewer,
       isDead: false,
       maxLinkCount: Infinity,
       send: (data) => {
@@ -82,11 +88,17 @@ export class SimSignallingServer {
     return [...this.#connections.values()].filter(({ isClient }) => !isClient);
   }
 
+  #listListeners(from: Connection): Connection[] {
+    return [...this.#connections.values()].filter(
+      ({ isClient, isViewer }) => !isClient || (isViewer && !from.isClient),
+    );
+  }
+
   #leave(connection: Connection): void {
     connection.isDead = true;
     if (!this.#connections.delete(connection.id)) return;
     this.#shared.left(connection);
-    for (const tab of this.#tabs) tab.send(`left ${connection.id}`);
+    for (const tab of this.#listListeners(connection)) tab.send(`left ${connection.id}`);
   }
 
   #received(from: Connection, data: unknown): void {
@@ -96,7 +108,7 @@ export class SimSignallingServer {
     const to = header.getUint32(0);
     if (to === SHARED_RELAY) return void this.#shared.received(from, message);
     header.setUint32(0, from.id);
-    for (const other of to === 0 ? this.#tabs : [this.#connections.get(to)])
+    for (const other of to === 0 ? this.#listListeners(from) : [this.#connections.get(to)])
       if (other !== from) other?.sendBytes(message);
   }
 }

@@ -10,7 +10,7 @@ import { HostedServer } from '../../../src/room/member/hostedServer.ts';
 import { JoiningMember } from '../../../src/room/member/joiningMember.ts';
 import type { SeatedMember } from '../../../src/room/member/seatedMember.ts';
 import type { ClaimedSeat } from '../../../src/room/membership/seats/claimSeat.ts';
-import type { RoomLink } from '../../../src/room/membership/invites/roomLink.ts';
+import { type RoomLink, getRoomRight } from '../../../src/room/membership/invites/roomLink.ts';
 import {
   formatMemberLines,
   toRoomMembership,
@@ -24,6 +24,11 @@ import type { RoomInput } from '../../../src/ui/snapshot/roomReports.ts';
 import { buildRoomSnapshot, type RoomSnapshot } from '../../../src/ui/snapshot/roomSnapshot.ts';
 import { Membership } from '../../../src/events/recording/membership.ts';
 import { Timeline } from '../../../src/events/model/timeline/timeline.ts';
+import { ANY_SERVER } from '../../../src/room/membership/seats/seats.ts';
+import { JoiningViewer } from '../../../src/room/member/joiningViewer.ts';
+import type { PresentMember } from '../../../src/room/member/presentMember.ts';
+import type { SessionWorld } from '../../../src/room/session/sessionWorld.ts';
+import type { Viewer } from '../../../src/room/member/viewer.ts';
 import type { BrowserDisk, SimBrowser } from './browser.ts';
 import type { SimRoom } from './room.ts';
 
@@ -48,6 +53,9 @@ export class SimTab {
   readonly link: RoomLink;
   readonly session: RoomSession;
   readonly server: HostedServer;
+  /** The tab runs no server, and never gets a `member`. */
+  readonly isViewer: boolean;
+  viewer: Viewer | null = null;
   member: SeatedMember | null = null;
   seat: ClaimedSeat | null = null;
   disk: BrowserDisk | null = null;
@@ -71,27 +79,36 @@ export class SimTab {
     this.browser = browser;
     this.link = link;
     this.server = new HostedServer(clock, random);
+    this.isViewer = getRoomRight(link) === 'watch';
+    const sealer =
+      network.signallingServer === null ? NO_SEALER : new Sealer(link.room, link.key, random);
+    const world: Omit<SessionWorld, 'memory' | 'disks'> = {
+      clock,
+      random,
+      locks: browser.locks(this),
+      device: browser.device,
+      makeLink: (...details) => network.makeLink(this, ...details),
+      nearby: (received) => network.nearby(this, received),
+      roomServer: (handler, suffix) => network.roomServer(this, handler, suffix === '/hub'),
+    };
+    const handler = {
+      unseated: () => clock.after(20, () => this.reload(null)),
+      waiting: (reason: WaitReason) => (this.waitReason = reason),
+    };
+    if (this.isViewer) {
+      this.session = this.#watch(new JoiningViewer(this.id, link, sealer, world, handler));
+      return;
+    }
     const joining: JoiningMember = new JoiningMember(
       this.id,
       link,
-      network.signallingServer === null ? NO_SEALER : new Sealer(link.room, link.key, random),
-      {
-        clock,
-        random,
-        memory: browser.memory(clock),
-        locks: browser.locks(this),
-        device: browser.device,
-        disks: browser.seatDisks(clock),
-        makeLink: (...details) => network.makeLink(this, ...details),
-        nearby: (received) => network.nearby(this, received),
-        roomServer: (handler, suffix) => network.roomServer(this, handler, suffix === '/hub'),
-      },
+      sealer,
+      { ...world, memory: browser.memory(clock), disks: browser.seatDisks(clock) },
       this.server,
       {
+        ...handler,
         event: (event) => joining.record(event),
         ownsDisk: () => Promise.resolve(this.disk?.owner === this),
-        unseated: () => clock.after(20, () => this.reload(null)),
-        waiting: (reason) => (this.waitReason = reason),
       },
     );
     this.session = joining.session;
@@ -102,6 +119,28 @@ export class SimTab {
       this.close();
     });
     this.#reloadIfFenced();
+  }
+
+  #watch(joining: JoiningViewer): RoomSession {
+    void joining.join(this.browser.hasWatched).then((result) => {
+      if (!this.clock.alive) return;
+      if ('reason' in result) {
+        this.refusal = result.reason;
+        return this.close();
+      }
+      [this.viewer, this.waitReason, this.browser.hasWatched] = [result, null, true];
+    });
+    return joining.session;
+  }
+
+  /** Whether this is a viewer that can read from a voter. */
+  get isReading(): boolean {
+    return this.clock.running && this.viewer?.status().serving === true;
+  }
+
+  /** Its member, with or without a server. Throws until the tab has joined. */
+  get present(): PresentMember {
+    return this.viewer ?? this.seated;
   }
 
   get #peer() {
@@ -133,16 +172,16 @@ export class SimTab {
 
   /** What its page builds a snapshot from. */
   get input(): RoomInput {
-    const { seated } = this;
+    const { present } = this;
     const { roster, serverProblem: roomServerProblem } = this.session;
     const { mayVote, isClosed } = roster.view;
     const { isSharingOff } = this.#room;
     const mayControl = this.link.secret?.right === 'control';
     return {
-      status: seated.status(),
-      members: seated.members(),
-      faults: seated.control.faults,
-      isSlowMotion: seated.control.isSlowMotion,
+      status: present.status(),
+      members: present.members(),
+      faults: present.control.faults,
+      isSlowMotion: present.control.isSlowMotion,
       circumstances: {
         mayVote,
         mayControl,
@@ -152,20 +191,20 @@ export class SimTab {
         isWaking: this.session.isWaking,
         wasShared: true,
       },
-      nowMs: seated.parts.events.nowMs,
+      nowMs: present.parts.events.nowMs,
     };
   }
 
   /** What a page that opened now would show, without any events. */
   get snapshot(): RoomSnapshot {
-    const { input, seated } = this;
+    const { input, present } = this;
     const membership = new Membership(input.status.servers);
-    return buildRoomSnapshot(new Timeline({ self: seated.sid, membership }), input, null);
+    return buildRoomSnapshot(new Timeline({ self: present.sid, membership }), input, null);
   }
 
   /** Null until the tab has a seat. */
   get health(): RoomHealth | null {
-    return this.member === null ? null : this.snapshot.room.health;
+    return (this.member ?? this.viewer) === null ? null : this.snapshot.room.health;
   }
 
   /** The znodes that clients have created, read from the server's memory. */
@@ -243,7 +282,9 @@ export class SimTab {
 
   /** Resolves with whether the write was acknowledged. */
   async write(name: string): Promise<boolean> {
-    const client = new ZooKeeper(this.seated.clientWorld, { addresses: [`tab-${this.sid}`] });
+    const client = new ZooKeeper(this.present.clientWorld, {
+      addresses: [this.isViewer ? ANY_SERVER : `tab-${this.sid}`],
+    });
     const timer = this.clock.after(WRITE_TIMEOUT_MS, () => void client.close());
     try {
       await client.create(`/${name}`);

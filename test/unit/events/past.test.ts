@@ -38,7 +38,7 @@ test('events that only one of the two tabs has are kept, in their order, and the
   const [donor, heir] = [openTab(1), openTab(2)];
   for (const sequence of [2, 3, 5]) donor.warn(3, sequence, sequence * 1_000);
   for (const sequence of [1, 3, 4, 6]) heir.warn(3, sequence, sequence * 1_000);
-  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER));
+  finish(heir.past.take(finish(donor.past.write((record) => record)), HANDOVER));
   expect(heir.times()).toEqual([1_000, 2_000, 3_000, 4_000, 5_000, 6_000]);
 });
 
@@ -46,7 +46,9 @@ test('inherited times are converted to the new tab’s clock, and so are that se
   const [donor, heir] = [openTab(1), openTab(2)];
   donor.warn(1, 1, 5_000);
   heir.warn(2, 1, 100_000);
-  finish(heir.past.take(finish(donor.past.write(true)), { ...HANDOVER, shiftMs: 90_000 }));
+  finish(
+    heir.past.take(finish(donor.past.write((record) => record)), { ...HANDOVER, shiftMs: 90_000 }),
+  );
   heir.warn(1, 2, 11_000);
   expect(heir.times()).toEqual([95_000, 100_000, 101_000]);
 });
@@ -55,7 +57,7 @@ test('the newest 6,000 events are inherited in slices, between which no event is
   const [donor, heir] = [openTab(1), openTab(2)];
   for (let sequence = 1; sequence <= 6_500; sequence++) donor.warn(1, sequence, sequence);
   let sliceCount = 0;
-  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER), () => {
+  finish(heir.past.take(finish(donor.past.write((record) => record)), HANDOVER), () => {
     expect(heir.timeline.inheritance).toBeNull();
     heir.warn(2, ++sliceCount, 100_000 + sliceCount);
   });
@@ -78,7 +80,7 @@ test('seats and faults are the donor’s before the handover, and the tab’s ow
     donor.add(1, 0, timeMs, fault);
     heir.add(2, 0, timeMs + 1, fault);
   }
-  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER));
+  finish(heir.past.take(finish(donor.past.write((record) => record)), HANDOVER));
   heir.add(2, 0, 2_002, fault);
   expect(heir.times()).toEqual([2_000, 101_001]);
   const seatsAt = (atMs: number) => [...heir.timeline.pictureAt(atMs).seats.keys()];
@@ -92,7 +94,7 @@ test.each([
 ])('a part with %s leaves the timeline as it was', (_, text) => {
   const [donor, heir] = [openTab(1), openTab(2)];
   donor.warn(1, 1, 1_000);
-  const parts = [...finish(donor.past.write(true)), deflateSync(strToU8(text))];
+  const parts = [...finish(donor.past.write((record) => record)), deflateSync(strToU8(text))];
   expect([finish(heir.past.take(parts, HANDOVER)), heir.times()]).toEqual([false, []]);
 });
 
@@ -101,7 +103,7 @@ test('the past covers the late events of a seat’s tab, and none of its next ta
   const here = { topic: 'room', type: 'presence', peer: 3n, state: 'here' };
   donor.add(1, 1, 1_000, { ...here, tab: 'first' });
   for (const sequence of [1, 2]) donor.warn(3, sequence, 50_000 + sequence);
-  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER));
+  finish(heir.past.take(finish(donor.past.write((record) => record)), HANDOVER));
   const countEvents = () => heir.timeline.entries.filter(({ record }) => record.sid === 3n).length;
   heir.add(2, 1, 100_000, { ...here, tab: 'first' });
   heir.warn(3, 1, 50_001);
@@ -115,6 +117,6 @@ test('a timeline that is full inherits nothing', () => {
   const [donor, heir] = [openTab(1), openTab(2, 10)];
   donor.warn(1, 1, 1_000);
   for (let sequence = 1; sequence <= 30; sequence++) heir.warn(2, sequence, 100_000 + sequence);
-  finish(heir.past.take(finish(donor.past.write(true)), HANDOVER));
+  finish(heir.past.take(finish(donor.past.write((record) => record)), HANDOVER));
   expect(heir.timeline.inheritance).toBeNull();
 });

@@ -17,8 +17,7 @@ it(`${CLASS_COUNT} classes of 30 visitors get a seat and the data, with a restar
     await write(await open(a));
     const visitors = Array.from({ length: VISITOR_COUNT - REGULAR_COUNT }, () => room.addBrowser());
     for (const browser of [...visitors, ...regulars]) {
-      // The last class may vote, so its tabs have more to tell each other.
-      room.open(browser, number === CLASS_COUNT ? {} : { secret: null });
+      room.open(browser);
       await room.run(number % 2 === 0 ? 200 : 20);
     }
     await serve(...room.tabs);

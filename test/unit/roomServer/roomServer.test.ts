@@ -471,6 +471,20 @@ describe('the signalling relay', () => {
     }
   });
 
+  it('passes a viewer the tabs’ broadcasts and departures, but not those of other viewers', async () => {
+    const { port } = await start();
+    const server = await tab(port);
+    const [one, two] = [await tab(port, `${ROOM}/viewer`), await tab(port, `${ROOM}/viewer`)];
+    two.socket.send(addressed(EVERYBODY, 'from a viewer'));
+    two.socket.close();
+    await expect.poll(() => server.heard.at(-1), WITHIN).toMatch(/^left/);
+    server.socket.send(addressed(EVERYBODY, 'from a server'));
+    server.socket.close();
+    await expect.poll(() => one.heard.length, WITHIN).toBe(2);
+    expect(one.heard).toEqual(['welcome 1', expect.stringMatching(/^left/)]);
+    expect(one.bytes.map((bytes) => bytes.subarray(4).toString())).toEqual(['from a server']);
+  });
+
   it('survives an oversized frame from a connection that it has just refused', async () => {
     const { port } = await start({ relayLimits: { ...LIMITS, maxConnectionsPerRoom: 1 } });
     const one = await tab(port);

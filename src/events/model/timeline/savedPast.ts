@@ -4,6 +4,7 @@
  */
 
 import { sid } from '../../../core/wire/ids.ts';
+import { withoutValues } from '../../recording/index.ts';
 import { Inheritance } from './inheritance.ts';
 import { isRoomFault } from '../../recording/recordedFaults.ts';
 import type { MaybeInherited } from '../../recording/past/witness.ts';
@@ -17,7 +18,8 @@ import { writeTimeline } from './timelinePast.ts';
 export const writeSavedPast = (
   timeline: Timeline,
   hasValues: boolean,
-): Sliced<readonly Uint8Array[]> => writeTimeline(timeline, hasValues, true);
+): Sliced<readonly Uint8Array[]> =>
+  writeTimeline(timeline, hasValues ? (record) => record : withoutValues, true);
 
 /** Builds a timeline from a saved past. Returns null if any part is invalid. */
 export function openSavedPast(parts: readonly Uint8Array[], saver: Saver): Timeline | null {

@@ -1,10 +1,11 @@
 /**
- * Tracks, for every moment, which seats were watch-only guests and whether slow motion was on. This history is stored
+ * Tracks, for every moment, the number of viewers, whether slow motion was on, and in an older recording which seats were spectators. This history is stored
  * separately from the entries, because old `seat` events are evicted long before the elections that they describe.
  * Pure.
  */
 
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
+import { VIEWER_ID } from '../../recording/index.ts';
 import type { Entry } from './causalOrder.ts';
 import { isDeparture } from './departures.ts';
 import { originOf, witnessOf } from '../../recording/past/witness.ts';
@@ -24,6 +25,15 @@ const findChange = (changes: readonly Change[], atMs: number): Change | undefine
 
 export class SeatHistory {
   hasHadSpectators = false;
+  /** `change` is the number of viewers that came, or negative if they left. */
+  viewerChanges: readonly {
+    readonly atMs: number;
+    readonly change: number;
+    readonly record: ProbeRecord;
+  }[] = [];
+  /** Each serving server reports the viewers that it is linked to. The highest number is the room's. */
+  readonly #viewerCounts = new Map<number, number>();
+  #viewerCount = 0;
   readonly #self: number;
   /**
    * When each seat was held by a spectator. This can change, because another kind of observer can take the seat after a
@@ -48,7 +58,14 @@ export class SeatHistory {
       peer,
       withChange(this.#spectating.get(peer) ?? [], { atMs, isOn: isSpectator }),
     );
-    if (peer === witness) this.#slowMotion = withChange(this.#slowMotion, { atMs, isOn: isSlowed });
+    if (peer === witness || witness === VIEWER_ID)
+      this.#slowMotion = withChange(this.#slowMotion, { atMs, isOn: isSlowed });
+    if (event.seat.serving) this.#viewerCounts.set(peer, event.seat.viewerCount ?? 0);
+    else this.#viewerCounts.delete(peer);
+    const change = Math.max(...this.#viewerCounts.values()) - this.#viewerCount;
+    if (change === 0 || this.#viewerCounts.size === 0) return;
+    this.#viewerCount += change;
+    this.viewerChanges = [...this.viewerChanges, { atMs, change, record }].slice(-MAX_CHANGE_COUNT);
   }
 
   isSlowed(atMs: number): boolean {

@@ -1,7 +1,6 @@
 /** Chooses the events that a new tab inherits. Pure. */
 
 import type { SeatView } from '../../../core/ports/probe.ts';
-import { PacketType } from '../../../core/wire/quorumPackets.ts';
 import { isRoomFault } from '../../recording/recordedFaults.ts';
 import { isHeartbeat, isRare } from '../../recording/thinning.ts';
 import { type Entry, MIN_EVENT_GAP_MS } from './causalOrder.ts';
@@ -33,7 +32,7 @@ export interface Selection {
 
 /** @param hasPings keeps the pings around each fault, from which a learner's countdown starts */
 export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Selection> {
-  const { commits, seats } = timeline;
+  const { commits } = timeline;
   const silences = hasPings ? yield* filterInSlices([...timeline.entries], mayStartSilence) : [];
   const isNearSilence = ({ atMs }: Entry): boolean =>
     (silences[findIndexAtTime(silences, atMs - PINGS_MS)]?.atMs ?? Infinity) <= atMs + PINGS_MS;
@@ -43,9 +42,7 @@ export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Select
   const entries = yield* filterInSlices([...timeline.entries], (entry) => {
     const { event } = entry.record;
     if (event.type === 'seat') return isNewRole(event.peer, event.seat);
-    if (event.topic === 'packet' && isHeartbeat(event) && !isNearSilence(entry)) return false;
-    // Leave out most events of watch-only guests. A large audience would otherwise use up the size limit.
-    return isOfVisit(entry) || !seats.concernsSpectator(entry);
+    return event.topic !== 'packet' || !isHeartbeat(event) || isNearSilence(entry);
   });
   const ofWrites = yield* filterInSlices(entries, isOfWrite);
   const changes = yield* filterInSlices(entries, ({ record }) => record.event.type === 'state');
@@ -100,25 +97,15 @@ const mayStartSilence = ({ record: { event } }: Entry): boolean =>
   isRoomFault(event) || (event.type === 'presence' && event.state === 'silent');
 
 /**
- * Whether the Events panel or a replay needs this event of a watch-only guest: its arrival, its departure or a write
- * that it forwarded.
- */
-const isOfVisit = ({ record: { event }, why }: Entry): boolean =>
-  (event.type === 'presence' && why !== null) ||
-  event.type === 'learnerRegistered' ||
-  (event.topic === 'packet' && event.packetType === PacketType.REQUEST);
-
-/**
  * Returns a filter that accepts a `seat` event only if the seat's role or status changed. Most `seat` events change
  * only zxids.
  */
 function trackRoles(): (peer: bigint, seat: SeatView | null) => boolean {
   const roles = new Map<bigint, string>();
   return (peer, seat) => {
-    const { presence, state, serving, kind, epoch, isLoading, isSlowed, isWatcher, logEnd } =
-      seat ?? {};
-    const role = [presence, state, serving, kind, epoch, isLoading, isSlowed, isWatcher];
-    const key = [...role, logEnd?.lacksAfter].join();
+    const { presence, state, serving, kind, epoch, isLoading, isSlowed, logEnd } = seat ?? {};
+    const role = [presence, state, serving, kind, epoch, isLoading, isSlowed];
+    const key = [...role, logEnd?.lacksAfter, seat?.viewerCount].join();
     const isNew = roles.get(peer) !== key;
     roles.set(peer, key);
     return isNew;

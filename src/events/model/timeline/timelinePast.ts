@@ -7,6 +7,7 @@
  * only this tab's own events.
  */
 
+import type { ProbeRecord } from '../../../core/ports/probe.ts';
 import { Membership } from '../../recording/membership.ts';
 import type { Entry } from './causalOrder.ts';
 import { Inheritance } from './inheritance.ts';
@@ -22,10 +23,12 @@ import {
 import { readPast, writePast } from '../../recording/past/pastCodec.ts';
 import { type Selection, selectOpening, selectPast } from './selectPast.ts';
 import { witnessOf } from '../../recording/past/witness.ts';
-import { withoutValues } from '../../recording/past/withoutValues.ts';
 import { findJoinMs } from './joinTime.ts';
 
 const SLICE_EVENT_COUNT = 128;
+
+/** Removes from an event what the reader of a past may not see. */
+type RecordFilter = (record: ProbeRecord) => ProbeRecord;
 
 export class TimelinePast {
   readonly #timeline: Timeline;
@@ -47,8 +50,8 @@ export class TimelinePast {
     return count;
   }
 
-  write(hasValues: boolean): Sliced<readonly Uint8Array[]> {
-    return writeTimeline(this.#timeline, hasValues);
+  write(filter: RecordFilter): Sliced<readonly Uint8Array[]> {
+    return writeTimeline(this.#timeline, filter);
   }
 
   /**
@@ -126,7 +129,7 @@ function buildHeader(
 /** Encodes the timeline's past as parts. Pass `fits` to override the size limits that apply between tabs. */
 export function* writeTimeline(
   timeline: Timeline,
-  hasValues: boolean,
+  filter: RecordFilter,
   isForFile = false,
 ): Sliced<readonly Uint8Array[]> {
   const selection = yield* selectPast(timeline, isForFile);
@@ -136,7 +139,7 @@ export function* writeTimeline(
     sleptMs: timeline.clocks.sleptMsSince(record),
     missedCount: missed?.count ?? 0,
     arrival,
-    record: hasValues ? record : withoutValues(record),
+    record: filter(record),
   });
   return yield* writePast(
     selection.entries,

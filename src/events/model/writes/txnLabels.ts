@@ -1,6 +1,12 @@
 /** Remembers what each recent transaction does, from whichever event reveals it. Pure. */
 
-import type { ProbeRecord, RefusedOp, TxnEvent, TxnSummary } from '../../../core/ports/probe.ts';
+import type {
+  ProbeRecord,
+  RefusedOp,
+  TxnEvent,
+  TxnSummary,
+  PacketEvent,
+} from '../../../core/ports/probe.ts';
 import { errorName } from '../../../core/wire/errorCodes.ts';
 import type { SessionId, Zxid } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
@@ -11,7 +17,9 @@ import {
   peekTxnType,
   type Txn,
   txnPaths,
+  TXN_HEADER_BYTES,
 } from '../../../core/wire/txns.ts';
+import { readRequestId } from '../../recording/index.ts';
 import { type FirstWrite, peekDeletion, peekFirstWrite } from './multiWrites.ts';
 import { type MemberChange, Reconfigs } from './reconfigs.ts';
 import { type TxnFacts, unlessTruncated } from '../../recording/codecs/requestFacts.ts';
@@ -120,6 +128,8 @@ export class TxnLabels {
   readonly #labels = new WeakMap<Version, TxnLabel>();
   readonly #facts = new WeakMap<Version, TxnFacts | null>();
   readonly #undoLog: UndoLog | null;
+  /** The zxid of each request whose PROPOSAL has only its header, as in a viewer's events. */
+  readonly #requestZxids = new Map<string | undefined, Zxid>();
   /** The newest transaction in any server's report. An older transaction that has no label yet will never get one. */
   reportedZxid = 0n;
 
@@ -175,6 +185,16 @@ export class TxnLabels {
     return this.#facts.get(version) ?? null;
   }
 
+  /**
+   * The facts of a forwarded request that has lost its path. A follower cannot tell whether a viewer may see that path,
+   * but the leader's event says so.
+   */
+  findRequestFacts(request: PacketEvent, atMs: number): TxnFacts | null {
+    const zxid =
+      this.#requestZxids.size === 0 ? undefined : this.#requestZxids.get(readRequestId(request));
+    return zxid === undefined ? null : this.findFacts(zxid, atMs);
+  }
+
   /** Whether this page has received the leader's own `proposed` event for the transaction. */
   hasProposal(zxid: Zxid, atMs: number): boolean {
     return this.#findVersion(zxid, atMs)?.proposedPaths !== undefined;
@@ -221,6 +241,8 @@ export class TxnLabels {
     } else if (event.topic === 'packet' && event.data !== null) {
       const { packetType, zxid, data } = event;
       if (packetType !== PacketType.PROPOSAL && packetType !== PacketType.INFORM) return;
+      if (this.#requestZxids.size >= MAX_LABEL_COUNT) this.#requestZxids.clear();
+      if (data.length === TXN_HEADER_BYTES) this.#requestZxids.set(readRequestId(event), zxid);
       const txnType = peekTxnType(data);
       if (txnType !== null) this.#complete(record, zxid, { txnType, path: null, payload: data });
     }

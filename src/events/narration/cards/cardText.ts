@@ -13,7 +13,7 @@ import { type DirectionOf, diskFaultOf, hasFault, type PartFault, wasEnded } fro
 import { memberTexts } from './memberTexts.ts';
 
 /** Why a server has no role. `elsewhere`: the seat is empty, and its data is in another browser. */
-type SeatAbsence = ServerView['presence'] | 'elsewhere';
+type SeatAbsence = ServerView['presence'];
 
 export type AbsenceLabels = Partial<Record<SeatAbsence, string>>;
 
@@ -59,7 +59,6 @@ const LABELS: Readonly<Record<SeatAbsence, string>> = {
   crashed: 'Crashed',
   silent: 'No answer',
   cutOff: 'Unreachable',
-  elsewhere: 'Reserved',
 };
 
 /** Labels for the lab, which knows why a server is not responding. */
@@ -162,11 +161,7 @@ export function describeCard(server: SnapshotServer, context: StatusContext): Ca
     isFrozen,
     isRunning: false,
     fault,
-    ...(isOutside
-      ? { line: 'not a member' }
-      : absence === 'elsewhere'
-        ? { line: 'for another browser' }
-        : formerRole(server, context)),
+    ...(isOutside ? { line: 'not a member' } : formerRole(server, context)),
     summary: isFrozen
       ? `Server ${sid} is frozen. It answers nobody, but its connections stay open.`
       : isOutside
@@ -184,8 +179,7 @@ function absenceOf(
   // A tab that opened later did not see the server leave. Use another tab's report of the departure, or else the
   // server's disk, which shows that it has run.
   if (disk !== 'none' && facts.departure !== null) return facts.departure;
-  if (disk === 'here') return 'closed';
-  return disk === 'elsewhere' ? 'elsewhere' : 'absent';
+  return disk === 'here' || disk === 'elsewhere' ? 'closed' : 'absent';
 }
 
 function absenceSummary({ sid, disk }: SnapshotServer, absence: SeatAbsence, scene: Scene): string {
@@ -204,9 +198,7 @@ function absenceSummary({ sid, disk }: SnapshotServer, absence: SeatAbsence, sce
       disk === 'elsewhere' ? 'the browser with its data opens the room again' : 'it is reopened';
     return `The tab of server ${sid} is closed. It does not vote or serve clients until ${until}.`;
   }
-  return absence === 'elsewhere'
-    ? `Server ${sid} is not running. Its data is in another browser, so only that browser can start it.`
-    : `No tab is running server ${sid}. It still counts towards the size of the quorum.`;
+  return `No tab is running server ${sid}. It still counts towards the size of the quorum.`;
 }
 
 function formerRole(

@@ -2,6 +2,7 @@
 
 import { escapeLines } from '../../../core/base/userText.ts';
 import type { Sid } from '../../../core/wire/ids.ts';
+import { VIEWER_ID } from '../../recording/index.ts';
 
 /** A text in two parts, for a list that emphasizes the first part. */
 export interface Heading {
@@ -50,7 +51,7 @@ export function withReason(text: string, reason: string): Wording {
 
 /** The server that reported an event, for the start of a sentence. Sid 0 is a tab without a seat. */
 export const reporterName = (sid: number | Sid): string =>
-  Number(sid) === 0 ? 'This tab' : `Server ${sid}`;
+  Number(sid) === 0 || Number(sid) === VIEWER_ID ? 'This tab' : `Server ${sid}`;
 
 const CONJUNCTION = new Intl.ListFormat('en-GB');
 

@@ -28,6 +28,7 @@ export const txnSummariesField = listOf(
     txnType: whole,
     path: nullable(text),
     writeType: maybe(whole),
+    publicDepth: maybe(whole),
   }),
 );
 

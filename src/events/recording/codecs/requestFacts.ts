@@ -62,11 +62,12 @@ export const requestFacts = (data: Uint8Array): TxnFacts | null =>
 export const peekRequest = (data: Uint8Array): ForwardedRequest | null =>
   unlessTruncated(() => decodeForwardedRequest(data));
 
-/** Describes a request, such as `create /color`. Leaves out any part that truncated data does not contain. */
-export function requestText(data: Uint8Array): string {
+/** Describes a request, such as `create /color`. Leaves out any part that truncated data does not contain, unless the path is known. */
+export function requestText(data: Uint8Array, knownPath?: string): string {
   const request = peekRequest(data);
   if (request === null) return '';
-  const paths = unlessTruncated(() => pathsOf(request)) ?? [];
+  const paths =
+    unlessTruncated(() => pathsOf(request)) ?? (knownPath === undefined ? [] : [knownPath]);
   return escapeControls([opName(request.type), ...paths].join(' '));
 }
 

@@ -74,6 +74,12 @@ export function withoutValues(record: ProbeRecord): ProbeRecord {
   return { ...record, event: { ...event, data } };
 }
 
+/** Cuts the path too. A page then takes the path from the leader's `proposed` event. */
+export const keepHeader = (event: PacketEvent): PacketEvent =>
+  event.data === null || isRare(event)
+    ? event
+    : { ...event, data: event.data.subarray(0, HEADER_BYTES.get(event.packetType) ?? 0) };
+
 function findPathEnd(packetType: number, data: Uint8Array): number {
   const headerBytes = HEADER_BYTES.get(packetType);
   if (headerBytes === undefined) return 0;

@@ -9,6 +9,11 @@ import { diskDatabaseName, historiesDatabaseName, undoDatabaseName } from './dis
 import { deleteJournal } from './journalAccess.ts';
 import { linkCopyKey, roomsStore, summaryKey } from './storedRooms.ts';
 
+/** The seats for which this browser has a disk. */
+export async function listHeldSeats(room: string): Promise<readonly number[]> {
+  return Object.keys(readRoomRecord(await get<unknown>(room, roomsStore))?.held ?? {}).map(Number);
+}
+
 /** The voters whose seats are bound to a disk in this browser. */
 export async function listHeldVoters(room: string): Promise<readonly number[]> {
   const record = readRoomRecord(await get<unknown>(room, roomsStore));

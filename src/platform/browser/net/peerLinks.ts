@@ -53,14 +53,19 @@ export function createPeerLinkFactory(
   relay: RelayAccess | null,
   iceServers: () => readonly IceServer[] = () => [],
 ): LinkPairWorld['makeLink'] {
-  return (kind, id, opens, handler) => {
+  return (kind, id, opens, handler, relayKey) => {
     switch (kind) {
       case 'broadcast':
         return new BroadcastLink(id, opens, handler);
       case 'relay': {
         if (relay === null) return { refused: 'there is no room server' };
         const openSocket = relaySocketOpener(relay.url, openWebSocket);
-        return new RelayLink({ id, ...relay }, opens, openSocket, handler);
+        return new RelayLink(
+          { id, ...relay, key: relayKey ?? relay.key },
+          opens,
+          openSocket,
+          handler,
+        );
       }
       case 'webrtc':
         return makeWebRtcLink(opens, iceServers(), handler);

@@ -83,6 +83,7 @@ class WorkerHost implements WorkerApi {
         const records = batch.map((each) => ({ ...each, event: copyPacketPayload(each.event) }));
         notify({ kind: 'events', records, missedCount });
       },
+      protectedPaths: (paths) => notify({ kind: 'protectedPaths', paths }),
       reconfigured: (config) => notify({ kind: 'reconfigured', config }),
       tick: () => notify({ kind: 'tick' }),
       dial: (header, handler) => openPipe(mux, header, handler),

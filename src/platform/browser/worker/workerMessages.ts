@@ -76,6 +76,7 @@ export type WorkerNotification =
       readonly records: readonly ProbeRecord[];
       readonly missedCount: number;
     }
+  | { readonly kind: 'protectedPaths'; readonly paths: readonly string[] }
   | { readonly kind: 'reconfigured'; readonly config: ConfigView }
   | { readonly kind: 'timer'; readonly timerId: number }
   | { readonly kind: 'unreadable' }

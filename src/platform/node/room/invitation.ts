@@ -19,7 +19,7 @@ export interface Invitation {
 }
 
 const BARE_ADDRESS =
-  'This is the address of a room’s page, which has no rights. Press Invite in that page, and copy the link for “Can join as a server”, or for “Watch only” to only read.';
+  'This is the address of a room’s page, which has no rights. Press Invite in that page, and copy the link for “Can join as a server”, or for “Viewer” to only read through a bridge.';
 
 /** @throws Error that says what is wrong with the link, and what to do */
 export function readInvitation(pasted: string, sid: string | null): Invitation {

@@ -9,12 +9,12 @@ import { tryParseSessionId } from '../../../faults/sessionNames.ts';
 import { RoomClient } from '../../../room/session/roomClient.ts';
 import { DISCONNECT_BRIDGE_ORDER, RoomControl } from '../../../room/control/roomControl.ts';
 import { RoomSession } from '../../../room/session/roomSession.ts';
-import type { SessionMemory } from '../../../room/session/sessionWorld.ts';
-import { emptyRoomRecord, type RoomRecord } from '../../../room/membership/seats/bindings.ts';
 import { getRoomRight, type RoomLink } from '../../../room/membership/invites/roomLink.ts';
 import { Sealer } from '../../../room/membership/signalling/sealing.ts';
 import { newId } from '../../../room/membership/signalling/signalling.ts';
 import { refusePipe } from '../../../room/transport/pipe.ts';
+import { UnstoredRecord } from '../../../room/session/unstoredRecord.ts';
+import { WITHOUT_SERVER } from '../../../room/control/controlWorld.ts';
 import type { RoomServers } from './clientPorts.ts';
 import type { Invitation } from './invitation.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
@@ -44,7 +44,7 @@ export class RoomBridge implements RoomServers {
   constructor(invitation: Invitation, handler: RoomBridgeHandler) {
     const { link } = invitation;
     const sealer = new Sealer(link.room, link.key, nodeRandom);
-    const world = createMemberWorld(invitation, sealer, new InMemoryRecord(link.servers));
+    const world = createMemberWorld(invitation, sealer, new UnstoredRecord(link.servers));
     this.#session = new RoomSession(newId(nodeRandom), link, sealer, world, {
       event: (event) => {
         if (event.type === 'signalling') handler.log(...formatSignallingLog(event, invitation));
@@ -66,6 +66,7 @@ export class RoomBridge implements RoomServers {
     this.#control = new RoomControl(
       { ...link, secret: null },
       {
+        ...WITHOUT_SERVER,
         clock: nodeClock,
         random: nodeRandom,
         memory,
@@ -74,17 +75,14 @@ export class RoomBridge implements RoomServers {
         sharedFaults,
         sid: 0,
         bridgeHost: getBridgeHost(link),
-        ownFaults: () => [],
+
         carryOut: ({ line }) => {
           if (line !== DISCONNECT_BRIDGE_ORDER) return Promise.resolve('A bridge has no server.');
           // Deferred, so that the reply is sent first.
           nodeClock.soon(() => handler.sentAway());
           return Promise.resolve(null);
         },
-        // A bridge gives no commands.
-        leader: () => null,
-        sessionsAt: () => Promise.resolve([]),
-        endOwnFaults: () => {},
+
         changed: () => {},
       },
     );
@@ -133,21 +131,5 @@ export class RoomBridge implements RoomServers {
   leave(): void {
     this.#client.leave();
     this.#session.leave();
-  }
-}
-
-/** A bridge keeps the room's record in memory only. */
-class InMemoryRecord implements SessionMemory {
-  readonly knowsAnotherKey = false;
-  readonly knewRoom = false;
-  record: RoomRecord;
-
-  constructor(servers: number) {
-    this.record = emptyRoomRecord(servers);
-  }
-
-  update(change: (record: RoomRecord) => RoomRecord): Promise<RoomRecord> {
-    this.record = change(this.record);
-    return Promise.resolve(this.record);
   }
 }

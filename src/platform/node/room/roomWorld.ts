@@ -13,6 +13,7 @@ import { WebSocketSignalling } from '../../../room/session/webSocketSignalling.t
 import type { RoomEvent } from '../../../core/ports/probe.ts';
 import type { SeatDisks } from '../../../room/membership/seats/seatDisks.ts';
 import type { Sealer } from '../../../room/membership/signalling/sealing.ts';
+import { NO_DISKS } from '../../../room/session/unstoredRecord.ts';
 import type { Invitation } from './invitation.ts';
 import { nodeClock, nodeRandom } from '../nodeClock.ts';
 import type { PeerLink, PeerLinkHandler } from '../../../room/transport/peerLink.ts';
@@ -23,11 +24,6 @@ import type { Pipe } from '../../../room/transport/pipe.ts';
  * disconnect by themselves if it does not answer.
  */
 const FORGIVEN_SILENCE_MS = 10_000;
-
-const NO_DISKS: SeatDisks = {
-  read: () => Promise.resolve(null),
-  create: () => Promise.reject(new Error('A member without a server has no disks.')),
-};
 
 const CERTIFICATE_HINT =
   ' If its certificate is from tabkeeper --https, save it in a file, and name that in NODE_EXTRA_CA_CERTS.';
@@ -63,15 +59,10 @@ function transports({ link, roomServer }: Invitation, signallingPath: string): C
   return {
     clock: nodeClock,
     random: nodeRandom,
-    makeLink: (kind, id, opens, handler) => {
+    makeLink: (kind, id, opens, handler, key = link.key) => {
       switch (kind) {
         case 'relay':
-          return new RelayLink(
-            { id, key: link.key, random: nodeRandom },
-            opens,
-            openSocket,
-            handler,
-          );
+          return new RelayLink({ id, key, random: nodeRandom }, opens, openSocket, handler);
         case 'webrtc':
           return new NoWebRtc(handler);
         case 'broadcast':

@@ -5,19 +5,18 @@
 
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { deriveSecret } from './derive.ts';
-import type { Seat, TabId } from '../signalling/messages.ts';
+import type { Seat, TabId, LinkSignal } from '../signalling/messages.ts';
 import { getRoomRight, type RoomLink, type RoomSecret, SECRET_BYTES } from './roomLink.ts';
 
 export class VotingRight {
   /** Whether our own link allows voting. */
   readonly mayVote: boolean;
   readonly #secret: RoomSecret | null;
-  readonly #servers: number;
 
-  constructor(link: Pick<RoomLink, 'room' | 'servers' | 'secret'>) {
+  constructor(link: Pick<RoomLink, 'room' | 'secret'>) {
     this.#secret =
       getRoomRight(link) === 'unguarded' ? null : link.secret && votingSecret(link.secret);
-    this.#servers = link.servers;
+
     this.mayVote = getRoomRight(link) !== 'watch';
   }
 
@@ -36,12 +35,29 @@ export class VotingRight {
   }
 
   /**
-   * Whether that tab may have this seat. An initial voter's seat requires proof of the right to
-   * vote; other seats do not.
+   * Proves that a signal for the peer link between two servers comes from a member with `vote`. Undefined if we have no
+   * voting secret.
+   *
+   * Anyone with the room key can copy a proof from {@link proofFor}. This one is useless to a copier, because it covers the
+   * signal: a WebRTC offer or answer names the certificate of its end, and DTLS then challenges that end for the private
+   * key. A challenge over the link itself would be weaker, since a tab in the middle could pass it on to a real voter.
    */
-  allows(tab: TabId, seat: Seat, proof: string | undefined): boolean {
-    if (seat.kind === 'none' || seat.sid > this.#servers) return true;
-    return this.isProven(tab, seat, proof);
+  proveSignal(from: TabId, to: TabId, signal: LinkSignal): string | undefined {
+    if (this.#secret === null) return undefined;
+    const text = JSON.stringify(signal, Object.keys(signal).sort());
+    return bytesToHex(
+      deriveSecret(this.#secret.seed, `signal ${from} ${to} ${text}`, SECRET_BYTES),
+    );
+  }
+
+  /**
+   * Replaces the room key on a relayed link between two servers. Each end of such a link sends fresh random bytes, and the
+   * other must answer under a key that is derived from them and from this one.
+   */
+  get relayKey(): Uint8Array | undefined {
+    return this.#secret === null
+      ? undefined
+      : deriveSecret(this.#secret.seed, 'relay', SECRET_BYTES);
   }
 }
 

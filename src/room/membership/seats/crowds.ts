@@ -20,7 +20,7 @@ export function spreadOverSeats(
   sids: readonly number[],
 ): readonly number[] {
   const rivals = view.members.filter(
-    ({ isForeign, state }) => !isForeign && state.seat.kind === 'none',
+    ({ isForeign, isViewer, state }) => !isForeign && !isViewer && state.seat.kind === 'none',
   );
   if (rivals.length < MIN_RIVAL_COUNT) return sids;
   const isVacant = (sid: number): boolean => occupantOf(view, sid) === null;

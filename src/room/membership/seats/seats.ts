@@ -10,6 +10,9 @@
 
 export const OBSERVER_SEAT_COUNT = 32;
 
+/** The number of viewers that a room lets in. They have no seats. */
+export const MAX_VIEWER_COUNT = 100;
+
 export const highestSid = (servers: number): number => servers + OBSERVER_SEAT_COUNT;
 export const allSids = (servers: number): number[] => voterSids(highestSid(servers));
 
@@ -20,6 +23,9 @@ export function voterSids(servers: number): number[] {
 export function observerSids(servers: number): number[] {
   return Array.from({ length: OBSERVER_SEAT_COUNT }, (_, index) => servers + index + 1);
 }
+
+/** The address at which a member without a seat reaches any server of the room that serves. */
+export const ANY_SERVER = 'room';
 
 /** The host of a server's address in the room's configuration: `tab-3`. */
 export const formatSeatHost = (sid: number): string => `tab-${sid}`;

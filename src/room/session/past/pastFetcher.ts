@@ -3,7 +3,7 @@
  * called the _donor_.
  */
 
-import { MAX_PART_COUNT, MAX_PAST_BYTES } from '../../../events/recording/index.ts';
+import { MAX_PART_COUNT, MAX_PAST_BYTES, VIEWER_ID } from '../../../events/recording/index.ts';
 import { fromBase64Url } from '../../membership/invites/encoding.ts';
 import type { TabId } from '../../membership/signalling/messages.ts';
 import {
@@ -143,11 +143,14 @@ export class PastFetcher {
    */
   #chooseDonor(): Candidate | undefined {
     const world = this.#world;
+    const hidesNames = ({ sid }: Candidate): boolean =>
+      world.sid === VIEWER_ID && !world.isServing(sid);
     return [...this.#candidates.values()]
       .filter(({ sid, isInvalid }) => !isInvalid && world.isVoter(sid))
       .sort(
         (one, other) =>
           one.silenceCount - other.silenceCount ||
+          Number(hidesNames(one)) - Number(hidesNames(other)) ||
           Number(world.isSameBrowser(other.tab)) - Number(world.isSameBrowser(one.tab)) ||
           other.commitCount - one.commitCount ||
           Number(world.isLeader(one.sid)) - Number(world.isLeader(other.sid)) ||

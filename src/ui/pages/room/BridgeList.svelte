@@ -2,12 +2,12 @@
 <script lang="ts">
   import Cable from '@lucide/svelte/icons/cable';
   import { onMount } from 'svelte';
-  import type { TabServer } from '../../../platform/browser/tabServer.ts';
+  import type { RoomTab } from '../../../platform/browser/roomTab.ts';
   import type { Bridge } from '../../../room/membership/admin.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';
 
   interface Props {
-    server: TabServer;
+    server: RoomTab;
   }
 
   const { server }: Props = $props();

@@ -14,9 +14,12 @@
   interface Props {
     cluster: ClusterState;
     reference: ShownReplay['replay'];
+    onfollow: (isFollowing: boolean) => void;
+    /** The host has stopped showing while this page followed. */
+    onend: () => void;
   }
 
-  const { cluster, reference }: Props = $props();
+  const { cluster, reference, onfollow, onend }: Props = $props();
 
   const NOUNS = { election: 'an election', join: 'a catch-up', write: 'a write' } as const;
 
@@ -81,7 +84,16 @@
     if (lacksEvents) void cluster.version;
     untrack(update);
   });
-  onDestroy(leave);
+  $effect(() => {
+    const isOn = isFollowing;
+    untrack(() => onfollow(isOn));
+  });
+
+  onDestroy(() => {
+    if (replays.request?.readHostsStep !== undefined) onend();
+    leave();
+    onfollow(false);
+  });
 </script>
 
 {#if built === null}

@@ -13,7 +13,7 @@
 
   /** Joining takes up to five seconds on a busy machine, and five more if the room server does not answer. */
   const SLOW_MS = 20_000;
-  const MESSAGE = { title: 'Joining the room.', detail: 'Looking for other tabs and a free seat…' };
+  const MESSAGE = { title: 'Joining the room.', detail: 'Looking for the room’s other tabs…' };
 
   let isSlow = $state(false);
 

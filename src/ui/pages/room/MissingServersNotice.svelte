@@ -24,16 +24,13 @@
   /** Names the damaged disks that the new room would skip. */
   let warning: string | null = $state(null);
   const problem = $derived(error ?? warning);
-  let hasAskedToLeave = $state(false);
 
   const cause = $derived(room.health.kind === 'lostData' ? room.health.cause.kind : null);
   /**
    * Viewers are told to wait, and not urged to leave, because a speaker often breaks the quorum on
    * purpose.
    */
-  const isWaiting = $derived(
-    room.server.right === 'watch' && cause !== 'wiped' && !hasAskedToLeave,
-  );
+  const isWaiting = $derived(room.server.right === 'watch' && cause !== 'wiped');
   /**
    * If the room's address has changed, say so instead of advising to reopen the servers, which
    * would not work.
@@ -64,7 +61,10 @@
       ? describeAwaited(room.health, room.status.servers.length)
       : null,
   );
-  const hasData = $derived(room.status.zxid > 0n || room.server.storedSids.length > 1);
+  const ownServer = $derived(room.server.withServer);
+  const hasData = $derived(
+    ownServer !== null && (room.status.zxid > 0n || ownServer.storedSids.length > 1),
+  );
 
   const sharing = new SharingState();
   const hasRoomServer = $derived(room.roomServerProblem === null);
@@ -75,6 +75,7 @@
   });
 
   async function copy(): Promise<void> {
+    if (ownServer === null) return;
     isCopying = true;
     error = null;
     try {
@@ -83,7 +84,7 @@
         () => import('./continueInNewRoom.ts'),
         { isAction: true },
       );
-      warning = await continueInNewRoom(room.server, warning);
+      warning = await continueInNewRoom(ownServer, warning);
       isCopying = warning === null;
     } catch (caught) {
       error = errorMessage(caught);
@@ -95,7 +96,7 @@
 
 <Notice
   tone={cause === 'wiped' || problem !== null ? 'danger' : 'info'}
-  isOpen={problem !== null || hasAskedToLeave}
+  isOpen={problem !== null}
   data-testid="missing-servers"
 >
   {#if awaited !== null}<strong>{awaited}</strong>{/if}
@@ -119,12 +120,10 @@
     {:else if cause === 'silent'}
       Check your network.
     {/if}
-    The room resumes by itself when this tab can reach enough of its servers again.
+    This page resumes by itself when enough of the room’s servers are back.
   {/if}
   {#snippet actions()}
-    {#if isWaiting}
-      <button class="link" onclick={() => (hasAskedToLeave = true)}>Gone for good?</button>
-    {:else}
+    {#if !isWaiting}
       {#if cause === 'sharingStopped' && addressChange === null}
         <button
           class="small primary"

@@ -29,6 +29,7 @@
   let areTimersLate = $state(false);
   let wipeError: string | null = $state(null);
 
+  const ownServer = $derived(room.server.withServer);
   const trouble = $derived(room.advice?.trouble);
   const host = watchHost(() => trouble?.action === 'startOrReload');
   /**
@@ -52,18 +53,18 @@
 
   function wipe(): void {
     wipeError = null;
-    room.server.wipeAndRejoin().catch((error: unknown) => (wipeError = errorMessage(error)));
+    ownServer?.wipeAndRejoin().catch((error: unknown) => (wipeError = errorMessage(error)));
   }
 
   onMount(() => watchWebRtcRefusal((refusal) => (webRtcRefusal = refusal)));
   onMount(() => watchLateTimers(document, (areLate) => (areTimersLate = areLate)));
 </script>
 
-{#if room.newerData !== null && room.status.stopped !== null}
+{#if ownServer !== null && room.newerData !== null && room.status.stopped !== null}
   {const text = $derived(room.status.stopped)}
   <Lazy name="a notice" load={() => import('./NewerDataNotice.svelte')}>
     {#snippet children({ default: NewerDataNotice })}
-      <NewerDataNotice server={room.server} {text} isDownloaded={room.newerData === 'downloaded'} />
+      <NewerDataNotice server={ownServer} {text} isDownloaded={room.newerData === 'downloaded'} />
     {/snippet}
   </Lazy>
 {:else if room.isShared === false && room.server.right === 'watch' && !room.status.serving}
@@ -71,10 +72,14 @@
     <strong>The host has stopped sharing this room.</strong> If they share it again, you may need a
     new link.
   </Notice>
-{:else if (room.seesOtherHistory || divergedSids.length > 0) && room.health.kind !== 'stopped'}
+{:else if
+  ownServer !== null &&
+  (room.seesOtherHistory || divergedSids.length > 0) &&
+  room.health.kind !== 'stopped'
+}
   <Lazy name="a notice" load={() => import('./OtherCopyNotice.svelte')}>
     {#snippet children({ default: OtherCopyNotice })}
-      <OtherCopyNotice server={room.server} {divergedSids} canJoin={room.seesOtherHistory} />
+      <OtherCopyNotice server={ownServer} {divergedSids} canJoin={room.seesOtherHistory} />
     {/snippet}
   </Lazy>
 {:else if storageDamage.found !== null}
@@ -99,7 +104,7 @@
       {#if trouble.action === 'wipe'}
         <button class="small" onclick={wipe} data-destructive>Wipe it and rejoin</button>
       {:else if trouble.action === 'start' || trouble.action === 'startOrReload'}
-        <button class="small" onclick={() => room.server.start()}>Start it again</button>
+        <button class="small" onclick={() => ownServer?.start()}>Start it again</button>
         {#if
           trouble.action === 'startOrReload' && host.state !== null && host.state !== 'unreachable'
         }

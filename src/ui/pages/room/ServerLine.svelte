@@ -1,11 +1,11 @@
 <!-- All that a tab shows of its room when a test has opened it with `ui: false`. -->
 <script lang="ts">
-  import type { TabServer } from '../../../platform/browser/tabServer.ts';
+  import type { RoomTab } from '../../../platform/browser/roomTab.ts';
   import { describeOwnServer } from './ownServer.ts';
   import { formatTitle } from './roleIcon.ts';
   import { watchOwnFacts } from './watchOwnFacts.svelte.ts';
 
-  const { server }: { server: TabServer } = $props();
+  const { server }: { server: RoomTab } = $props();
 
   // The page's server never changes.
   // svelte-ignore state_referenced_locally

@@ -8,6 +8,7 @@
   import { referToReplay } from '../../../events/narration/index.ts';
   import { releaseFocusAfterClick } from '../../base/util/releaseFocus.ts';
   import type { ReplayPlayer } from '../../views/replay/replayPlayer.svelte.ts';
+  import { countViewers } from '../../snapshot/seatOwners.ts';
   import type { RoomState } from './roomState.svelte.ts';
 
   interface Props {
@@ -27,19 +28,25 @@
     referToReplay(player.request.subject.kind, player.replay, player.index),
   );
   /**
-   * Only guests' tabs can follow a replay. An audience's phones have no seat, and a Node process
+   * Only guests' tabs can follow a replay. An audience's phones have no diagram, and a Node process
    * has no page.
    */
   const hasFollowers = $derived(
-    room.snapshot.room.seats.some(
-      ({ owner, isAbsent, device }) => owner === 'guest' && !isAbsent && device !== 'Node',
-    ),
+    countViewers(room.members) > 0 ||
+      room.snapshot.room.seats.some(
+        ({ owner, isAbsent, device }) => owner === 'guest' && !isAbsent && device !== 'Node',
+      ),
   );
 
   $effect(() => shownReplays.show(isShowing ? reference : null));
   onDestroy(() => shownReplays.show(null));
 </script>
 
+{#if isShowing}
+  <span class="small followers" role="status" data-testid="follower-count">
+    {room.followerCount} following
+  </span>
+{/if}
 {#if isShowing || (hasFollowers && reference !== null)}
   <button
     class={{ isShowing }}
@@ -53,6 +60,10 @@
 {/if}
 
 <style>
+  .followers {
+    white-space: nowrap;
+  }
+
   .isShowing {
     border-color: var(--accent);
     background: var(--accent-soft);

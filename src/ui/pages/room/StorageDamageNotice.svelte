@@ -1,4 +1,4 @@
-<!-- Says what the browser has lost of this room's stored data, and offers what is left of it as a new room. -->
+<!-- Says which of this room's stored data is lost or out of use, and offers what is left of it as a new room. -->
 <script lang="ts">
   import { errorMessage } from '../../../core/base/errors.ts';
   import Notice from '../../base/design/Notice.svelte';
@@ -37,17 +37,26 @@
   }
 </script>
 
-<Notice tone="danger" isOpen {ondismiss} data-testid="storage-damaged" data-kind={damage.kind}>
+<Notice
+  tone={damage.kind === 'viewersCopy' && problem === null ? 'info' : 'danger'}
+  isOpen
+  {ondismiss}
+  data-testid="storage-damaged"
+  data-kind={damage.kind}
+>
   {#if damage.kind === 'lostRecord'}
     <strong>The browser has lost its record of this room.</strong>
     Its servers’ data is still here, but cannot vote in this room without that record.
+  {:else if damage.kind === 'viewersCopy'}
+    <strong>This browser has an earlier copy of this room’s data.</strong>
+    A viewer no longer updates it.
   {:else}
     <strong>The browser found its storage damaged, and deleted this room’s data.</strong>
     Only other browsers of the room, or a backup, still have it.
   {/if}
   {#if problem !== null}<strong>{problem}</strong>{/if}
   {#snippet actions()}
-    {#if damage.kind === 'lostRecord'}
+    {#if damage.kind !== 'deleted'}
       <button
         class="small primary"
         disabled={isCopying}

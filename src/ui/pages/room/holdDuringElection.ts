@@ -7,7 +7,7 @@
 
 import type { Clock, Timer } from '../../../core/ports/clock.ts';
 import type { ProbeRecord } from '../../../core/ports/probe.ts';
-import type { Admin } from '../../../room/membership/admin.ts';
+import type { RoomAdmin } from '../../../room/membership/admin.ts';
 import type { FrameBudget } from '../../base/scheduling/frameBudget.ts';
 
 /** A longer election is drawn live. */
@@ -30,7 +30,7 @@ interface Page {
  * timers would keep the old role in the tab's title for a second.
  */
 export function holdDuringElection(
-  server: Pick<Admin, 'status' | 'onChange' | 'onEvents'>,
+  server: Pick<RoomAdmin, 'status' | 'onChange' | 'onEvents'>,
   clock: Pick<Clock, 'after'>,
   budget: Pick<FrameBudget, 'hold' | 'release'>,
   page: Page,

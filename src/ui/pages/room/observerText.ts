@@ -6,7 +6,7 @@ import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import { BARE_ADDRESS } from './bareAddress.ts';
 import { listReclaims } from './voterChanges.ts';
 
-/** Null if this tab's server is a voter, or a watch-only guest, whose header says so. */
+/** Null if this tab's server is a voter, or if the tab is a viewer, whose header says so. */
 export function describeObserver(
   snapshot: RoomSnapshot,
   { right, hasBareAddress }: { readonly right: RoomRight; readonly hasBareAddress: boolean },
@@ -14,7 +14,7 @@ export function describeObserver(
   const { members } = snapshot.room;
   if (hasBareAddress && !areSeatsTaken(members)) return BARE_ADDRESS;
   const self = members.find(({ isSelf }) => isSelf);
-  if (self?.kind !== 'observer' || right === 'watch') return null;
+  if (self?.kind !== 'observer') return null;
   const reclaim = listReclaims(snapshot).find(({ command }) =>
     command.members.includes(Number(self.sid)),
   );

@@ -3,7 +3,7 @@
  * stored.
  */
 
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import { ControlKey } from '../../../room/membership/invites/control.ts';
 import {
   formatRoomLink,
@@ -42,8 +42,8 @@ export function storeSecret(link: RoomLink, isNewRoom: boolean): void {
   rememberVisit(toVisit(link, isNewRoom));
 }
 
-/** Stores the link of a running server, and again whenever the site's data has been cleared. */
-export function keepLinkStored(link: RoomLink, server: TabServer): void {
+/** Stores the link of a tab that has joined, and again whenever the site's data has been cleared. */
+export function keepLinkStored(link: RoomLink, server: RoomTab): void {
   let isListed = false;
   let isDeleted = false;
   const list = (): void => {
@@ -57,8 +57,9 @@ export function keepLinkStored(link: RoomLink, server: TabServer): void {
     if (isListed && findVisit(link.room) === null) list();
     // If the browser has deleted the site's data, copy the link to IndexedDB again. Wait until the
     // deletion is over, because Chromium may never answer a request made during it.
-    if (isDeleted !== server.directory.isDeleted) copy();
-    ({ isDeleted } = server.directory);
+    const wasDeleted = isDeleted;
+    isDeleted = server.withServer?.directory.isDeleted === true;
+    if (isDeleted !== wasDeleted) copy();
   };
   list();
   copy();

@@ -4,9 +4,11 @@ import type { ServerState } from '../../../core/wire/serverStates.ts';
 import { HALT_LABELS, ROLES } from '../../base/design/roles.ts';
 import type { OwnServer } from './ownServer.ts';
 
-/** Such as "Server 2: Follower". */
+/** Such as "Server 2: Follower", or "Viewer". */
 export const formatTitle = ({ status, role, halt }: OwnServer): string =>
-  `Server ${status.sid}: ${role === null ? HALT_LABELS[halt ?? 'stopped'] : ROLES[role].label}`;
+  status.state === null
+    ? 'Viewer'
+    : `Server ${status.sid}: ${role === null ? HALT_LABELS[halt ?? 'stopped'] : ROLES[role].label}`;
 
 /** `state` is null for a stopped server. */
 export function showRoleIcon(sid: number, state: ServerState | null): void {

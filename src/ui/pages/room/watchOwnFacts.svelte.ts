@@ -1,12 +1,12 @@
 /** Follows this tab's server for a page that has no views, or none yet. Call it while a component initialises. */
 
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 import type { OwnFacts } from './ownServer.ts';
 
 type Facts = OwnFacts & { readonly members: readonly Member[] };
 
-export function watchOwnFacts(server: TabServer, isWanted = (): boolean => true): () => Facts {
+export function watchOwnFacts(server: RoomTab, isWanted = (): boolean => true): () => Facts {
   const read = (): Facts => ({
     status: server.status(),
     members: server.members(),

@@ -130,7 +130,7 @@ export function explainError(error: KeeperError, command: string): string | null
   if (error instanceof InvitePermissionError)
     return DELETIONS.includes(command)
       ? 'This tab’s invite link does not let it delete znodes.'
-      : 'This tab’s watch-only link forbids writes while viewers cannot edit. If they can, an ACL forbids this one.';
+      : 'This tab is a viewer, and viewers cannot edit unless the host allows it. If they can, an ACL forbids this one.';
   if (code === ErrorCode.ConnectionLoss && WRITES.includes(command))
     return 'No reply arrived, so this write may or may not have happened. Read the znode to find out.';
   if (code !== ErrorCode.BadVersion) return null;

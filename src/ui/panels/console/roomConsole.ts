@@ -5,8 +5,12 @@ import { parseConnectString } from '../../../client/connectString.ts';
 import { askFourLetterWord } from '../../../client/fourLetterWord.ts';
 import { readOnlyOptions } from '../../../client/readOnlyMode.ts';
 import type { World } from '../../../core/ports/world.ts';
-import type { Admin } from '../../../room/membership/admin.ts';
-import { formatSeatHost, parseSeatAddress } from '../../../room/membership/seats/seats.ts';
+import type { RoomAdmin } from '../../../room/membership/admin.ts';
+import {
+  formatSeatHost,
+  parseSeatAddress,
+  ANY_SERVER,
+} from '../../../room/membership/seats/seats.ts';
 import { validatePath } from './command.ts';
 import { CommandError } from './commandLine.ts';
 import type { ConsoleWorld } from './console.ts';
@@ -18,16 +22,16 @@ import type { ConsoleWorld } from './console.ts';
 const SESSION_TIMEOUT_MS = 10_000;
 const MAX_RECONNECT_PAUSE_MS = 500;
 
-export type ConsoleServer = Pick<Admin, 'status' | 'members' | 'right'> & {
+export type ConsoleServer = Pick<RoomAdmin, 'status' | 'members' | 'right'> & {
   readonly clientWorld: Pick<World, 'clock' | 'network' | 'random'>;
   /** The console then behaves like `zkCli.sh -r`. */
   readonly readOnlyMode?: boolean;
-  readonly control?: Admin['control'];
+  readonly control?: RoomAdmin['control'];
 };
 
 export function roomConsole(server: ConsoleServer): ConsoleWorld {
   const addressOf = (sid: number): string => `${formatSeatHost(sid)}:2181`;
-  const home = addressOf(Number(server.status().sid));
+  const home = server.right === 'watch' ? ANY_SERVER : addressOf(Number(server.status().sid));
   const control = server.right === 'unguarded' ? undefined : server.control?.();
   return {
     home,
@@ -38,10 +42,10 @@ export function roomConsole(server: ConsoleServer): ConsoleWorld {
       openClient(
         server.clientWorld,
         {
-          ...connectString(address),
+          ...(address === home ? { addresses: [home] } : connectString(address)),
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           maxReconnectPauseMs: MAX_RECONNECT_PAUSE_MS,
-          isBesideServer: address === home,
+          isBesideServer: address === home && home !== ANY_SERVER,
           ...readOnlyOptions({ canBeReadOnly: server.readOnlyMode === true }),
         },
         server.right,

@@ -2,7 +2,7 @@
 
 import type { ZooKeeper } from '../../../client/zooKeeper.ts';
 import type { Network } from '../../../core/ports/network.ts';
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import { openDemoClient } from '../../../room/demo/participant.ts';
 import { formatSeatHost } from '../../../room/membership/seats/seats.ts';
 
@@ -15,9 +15,9 @@ const ADDRESSES = Array.from({ length: 5 }, () => 'any server');
 export class RoamingClients {
   /** The server of the latest attempt. */
   sid: number;
-  readonly #server: TabServer;
+  readonly #server: RoomTab;
 
-  constructor(server: TabServer) {
+  constructor(server: RoomTab) {
     this.#server = server;
     this.sid = server.sid;
   }
@@ -29,17 +29,16 @@ export class RoamingClients {
     const network: Network = {
       listen: (...args) => world.network.listen(...args),
       connect: (_address, port, handler) => {
-        // Use only voters as fallbacks, because the leader may refuse every write that a viewer's
-        // observer forwards.
+        // Use only voters as fallbacks, because every tab has a peer link to them.
         const others = server
           .members()
           .filter(
             ({ isSelf, kind, link }) => !isSelf && kind === 'participant' && link?.state === 'up',
           );
         const serving = others.filter((member) => member.serving);
-        const sids = server.running
-          ? [server.sid, ...serving.map(({ sid }) => sid)]
-          : others.map(({ sid }) => sid);
+        // A viewer starts at the voter that it reads from.
+        const home = server.withServer?.running === true ? server.sid : server.status().readsFrom;
+        const sids = home ? [home, ...serving.map(({ sid }) => sid)] : others.map(({ sid }) => sid);
         this.sid = Number(sids[attempt++ % sids.length] ?? server.sid);
         return world.network.connect(formatSeatHost(this.sid), port, handler);
       },

@@ -1,12 +1,12 @@
 /** The part of the demo that every voter's tab loads, even one without a user interface. */
 
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import type { Participant } from '../../../room/demo/participant.ts';
 import { startWorker } from '../../../room/demo/workerHost.ts';
 import { openAcknowledgementStore } from './acknowledgementStore.ts';
 import { RoamingClients } from './roamingClients.ts';
 
-export function startTabWorker(server: TabServer, changed: () => void): Participant {
+export function startTabWorker(server: RoomTab, changed: () => void): Participant {
   const clients = new RoamingClients(server);
   const { clock } = server.clients.clientWorld;
   return startWorker({

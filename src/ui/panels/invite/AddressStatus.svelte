@@ -1,4 +1,4 @@
-<!-- Beside the QR code of a shared room: whether its address works, and how many devices have joined. -->
+<!-- Beside the QR code of a shared room: whether its address works. -->
 <script lang="ts">
   import type { SharingStatus } from '../../../room/membership/signalling/sharingMessages.ts';
   import { docsUrl } from '../../base/util/pageUrl.ts';
@@ -14,7 +14,7 @@
 
   const { sharing, status, hasGuests, hostname, onnewtunnel }: Props = $props();
 
-  const { addresses, deviceCount, tunnel } = $derived(status);
+  const { addresses, tunnel } = $derived(status);
   const isPublic = $derived(status.publicUrl !== null);
   const problem = $derived(sharing.check?.problem ?? null);
 </script>
@@ -35,9 +35,7 @@
     </div>
   {:else if tunnel?.state === 'connected' && tunnel.isReconnecting === true}
     <p class="muted">Reconnecting to Cloudflare… The link stays the same.</p>
-  {:else if deviceCount > 0}
-    <p class="joined">{deviceCount === 1 ? '1 device joined' : `${deviceCount} devices joined`}</p>
-  {:else if tunnel?.state === 'connected' && status.check === undefined}
+  {:else if tunnel?.state === 'connected' && status.check === undefined && !hasGuests}
     <p class="muted">A new address can take half a minute to start working.</p>
   {:else if isPublic && sharing.check === null}
     <p class="muted">Checking the address…</p>
@@ -71,11 +69,6 @@
 </div>
 
 <style>
-  .joined {
-    color: var(--follower);
-    font-weight: 600;
-  }
-
   summary {
     font-weight: inherit;
   }

@@ -1,4 +1,4 @@
-<!-- Chooses what the invite link allows. -->
+<!-- Chooses what the invite link allows. The roles are folded behind one line, because most hosts keep the default. -->
 <script lang="ts">
   import type { InviteRole } from './inviteRoles.ts';
 
@@ -14,36 +14,35 @@
   const uid = $props.id();
 </script>
 
-<fieldset aria-describedby={describedBy}>
-  <legend><h3>What the link allows</h3></legend>
-  {#each roles as { id, label, purpose } (id)}
-    <label class="check">
-      <input
-        type="radio"
-        name={uid}
-        checked={id === role.id}
-        onchange={() => onchoose(id)}
-        aria-labelledby="{uid}-{id}"
-        aria-describedby="{uid}-{id}-purpose"
-        data-testid="invite-{id}"
-      />
-      <span class="texts">
-        <span id="{uid}-{id}">{label}</span>
-        <span id="{uid}-{id}-purpose" class="purpose muted">{purpose}</span>
-      </span>
-    </label>
-  {/each}
-</fieldset>
+<details>
+  <summary data-testid="change-role">This link is for: {role.label}</summary>
+  <fieldset aria-describedby={describedBy} aria-label="What the link allows">
+    {#each roles as { id, label, purpose } (id)}
+      <label class="check">
+        <input
+          type="radio"
+          name={uid}
+          checked={id === role.id}
+          onchange={() => onchoose(id)}
+          aria-labelledby="{uid}-{id}"
+          aria-describedby="{uid}-{id}-purpose"
+          data-testid="invite-{id}"
+        />
+        <span class="texts">
+          <span id="{uid}-{id}">{label}</span>
+          <span id="{uid}-{id}-purpose" class="purpose muted">{purpose}</span>
+        </span>
+      </label>
+    {/each}
+  </fieldset>
+</details>
 
 <style>
   fieldset {
     display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(13rem, 1fr));
     gap: var(--space-2);
-  }
-
-  legend {
-    margin-bottom: var(--space-2);
-    padding: 0;
+    margin-top: var(--space-2);
   }
 
   label {
@@ -73,10 +72,6 @@
   @media (width < 31rem) {
     fieldset {
       gap: 0.1875rem;
-    }
-
-    legend {
-      margin-bottom: var(--space-1);
     }
 
     label {

@@ -1,7 +1,7 @@
 /** Follows the room server's sharing while the Invite dialog is closed. Call it while a component initialises. */
 
 import { untrack } from 'svelte';
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import type { Member } from '../../../room/membership/admin.ts';
 import type { SharingStatus } from '../../../room/membership/signalling/sharingMessages.ts';
 import { GuestAddresses } from './guestAddresses.ts';
@@ -9,7 +9,7 @@ import { SharingState } from './sharingState.svelte.ts';
 
 /** The part of a room's state that sharing reads and updates. */
 interface SharedRoom {
-  readonly server: TabServer;
+  readonly server: RoomTab;
   readonly members: readonly Member[];
   readonly roomServerProblem: string | null;
   readonly isInviting: boolean;

@@ -1,7 +1,7 @@
 /** The entries of the replay menu that stage an election or a catch-up. */
 
 import { errorMessage } from '../../../core/base/errors.ts';
-import type { TabServer } from '../../../platform/browser/tabServer.ts';
+import type { RoomTab } from '../../../platform/browser/roomTab.ts';
 import type { MenuItem } from '../../base/design/menuItems.ts';
 import type { RoomSnapshot } from '../../snapshot/roomSnapshot.ts';
 import type { OwnAction, StagedScene } from '../../../events/model/index.ts';
@@ -9,7 +9,7 @@ import { METHODS, type Plan, planScene, SUMMARIES } from './stagingPlan.ts';
 import { loadPart } from '../../base/util/loadPart.ts';
 
 interface Room {
-  readonly server: TabServer;
+  readonly server: RoomTab;
   readonly snapshot: RoomSnapshot;
   setAction(action: OwnAction | null): void;
 }

@@ -3,7 +3,7 @@
   import { onMount, type Snippet } from 'svelte';
   import type { ServerView } from '../../../events/model/index.ts';
   import { formatFault } from '../../../faults/fault.ts';
-  import type { Admin, ControlAdmin } from '../../../room/membership/admin.ts';
+  import type { RoomAdmin, ControlAdmin } from '../../../room/membership/admin.ts';
   import ErrorText from '../../base/design/ErrorText.svelte';
   import type { MenuItem } from '../../base/design/menuItems.ts';
   import type { InsideReader } from '../inside/insideReader.ts';
@@ -20,7 +20,7 @@
 
   interface Props {
     cluster: ClusterState;
-    server: Admin;
+    server: RoomAdmin;
     /** The room's present state, even while the diagram shows the past. */
     room: RoomFacts;
     sessions: SessionSource;

@@ -42,7 +42,7 @@ export interface ClientLayout {
 interface Surroundings {
   readonly area: Size;
   readonly corner: Box;
-  readonly spectators?: Box | undefined;
+  readonly viewers?: Box | undefined;
   readonly servers: readonly (Box & {
     readonly sid: number;
     readonly isOnPolygon: boolean;
@@ -82,7 +82,7 @@ export function placeClients(slots: readonly ClientSlot[], around: Surroundings)
 function placeAll(
   slots: readonly ClientSlot[],
   shape: ClientShape,
-  { area, corner, servers, spectators }: Surroundings,
+  { area, corner, servers, viewers }: Surroundings,
 ): ClientLayout {
   const polygon = servers.filter(({ isOnPolygon }) => isOnPolygon);
   const links = pairsOf(polygon);
@@ -98,7 +98,7 @@ function placeAll(
     (box) => box.isOnPolygon || (box.place !== undefined && box.shape !== 'dot'),
   );
   const taken: Box[] = corner.width === 0 ? [...servers] : [corner, ...servers];
-  if (spectators !== undefined) taken.push(spectators);
+  if (viewers !== undefined) taken.push(viewers);
   const lines: Segment[] = [];
   const boxes = new Map<string, Box>();
   let isCrowded = false;

@@ -3,4 +3,3 @@
 export { default as LinkDetails } from './LinkDetails.svelte';
 export { default as PartitionDialog } from './PartitionDialog.svelte';
 export { default as ServerDetails } from './ServerDetails.svelte';
-export { default as SpectatorList } from './SpectatorList.svelte';

@@ -4,7 +4,6 @@ import { clockOffsetText, type Direction } from '../../../events/narration/index
 import type { ActiveFault } from '../../../faults/faultState.ts';
 import { describeFault } from '../../../room/control/faultText.ts';
 import type { ClientNameOf, ShownFault } from './types.ts';
-import type { ServerView } from '../../../events/model/index.ts';
 
 export interface FaultLine extends Pick<ShownFault, 'by' | 'endsAtMs'> {
   readonly text: string;
@@ -147,19 +146,4 @@ function describeCuts(cutPeers: ReadonlyMap<number, ReadonlySet<number>>): reado
       ? `Server ${sids.join()} is cut off from ${serversText(rest)}`
       : `Servers ${LIST.format(sids.map(String))} are cut off from ${serversText(rest)}`;
   });
-}
-
-/**
- * Adds the spectators to a partition that was drawn between the cards. They join the side with the
- * most voters.
- */
-export function addSpectators(
-  groups: readonly (readonly number[])[],
-  servers: readonly ServerView[],
-): readonly (readonly number[])[] {
-  const countVoters = (group: readonly number[]): number =>
-    servers.filter(({ sid, kind }) => kind === 'participant' && group.includes(sid)).length;
-  const [largest] = groups.toSorted((one, other) => countVoters(other) - countVoters(one));
-  const spectators = servers.flatMap(({ sid, isSpectator }) => (isSpectator ? sid : []));
-  return groups.map((group) => (group === largest ? [...group, ...spectators] : group));
 }

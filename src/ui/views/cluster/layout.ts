@@ -67,8 +67,8 @@ interface ServerLayout {
 
 export interface Layout extends ServerLayout {
   readonly clients: ClientLayout;
-  /** The button of a room's spectators, if there are any. */
-  readonly spectators?: Box | undefined;
+  /** The count of a room's viewers, if there are any. */
+  readonly viewers?: Box | undefined;
 }
 
 interface Plan {

@@ -157,7 +157,7 @@ export function findLine(from: ServerBox, to: ServerBox, layout: Layout): Path |
 }
 
 function routeAroundCards(from: ServerBox, to: ServerBox, layout: Layout): Path | null {
-  const { area, corner, servers, spectators } = layout;
+  const { area, corner, servers, viewers } = layout;
   const others = servers.filter((box) => box !== from && box !== to);
   const voters = others.filter(({ place }) => place === undefined);
   const hub = [from, to].find(({ place }) => place === undefined);
@@ -168,7 +168,7 @@ function routeAroundCards(from: ServerBox, to: ServerBox, layout: Layout): Path 
     return routeLine(from, to, { area, lines, obstacles: voters });
   const cards = [
     ...others.filter(({ shape, place }) => shape !== 'dot' || place === undefined),
-    ...(spectators === undefined ? [] : [spectators]),
+    ...(viewers === undefined ? [] : [viewers]),
     ...(corner.width === 0 ? [] : [corner]),
   ];
   const isCrowded = others.length - voters.length >= MAX_OBSERVER_CARD_COUNT;

@@ -1,5 +1,5 @@
 /**
- * Lays out a room's diagram around its voters. Observers and the spectators' button take only space that is free anyway.
+ * Lays out a room's diagram around its voters. Observers and the count of viewers take only space that is free anyway.
  * Lengths are in rem. Pure.
  */
 
@@ -21,14 +21,14 @@ export interface RoomLayoutInput extends LayoutInput {
 }
 
 /** Fits beside the top card on a phone. */
-const SPECTATORS_SIZE: Size = { width: 6, height: 2.125 };
+const VIEWERS_SIZE: Size = { width: 6, height: 2.125 };
 const GAP = 0.25;
 const STEP = 0.5;
 const SHRINK = 1.2;
 /** Keeps boxes this far from the voters' links, where labels travel. */
 const LINK_CLEARANCE: Size = { width: 1, height: 1 };
 
-/** The servers that get a place of their own: all but the spectators. */
+/** The servers that get a place of their own: all but an older recording's spectators. */
 export function listCardServers({
   servers,
   membership,
@@ -39,17 +39,13 @@ export function listCardServers({
   return { voters, observers: observers.map(({ sid }) => sid), self };
 }
 
-export function layOutRoom(
-  input: RoomLayoutInput,
-  hasSpectators: boolean,
-  kept = NO_PLACES,
-): Layout {
+export function layOutRoom(input: RoomLayoutInput, hasViewers: boolean, kept = NO_PLACES): Layout {
   // In slow motion, lay the cards out without the clients. Clients move during an election and are
   // not drawn in the past, so the cards would keep changing size.
   const clients = input.wantsBallots === true ? [] : input.clients;
   const voters = layOut({ ...input, clients, observers: [], hasFreeCorners: true });
   const layout =
-    input.observers.length === 0 ? voters : addObservers(voters, input, hasSpectators, kept);
+    input.observers.length === 0 ? voters : addObservers(voters, input, hasViewers, kept);
   if (layout === null) {
     // Nothing fits, as on a phone that also shows the two quorums of a change of voters. Lay out
     // for a larger area, and shrink the whole drawing.
@@ -61,16 +57,12 @@ export function layOutRoom(
       width: Math.max(1, input.area.width),
       height: Math.max(1, input.area.height),
     });
-    const larger = layOutRoom(
-      { ...input, area, corner: enlarge(input.corner) },
-      hasSpectators,
-      kept,
-    );
+    const larger = layOutRoom({ ...input, area, corner: enlarge(input.corner) }, hasViewers, kept);
     return { ...larger, scale: larger.scale / SHRINK };
   }
-  const spectators = hasSpectators ? (layout.spectators ?? placeSpectators(layout)) : undefined;
-  if (!hasSpectators && input.clients.length === 0) return { ...layout, spectators };
-  return { ...layout, spectators, clients: placeClients(input.clients, { ...layout, spectators }) };
+  const viewers = hasViewers ? (layout.viewers ?? placeViewers(layout)) : undefined;
+  if (!hasViewers && input.clients.length === 0) return { ...layout, viewers };
+  return { ...layout, viewers, clients: placeClients(input.clients, { ...layout, viewers }) };
 }
 
 /**
@@ -80,7 +72,7 @@ export function layOutRoom(
 function addObservers(
   alone: Layout,
   { observers, self, area }: RoomLayoutInput,
-  hasSpectators: boolean,
+  hasViewers: boolean,
   kept: KeptPlaces,
 ): Layout | null {
   // Keep observers out of the empty margin below the voters, because the panel of transaction
@@ -96,16 +88,15 @@ function addObservers(
     const usable = count === sids.length ? places : places.slice(0, count);
     const cards = assignPlaces(sids.slice(0, count), usable, kept);
     const servers = [...voters.servers, ...cards];
-    // Keep the place of the spectators' button free even without spectators, so that the first spectator
+    // Keep the place of the count of viewers free even without viewers, so that the first viewer
     // moves nothing. But do not give up an observer's card for an unused place.
-    const spectators = placeSpectators({ ...voters, servers });
-    if (hasSpectators && count > minCount && servers.some((box) => overlaps(box, spectators)))
-      continue;
-    const dots = listDotPlaces(sids.length - count, voters, [...cards, spectators]);
+    const viewers = placeViewers({ ...voters, servers });
+    if (hasViewers && count > minCount && servers.some((box) => overlaps(box, viewers))) continue;
+    const dots = listDotPlaces(sids.length - count, voters, [...cards, viewers]);
     if (dots !== null)
       return {
         ...voters,
-        spectators,
+        viewers,
         servers: [...servers, ...assignPlaces(sids.slice(count), dots, kept)],
       };
   }
@@ -113,17 +104,17 @@ function addObservers(
 }
 
 /**
- * Places the spectators' button in the top right corner if that is free. In a full diagram, the
+ * Places the count of viewers in the top right corner if that is free. In a full diagram, the
  * button covers a line rather than a card.
  */
-function placeSpectators(layout: Layout): Box {
+function placeViewers(layout: Layout): Box {
   const { area } = layout;
-  const places = listPlaces(SPECTATORS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));
+  const places = listPlaces(VIEWERS_SIZE, layout).toSorted((a, b) => a.y - a.x - (b.y - b.x));
   const links = pairsOf(layout.servers.filter(({ isOnPolygon }) => isOnPolygon));
   return (
     places.find((place) => !links.some((link) => crosses(link, inflate(place, LINK_CLEARANCE)))) ??
     places[0] ??
-    boxAt({ x: area.width / 2, y: area.height / 2 }, SPECTATORS_SIZE)
+    boxAt({ x: area.width / 2, y: area.height / 2 }, VIEWERS_SIZE)
   );
 }
 

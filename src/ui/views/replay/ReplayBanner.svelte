@@ -15,7 +15,9 @@
   const title = $derived.by(() => {
     const { isFollowing, hostsOtherStep } = player;
     if (hostsOtherStep !== null) return `The host is on step ${hostsOtherStep}`;
-    return isFollowing ? 'The host is showing this replay' : label;
+    return isFollowing
+      ? `The host is showing step ${player.index + 1} of ${player.replay.steps.length}`
+      : label;
   });
   const exitLabel = $derived.by(() => {
     if (player.isFollowing) return 'Stop following';

@@ -10,7 +10,7 @@ import { readTree } from '../readTree.mjs';
 
 const installed = createRequire(import.meta.url).resolve('tabkeeper/package.json');
 const program = join(installed, '../bin/tabkeeper.js');
-const { fragment, viewerFragment, memberSid, viewerSid, jobCount, profiles, tree } = JSON.parse(
+const { fragment, viewerFragment, memberSid, jobCount, profiles, tree } = JSON.parse(
   readFileSync(new URL('data/room.json', import.meta.url), 'utf8'),
 );
 
@@ -35,11 +35,12 @@ test('a room keeps its reused seats, and its demo goes on where it was', async (
   const folder = testInfo.outputPath('join');
   cpSync(new URL('data/join', import.meta.url), folder, { recursive: true });
   const host = await reopen(profiles.host, fragment, 1);
-  const args = ['join', `${tabkeeperUrl}${viewerFragment}&observer`, '--data', folder];
+  // A viewer made this folder. Since 4.0, it needs a link that may vote.
+  const args = ['join', `${tabkeeperUrl}${fragment}&observer`, '--data', folder];
   const member = await startCommand(program, args, /Joined as server (\d+)/);
   try {
     expect(Number(member.match[1])).toBe(memberSid);
-    const viewer = await reopen(profiles.viewer, viewerFragment, viewerSid);
+    const viewer = await reopen(profiles.viewer, viewerFragment, 0);
     const countJobs = async () => JSON.parse(await read(viewer, '/demo/jobs')).done;
     expect(await countJobs()).toBeGreaterThanOrEqual(jobCount);
     await expect.poll(countJobs, { timeout: 60_000 }).toBeGreaterThan(jobCount + 1);

@@ -393,6 +393,7 @@ test('the roles and settings in Invite', async ({ openEnsemble }) => {
   const ensemble = await openEnsemble({ servers: 1 });
   const page = await ensemble.leader(LONG);
   await page.getByTestId('share').click();
+  await page.getByTestId('change-role').click(); // The upgrade step of 4.0.
   await page.getByTestId('invite-watch').check();
   await expect(page.getByTestId('room-link')).toHaveValue(/&observer$/);
   await page.keyboard.press('Escape');
@@ -505,14 +506,13 @@ test('a znode with new parents, a watch-only guest, and a fault for a reloading 
   await expect(ensemble).toHaveZnode('/shop/config', '1.7.0');
 
   await page.getByTestId('share').click();
+  await page.getByTestId('change-role').click(); // The upgrade step of 4.0.
   await page.getByTestId('invite-watch').check();
   const link = await page.getByTestId('room-link').inputValue();
   await page.keyboard.press('Escape');
   const guests = await browser.newContext();
   await openTab(guests, link);
-  await expect(page.getByTestId('watchers').getByTestId('member')).toHaveCount(1);
-  await page.getByTestId('watchers').click();
-  await expect(page.getByTestId('watcher')).toHaveCount(1);
+  await expect(page.getByTestId('watchers')).toHaveText('1 viewer'); // The upgrade step of 4.0.
   await guests.close();
 
   const [follower = page] = await ensemble.followers();
@@ -550,11 +550,13 @@ test('opening a room and inviting others', async ({ context, tabkeeperUrl }) => 
   await expect(page.getByTestId('my-state')).toHaveAttribute('data-state', 'LOOKING');
 
   await page.getByTestId('share').click();
+  await page.getByTestId('change-role').click(); // The upgrade step of 4.0.
   await page.getByTestId('invite-control').check();
   const link = await page.getByTestId('room-link').inputValue();
   expect(link).toMatch(/#room=/);
   await page.keyboard.press('Escape');
   await button(page, 'Invite').click();
+  await page.getByTestId('change-role').click(); // The upgrade step of 4.0.
   await page.getByTestId('invite-control').check();
   await expect(page.getByRole('dialog').getByRole('textbox', { name: 'Room link' })).toHaveValue(
     link,

@@ -36,10 +36,21 @@ test('a shared room with a join folder keeps its seats, its data and its viewers
   try {
     // The guest missed the last write, so it must come from the folder.
     await reopen(profiles.guest, fragment, 3);
-    const viewer = await reopen(profiles.viewer, viewerFragment, 4);
+    const viewer = await reopen(profiles.viewer, viewerFragment, 0);
     await expect(write(viewer, '/viewer', '')).rejects.toThrow('viewers cannot edit');
     await write(await reopen(profiles.host, fragment, 1), '/app/later', 'later');
     expect(await read(viewer, '/app/later')).toBe('later');
+
+    // The viewer's old copy is not updated, and opens as a room of its own.
+    await Promise.all([
+      viewer.waitForEvent('load'),
+      viewer.getByTestId('open-stranded-data').click(),
+    ]);
+    await serving(viewer);
+    const copy = JSON.parse(await viewer.evaluate(`(${readTree})(window.tabkeeper.client)`));
+    const listValues = (nodes) =>
+      nodes.filter(({ path }) => path.startsWith('/app')).map(({ path, data }) => [path, data]);
+    expect(listValues(copy)).toEqual(listValues(tree));
   } finally {
     await member.stop();
     for (const context of contexts) await context.close();

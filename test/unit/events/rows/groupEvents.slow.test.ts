@@ -31,9 +31,9 @@ const connect = (room: WatchedRoom, sid = 1) =>
     sessionTimeoutMs: 4_000,
   });
 
-test('a failover with four spectators is two rows, also in a reopened tab', async () => {
+test('a failover with four viewers is two rows, also in a reopened tab', async () => {
   const room = await open();
-  const guests = [1, 2, 3, 4].map(() => room.openSpectator());
+  const guests = [1, 2, 3, 4].map(() => room.openViewer());
   await room.room.run(3_000);
   room.close(2);
   await room.room.run(3_000);
@@ -45,12 +45,12 @@ test('a failover with four spectators is two rows, also in a reopened tab', asyn
     'Server 2 was elected',
     'Server 3 joined',
     'create /hello',
-    '4 guests came to watch',
+    '4 viewers came',
     'Server 2, the leader, was closed',
     'Server 3 took over',
     'create /missed',
     'Server 2 caught up by DIFF',
-    '4 watch-only guests left',
+    '4 viewers left',
   ]);
   const rows = rowsOf(room);
   expect(new Set(rows.map(({ id }) => id)).size).toBe(rows.length);

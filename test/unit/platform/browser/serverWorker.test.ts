@@ -40,6 +40,7 @@ beforeEach(() => {
       state.stops.push(failure);
     },
     events: () => {},
+    protectedPaths: () => {},
     reconfigured: () => {},
     tick: () => state.tickCount++,
     dial: () => null,

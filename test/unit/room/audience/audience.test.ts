@@ -39,7 +39,7 @@ class TestAudience {
 
   /** Viewers may edit, which is when a poll is least protected. */
   private constructor(seed: number) {
-    const policy = createViewerPolicy(() => ({ editors: [1], viewersMayEdit: true }));
+    const policy = createViewerPolicy(() => ({ viewersMayEdit: true }));
     const writePolicy: WritePolicy = ({ client }, write, facts) =>
       policy({ learner: null, client: remoteOf(this.#speakers.has(client) ? 1 : 4) }, write, facts);
     this.#ensemble = new SimEnsemble({ seed, participantCount: 3, config: { writePolicy } });

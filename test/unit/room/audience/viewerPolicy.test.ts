@@ -4,9 +4,10 @@ import { expect, it } from 'vitest';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.ts';
 import { remoteOf } from '../../../../src/room/transport/pipeNetwork.ts';
+import { VIEWER_ID } from '../../../../src/events/recording/index.ts';
 
-const [PAGE, EDITOR, VIEWER] = [remoteOf(0), remoteOf(2), remoteOf(4)];
-const RIGHTS = { editors: [1, 2], viewersMayEdit: false };
+const [PAGE, EDITOR, VIEWER] = [remoteOf(0), remoteOf(2), remoteOf(VIEWER_ID)];
+const RIGHTS = { viewersMayEdit: false };
 const FACTS = {
   exists: () => true,
   dataOf: () => null,
@@ -18,8 +19,8 @@ it.each([
   ['the leader’s own page', null, PAGE, true],
   ['an editor’s page', EDITOR, PAGE, true],
   ['a viewer that is a client of an editor', EDITOR, VIEWER, false],
-  ['a viewer’s page', VIEWER, PAGE, false],
-  ['a viewer’s observer that names an editor as its client', VIEWER, EDITOR, false],
+  ['a viewer that is a client of the leader', null, VIEWER, false],
+  ['a client whose address is unknown', EDITOR, null, false],
 ])('a write from %s', (_who, learner, client, isAllowed) => {
   const policy = createViewerPolicy(() => RIGHTS);
   expect(policy({ learner, client }, { op: 'delete', path: '/app' }, FACTS)).toBe(isAllowed);
@@ -33,7 +34,7 @@ it.each([
   const write = { op: 'create', path, flags: CreateMode.EPHEMERAL, acl: [] } as const;
   const facts = { ...FACTS, childCountOf: () => childCount };
   const policy = createViewerPolicy(() => RIGHTS);
-  expect(policy({ learner: VIEWER, client: PAGE }, write, facts)).toBe(isAllowed);
+  expect(policy({ learner: EDITOR, client: VIEWER }, write, facts)).toBe(isAllowed);
 });
 
 const ANSWERS = `/tabkeeper-polls/answers-${'a'.repeat(32)}`;
@@ -53,6 +54,6 @@ it.each([
 ] as const)('a viewer that may edit can %s %s: %s', (op, path, isAllowed) => {
   const policy = createViewerPolicy(() => ({ ...RIGHTS, viewersMayEdit: true }));
   const write = { op, path, data: new Uint8Array(1) };
-  expect(policy({ learner: VIEWER, client: PAGE }, write, FACTS)).toBe(isAllowed);
+  expect(policy({ learner: EDITOR, client: VIEWER }, write, FACTS)).toBe(isAllowed);
   expect(policy({ learner: EDITOR, client: PAGE }, write, FACTS)).toBe(true);
 });

@@ -17,12 +17,12 @@ async function roomWithViewer() {
   const [host, voter] = [await open(a), room.open(b, withoutControl(room.link))];
   await serve(host, voter);
   const viewer = room.open(c, toObserverLink(room.link));
-  await serve(viewer);
+  await room.until(() => viewer.isReading, 10_000);
   return { room, host, voter, viewer, hostsBrowser: a, serve, write };
 }
 
-const connect = ({ seated }: SimTab, sid = seated.sid): ZooKeeper =>
-  new ZooKeeper(seated.clientWorld, { addresses: [`tab-${sid}`] });
+const connect = ({ present }: SimTab, sid = present.sid): ZooKeeper =>
+  new ZooKeeper(present.clientWorld, { addresses: [`tab-${sid}`] });
 
 const toText = (events: readonly ProbeEvent[]): string =>
   JSON.stringify(events, (_key, value: unknown) => {
@@ -30,10 +30,10 @@ const toText = (events: readonly ProbeEvent[]): string =>
     return typeof value === 'bigint' ? String(value) : value;
   });
 
-it.each([1, 2, 4])('no event repeats what a viewer sends to server %i', async (sid) => {
+it.each([1, 2])('no event repeats what a viewer sends to server %i', async (sid) => {
   const { room, host, viewer } = await roomWithViewer();
   const events: ProbeEvent[] = [];
-  for (const { eventSharing } of room.tabs.map(({ seated }) => seated)) {
+  for (const { eventSharing } of room.tabs.map(({ present }) => present)) {
     eventSharing.listen(({ records }) => events.push(...records.map(({ event }) => event)));
     eventSharing.watchAlways(['packet', 'txn', 'request']);
   }
@@ -61,14 +61,14 @@ it('Stop sharing ends the links of viewers in other browsers, until the host sha
   await write(voter);
   const late = room.open(room.addBrowser(), toObserverLink(room.link));
   await room.run(60_000);
-  expect([viewer.isServing, late.isServing]).toEqual([false, false]);
-  expect(viewer.seated.status().zxid).toBeLessThan(voter.seated.status().zxid);
-  expect(viewer.seated.control.isShared).toBe(false);
+  expect([viewer.isReading, late.isReading]).toEqual([false, false]);
+  expect(viewer.present.status().zxid).toBeLessThan(voter.seated.status().zxid);
+  expect(viewer.present.control.isShared).toBe(false);
   await serve(host, voter, room.open(hostsBrowser, { sid: null }));
 
   void host.seated.control.setShared(true);
   await room.run(30_000);
-  await serve(viewer, late);
+  expect([viewer.isReading, late.isReading]).toEqual([true, true]);
 });
 
 it('a voting guest gets the settings over its peer link, once the room server is closed to it', async () => {
@@ -84,5 +84,5 @@ it('a voting guest gets the settings over its peer link, once the room server is
   expect(voter.seated.control).toMatchObject({ viewersCannotEdit: true, isShared: false });
   await write(voter);
   await room.run(2_000);
-  expect(viewer.seated.status().zxid).toBeLessThan(voter.seated.status().zxid);
+  expect(viewer.present.status().zxid).toBeLessThan(voter.seated.status().zxid);
 });

@@ -71,10 +71,10 @@ it('does not count a wipe of a server that is not in the room', async () => {
 const isWiped = ({ tab }: Member): boolean => tab.disk?.isWiped === true;
 
 /** Changes the notices in the tab's reports. Without any, it looks like version 1.3.0. */
-function replaceNotices({ session: { roster }, seated }: SimTab, wipes: unknown): void {
+function replaceNotices({ session: { roster }, present }: SimTab, wipes: unknown): void {
   const send = roster.sendControl.bind(roster);
   roster.sendControl = (to, text) => send(to, JSON.stringify({ ...JSON.parse(text), wipes }));
-  seated.control.ownFaultsChanged();
+  present.control.ownFaultsChanged();
 }
 
 it('refuses a second wipe while a tab sleeps through the first', async () => {

@@ -31,7 +31,7 @@ export class TestDemo {
   readonly #viewers = new Set<string | null>();
 
   private constructor(seed: number) {
-    const forViewers = createViewerPolicy(() => ({ editors: [], viewersMayEdit: false }));
+    const forViewers = createViewerPolicy(() => ({ viewersMayEdit: false }));
     const writePolicy: WritePolicy = (source, write, facts) =>
       !this.#viewers.has(source.client) ||
       (forViewers(source, write, facts) &&

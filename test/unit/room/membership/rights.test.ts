@@ -50,7 +50,7 @@ describe('a link for observers', () => {
     const link = edited(toObserverLink(room.link), (text) => text.replace('&observer', ''));
     expect(getRoomRight(link)).toBe('watch');
     const tab = await seat(room, room.open(new TestBrowser(3), link));
-    expect(tab.sid).toBe(4);
+    expect(tab.result).toMatchObject({ kind: 'refused' });
   });
 
   it('is refused when it asks for a voting seat, with the reason', () => {

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { EventSharing } from '../../../../src/room/session/eventSharing.ts';
 import type { ProbeEvent, ProbeRecord, ProbeTopic } from '../../../../src/core/ports/probe.ts';
 import type { EventBatch } from '../../../../src/room/membership/admin.ts';
-import { epoch, sid, zxid } from '../../../../src/core/wire/ids.ts';
+import { sid } from '../../../../src/core/wire/ids.ts';
+import { ViewerFilter } from '../../../../src/events/recording/index.ts';
 import { applied } from './appliedEvent.ts';
 import { createSharingParts, type SharingParts } from './sharingParts.ts';
 import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
@@ -10,7 +11,6 @@ import { unpackEvents } from '../../../../src/room/session/packedEvents.ts';
 /** Pages that share their events over links. The test can fill or cut those links. */
 class Pages {
   readonly pages: Page[] = [];
-  readonly spectators = new Set<number>();
   nowMs = 0;
 
   add(number: number, parts: Partial<SharingParts> = {}): Page {
@@ -53,10 +53,11 @@ class Page {
         linked: () =>
           new Map(pages.pages.filter((page) => page !== this).map((page) => [page.tab, page.sid])),
         isSameBrowser: () => true,
+        isServer: () => true,
         sendEvents: (to, text) => pages.deliver(this, to, text),
         closeEvents: (from) => this.closed.push(from),
       },
-      isSpectator: (seat) => pages.spectators.has(seat),
+      viewerFilter: () => new ViewerFilter([]),
       watch: (topics, perSecondCount) => {
         this.watched = topics;
         this.perSecondCount = perSecondCount;
@@ -350,76 +351,5 @@ describe('a page that sends invalid events', () => {
     const text = `{"missed":0,"records":[],"padding":"${'x'.repeat(60_000)}"}`;
     for (let sent = 0; sent < 40; sent++) second.sharing.received(first.tab, first.sid, text);
     expect(second.closed).toEqual([first.tab]);
-  });
-});
-
-describe('a watch-only guest', () => {
-  const [GUEST, OTHER] = [4, 5];
-  const voteTo = (peer: number): ProbeEvent => ({
-    topic: 'election',
-    type: 'notificationSent',
-    peer: sid(peer),
-    state: 'LEADING',
-    vote: { leader: sid(1), zxid: zxid(0n), peerEpoch: epoch(1) },
-    round: 1n,
-  });
-  const dropped: ProbeEvent = {
-    topic: 'zab',
-    type: 'learnerDropped',
-    learner: sid(OTHER),
-    reason: 'it left',
-  };
-
-  function openRoom() {
-    const pages = new Pages();
-    pages.spectators.add(GUEST).add(OTHER);
-    return { pages, voter: pages.add(1) };
-  }
-
-  const eventsOf = ({ heard }: Page): ProbeEvent[] =>
-    heard.flatMap(({ records }) => records.map(({ event }) => event));
-
-  it('gets the votes of another guest with the next batch, because its film includes them', () => {
-    const { pages, voter } = openRoom();
-    const guest = pages.add(GUEST);
-    voter.happens(voteTo(OTHER));
-    expect(eventsOf(guest)).toEqual([]);
-    voter.happens(voteTo(GUEST));
-    expect(eventsOf(guest)).toEqual([voteTo(OTHER), voteTo(GUEST)]);
-    expect(guest.missedOf(voter)).toBe(0);
-  });
-
-  it('gets the other events about a guest with the next batch or keep-alive, in order and once', () => {
-    const { pages, voter } = openRoom();
-    const guest = pages.add(GUEST);
-    voter.happens(dropped);
-    expect(eventsOf(guest)).toEqual([]);
-    voter.happens(voteTo(2));
-    voter.happens(dropped);
-    expect(eventsOf(guest)).toEqual([dropped, voteTo(2)]);
-    voter.sharing.tick();
-    voter.sharing.tick();
-    expect(eventsOf(guest)).toEqual([dropped, voteTo(2), dropped]);
-  });
-
-  it('that comes later gets all stored events', () => {
-    const { pages, voter } = openRoom();
-    voter.happens(voteTo(OTHER), dropped);
-    pages.spectators.delete(OTHER);
-    voter.happens(voteTo(OTHER));
-    const guest = pages.add(GUEST);
-    guest.sharing.linkUp(voter.tab, voter.sid);
-    expect(eventsOf(guest)).toEqual([voteTo(OTHER), dropped, voteTo(OTHER)]);
-  });
-
-  it.each([
-    ['while it shows the other guests', ({ sharing }: Page) => sharing.showSpectators(true)],
-    ['if it records a film', ({ sharing }: Page) => sharing.watchAlways(['packet'])],
-  ])('gets everything at once %s', (_when, change) => {
-    const { pages, voter } = openRoom();
-    const guest = pages.add(GUEST);
-    change(guest);
-    voter.happens(voteTo(OTHER), dropped);
-    expect(eventsOf(guest)).toEqual([voteTo(OTHER), dropped]);
   });
 });

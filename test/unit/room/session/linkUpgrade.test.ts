@@ -7,6 +7,7 @@ import type { RosterEntry } from '../../../../src/room/membership/seats/roster.t
 import type { ChannelKind } from '../../../../src/room/membership/signalling/signalling.ts';
 import { LinkManager } from '../../../../src/room/session/linkManager.ts';
 import type { LinkKind, PeerLinkHandler } from '../../../../src/room/transport/peerLink.ts';
+import { VotingRight } from '../../../../src/room/membership/invites/votingRight.ts';
 import { reportWith, stateWith } from '../memberStates.ts';
 
 const SERVING: ServerReport = reportWith({ epoch: '2' });
@@ -24,6 +25,7 @@ const member = (
   state: stateWith({ seat, report }),
   reach: new Set([via]),
   mayVote: true,
+  isViewer: false,
   admitted: true,
   silent: false,
   heardMs: 0,
@@ -61,7 +63,9 @@ describe('the links of server 3', () => {
       linkChanged: (_tab, _sid, _state, _via, reason) => tab.reasons.push(reason),
       goodbye: () => {},
       reported: () => {},
-      settings: () => {},
+      control: () => {},
+      tab: 'tab 3',
+      right: new VotingRight({ room: 'test', secret: null }),
       events: () => {},
     });
     links.setSid(3);

@@ -52,7 +52,7 @@ class OtherTab {
   }
 }
 
-test.each([undefined, 2, 4])(
+test.each([undefined, 3, 5])(
   'a server ignores a tab with protocol %s, and tells it and its own user once',
   async (protocol) => {
     const audience = new TestAudience();
@@ -65,7 +65,7 @@ test.each([undefined, 2, 4])(
     expect(events.filter(({ type }) => type === 'problem')).toEqual([
       { topic: 'room', type: 'problem', message: OTHER_VERSION_TEXT },
     ]);
-    expect(other.heard).toEqual([{ to: other.tab, protocol: 3 }]);
+    expect(other.heard).toEqual([{ to: other.tab, protocol: 4 }]);
   },
 );
 

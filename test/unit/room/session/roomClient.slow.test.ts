@@ -272,12 +272,6 @@ describe('the choice of a server for a new client', () => {
     expect(picks([observer, server(2, 300)])).toEqual(new Set([4]));
   });
 
-  it('falls on a watch-only guest’s server last, even after servers that the client has lost', () => {
-    const spectator: FoundServer = { ...server(4, 0), isSpectator: true };
-    expect(picks([spectator, server(1, 200)], ['1'])).toEqual(new Set([1]));
-    expect(picks([spectator, server(1, 300)])).toEqual(new Set([4]));
-  });
-
   it('avoids a server that the client lost before, unless it is the only one', () => {
     expect(picks([server(1, 0), server(2, 200)], ['1'])).toEqual(new Set([2]));
     expect(picks([server(1, 0)], ['1'])).toEqual(new Set([1]));

@@ -15,7 +15,8 @@ import type {
 } from '../../../../src/room/transport/peerLink.ts';
 import type { Pipe } from '../../../../src/room/transport/pipe.ts';
 import { PipeNetwork } from '../../../../src/room/transport/pipeNetwork.ts';
-import { ANY_SERVER, RoomClient } from '../../../../src/room/session/roomClient.ts';
+import { ANY_SERVER } from '../../../../src/room/membership/seats/seats.ts';
+import { RoomClient } from '../../../../src/room/session/roomClient.ts';
 import type { Connection, Port } from '../../../../src/core/ports/network.ts';
 import type { RoomEvent } from '../../../../src/core/ports/probe.ts';
 import type { Random } from '../../../../src/core/ports/random.ts';

@@ -6,7 +6,8 @@ import { RenewingClient } from '../../../../src/platform/browser/renewingClient.
 import { SimClock } from '../../../../src/platform/sim/simClock.ts';
 import { Sealer } from '../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../src/room/membership/signalling/signalling.ts';
-import { ANY_SERVER, RoomClient } from '../../../../src/room/session/roomClient.ts';
+import { ANY_SERVER } from '../../../../src/room/membership/seats/seats.ts';
+import { RoomClient } from '../../../../src/room/session/roomClient.ts';
 import { describeAdvice } from '../../../../src/ui/views/headline/healthMessage.ts';
 import type { SimBrowser } from '../../../sim/rooms/browser.ts';
 import type { SimRoom } from '../../../sim/rooms/room.ts';
@@ -51,9 +52,13 @@ async function openRoom(hostSids: readonly number[]) {
 
 /** With the client settings of a room's page. */
 function toPage(tab: SimTab): Page {
-  const options = { sessionTimeoutMs: 10_000, maxReconnectPauseMs: 100, isBesideServer: true };
-  const open = () =>
-    new ZooKeeper(tab.seated.clientWorld, { addresses: [`tab-${tab.sid}`], ...options });
+  const options = {
+    sessionTimeoutMs: 10_000,
+    maxReconnectPauseMs: 100,
+    isBesideServer: !tab.isViewer,
+  };
+  const addresses = [tab.isViewer ? ANY_SERVER : `tab-${tab.sid}`];
+  const open = () => new ZooKeeper(tab.present.clientWorld, { addresses, ...options });
   const client = new RenewingClient(open, () => {});
   return { clock: tab.clock, client, shown: () => tab.session.pageShown() };
 }
@@ -99,7 +104,8 @@ async function measureTimeToSession(room: SimRoom, { client, clock }: Page): Pro
 
 const ROLES = {
   'the audience page': { hostSids: [1, 2, 3], link: null },
-  'a watch-only guest': { hostSids: [1, 2, 3], link: { secret: null, observer: true } },
+  'a viewer': { hostSids: [1, 2, 3], link: { secret: null, observer: true } },
+  'an observer': { hostSids: [1, 2, 3], link: { observer: true } },
   'a guest who votes and opens its links': { hostSids: [1, 2], link: { sid: 3 } },
   'a guest who votes and is asked for its links': { hostSids: [2, 3], link: { sid: 1 } },
 };
@@ -118,7 +124,8 @@ describe.for(Object.entries(ROLES))('%s', ([, { hostSids, link }]) => {
       const { room, phone, serve, sleep } = await openRoom(hostSids);
       phone.blocksWebRtc = via !== 'WebRTC';
       const tab = link && room.open(phone, link);
-      if (tab !== null) await serve(tab);
+      if (tab?.isViewer === true) await room.until(() => tab.isReading, 30_000);
+      else if (tab !== null) await serve(tab);
       const page = tab === null ? openAudiencePage(room, phone) : toPage(tab);
       for (const offsetMs of [0, 1_370]) {
         await room.run(SETTLE_MS + offsetMs);
@@ -172,7 +179,7 @@ test('a phone is as quick if its monotonic clock has stopped while it slept', as
 
 test('the audience page does not wait for another phone that is still asleep', async () => {
   const { room, phone, other, serve, sleep } = await openRoom([1, 2, 3]);
-  const sleeper = room.open(other, { secret: null, observer: true });
+  const sleeper = room.open(other, { observer: true });
   await serve(sleeper);
   const page = openAudiencePage(room, phone);
   await room.run(SETTLE_MS);

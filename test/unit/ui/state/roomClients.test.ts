@@ -16,11 +16,14 @@ const idOf = (number: number) => sessionId(BigInt(-number));
 
 function server(number: number) {
   const remotes = new Map<number, string>();
-  const census = new SessionCensus(number, () =>
-    [...remotes].map(([id, remoteAddress]) => ({
-      sessionId: idOf(id),
-      connection: { remoteAddress },
-    })),
+  const census = new SessionCensus(
+    number,
+    () =>
+      [...remotes].map(([id, remoteAddress]) => ({
+        sessionId: idOf(id),
+        connection: { remoteAddress },
+      })),
+    () => false,
   );
   const report = () =>
     buildServerReport({ ...NOT_STARTED, serving: true, leader: null, sessions: census.count() }, 1);

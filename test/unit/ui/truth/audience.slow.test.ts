@@ -11,14 +11,14 @@ import { buildSnapshot } from '../../../../src/events/model/snapshot/clusterSnap
 import type { PageSnapshot } from '../../../../src/ui/snapshot/roomSnapshot.ts';
 import { findSlowMotionStep } from '../../../../src/events/model/snapshot/slowMotionStep.ts';
 import { describeCard } from '../../../../src/events/narration/cards/cardText.ts';
-import { addSpectators } from '../../../../src/ui/views/cluster/faults.ts';
 import { drawnRoomLinks } from '../../../../src/ui/views/cluster/roomLinks.ts';
 import { layOutRoom, listCardServers } from '../../../../src/ui/views/cluster/roomLayout.ts';
 import { findSlowFlights } from '../../../../src/ui/views/cluster/slowFlights.ts';
-import { groupEvents } from '../../../../src/events/narration/rows/groupEvents.ts';
 import { chooseHeadline } from '../../../../src/ui/views/headline/chooseHeadline.ts';
 import { listPhases } from '../../../../src/events/narration/headline/phaseResults.ts';
 import { buildTrack } from '../../../../src/ui/views/timeline/track.ts';
+import { ANY_SERVER } from '../../../../src/room/membership/seats/seats.ts';
+import { countViewers } from '../../../../src/ui/snapshot/seatOwners.ts';
 import { SimRoom } from '../../../sim/rooms/room.ts';
 import { SimPage } from './simPage.ts';
 import { openRoom, recordHeadlines } from './headlines.ts';
@@ -43,7 +43,7 @@ function draw(snapshot: PageSnapshot) {
   const layouts = AREAS.map((area) =>
     layOutRoom(
       { ...input, area },
-      servers.some(({ isSpectator }) => isSpectator),
+      [...picture.seats.values()].some(({ viewerCount }) => viewerCount),
     ),
   );
   return {
@@ -71,7 +71,7 @@ function readMarks({ timeline, tab }: SimPage) {
 }
 
 /** Returns what the host sees. */
-async function giveTalk(spectatorCount: number) {
+async function giveTalk(viewerCount: number) {
   const room = await openRoom({ frameMs: 16 });
   const host = room.page(1);
   const readHeadlines = recordHeadlines(host);
@@ -89,13 +89,11 @@ async function giveTalk(spectatorCount: number) {
   };
   const guests = [];
   for (let index = 0; index < 8; index++) {
-    if (index < spectatorCount) guests.push(room.openSpectator());
+    if (index < viewerCount) guests.push(room.openViewer());
     await lookAfter(700);
   }
   await lookAfter(6_000);
-  expect(host.screen.snapshot.servers.filter(({ isSpectator }) => isSpectator)).toHaveLength(
-    spectatorCount,
-  );
+  expect(countViewers(host.tab.seated.members())).toBe(viewerCount);
   const [leaves, stalls, dropsOut, leavesDuringVote] = guests;
   leaves?.close();
   stalls?.clock.freeze();
@@ -122,7 +120,7 @@ async function giveTalk(spectatorCount: number) {
   return { moments, replay, texts };
 }
 
-test('eight spectators who come, stall and go change nothing in the host’s talk', async () => {
+test('eight viewers who come, stall and go change nothing in the host’s talk', async () => {
   const alone = await giveTalk(0);
   expect(alone.texts).toContain('Server 1 now votes for server 3.');
   expect(await giveTalk(8)).toEqual(alone);
@@ -130,7 +128,7 @@ test('eight spectators who come, stall and go change nothing in the host’s tal
 
 test('a slowed failover and rejoin look the same when paused, and when rewound after slow motion has ended', async () => {
   const room = await openRoom();
-  const guest = room.openSpectator();
+  const guest = room.openViewer();
   await room.room.run(8_000);
   const pages = [room.page(1), room.page(3), new SimPage(guest)];
   await room.room.run(1_000);
@@ -183,9 +181,9 @@ test('after forty visits, Why? still compares the candidates, and a write is sti
   const { caption } = room.page(1).read();
   expect(caption.comparison?.candidates).toHaveLength(2);
   for (let count = 0; count < 40; count++) {
-    const guest = room.openSpectator();
-    expect(await room.room.until(() => guest.isServing, 10_000)).toBe(true);
-    void new ZooKeeper(guest.seated.clientWorld, { addresses: [`tab-${guest.sid}`] });
+    const guest = room.openViewer();
+    expect(await room.room.until(() => guest.isReading, 10_000)).toBe(true);
+    void new ZooKeeper(guest.present.clientWorld, { addresses: [ANY_SERVER] });
     await room.room.run(200);
     guest.close();
   }
@@ -193,36 +191,6 @@ test('after forty visits, Why? still compares the candidates, and a write is sti
   expect(room.page(1).read().caption).toEqual(caption);
   await room.write(1, 'later');
   expect(room.page(1).read().headline).toContain('/later');
-});
-
-test('a spectator’s own tab tells what happens to it, and the host sees only the fault that it gives it', async () => {
-  const room = await openRoom({ isSlow: false });
-  const [guest] = [room.openSpectator(), await room.room.run(3_000), room.openSpectator()];
-  await room.room.run(3_000);
-  const [own, host] = [new SimPage(guest), room.page(1)];
-  const marks = readMarks(host);
-  for (const page of [own, host])
-    expect(page.read().snapshot.servers.map(({ isSpectator }) => isSpectator)).toEqual([
-      false,
-      false,
-      false,
-      true,
-      true,
-    ]);
-  expect(own.screen.rows.map(({ sid }) => sid)).toEqual([1, 2, 3, guest.sid]);
-  expect(
-    addSpectators([[2], [1, 3]], host.screen.snapshot.servers).map(({ length }) => length),
-  ).toEqual([1, 4]);
-  room.room.network.setConnection(guest.browser, 'offline');
-  await room.room.run(15_000);
-  expect(own.read().caption.topic).toBe('offline');
-  expect(readMarks(own).join()).toContain('No contact with server');
-  room.room.network.setConnection(guest.browser, 'online');
-  await room.settle();
-  void host.tab.seated.control.fault(`crash ${guest.sid}`, Infinity);
-  await room.room.run(1_000);
-  expect(readMarks(host)).toEqual([`Server ${guest.sid} crashes`, ...marks]);
-  expect(host.timeline.reasonsUntil(Infinity).some(({ sid }) => sid === guest.sid)).toBe(true);
 });
 
 test('three observers that may vote keep their cards, and remove no line between the voters', async () => {
@@ -241,56 +209,12 @@ test('three observers that may vote keep their cards, and remove no line between
   ]);
 });
 
-test('a room without rights has no spectators', async () => {
+test('a link without a secret runs an observer in a room without rights', async () => {
   const room = new SimRoom(1, 1, 'handMade');
   const browser = room.addBrowser();
   for (const observer of [false, true]) {
     room.open(browser, { observer });
     await room.run(6_000);
   }
-  for (const { seated } of room.tabs)
-    expect(seated.members().map(({ isSpectator }) => isSpectator)).toEqual([undefined, undefined]);
-});
-
-/** Returns what a spectator sees while another one comes, writes, follows a failover and leaves. */
-async function watchClassmate(showsSpectators: boolean) {
-  const room = await openRoom({ isSlow: false, frameMs: 100 });
-  void room.page(1).tab.seated.control.setViewersCannotEdit(false);
-  const own = room.openSpectator();
-  await room.room.run(3_000);
-  const page = new SimPage(own, true, 100, ['packet', 'txn']);
-  own.seated.eventSharing.showSpectators(showsSpectators);
-  const moments: unknown[] = [];
-  const lookAfter = async (durationMs: number) => {
-    await room.room.run(durationMs);
-    const { snapshot, cards, rows } = page.read();
-    moments.push({ ...draw(snapshot), cards, rows: rows.map(({ name }) => name) });
-  };
-  const other = room.openSpectator();
-  await lookAfter(3_000);
-  void other.write('classmate');
-  await lookAfter(2_000);
-  const zxid = room.peer(1)?.db.tree.getNode('/classmate')?.czxid ?? expect.fail();
-  room.close(2);
-  await lookAfter(8_000);
-  other.close();
-  await lookAfter(3_000);
-  const { timeline } = page;
-  const { fromMs } =
-    findLastElection(listElections(timeline.notable), timeline.notable) ?? expect.fail();
-  const replays = [
-    buildReplay(timeline, { kind: 'write', zxid, atMs: Infinity }),
-    buildReplay(timeline, { kind: 'election', fromMs }),
-  ].map(({ steps, caveats }) => [
-    steps.map(({ title, detail, sids }) => [title, detail, sids]),
-    caveats,
-  ]);
-  const events = groupEvents(timeline, Infinity, { nameWrite: null, clientNames: new Map() });
-  return { moments, replays, events: events.map(({ text }) => text) };
-}
-
-test('a spectator’s page tells the same story without the messages of the other spectators', async () => {
-  const complete = await watchClassmate(true);
-  expect(complete.events.join()).toMatch(/came to watch.*\/classmate.*left/);
-  expect(await watchClassmate(false)).toEqual(complete);
+  expect(room.tabs.map(({ seated }) => seated.status().state)).toEqual(['LEADING', 'OBSERVING']);
 });

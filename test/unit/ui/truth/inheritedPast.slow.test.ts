@@ -107,11 +107,11 @@ test('a reopened tab has an older tab’s rows, replays, marks and messages, als
 
 test('nothing is called missing of a guest that watched before it joined as a server', async () => {
   const room = await open();
-  const spectator = room.openSpectator();
+  const viewer = room.openViewer();
   await room.room.run(3_000);
-  spectator.close();
+  viewer.close();
   await room.room.run(1_000);
-  room.room.open(spectator.browser, { observer: true }, { lastSid: 4 });
+  room.room.open(viewer.browser, { observer: true });
   await room.room.run(3_000);
   await replace(room, 3);
   expect(readViews(room, 3).caveats).toEqual([null, []]);
@@ -541,7 +541,9 @@ test('a long past lists 500 transactions and replays 50, and is built in many sl
   const lags = [...timeline.logsAt(atMs).logs.values()].map(({ hasUpTo }) => zxid - hasUpTo);
   expect(lags.map((count) => count <= 10n)).toEqual([true, true, true]);
   expect(readRowTexts(room, 4)[0]).toBe(readRowTexts(room, 1)[0]);
-  expect([...new TimelinePast(timeline, () => {}).write(true)].length).toBeGreaterThan(20);
+  expect(
+    [...new TimelinePast(timeline, () => {}).write((record) => record)].length,
+  ).toBeGreaterThan(20);
 });
 
 test('a past above 320 kB loses its oldest events, but not the faults that are still active', async () => {
@@ -559,21 +561,21 @@ test('a past above 320 kB loses its oldest events, but not the faults that are s
   expect(timeline.pictureAt(findJoinMs(timeline) ?? 0).faults).toMatchObject([{ server: 3 }]);
 });
 
-test('32 guests who arrive at once after a long history all serve and inherit it, without an election', async () => {
+test('32 viewers who arrive at once after a long history all read and inherit it, without an election', async () => {
   const room = await open();
   for (let count = 0; count < 12; count++) await replace(room, room.leader?.sid ?? 0);
   await writeSlowly(room, 500);
   const electionCount = room.history.list('established').length;
   const { parts } = tap(room);
-  const guests = Array.from({ length: 32 }, () => room.openSpectator());
-  expect(await room.room.until(() => guests.every(({ isServing }) => isServing), 10_000)).toBe(
+  const guests = Array.from({ length: 32 }, () => room.openViewer());
+  expect(await room.room.until(() => guests.every(({ isReading }) => isReading), 10_000)).toBe(
     true,
   );
   const pages = guests.map((tab) => new SimPage(tab, true, 60_000));
   const haveInherited = () => pages.every(({ timeline }) => timeline.inheritance !== null);
   expect(await room.room.until(haveInherited, 60_000)).toBe(true);
   expect(room.history.list('established')).toHaveLength(electionCount);
-  expect(room.room.tabs.filter(({ isServing }) => !isServing)).toEqual([]);
+  expect(room.room.tabs.filter(({ isServing, isReading }) => !isServing && !isReading)).toEqual([]);
   expect(pages.map(({ timeline }) => timeline.commits.length)).toEqual(pages.map(() => 500));
   // The guests share a few copies, and get them at a pace that leaves room on the donor's uplink.
   expect(new Set(parts().map(({ text }) => JSON.parse(text).past.writtenMs)).size).toBeLessThan(4);

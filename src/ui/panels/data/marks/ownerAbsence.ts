@@ -3,6 +3,7 @@
 import { MAX_LISTED_SESSION_COUNT } from '../../../../core/ports/serverStatus.ts';
 import { type SessionId, sidOfSession } from '../../../../core/wire/ids.ts';
 import { isInSync } from '../../../../events/model/index.ts';
+import { VIEWER_ID } from '../../../../events/recording/index.ts';
 import type { RoomSnapshot } from '../../../snapshot/roomSnapshot.ts';
 import type { SessionSource } from '../../../state/roomSessions.ts';
 
@@ -32,7 +33,7 @@ export function findOwnerAbsence(
       listed?.pages?.some((page) => page.id === id) === true,
   );
   if (isConnected) return null;
-  if (owner?.kind === 'page' && !hasTab(owner.sid)) return 'gone';
+  if (owner?.kind === 'page' && owner.sid !== VIEWER_ID && !hasTab(owner.sid)) return 'gone';
   // A session counts as disconnected only if every serving server has listed all of its sessions.
   // Observers get no lists from each other, and a server with many sessions lists only some.
   const listsAll = serving.every(

@@ -23,15 +23,15 @@ export interface Replica extends LogEnd {
 
 type Version = Pick<Stat, 'czxid' | 'mzxid'>;
 
-/** The members whose logs are known, without other watch-only guests. None while this tab's own tree may be outdated. */
+/** The members whose logs are known. None while this tab's own tree may be outdated. */
 export function listReplicas(snapshot: RoomSnapshot): readonly Replica[] {
   if (!snapshot.room.isCurrent) return [];
   const { logs } = snapshot.txnLogs;
   return snapshot.servers.flatMap((server) => {
-    const { sid, isLastKnown, isSelf, isSpectator, standing } = server;
+    const { sid, isLastKnown, standing } = server;
     const log = logs.get(sid);
     const isVoter = snapshot.membership.isVoter(sid);
-    const isObserver = standing === 'observer' && (isSelf || !isSpectator);
+    const isObserver = standing === 'observer';
     if (log === undefined || !(isVoter || isObserver)) return [];
     const { hasUpTo, lacksAfter } = log;
     const isHeard = isUp(server) && !isLastKnown;

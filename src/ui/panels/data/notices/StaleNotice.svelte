@@ -21,6 +21,6 @@
   <!-- Not a live region, which would be read out every second. -->
   <StatusItem role="note" data-testid="last-known">
     <strong>Last known data, from {agoText(ageMs)}.</strong>
-    {isServing ? 'No leader with a quorum is in reach.' : 'This server is not serving.'}
+    {isServing ? 'No leader with a quorum is in reach.' : 'No server is answering this tab.'}
   </StatusItem>
 {/if}

@@ -1,6 +1,7 @@
 /** What a row of the tree shows beside its znode's name. */
 
 import { sessionId } from '../../../../core/wire/ids.ts';
+import { VIEWER_ID } from '../../../../events/recording/index.ts';
 import type { SessionSource } from '../../../state/roomSessions.ts';
 import { shortSessionText } from '../../../state/sessionOwners.ts';
 import type { RowSummary } from '../../../views/znodes/treeRows.ts';
@@ -23,6 +24,7 @@ export function summarizeRow(
   const { ephemeralOwner: id } = stat;
   if (id === 0n) return { preview, lag };
   const owner = sessions?.owners.of(id);
-  const name = owner?.kind === 'page' ? `tab ${owner.sid}` : `session ${shortSessionText(id)}`;
+  const page = owner?.sid === VIEWER_ID ? 'a viewer' : `tab ${owner?.sid}`;
+  const name = owner?.kind === 'page' ? page : `session ${shortSessionText(id)}`;
   return { preview, lag, tag: `ephemeral · ${name}`, expiry: marks().expiryOf(sessionId(id)) };
 }

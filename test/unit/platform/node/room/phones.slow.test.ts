@@ -11,11 +11,8 @@ import { clientWorld } from '../../../../../src/platform/node/room/roomWorld.ts'
 import { newRoomLink } from '../../../../../src/room/membership/invites/control.ts';
 import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
-import {
-  ANY_SERVER,
-  type ClientWorld,
-  RoomClient,
-} from '../../../../../src/room/session/roomClient.ts';
+import { type ClientWorld, RoomClient } from '../../../../../src/room/session/roomClient.ts';
+import { ANY_SERVER } from '../../../../../src/room/membership/seats/seats.ts';
 import { startRestartableServer } from '../../../../browser/harness/restartableServer.ts';
 
 async function openRoom() {

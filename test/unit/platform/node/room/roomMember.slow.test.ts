@@ -26,6 +26,7 @@ import { newRoomLink } from '../../../../../src/room/membership/invites/control.
 import { Sealer } from '../../../../../src/room/membership/signalling/sealing.ts';
 import { newId } from '../../../../../src/room/membership/signalling/signalling.ts';
 import { sessionIdToString } from '../../../../../src/core/wire/ids.ts';
+import { ViewerFilter } from '../../../../../src/events/recording/index.ts';
 import { createSharingParts } from '../../../room/session/sharingParts.ts';
 import { reservePorts } from '../../../../interop/frame/ports.ts';
 
@@ -300,7 +301,7 @@ async function watchingPage(): Promise<WatchingPage> {
     sid: result.seat.sid,
     clock: nodeClock,
     links: session.links,
-    isSpectator: () => false,
+    viewerFilter: () => new ViewerFilter([]),
     watch: () => {},
   });
   control = new RoomControl(link, {

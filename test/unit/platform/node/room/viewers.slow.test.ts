@@ -1,6 +1,6 @@
 /** "Viewers cannot edit" in a room of real servers, with clients that connect as a bridge or a phone does. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -38,12 +38,11 @@ const control = newRoomLink(3, nodeRandom);
 const secret = control.secret ?? expect.fail('a new room has a secret');
 const [voter, viewer] = [withoutControl(control), toObserverLink(control)];
 const sealer = new Sealer(control.room, control.key, nodeRandom);
-/** Servers 1 and 2 lead and follow. 4 observes with the right to vote, and 5 without it. */
+/** Servers 1 and 2 lead and follow. 4 observes. */
 const SEATS = [
   [1, voter],
   [2, voter],
   [4, voter],
-  [5, viewer],
 ] as const;
 
 let folder: string;
@@ -94,13 +93,10 @@ async function connect(link: RoomLink, sid: number): Promise<ZooKeeper> {
   return client;
 }
 
-it.concurrent.each([1, 2, 4, 5])(
+it.concurrent.each([1, 2, 4])(
   'a viewer on server %i reads and watches, but cannot write',
   async (sid) => {
-    const [editor, client] = await Promise.all([
-      connect(voter, Math.min(sid, 4)),
-      connect(viewer, sid),
-    ]);
+    const [editor, client] = await Promise.all([connect(voter, sid), connect(viewer, sid)]);
     const path = await editor.create(`/talk-${sid}`, 'prepared');
     await client.addAuth('ip', 'page');
     await expect(client.setData(path, '')).rejects.toMatchObject(NO_AUTH);
@@ -118,15 +114,24 @@ it.concurrent.each([1, 2, 4, 5])(
   },
 );
 
-it.concurrent('a made-up secret gives no right, and a viewer’s observer cannot pass one on', async () => {
-  const madeUp: RoomLink = { ...voter, secret: { right: 'vote', seed: new Uint8Array(16) } };
-  for (const client of await Promise.all([connect(madeUp, 4), connect(control, 5)])) {
-    await expect(client.create('/new')).rejects.toMatchObject(NO_AUTH);
-  }
+it.concurrent('a made-up secret gives no right', async () => {
+  // The client accepts servers as a viewer does, and then greets them with the proof of its secret.
+  const link = { ...viewer };
+  const connected = connect(link, 4);
+  link.secret = { right: 'vote', seed: new Uint8Array(16) };
+  const client = await connected;
+  await expect(client.create('/new')).rejects.toMatchObject(NO_AUTH);
+});
+
+it('join refuses a viewer’s link, names the link that it needs, and creates no folder', () => {
+  const own = join(folder, 'viewer');
+  const handler = { log: () => {}, probe: () => expect.fail(), failed: () => {} };
+  expect(() => new RoomMember(invite(viewer), own, handler)).toThrow('“Can join as a server”');
+  expect(existsSync(own)).toBe(false);
 });
 
 it('a viewer answers polls and counts, but can store nothing else that way', async () => {
-  const [speaker, phone] = await Promise.all([connect(control, 1), connect(viewer, 5)]);
+  const [speaker, phone] = await Promise.all([connect(control, 1), connect(viewer, 4)]);
   const asker = new Asker(speaker, nodeClock, nodeRandom, secret, () => {});
   await asker.ask({ text: 'Ready?', options: ['yes', 'no'], leaderAfter: null });
   const answerer = new Answerer(phone, nodeClock, new Uint8Array(16), null, () => {});

@@ -49,7 +49,7 @@ function roster(onAdmitted = (): void => {}) {
   const made = new Roster(
     'a'.repeat(32),
     3,
-    new VotingRight({ room: 'test', servers: 3, secret: null }),
+    new VotingRight({ room: 'test', secret: null }),
     (_to, message) => sent.push(message),
     new RetryingMemory(memory, clock, () => {}),
     clock,
@@ -59,7 +59,7 @@ function roster(onAdmitted = (): void => {}) {
         if (admitted) onAdmitted();
       },
       gone: () => {},
-      link: (_member, { kind, ...rest }) =>
+      link: (_member, { signal: { kind, ...rest } }) =>
         passedOn.push('data' in rest ? `${kind} ${rest.data}` : kind),
       clientLink: () => {},
       control: () => {},

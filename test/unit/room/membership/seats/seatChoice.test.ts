@@ -4,15 +4,16 @@ import type { RosterView } from '../../../../../src/room/membership/seats/roster
 import { listCandidates } from '../../../../../src/room/membership/seats/seatChoice.ts';
 
 test.for([
-  ['returns to its seat after a promotion', 4, true, 4],
-  ['does not take that seat with a watch-only link', 4, false, 5],
-  ['does not take an initial voter’s seat that it had with another link', 2, true, 5],
-  ['does not take a promoted seat that it has not had', null, true, 5],
-] as const)('a tab that asks for an observer’s seat %s', ([, lastSid, mayVote, expected]) => {
+  ['returns to its seat after a promotion', 4, 4],
+
+  ['does not take an initial voter’s seat that it had with another link', 2, 5],
+  ['does not take a promoted seat that it has not had', null, 5],
+] as const)('a tab that asks for an observer’s seat %s', ([, lastSid, expected]) => {
   const view = {
     servers: 3,
     voters: [1, 2, 3, 4],
-    mayVote,
+    mayVote: true,
+
     members: [],
     seat: { kind: 'none' },
   } as unknown as RosterView;

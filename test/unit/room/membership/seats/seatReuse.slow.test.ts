@@ -1,7 +1,6 @@
 /** The seats of absent observers go to newcomers once all have been used. */
 
 import { describe, expect, it, vi } from 'vitest';
-import { LATE_REPORT_MS } from '../../../../../src/room/control/deadlines.ts';
 import { listOutdatedDisks, mayReuse } from '../../../../../src/room/membership/seats/seatReuse.ts';
 import {
   readRoomRecord,
@@ -48,20 +47,6 @@ describe('an absent observer’s seat', () => {
     }
   });
 
-  it('does not pass on its right to vote', async () => {
-    const { room, fourth, close, serve, leader } = await fullRoom();
-    await close(fourth);
-    await serve(room.open(room.addBrowser(), { secret: null }));
-    await room.run(1_000);
-    const answered = vi.fn<(text: string | undefined) => void>();
-    void leader()
-      .reconfigure([1, 2, 3, 4])
-      .then((refusal) => answered(refusal?.text));
-    // The leader waits for a late report before it refuses.
-    await room.run(LATE_REPORT_MS + 100);
-    expect(answered).toHaveBeenCalledWith(expect.stringContaining('watch-only'));
-  });
-
   it('is waited for while there is no quorum', async () => {
     const { a, voters, fourth, visit, close, serve } = await fullRoom();
     await close(fourth, ...voters.slice(0, 2));
@@ -75,7 +60,7 @@ describe('an absent observer’s seat', () => {
     async (delayMs) => {
       const { room, fourth, close, serve, leader } = await fullRoom();
       await close(fourth);
-      const [old, tab] = [leader(), room.open(room.addBrowser(), { secret: null })];
+      const [old, tab] = [leader(), room.open(room.addBrowser())];
       for (let ms = 0; ms < 10_000 && !old.browser.record.bindings[4]?.isReusable; ms++)
         await room.run(1);
       await room.run(delayMs);

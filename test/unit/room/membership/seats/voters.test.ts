@@ -8,7 +8,14 @@ import { TestBrowser, testRandom, TestRoom, type TestTab } from '../testWorld.ts
 import { reportWith } from '../../memberStates.ts';
 
 const SERVING = reportWith();
-const WATCH_ONLY = { secret: null };
+/** A modified page without `vote`, which calls itself an observer although every seat is refused to it. */
+async function joinWithoutVote(room: Parameters<typeof join>[0]) {
+  const tab = await join(room, { secret: null });
+  expect(tab.result).toMatchObject({ kind: 'refused' });
+  tab.roster.setSeat({ kind: 'holding', sid: 4, diskId: 'd'.repeat(32), generation: 1 });
+  await room.clock.run(100);
+  return tab;
+}
 const REPLACED = { version: '100000007', voters: [1, 2, 4], removed: [] };
 
 async function join(
@@ -47,9 +54,8 @@ describe('an order to reconfigure', () => {
     ]);
     const order = first.controlHeard.findLast((text) => text.includes('"order"')) ?? '';
     expect(order).toContain('reconfig');
-    const spectator = await join(room, WATCH_ONLY);
-    for (const { signalling } of [first, third])
-      spectator.roster.sendControl(signalling.tab, order);
+    const poser = await joinWithoutVote(room);
+    for (const { signalling } of [first, third]) poser.roster.sendControl(signalling.tab, order);
     await room.clock.run(200);
     expect([first.reconfigs.length, third.reconfigs.length]).toEqual([1, 0]);
   });
@@ -89,14 +95,6 @@ describe('an order to reconfigure', () => {
       'in sync',
     );
   });
-
-  it('does not promote a tab with a watch-only link', async () => {
-    const { room, first } = await threeServers();
-    await join(room, WATCH_ONLY);
-    expect(first.control.preview({ verb: 'promote', members: [4] }).obstacle?.text).toContain(
-      'watch-only',
-    );
-  });
 });
 
 describe('the new voters', () => {
@@ -126,20 +124,17 @@ describe('the new voters', () => {
 
   it('are not believed from a tab that may not vote', async () => {
     const { room, first } = await threeServers();
-    const spectator = await join(room, WATCH_ONLY);
-    spectator.roster.voters.learn(REPLACED);
+    const poser = await joinWithoutVote(room);
+    poser.roster.voters.learn(REPLACED);
     await room.clock.run(200);
-    expect(first.roster.holderOf(4)?.state.membership).toEqual(REPLACED);
+    expect(first.roster.members.get(poser.signalling.tab)?.state.membership).toEqual(REPLACED);
     expect([first.roster.voters.sids, first.roster.voters.isDynamic]).toEqual([[1, 2, 3], false]);
   });
 
-  it('keep a watch-only link out of a promoted seat', async () => {
+  it('keep a viewer’s link out of a promoted seat', async () => {
     const { room, first } = await threeServers();
     first.roster.voters.learn(REPLACED);
-    const spectator = await join(room, WATCH_ONLY);
-    expect(spectator.sid).toBe(5);
-    spectator.roster.setSeat({ kind: 'holding', sid: 4, diskId: 'd'.repeat(32), generation: 1 });
-    await room.clock.run(100);
+    await joinWithoutVote(room);
     expect(first.roster.holderOf(4)).toBeNull();
   });
 

@@ -8,7 +8,7 @@ import type { RoomRight } from '../../../../../src/room/membership/invites/roomL
 import { describeObserver } from '../../../../../src/ui/pages/room/observerText.ts';
 import { listReclaims, listVoterChanges } from '../../../../../src/ui/pages/room/voterChanges.ts';
 import { chooseNewRoomSize } from '../../../../../src/ui/panels/storage/newRoomSize.ts';
-import { hasGuests } from '../../../../../src/ui/snapshot/seatOwners.ts';
+import { countGuests } from '../../../../../src/ui/snapshot/seatOwners.ts';
 import { snapshotOf } from '../../snapshot/snapshotOf.ts';
 
 const down = { state: null, serving: false } as const;
@@ -56,8 +56,8 @@ const tabWith = (right: RoomRight, hasBareAddress = false) => ({ right, hasBareA
 
 it('it is replaced only with an observer of this browser that is in sync, preferably this tab', () => {
   const syncing = { ...observer, serving: false };
-  const spectator = { ...observer, mayVote: false };
-  const others = [{ ...observer, ...guest }, syncing, spectator];
+
+  const others = [{ ...observer, ...guest }, syncing];
   expect(offered(self, leader, gone, ...others)).toEqual(['remove 3']);
   expect(offered(self, leader, gone, ...others, observer)).toEqual(['replace 3 7']);
   expect(offered(own, leader, gone, observer, { ...observer, ...self })).toEqual(['replace 3 5']);
@@ -122,14 +122,10 @@ it('a busy computer is blamed only in a room without a leader and without a faul
   expect(snapshots.map(lacksLeaderWithoutFault)).toEqual([true, false, false]);
 });
 
-it('a room has guests while another browser’s server or an audience is there', () => {
-  const thirds = [own, gone, unused, guest, { clientCount: 1 }];
-  expect(thirds.map((third) => hasGuests(room(self, leader, third).room))).toEqual([
-    false,
-    false,
-    false,
-    true,
-    true,
+it('another browser’s server, an audience’s phones and viewers count as guests', () => {
+  const thirds = [own, gone, unused, guest, { clientCount: 3 }, { viewerCount: 2 }];
+  expect(thirds.map((third) => countGuests(room(self, leader, third).room))).toEqual([
+    0, 0, 0, 1, 3, 2,
   ]);
 });
 

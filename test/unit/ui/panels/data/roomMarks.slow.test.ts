@@ -115,7 +115,7 @@ test('the countdown of a closed tab’s znode stops without a leader, restarts w
 test('an observer counts among the servers that have a version, but marks no row once it has left', async () => {
   const room = await openRoom({ isSlow: false });
   await room.open(4);
-  room.openSpectator();
+  room.openViewer();
   await room.room.run(3_000);
   expect(readMarks(room, 1, 0)).toEqual({ selected: 'This version is on servers 1, 2, 3 and 4.' });
   room.close(4);

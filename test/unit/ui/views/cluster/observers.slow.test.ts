@@ -67,7 +67,7 @@ describe.each(SCREENS)('on $name', (screen) => {
             .map(({ sid }) => sid)
             .sort((a, b) => a - b),
         ).toEqual(observers);
-        const boxes = [...layout.servers, layout.spectators ?? expect.fail()];
+        const boxes = [...layout.servers, layout.viewers ?? expect.fail()];
         expect(
           pairsOf(boxes).filter((pair) => overlaps(...pair)),
           name,

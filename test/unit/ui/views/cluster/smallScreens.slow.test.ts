@@ -103,7 +103,7 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
   }
 
   it.each([1, 3, 4, 5, 7])(
-    'the spectators’ button neither moves nor covers any of %i voters or their workers',
+    'the viewers’ button neither moves nor covers any of %i voters or their workers',
     (count) => {
       for (const wantsBallots of [false, true]) {
         const options = { wantsBallots, workerCount: 3 };
@@ -112,11 +112,11 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
           servers,
           scale,
           clients,
-          spectators = expect.fail(),
+          viewers = expect.fail(),
         } = roomLayoutOf(count, 0, true, options);
         expect([servers, scale]).toEqual([alone.servers, alone.scale]);
         expect(
-          [...servers, ...clients.boxes.values()].filter((box) => overlaps(box, spectators)),
+          [...servers, ...clients.boxes.values()].filter((box) => overlaps(box, viewers)),
         ).toEqual([]);
         if (count === 3) expect(clients.boxes.size).toBe(3);
       }
@@ -132,7 +132,7 @@ describe.each(SMALL_SCREENS)('on $name', (screen) => {
     expect(layout.servers).toHaveLength(3 + count);
     expect(layout.servers).toEqual(roomLayoutOf(3, count, false).servers);
     expect(
-      pairsOf([...layout.servers, layout.spectators ?? expect.fail()]).filter((pair) =>
+      pairsOf([...layout.servers, layout.viewers ?? expect.fail()]).filter((pair) =>
         overlaps(...pair),
       ),
     ).toEqual([]);

@@ -1,4 +1,4 @@
-/** A slowed failover in front of guests who watch, and the header's way back to a room. */
+/** A slowed failover in front of viewers, and the header's way back to a room. */
 
 import type { Page } from '@playwright/test';
 import { invitationUrl, toObserverLink } from '../../../src/room/membership/invites/invitations.ts';
@@ -35,7 +35,7 @@ const pauseAt = (page: Page, headline: string) =>
     return true;
   }, headline);
 
-test('three spectators move no card, and a paused election keeps its picture @demanding', async ({
+test('three viewers move no card, and a paused election keeps its picture @demanding', async ({
   browser,
   context,
   appUrl,
@@ -51,8 +51,8 @@ test('three spectators move no card, and a paused election keeps its picture @de
   const others = [await openWithoutViews(guests, url), await openWithoutViews(guests, url)];
   await ready(phone, ...others);
   for (const page of [host, phone]) {
-    await expect(page.getByTestId('watchers')).toHaveAccessibleName('3 watching');
-    await expect(page.getByTestId('members').getByTestId('member')).toHaveCount(6);
+    await expect(page.getByTestId('watchers')).toHaveText('3 viewers');
+    await expect(page.getByTestId('members').getByTestId('member')).toHaveCount(3);
   }
   expect(await findCardCentres(host)).toEqual(centres);
 
@@ -61,7 +61,7 @@ test('three spectators move no card, and a paused election keeps its picture @de
     pauseAt(phone, 'now votes for'),
     closeTab(leader),
   ]);
-  await expect.poll(() => status(phone)).toMatchObject({ epoch: 2, serving: true });
+  await expect.poll(() => status(phone)).toMatchObject({ epoch: 2, readsFrom: expect.any(Number) });
   for (const page of [host, phone]) {
     await expect(page.getByTestId('why-now')).toContainText('now votes for');
     await expect(page.getByTestId('election-stage')).toHaveAttribute('data-stage', 'vote');
@@ -81,16 +81,6 @@ test('three spectators move no card, and a paused election keeps its picture @de
   await expect(host.getByTestId('past')).toBeHidden();
   await expect(host.getByTestId('why-now')).toContainText('took over');
   await expect(host.getByTestId('watch-election')).toBeVisible();
-
-  const { sid } = await status(phone);
-  await host.getByTestId('watchers').click();
-  const row = host.locator(`[data-testid=watcher][data-sid="${sid}"]`);
-  await expect(row.getByTestId('server-tag')).toHaveText(/^(Linux|Mac|Windows)$/);
-  await row.getByTestId('server-menu').click();
-  await host.getByTestId('fault-crash').click();
-  await expect(row).toContainText('Crashed');
-  await row.getByTestId('start').click();
-  await expect(row).toContainText('Observer');
 });
 
 for (const [voterCount, znodeCount] of [
@@ -116,9 +106,7 @@ for (const [voterCount, znodeCount] of [
     });
     const guest = await openTab(guests, invitationUrl(url, toObserverLink));
     await ready(guest);
-    await expect(guest.getByTestId('who-am-i').getByText('Watch only')).toBeVisible();
-    await expect(guest.getByTestId('my-state')).toHaveText('Observer');
-    await expect(guest.getByTestId('my-state')).toHaveAttribute('data-state', 'OBSERVING');
+    await expect(guest.getByTestId('who-am-i')).toHaveText(/^\s*Viewer\s*$/);
     await expect(guest.getByTestId('notices')).toBeEmpty();
     await expect(guest.getByTestId('ring')).toBeInViewport({ ratio: 0.99 });
     for (const index of [0, znodeCount])
@@ -132,7 +120,7 @@ for (const [voterCount, znodeCount] of [
     await host.getByTestId('share').click();
     await showMoreOptions(host);
     await host.getByLabel('Viewers cannot edit').uncheck();
-    await expect(guest.getByTestId('who-am-i').getByText('Can edit')).toBeVisible();
+    await expect(guest.getByTestId('create')).toBeEnabled();
   });
 }
 
