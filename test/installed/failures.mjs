@@ -68,8 +68,10 @@ function readRecordings(cwd) {
     const report = readFileSync(join(cwd, file.replace(/\.film\.gz$/, '.txt')), 'utf8');
     assert.deepEqual(listCreated(report), created, `the report beside ${file}`);
     assert.match(report, /-- +The test failed/, `the report beside ${file}`);
-    assert.doesNotMatch(report, /closed its session[^]*The test failed/, file);
     const errors = notes.filter(({ failed }) => failed).map(({ text }) => text);
+    // A check in a fixture, such as that for a missing await, fails the test only after the cleanup.
+    if (!/the \w+ check|unawaited/.test([...errors, ...created].join()))
+      assert.doesNotMatch(report, /closed its session[^]*The test failed/, file);
     return { created: created.join(), errors: errors.join('\n') };
   });
 }
