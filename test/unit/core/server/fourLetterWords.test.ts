@@ -132,7 +132,7 @@ describe('the answers have the format of ZooKeeper’s', () => {
   test('a word outside the whitelist is refused if it is known, and otherwise gets no answer', () => {
     const testServer = new TestServer({ whitelist: [] });
     expect(ask(testServer, 'hash')).toContain('not in the whitelist');
-    // ZooKeeper knows `stmk` (`bare-words` in docs/fidelity.md). The others are no four-letter words there either.
+    // ZooKeeper knows `stmk` (`no-trace-mask` in docs/fidelity.md). The others are no four-letter words there either.
     for (const word of ['icfg', 'lead', 'sync', 'stmk']) expect(ask(testServer, word)).toBe('');
   });
 });
