@@ -197,7 +197,7 @@ export function createSearch(all: readonly Section[]): Search {
       : results.filter(
           (result) => !hasEnough(result) && result.queryTerms.some(({ length }) => length > 1),
         );
-    // A name of several words, such as "watch only", means its own section, however common its words are.
+    // A name of several words, such as "stop sharing", means its own section, however common its words are.
     const isNamed = ({ id }: SearchResult): number =>
       Number(
         words.length > 1 &&

@@ -479,9 +479,10 @@ describe('the signalling relay', () => {
     two.socket.close();
     await expect.poll(() => server.heard.at(-1), WITHIN).toMatch(/^left/);
     server.socket.send(addressed(EVERYBODY, 'from a server'));
+    await expect.poll(() => one.bytes.length, WITHIN).toBe(1);
     server.socket.close();
-    await expect.poll(() => one.heard.length, WITHIN).toBe(2);
-    expect(one.heard).toEqual(['welcome 1', expect.stringMatching(/^left/)]);
+    await expect.poll(() => one.heard.length, WITHIN).toBe(3);
+    expect(one.heard).toEqual(['welcome 1', expect.any(Buffer), expect.stringMatching(/^left/)]);
     expect(one.bytes.map((bytes) => bytes.subarray(4).toString())).toEqual(['from a server']);
   });
 

@@ -57,8 +57,8 @@ it('finds a Java name by its words', () => {
   ]);
 });
 
-it.each(['watch only', 'Watch-only'])('finds sharing first for "%s", and not watches', (query) => {
-  expect(findLinks(query)[0]).toBe('#docs/sharing#watch-only');
+it.each(['stop sharing', 'Stop-sharing'])('finds the section named "%s" first', (query) => {
+  expect(findLinks(query)[0]).toBe('#docs/security#stop-sharing');
 });
 
 it('finds Wi-Fi with and without its hyphen', () => {

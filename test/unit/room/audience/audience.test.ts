@@ -8,6 +8,7 @@ import { answersPath, readQuestion } from '../../../../src/room/audience/questio
 import { createViewerPolicy } from '../../../../src/room/audience/viewerPolicy.ts';
 import { createDemo } from '../../../../src/room/demo/director.ts';
 import type { World } from '../../../../src/core/ports/world.ts';
+import { VIEWER_ID } from '../../../../src/events/recording/index.ts';
 import { SimEnsemble } from '../../../../src/platform/sim/ensemble.ts';
 import { CreateMode } from '../../../../src/core/wire/createModes.ts';
 import { Perms } from '../../../../src/core/wire/dataRecords.ts';
@@ -41,7 +42,11 @@ class TestAudience {
   private constructor(seed: number) {
     const policy = createViewerPolicy(() => ({ viewersMayEdit: true }));
     const writePolicy: WritePolicy = ({ client }, write, facts) =>
-      policy({ learner: null, client: remoteOf(this.#speakers.has(client) ? 1 : 4) }, write, facts);
+      policy(
+        { learner: null, client: remoteOf(this.#speakers.has(client) ? 1 : VIEWER_ID) },
+        write,
+        facts,
+      );
     this.#ensemble = new SimEnsemble({ seed, participantCount: 3, config: { writePolicy } });
   }
 

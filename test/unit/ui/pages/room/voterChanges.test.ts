@@ -56,10 +56,9 @@ const tabWith = (right: RoomRight, hasBareAddress = false) => ({ right, hasBareA
 
 it('it is replaced only with an observer of this browser that is in sync, preferably this tab', () => {
   const syncing = { ...observer, serving: false };
-
   const others = [{ ...observer, ...guest }, syncing];
   expect(offered(self, leader, gone, ...others)).toEqual(['remove 3']);
-  expect(offered(self, leader, gone, ...others, observer)).toEqual(['replace 3 7']);
+  expect(offered(self, leader, gone, ...others, observer)).toEqual(['replace 3 6']);
   expect(offered(own, leader, gone, observer, { ...observer, ...self })).toEqual(['replace 3 5']);
 });
 
@@ -92,12 +91,10 @@ it('nothing is offered without a quorum, or without full control', () => {
 it('an observer is told why it has no vote, but only a reason that holds', () => {
   const tab = { ...observer, ...self };
   expect(describeObserver(room(own, leader, own, tab), tabWith('vote'))).toContain('seat is taken');
-  expect(describeObserver(room(own, leader, own, tab), tabWith('watch'))).toBeNull();
-  expect(describeObserver(room(own, leader, own, tab), tabWith('watch', true))).toBeNull();
-  expect(describeObserver(room(own, leader, unused, tab), tabWith('watch'))).toBeNull();
-  expect(describeObserver(room(own, leader, unused, tab), tabWith('watch', true))).toContain(
-    'Invite',
-  );
+  expect(describeObserver(room(own, leader, own), tabWith('watch'))).toBeNull();
+  expect(describeObserver(room(own, leader, own), tabWith('watch', true))).toBeNull();
+  expect(describeObserver(room(own, leader, unused), tabWith('watch'))).toBeNull();
+  expect(describeObserver(room(own, leader, unused), tabWith('watch', true))).toContain('Invite');
   expect(describeObserver(room(own, leader, own, tab), tabWith('control'))).toContain(
     'make it a voter',
   );

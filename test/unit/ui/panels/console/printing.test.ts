@@ -21,7 +21,7 @@ it.each([
 it.each([
   [new KeeperError(ErrorCode.NoNode, '/x/y'), 'create', /^Its parent, \/x, does not exist/],
   [new KeeperError(ErrorCode.NoNode, '/x/y'), 'set', /^null$/],
-  [new InvitePermissionError('/a'), 'set', /watch-only link forbids writes/],
+  [new InvitePermissionError('/a'), 'set', /viewers cannot edit/],
   [new InvitePermissionError('/a'), 'delete', /link does not let it delete/],
   [new KeeperError(ErrorCode.NoAuth, '/a'), 'set', /^null$/],
 ])('explains %s after %s', (error, command, text) => {

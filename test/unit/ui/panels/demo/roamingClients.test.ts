@@ -6,7 +6,7 @@ import type { TabServer } from '../../../../../src/platform/browser/tabServer.ts
 import { SimEnsemble } from '../../../../../src/platform/sim/ensemble.ts';
 import { RoamingClients } from '../../../../../src/ui/panels/demo/roamingClients.ts';
 
-it('a worker whose server is down never moves to a viewer’s observer', async () => {
+it('a worker whose server is down never moves to an observer', async () => {
   const ensemble = new SimEnsemble({ seed: 1, participantCount: 1 });
   const world = ensemble.clientMachine().boot();
   const dialled = new Set<string>();
@@ -24,7 +24,13 @@ it('a worker whose server is down never moves to a viewer’s observer', async (
     link: { state: 'up' },
   }));
   const clients = { clientWorld: { clock: world.clock, random: world.random, network } };
-  const server = { sid: 1, running: false, clients, members: () => members };
+  const server = {
+    sid: 1,
+    withServer: { running: false },
+    status: () => ({}),
+    clients,
+    members: () => members,
+  };
   new RoamingClients(server as unknown as TabServer).open();
   await ensemble.simulation.sleep(30_000);
   expect([...dialled]).toEqual(['tab-2', 'tab-3']);
