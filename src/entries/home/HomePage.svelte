@@ -7,7 +7,7 @@
   import ErrorText from '../../ui/base/design/ErrorText.svelte';
   import Lazy from '../../ui/base/design/Lazy.svelte';
   import AppShell from '../../ui/base/shell/AppShell.svelte';
-  import { IS_ONE_FILE, pageUrl } from '../../ui/base/util/pageUrl.ts';
+  import { docsUrl, IS_ONE_FILE, pageUrl } from '../../ui/base/util/pageUrl.ts';
   import { pageSize } from '../../ui/base/util/pageSize.svelte.ts';
   import RecentRooms from './RecentRooms.svelte';
   import StartActions from './StartActions.svelte';
@@ -77,7 +77,9 @@
         <p class="lead muted">
           ZooKeeper keeps shared locks and settings safe when servers fail. Tabkeeper is an
           independent implementation in which each tab is a server, with WebRTC as its network and
-          IndexedDB as its disk. Open three, close the leader, and watch the others take over.
+          IndexedDB as its disk. Open three, close the leader, and watch the others take over. Then
+          share the room, or
+          <a href={docsUrl('testing-with-tabkeeper')}>write a Playwright test</a>.
         </p>
         <StartActions {onintent} {onopen} />
       </div>

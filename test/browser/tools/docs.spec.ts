@@ -31,6 +31,12 @@ test('search loads on demand, forgives a typo, and leads to the section by keybo
   await checkView(page, 'docs-search', { isDocument: true });
 });
 
+test('the front page links to the page on testing', async ({ page, appUrl }) => {
+  await page.goto(appUrl);
+  await page.getByRole('link', { name: 'write a Playwright test' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Testing with Tabkeeper');
+});
+
 test('a query without a match is shown as text, and Escape returns to the page', async ({
   page,
   appUrl,
