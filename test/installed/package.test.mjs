@@ -70,7 +70,8 @@ test('the package has the notices of the code that it bundles', () =>
 
 test('publint and attw accept the package', () => {
   run('publint', ['--strict', tarball], { cwd: project });
-  run('attw', [tarball, '--format', 'ascii'], { cwd: project });
+  // This profile checks every resolution mode that reads `exports`. TypeScript 7 has no other.
+  run('attw', [tarball, '--profile', 'node16', '--format', 'ascii'], { cwd: project });
 });
 
 test('the client entry points load no server code', checkClients);
