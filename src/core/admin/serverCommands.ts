@@ -1,5 +1,6 @@
 /** The AdminServer's commands about one server: its statistics, connections, sessions and watches. */
 
+import { portOf } from '../config/hostPort.ts';
 import type { FileEntry } from '../ports/disk.ts';
 import { versionFolderOf } from '../server/fourLetterWords.ts';
 import { monitorValues, uptimeMs } from '../server/monitorValues.ts';
@@ -7,7 +8,7 @@ import { ServerCnxn } from '../server/serverCnxn.ts';
 import type { ServerCnxnFactory } from '../server/serverCnxnFactory.ts';
 import type { BufferStats } from '../server/serverStats.ts';
 import { SessionTrackerImpl } from '../server/sessionTrackerImpl.ts';
-import { JavaDouble, portOf } from '../server/textFormat.ts';
+import { JavaDouble } from '../server/textFormat.ts';
 import { readDirectory } from '../storage/dataDirectory.ts';
 import { zxidToString } from '../wire/ids.ts';
 import type { CommandContext, ReportCommand } from './command.ts';

@@ -5,7 +5,14 @@
 
 import type { Address } from '../ports/network.ts';
 import { ConfigError } from './configError.ts';
-import { ANY_IPV4_HOST, canonicalHost, isHost, isWildcardHost, joinHostPort } from './hostPort.ts';
+import {
+  ANY_IPV4_HOST,
+  canonicalHost,
+  isHost,
+  isWildcardHost,
+  joinHostPort,
+  portOf,
+} from './hostPort.ts';
 import type { PeerConfig } from './peerConfig.ts';
 import type { QuorumServer } from './quorumServer.ts';
 import type { Entries } from './tlsSettings.ts';
@@ -66,12 +73,10 @@ function readAddress(
   const host = hostEntry === null ? ANY_IPV4_HOST : canonicalHost(hostEntry.value);
   const address = joinHostPort(host, port);
   if (lineAddress === null) return address;
-  const agrees = isWildcardHost(host) ? portOf(lineAddress) === `${port}` : lineAddress === address;
+  const agrees = isWildcardHost(host) ? portOf(lineAddress) === port : lineAddress === address;
   if (agrees) return lineAddress;
   throw new ConfigError(
     portEntry.line,
     `${portKey} sets the client address to ${address}, but this server's own line says ${lineAddress}; remove ${portKey}`,
   );
 }
-
-const portOf = (address: Address | null): string | undefined => address?.split(':').at(-1);

@@ -41,6 +41,10 @@ export function joinHostPort(host: string, port: number): Address {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
+/** The port of `host:port`, or -1 for no address. */
+export const portOf = (address: Address | null): number =>
+  address === null ? -1 : Number(address.slice(address.lastIndexOf(':') + 1));
+
 /** Whether `host` is a wildcard address, which can be bound but not connected to. */
 export function isWildcardHost(host: string): boolean {
   return host === ANY_IPV4_HOST || canonicalHost(host) === '0:0:0:0:0:0:0:0';

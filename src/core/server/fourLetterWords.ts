@@ -3,11 +3,12 @@
  * (`FourLetterCommands`).
  */
 
+import { portOf } from '../config/hostPort.ts';
 import { sessionIdToString, zxidToString } from '../wire/ids.ts';
 import { monitorValues } from './monitorValues.ts';
 import { ServerCnxn } from './serverCnxn.ts';
 import type { ServerCnxnFactory } from './serverCnxnFactory.ts';
-import { JavaDouble, portOf } from './textFormat.ts';
+import { JavaDouble } from './textFormat.ts';
 import type { ZooKeeperServer } from './zooKeeperServer.ts';
 
 const WORDS = [

@@ -55,7 +55,3 @@ export class JavaDouble {
     return Number.isInteger(this.value) ? `${this.value}.0` : String(this.value);
   }
 }
-
-/** The port of `host:port`, or -1 for no address. */
-export const portOf = (address: string | null): number =>
-  address === null ? -1 : Number(address.slice(address.lastIndexOf(':') + 1));

@@ -5,6 +5,7 @@
 
 import { hasCloseCause } from '../../client/closeCause.ts';
 import { reportAsUncaught } from '../../client/listeners.ts';
+import { portOf } from '../../core/config/hostPort.ts';
 import type { Address } from '../../core/ports/network.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 
@@ -35,8 +36,6 @@ export function setAddressClosed(address: Address, isClosed: boolean): void {
 
 /** Compares only the ports, since a host has many spellings, such as `localhost`, `127.1` or an alias. */
 export const hasSamePort = (one: Address, other: Address): boolean => portOf(one) === portOf(other);
-
-const portOf = (address: Address): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 /** `addresses` are those of the client whose listener has thrown the error. */
 export function reportListenerError(error: unknown, addresses: readonly Address[]): void {
