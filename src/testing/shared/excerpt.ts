@@ -1,10 +1,10 @@
 /** Chooses the steps that a failed test prints. Pure. */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import type { SessionId } from '../../core/wire/ids.ts';
 import { tryParseSessionId } from '../../faults/sessionNames.ts';
 import { changesZnodes, type ClientStep, isExpiry, isWrite } from './clientStep.ts';
 import type { Fact } from './facts/fact.ts';
-import { findFirst, groupBy } from './lists.ts';
 import type { HistoryEntry } from './testHistory.ts';
 
 /** A test, or a client that had a fault, is printed whole if it has at most this many steps. */
@@ -55,7 +55,7 @@ export function listClientFaults(
 
 export function chooseExcerpt(input: ExcerptInput): ReadonlySet<ClientStep> {
   const { steps, failedMs } = input;
-  const failedAt = findFirst(steps, ({ timeMs }) => timeMs > failedMs);
+  const failedAt = countLeading(steps, ({ timeMs }) => timeMs <= failedMs);
   const before = steps.slice(0, failedAt);
   if (steps.length <= WHOLE_COUNT) return new Set(steps);
   const chosen = new Set([
@@ -71,8 +71,8 @@ export function chooseExcerpt(input: ExcerptInput): ReadonlySet<ClientStep> {
 
 function listNotableSteps(input: ExcerptInput): readonly (ClientStep | undefined)[] {
   const { steps, facts, faults, clients, clientOf } = input;
-  const byClient = groupBy(steps, clientOf);
-  const faultsByClient = groupBy(faults, clientOf);
+  const byClient = Map.groupBy(steps, clientOf);
+  const faultsByClient = Map.groupBy(faults, clientOf);
   const faulted = clients.flatMap((client) =>
     findStepsAroundFaults(byClient.get(client) ?? [], faultsByClient.get(client) ?? []),
   );
@@ -96,7 +96,7 @@ function findStepsAroundFaults(
 ): readonly ClientStep[] {
   if (faults.length > 0 && own.length <= WHOLE_COUNT) return own;
   return faults.slice(-FAULT_COUNT).flatMap((fault) => {
-    const at = findFirst(own, ({ timeMs }) => timeMs >= fault.timeMs);
+    const at = countLeading(own, ({ timeMs }) => timeMs < fault.timeMs);
     return own.slice(Math.max(0, at - BEFORE_FAULT_COUNT), at + AFTER_FAULT_COUNT);
   });
 }

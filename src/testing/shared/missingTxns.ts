@@ -1,9 +1,9 @@
 /** Finds where the servers' events lack transactions, as they do under load. The zxids of an epoch have no holes. Pure. */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import type { ProbeRecord } from '../../core/ports/probe.ts';
 import { makeZxid, type Sid } from '../../core/wire/ids.ts';
 import type { Txn } from './committedTxns.ts';
-import { findFirst } from './lists.ts';
 
 /** A tab's clock may be this far from the test's. */
 const SKEW_MS = 100;
@@ -45,9 +45,10 @@ export function checkCompleteness(
     records.some(({ event }) => event.topic === 'txn' && event.zxid > last);
   if (hasLater || txns.length === 0) holes.push({ after: last, before: Infinity });
   return (fromMs, until) => {
-    const from = txns[findFirst(txns, ({ timeMs }) => timeMs > fromMs - SKEW_MS) - 1]?.zxid ?? 0n;
+    const from =
+      txns[countLeading(txns, ({ timeMs }) => timeMs <= fromMs - SKEW_MS) - 1]?.zxid ?? 0n;
     // A hole just before `from` shows that the events were a sample, which may lack the last transaction without a trace.
-    const hole = holes[findFirst(holes, ({ before }) => before >= from)];
+    const hole = holes[countLeading(holes, ({ before }) => before < from)];
     return hole === undefined || hole.after >= (until ?? Infinity);
   };
 }

@@ -3,10 +3,10 @@
  * Every other step gets a time between them, so that sorting by time, as a player does, keeps the order. Pure.
  */
 
+import { countLeading } from '../../core/base/binarySearch.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { Call } from './clientLog.ts';
 import { type ClientStep, isWrite, listChangedKeys, listReadKeys } from './clientStep.ts';
-import { findFirst, groupBy } from './lists.ts';
 import type { FindLatencyMs } from './testHistory.ts';
 import { WRITES } from './writeRequests.ts';
 
@@ -36,7 +36,7 @@ export function orderSteps(
   const txns = placeTransactions(steps, commits);
   const arrived = steps.toSorted(byArrival);
   const fixed = new Map([...txns, ...placeNotes(arrived)].map((place) => [place.step, place]));
-  const places = [...groupBy(arrived, ({ session }) => session).values()]
+  const places = [...Map.groupBy(arrived, ({ session }) => session).values()]
     .flatMap((own) => placeNotifications(placeCalls(own, fixed, txns, findLatencyMs), txns))
     .sort(
       (one, other) =>
@@ -60,7 +60,7 @@ function arrivalOf(step: ClientStep): number {
 
 /** The index of the first moment with a greater zxid. */
 const indexAfter = (moments: readonly Moment[], zxid: bigint): number =>
-  findFirst(moments, (moment) => moment.zxid > zxid);
+  countLeading(moments, (moment) => moment.zxid <= zxid);
 
 const isAnsweredRead = (step: ClientStep): step is Call =>
   step.kind === 'call' && step.state === 'answered' && !WRITES.has(step.type);

@@ -1,5 +1,6 @@
 /** Finds the changes to a znode for which a client that watches it at other times had no watch. Pure. */
 
+import { countLeading } from '../../../core/base/binarySearch.ts';
 import { ErrorCode } from '../../../core/wire/errorCodes.ts';
 import type { SessionId } from '../../../core/wire/ids.ts';
 import { OpCode } from '../../../core/wire/opCodes.ts';
@@ -13,7 +14,6 @@ import {
   findWatchKey,
   listChangedKeys,
 } from '../clientStep.ts';
-import { findFirst, groupBy } from '../lists.ts';
 import type { Evidence, Fact } from './fact.ts';
 
 /** The transactions for which a session had no watch. They are compared by zxid, since a server can lag. */
@@ -35,7 +35,7 @@ interface Change {
 
 /** Each lapse gets one fact, at the first change that another session made during it. */
 export function findUnwatchedChanges({ steps, labelOf, timeText }: Evidence): Fact[] {
-  const lapses = [...groupBy(steps, ({ session }) => session).values()].flatMap(listLapses);
+  const lapses = [...Map.groupBy(steps, ({ session }) => session).values()].flatMap(listLapses);
   const changes = indexChanges(steps, new Set(lapses.map(({ key }) => key)));
   return lapses.flatMap((lapse): Fact[] => {
     const { key, path, cause, set, end } = lapse;
@@ -71,7 +71,7 @@ function findFirstChange(
   { after, end }: Lapse,
   watcher: SessionId,
 ): ClientStep | undefined {
-  for (let at = findFirst(changes, ({ zxid }) => zxid > after); ; at++) {
+  for (let at = countLeading(changes, ({ zxid }) => zxid <= after); ; at++) {
     const change = changes[at];
     if (change === undefined || change.zxid > (end?.zxid ?? Infinity)) return undefined;
     if (change.step.session !== watcher) return change.step;
