@@ -18,7 +18,7 @@ export const PROGRAM_LIMIT_MS = 30_000;
 /** Long enough for three pages to load and elect a leader on a busy machine. */
 export const TABS_LIMIT_MS = 120_000;
 /** Its folder in test/package/released also has programs. Those of earlier releases have only stored data. */
-export const LAST_RELEASE = '45c8cfa7';
+export const LAST_RELEASE = '3.1.0';
 const RECIPES = ['docs/testing-with-tabkeeper.md', 'docs/testing-details.md'];
 const CONSUMER_TOOLS = ['typescript', '@types/node', 'undici-types', '@playwright/test'];
 

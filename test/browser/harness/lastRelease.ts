@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 
-const BUILD = new URL('../../package/released/45c8cfa7/build.json.br', import.meta.url);
+const BUILD = new URL('../../package/released/3.1.0/build.json.br', import.meta.url);
 
 export interface Release {
   readonly appFolder: string;

@@ -1,5 +1,5 @@
 /**
- * A data directory that release 365a8b7 has written opens whole, by the `zoo.cfg` it was written with: every node with its
+ * A data directory that release 0.1.0-1 has written opens whole, by the `zoo.cfg` it was written with: every node with its
  * stat, the ephemeral one of a session that was open too. Runs in a project that has the package.
  */
 
@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { connect } from 'tabkeeper/client';
 import { readTree } from './readTree.mjs';
 
-const KEPT = join(import.meta.dirname, '365a8b7');
+const KEPT = join(import.meta.dirname, '0.1.0-1');
 const installed = createRequire(import.meta.url).resolve('tabkeeper/package.json');
 
 const freePort = () =>

@@ -1,4 +1,4 @@
-/** The `join` folders that 11b265f and bd0756a wrote open intact. Never change their data. */
+/** The `join` folders that 0.1.0-2 and 0.1.0-3 wrote open intact. Never change their data. */
 
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +15,7 @@ const program = join(installed, '../bin/tabkeeper.js');
 /** A bridge shows its own ports in this znode. */
 const isStored = ({ path }) => path !== '/zookeeper/config';
 
-for (const release of ['11b265f', 'bd0756a']) {
+for (const release of ['0.1.0-2', '0.1.0-3']) {
   const data = join(import.meta.dirname, release, 'data');
   const { fragment, tree } = JSON.parse(readFileSync(join(data, 'join.json'), 'utf8'));
   const folder = mkdtempSync(join(tmpdir(), 'tabkeeper-released-'));

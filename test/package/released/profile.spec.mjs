@@ -1,13 +1,13 @@
-/** What a browser has kept of a room since release 365a8b7 opens whole: the tree, the settings, and it goes on from there. */
+/** What a browser has kept of a room since release 0.1.0-1 opens whole: the tree, the settings, and it goes on from there. */
 
 import { expect, openTab, read, serving, test, write } from 'tabkeeper/playwright';
 import { readFileSync } from 'node:fs';
 import { restoreProfile } from './profile.mjs';
 import { readTree } from './readTree.mjs';
 
-const kept = JSON.parse(readFileSync(new URL('365a8b7/profile.json', import.meta.url), 'utf8'));
+const kept = JSON.parse(readFileSync(new URL('0.1.0-1/profile.json', import.meta.url), 'utf8'));
 
-test('a room that 365a8b7 has kept', async ({ context, tabkeeperUrl }) => {
+test('a room that 0.1.0-1 has kept', async ({ context, tabkeeperUrl }) => {
   const blank = await context.newPage();
   await blank.route('**/blank', (route) => route.fulfill({ contentType: 'text/html', body: '' }));
   await blank.goto(`${tabkeeperUrl}blank`);

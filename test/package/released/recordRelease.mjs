@@ -2,6 +2,7 @@
  * Records what a release stores: `node test/package/released/recordRelease.mjs <its built clone> <its folder here>` writes
  * `data` in that folder. It has the browser profile of a room whose third server lacks a write, and a film.
  * `build.json.br` has the room's page and the commands. Keep that file only for the latest release.
+ * Name the folder by its version, and list it in `releases.mjs` first.
  * Set `CHROMIUM_PATH`, because looking for Chromium would load a second Playwright.
  */
 
@@ -13,10 +14,14 @@ import { brotliCompressSync } from 'node:zlib';
 import { ensureChromium } from '../../../scripts/setup/chromium.mjs';
 import { openBlankPage } from './helpers.mjs';
 import { exportProfile } from './profile.mjs';
-import { startSharedServer } from './507b058/sharedServer.mjs';
+import { COMMITS } from './releases.mjs';
+import { startSharedServer } from './1.4.0/sharedServer.mjs';
 
 const release = resolve(process.argv[2]);
 const folder = resolve(process.argv[3]);
+const commit = COMMITS[basename(folder)];
+if (commit === undefined)
+  throw new Error(`Add ${basename(folder)} and its commit to releases.mjs first.`);
 const { version } = JSON.parse(readFileSync(join(release, 'package.json'), 'utf8'));
 const program = join(release, 'bin/tabkeeper.js');
 const data = join(folder, 'data');
@@ -54,7 +59,7 @@ async function recordFilm() {
     await ensemble.waitForQuorum();
     await ensemble.restart(former);
     await ensemble.waitForQuorum();
-    await ensemble.saveFilm(join(data, 'test.film.gz'), `a film of ${basename(folder)}`);
+    await ensemble.saveFilm(join(data, 'test.film.gz'), `a film of ${commit}`);
     save('film.json', { leader: await ensemble.leader() });
   } finally {
     await ensemble.close();

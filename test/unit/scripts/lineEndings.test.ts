@@ -9,7 +9,7 @@ const FILES = {
   'src/code.ts': 'one\ntwo\n',
   '.ci/run': 'one\ntwo\n',
   'test/golden/fourlw/answer.txt': MIXED,
-  'test/package/released/365a8b7/zoo.cfg': MIXED,
+  'test/package/released/0.1.0-1/zoo.cfg': MIXED,
   'test/unit/server.log.gz': MIXED,
 };
 

@@ -1,4 +1,4 @@
-/** Runs and lessons that release 11b265f saved play to their end with the same outcome. Their exact events may differ. */
+/** Runs and lessons that release 0.1.0-2 saved play to their end with the same outcome. Their exact events may differ. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ import { compareServerTrees } from '../../../../src/extras/lab/treeComparison.ts
 import { listScripts } from '../../../../src/extras/lab/lessons/lessonScripts.ts';
 import { parseLesson } from '../../../../src/extras/lab/lessons/lessonText.ts';
 
-const RELEASED = new URL('../../../package/released/11b265f/data/', import.meta.url);
+const RELEASED = new URL('../../../package/released/0.1.0-2/data/', import.meta.url);
 const read = (name: string) => readFileSync(new URL(name, RELEASED));
 
 /** The znode's data on each running server, 20 s into the run. */

@@ -1,5 +1,5 @@
 /**
- * Files and links from release 365a8b7 still open in full, because people keep them across
+ * Files and links from release 0.1.0-1 still open in full, because people keep them across
  * versions.
  */
 
@@ -15,7 +15,7 @@ interface KeptNode {
 }
 
 const kept = (file: string): string =>
-  readFileSync(new URL(`../../../../package/released/365a8b7/${file}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../../../package/released/0.1.0-1/${file}`, import.meta.url), 'utf8');
 
 test('a file from an older release opens with every node’s data and ACL', () => {
   const { root, znodes } = parseSubtree(kept('subtree.json'));

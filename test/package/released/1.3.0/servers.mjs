@@ -1,6 +1,6 @@
 /** Shared by the recorder and by the check of what it recorded. */
 
-import { listMembers, startServer } from '../b16acf6/servers.mjs';
+import { listMembers, startServer } from '../1.2.0/servers.mjs';
 import { readTree } from '../readTree.mjs';
 
 /** Leaves out `/zookeeper/config`, which has the ports of the current run. */

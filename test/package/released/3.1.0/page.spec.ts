@@ -23,7 +23,7 @@ const test = base.extend<object, { site: string }>({
     async ({}, use) => {
       const scripts = new Map([
         ['/client.js', readFileSync(clientFile())],
-        ['/page.js', readFileSync('compiled/released/45c8cfa7/browser/page.js')],
+        ['/page.js', readFileSync('compiled/released/3.1.0/browser/page.js')],
       ]);
       const server = createServer(({ url = '/' }, response) => {
         const script = scripts.get(url);
