@@ -58,6 +58,22 @@ test('it stays on an item that is moved in its list', async () => {
   expect(focusedText()).toBe('Go');
 });
 
+test('a control that is drawn again elsewhere is known by its name, not by its test id', async () => {
+  await press('<p><button data-testid="go">Go</button></p>', () => {
+    host.innerHTML = '<p><button data-testid="go">Other</button><button>Go</button></p>';
+  });
+  expect(focusedText()).toBe('Go');
+});
+
+test('a field that is drawn again is known by its label', async () => {
+  const html = '<label>Path <input></label><label>Data <input></label>';
+  host.innerHTML = html;
+  const field = page.getByLabelText('Data');
+  await field.click();
+  host.innerHTML = html;
+  await expect.element(field).toHaveFocus();
+});
+
 test('a control can name its successor', async () => {
   const html =
     '<h1 tabindex="-1">Title</h1><button>Back</button><button data-next-focus="h1">Go</button>';

@@ -32,10 +32,24 @@ export interface Successor {
   readonly isReplacement: boolean;
 }
 
+/** What the user knows the control by. */
+function readName(control: HTMLElement): string | null {
+  const isField =
+    control instanceof HTMLInputElement ||
+    control instanceof HTMLSelectElement ||
+    control instanceof HTMLTextAreaElement;
+  const label = isField ? control.labels?.[0] : undefined;
+  return control.getAttribute('aria-label') ?? (label ?? control).textContent;
+}
+
+/**
+ * Recognises a control that has been drawn again. A transaction goes by its zxid, because its name
+ * changes when it is committed.
+ */
 const identify = (control: HTMLElement): string =>
   [
-    control.dataset['testid'] ?? control.getAttribute('aria-label') ?? control.textContent,
-    control.dataset['zxid'],
+    control.getAttribute('role') ?? control.tagName,
+    control.dataset['zxid'] ?? readName(control),
     control.closest<HTMLElement>('[data-sid]')?.dataset['sid'],
   ].join();
 
@@ -125,7 +139,9 @@ const findRegion = ({ ancestors }: Place): HTMLElement | undefined =>
  */
 export function findSuccessor(place: Place, isByPointer: boolean): Successor | null {
   const replacement = findReplacement(place);
-  const isSame = replacement !== undefined && identify(replacement) === place.identity;
+  const isSame =
+    replacement === place.control ||
+    (replacement !== undefined && identify(replacement) === place.identity);
   const wantsControl = !isByPointer || place.layer !== document.body;
   if (replacement !== undefined && (wantsControl || isSame || replacement.tabIndex < 0))
     return { element: replacement, isReplacement: true };
