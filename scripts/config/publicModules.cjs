@@ -301,6 +301,7 @@ const PUBLIC_MODULES = {
   testing: [
     'ensemble',
     'ensembleFilm',
+    'filmFiles',
     'ensembleOptions',
     'ensembleServers',
     'shared/arguments',

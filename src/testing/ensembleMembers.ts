@@ -10,11 +10,8 @@ import { sid as sidOf } from '../core/wire/ids.ts';
 import { FaultError } from '../faults/fault.ts';
 import { type MemberRole, type Members, toReconfigRequest } from '../faults/membershipCommand.ts';
 import type { ZooKeeper } from '../platform/node/client.ts';
-import {
-  allocateServerLine,
-  type EnsembleOptions,
-  type ServerSettings,
-} from './ensembleOptions.ts';
+import { allocateServerLine } from './ensembleConfig.ts';
+import { type EnsembleOptions, type ServerSettings } from './ensembleOptions.ts';
 import type { PortReservations } from './portReservations.ts';
 
 export class EnsembleMembers {

@@ -1,8 +1,5 @@
-/**
- * The options of a test ensemble, their validation, and the server configurations built from them.
- */
+/** The options of a test ensemble, and their validation. */
 
-import { join } from 'node:path';
 import {
   ArgumentError,
   checkOneOf,
@@ -11,38 +8,13 @@ import {
   listOptions,
 } from '../client/optionChecks.ts';
 import { intendedAuthKey } from '../core/config/authKeys.ts';
-import { parseQuorumVerifier } from '../core/config/configText.ts';
-import { makePeerConfig, withDefaults } from '../core/config/makePeerConfig.ts';
+import { withDefaults } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
-import type { LearnerType } from '../core/config/quorumServer.ts';
-import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
-import {
-  buildContainerChecks,
-  PRODUCTION_LIKE,
-  UNUSED_CONTAINER_REMOVAL,
-} from '../core/config/testSettings.ts';
 import { intendedTlsKey } from '../core/config/tlsSettings.ts';
 import type { RunningTest } from './runningTest.ts';
 import type { ProbeTopic, ServerRecord } from '../core/ports/probe.ts';
-import { sid as sidOf } from '../core/wire/ids.ts';
-import { readJaas } from '../platform/node/readJaas.ts';
-import type { PortReservations } from './portReservations.ts';
 import { checkTopics } from './shared/arguments.ts';
 
-const HOST = '127.0.0.1';
-/**
- * Short enough for fast elections and failover, and long enough that the leader survives a pause of
- * the whole process.
- */
-const TICK_TIME_MS = 100;
-const INIT_LIMIT_TICKS = 100;
-const SYNC_LIMIT_TICKS = 50;
-/** What ZooKeeper grants with the tick of its sample configuration. */
-const MAX_SESSION_TIMEOUT_MS = 40_000;
-/** A follower often connects a moment before its new leader is listening. */
-const LEADER_RETRY_MS = 20;
-/** Caps the election backoff, so that a quorum forms soon after `heal`. */
-const MAX_NOTIFICATION_INTERVAL_MS = 400;
 const MAX_SERVERS_COUNT = 99;
 const LAST_PORT = 65_535;
 
@@ -114,7 +86,7 @@ function checkSettings(settings: ServerSettings): void {
 }
 
 /** A standalone server has no election, no follower and no epoch in its zxids. */
-const countVoters = ({ servers, productionLike }: EnsembleOptions): number =>
+export const countVoters = ({ servers, productionLike }: EnsembleOptions): number =>
   servers === undefined ? (productionLike === true ? 3 : 1) : servers;
 
 export function checkOptions(options: EnsembleOptions): void {
@@ -148,73 +120,3 @@ export function checkOptions(options: EnsembleOptions): void {
   }
   checkWholeNumber('clientPort', clientPort, 0, LAST_PORT + 1 - servers - observers);
 }
-
-export async function allocateQuorumVerifier(
-  options: EnsembleOptions,
-  reservations: PortReservations,
-): Promise<QuorumVerifier> {
-  const { observers = 0, clientPort = 0 } = options;
-  const servers = countVoters(options);
-  const count = servers + observers;
-  const clientPorts = Array.from({ length: count }, (_, index) =>
-    clientPort === 0 ? 0 : clientPort + index,
-  );
-  const ports = await reservations.reserve(HOST, 3 * count, clientPorts);
-  const lines = Array.from({ length: count }, (_, index) => {
-    const role = index < servers ? 'participant' : 'observer';
-    return serverLine(index + 1, role, [ports[index], ...ports.slice(count + 2 * index)]);
-  });
-  return parseQuorumVerifier(lines.join('\n'));
-}
-
-/** A voter's `server.N` line with free ports. */
-export const allocateServerLine = async (
-  server: number,
-  reservations: PortReservations,
-): Promise<string> => serverLine(server, 'participant', await reservations.reserve(HOST, 3));
-
-const serverLine = (
-  server: number,
-  role: LearnerType,
-  [client, quorum, election]: readonly (number | undefined)[],
-): string => `server.${server}=${HOST}:${quorum}:${election}:${role};${HOST}:${client}`;
-
-/** What keeps a test short and convenient, unless it asks for `productionLike`. */
-const buildQuickSettings = ({ settings }: EnsembleOptions): Partial<PeerConfig> => ({
-  tickTimeMs: TICK_TIME_MS,
-  initLimit: INIT_LIMIT_TICKS,
-  syncLimit: SYNC_LIMIT_TICKS,
-  leaderConnectDelayDuringRetryMs: LEADER_RETRY_MS,
-  // Waiting out initLimit takes longer than test runners allow for a whole test.
-  stepDownEarly: true,
-  fourLetterWordWhitelist: ['*'],
-  maxNotificationIntervalMs: Math.max(
-    MAX_NOTIFICATION_INTERVAL_MS,
-    settings?.minNotificationIntervalMs ?? 0,
-  ),
-});
-
-export function buildTestPeerConfig(
-  options: EnsembleOptions,
-  server: number,
-  verifier: QuorumVerifier,
-): PeerConfig {
-  const { productionLike, tickTimeMs, dataDir, settings } = options;
-  return makePeerConfig({
-    ...(productionLike === true ? PRODUCTION_LIKE : buildQuickSettings(options)),
-    ...(tickTimeMs !== undefined && { tickTimeMs }),
-    maxSessionTimeoutMs: MAX_SESSION_TIMEOUT_MS,
-    // The kernel already has a killed server's writes; only a power cut could lose them.
-    forceSync: false,
-    ...buildContainerChecks(settings?.containerCheckIntervalMs),
-    ...(dataDir === undefined && UNUSED_CONTAINER_REMOVAL),
-    ...options.settings,
-    ...readJaas(options.settings ?? {}),
-    sid: sidOf(server),
-    quorumVerifier: verifier,
-    dataDir: folderOf(options, server) ?? 'memory',
-  });
-}
-
-const folderOf = ({ dataDir }: EnsembleOptions, server: number): string | null =>
-  dataDir === undefined ? null : join(dataDir, `server.${server}`);

@@ -6,7 +6,8 @@ import { errorMessage } from '../core/base/errors.ts';
 import type { Address } from '../core/ports/network.ts';
 import { filmCommand } from '../platform/node/filmCommand.ts';
 import { addErrorOwner } from '../platform/node/listenerErrors.ts';
-import { type EnsembleFilm, prepareFilmFile } from './ensembleFilm.ts';
+import type { EnsembleFilm } from './ensembleFilm.ts';
+import { prepareFilmFile } from './filmFiles.ts';
 import { type AssertionFailure, describeAssertion } from './shared/assertionText.ts';
 
 /** The context that Vitest or `node:test` gives a test. */

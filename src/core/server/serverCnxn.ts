@@ -18,11 +18,12 @@ import { Perms, type Id } from '../wire/dataRecords.ts';
 import { ErrorCode } from '../wire/errorCodes.ts';
 import { recognizeProtocol } from '../wire/foreignProtocol.ts';
 import { sessionId, type SessionId, sessionIdToString, type Zxid } from '../wire/ids.ts';
-import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteReader, JuteWriter } from '../wire/jute.ts';
-import { OpCode, Xid } from '../wire/opCodes.ts';
+import { JUTE_MAX_BUFFER_BYTES, JuteError, JuteWriter } from '../wire/jute.ts';
+import { Xid } from '../wire/opCodes.ts';
 import { encodeUtf8 } from '../wire/utf8.ts';
 import { writeWatcherEvent } from '../wire/watchRecords.ts';
 import { CnxnStats } from './cnxnStats.ts';
+import { estimateReplyBytes } from './replySize.ts';
 import type { ServerCnxnFactory } from './serverCnxnFactory.ts';
 import {
   FLUSH_REPLIES_BYTES,
@@ -66,23 +67,11 @@ export type DisconnectReason =
   | 'not_serving';
 
 const LENGTH_BYTES = 4;
-/** A generous guess at the size of one name in a list of children. */
-const CHILD_NAME_BYTES = 64;
 const NO_FRAME = -1;
 const NO_SESSION = sessionId(0n);
 
 const withoutLength = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
   bytes.subarray(start + LENGTH_BYTES, end);
-
-/** A malformed request is answered with an error, which is small. */
-function readPath(request: JuteReader): string {
-  try {
-    return request.string() ?? '';
-  } catch (error) {
-    if (error instanceof JuteError) return '';
-    throw error;
-  }
-}
 
 export class ServerCnxn implements ConnectionHandler, ServerWatcher {
   readonly connection: Connection;
@@ -329,21 +318,7 @@ export class ServerCnxn implements ConnectionHandler, ServerWatcher {
 
   /** Stops reading requests while large replies are due, so that they cannot pile up faster than any client could read. */
   #expectReply(frame: Uint8Array, { db }: ZooKeeperServer): void {
-    const request = new JuteReader(frame);
-    request.int();
-    const type = request.int();
-    if (type === OpCode.multiRead) this.#expectedBytes += this.#maxWaitingBytes;
-    else if (
-      type === OpCode.getData ||
-      type === OpCode.getChildren ||
-      type === OpCode.getChildren2
-    ) {
-      const stat = db.tree.statOf(readPath(request));
-      this.#expectedBytes +=
-        type === OpCode.getData
-          ? (stat?.dataLength ?? 0)
-          : (stat?.numChildren ?? 0) * CHILD_NAME_BYTES;
-    }
+    this.#expectedBytes += estimateReplyBytes(frame, db.tree, this.#maxWaitingBytes);
     if (this.#open && this.#isPaused) this.connection.pause();
   }
 

@@ -7,7 +7,7 @@ import { countLeading } from '../../core/base/binarySearch.ts';
 import { ErrorCode } from '../../core/wire/errorCodes.ts';
 import type { Call } from './clientLog.ts';
 import { type ClientStep, isWrite, listChangedKeys, listReadKeys } from './clientStep.ts';
-import type { FindLatencyMs } from './testHistory.ts';
+import type { FindLatencyMs } from './latencies.ts';
 import { WRITES } from './writeRequests.ts';
 
 const NO_ZXID = -1n;

@@ -4,7 +4,7 @@ import { parseQuorumVerifier } from '../../../src/core/config/configText.ts';
 import type { PeerConfig } from '../../../src/core/config/peerConfig.ts';
 import { serverLine } from '../../../src/platform/sim/members.ts';
 import { roomConfig } from '../../../src/room/membership/roomConfig.ts';
-import { buildTestPeerConfig } from '../../../src/testing/ensembleOptions.ts';
+import { buildTestPeerConfig } from '../../../src/testing/ensembleConfig.ts';
 
 const MEMBERS = [1, 2, 3].map((sid) => serverLine(sid, 'participant')).join('\n');
 const OWN_KEYS = ['sid', 'quorumVerifier', 'learnerType', 'clientAddress'];

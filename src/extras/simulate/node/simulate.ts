@@ -7,7 +7,7 @@ import { formatFailure } from '../failureText.ts';
 import type { Program } from '../program.ts';
 import type { Failure, SimulateOptions, SourceLine, Summary } from '../results.ts';
 import { filmCommand } from '../../../platform/node/filmCommand.ts';
-import { saveFilmText } from '../../../testing/ensembleFilm.ts';
+import { saveFilmText } from '../../../testing/filmFiles.ts';
 import { nodeHost } from './simulateHost.ts';
 
 const MAX_TITLE_LENGTH = 60;

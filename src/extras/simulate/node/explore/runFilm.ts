@@ -10,7 +10,7 @@ import { sid } from '../../../../core/wire/ids.ts';
 import { FilmRecorder } from '../../../../events/recording/index.ts';
 import { presenceEvent } from '../../../../faults/presence.ts';
 import { nodeClock } from '../../../../platform/node/nodeClock.ts';
-import { saveFilmText } from '../../../../testing/ensembleFilm.ts';
+import { saveFilmText } from '../../../../testing/filmFiles.ts';
 import { SERVER_COUNT } from './options.ts';
 
 export interface Step {
