@@ -15,9 +15,10 @@ import {
 } from '../../unit/faults/contract/runScript.ts';
 import { scriptsFor } from '../../unit/faults/contract/scripts.ts';
 import { test } from '../harness/servers.ts';
+import { REQUESTED_SESSIONS } from '../harness/sessions.ts';
 import { shareEnsemble } from '../harness/sharedRoom.ts';
 
-const ensemble = shareEnsemble({ ui: false });
+const ensemble = shareEnsemble({ ui: false, settings: REQUESTED_SESSIONS });
 
 for (const script of scriptsFor('room').filter(({ inTabs }) => inTabs === true)) {
   test(script.title, async () => {

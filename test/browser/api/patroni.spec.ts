@@ -6,6 +6,7 @@ import { leaderLeaves, openRoom, read, splitByLeader } from '../harness/ensemble
 import { PatroniDemo } from '../harness/patroniDemo.ts';
 import { Program } from '../harness/program.ts';
 import { expect, test } from '../harness/servers.ts';
+import { REQUESTED_SESSIONS } from '../harness/sessions.ts';
 
 const INSERTED = 'INSERT 0 1\n';
 const POLLING = { intervals: [500], timeout: 60_000 };
@@ -28,7 +29,8 @@ test('PostgreSQL accepts writes while the tabs have a quorum, and only then', as
   context,
   appUrl,
 }) => {
-  const { url, pages } = await openRoom(context, appUrl);
+  // Patroni's session timeout is its lease, and decides when the primary steps down.
+  const { url, pages } = await openRoom(context, appUrl, 3, REQUESTED_SESSIONS);
   const block = await reservePorts();
   const bridge = new Program('bridge', url, '--port', String(block.ports[0]));
   for (const sid of [1, 2, 3]) await bridge.prints(`Server ${sid} is here.`);

@@ -47,27 +47,6 @@ test.describe('in a room of three', () => {
     expect(await fired).toEqual({ type: 3, path: '/watched' });
   });
 
-  test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async () => {
-    const ensemble = shared();
-    const [paused] = (await ensemble.followers()) as [Page];
-    await ensemble.showViews(paused);
-    await paused.evaluate(async () => {
-      const room = globalThis.tabkeeper;
-      await room?.client.create('/mine', 'x', { mode: 1 });
-      room?.stop();
-    });
-    await expect(ensemble).not.toHaveZnode('/mine', { timeout: 60_000 });
-    await paused.evaluate(() => globalThis.tabkeeper?.start());
-    await serving(paused);
-    await expect
-      .poll(() => paused.evaluate(() => globalThis.tabkeeper?.client.state), {
-        timeout: PATIENCE_MS,
-      })
-      .toBe('connected');
-    expect(await write(paused, '/again', 'y')).toBe('/again');
-    await expect(paused.getByRole('treeitem', { name: 'again' })).toBeVisible();
-  });
-
   test('a fourth tab observes: it reads, writes through the leader, and has no vote', async () => {
     const ensemble = shared();
     await write(ensemble.tab(1), '/seen', 'by all');
@@ -87,6 +66,29 @@ test.describe('in a room of three', () => {
     await expect(ensemble).toHaveZnode('/kept', 'yes');
     await sees(await ensemble.leader(), former, 'crashed');
   });
+});
+
+test('a session without a running tab expires with its ephemeral nodes, and the tab later opens a new one', async ({
+  openEnsemble,
+}) => {
+  const ensemble = await openEnsemble({ ui: false });
+  const [paused] = (await ensemble.followers()) as [Page];
+  await ensemble.showViews(paused);
+  await paused.evaluate(async () => {
+    const room = globalThis.tabkeeper;
+    await room?.client.create('/mine', 'x', { mode: 1 });
+    room?.stop();
+  });
+  await expect(ensemble).not.toHaveZnode('/mine', { timeout: 60_000 });
+  await paused.evaluate(() => globalThis.tabkeeper?.start());
+  await serving(paused);
+  await expect
+    .poll(() => paused.evaluate(() => globalThis.tabkeeper?.client.state), {
+      timeout: PATIENCE_MS,
+    })
+    .toBe('connected');
+  expect(await write(paused, '/again', 'y')).toBe('/again');
+  await expect(paused.getByRole('treeitem', { name: 'again' })).toBeVisible();
 });
 
 test(

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { freeze, thaw } from '../../../src/testing/playwright/fixtures.ts';
 import { expect, test } from '../harness/servers.ts';
+import { REQUESTED_SESSIONS } from '../harness/sessions.ts';
 import { shareEnsemble } from '../harness/sharedRoom.ts';
 
 /** Asks for a new session of 40 s. Unlike a client, it has no timeout of its own. */
@@ -65,7 +66,7 @@ test('frozen servers and tabs keep old and new connections open', async ({ openE
 });
 
 test.describe('in a room of three', () => {
-  const room = shareEnsemble({ ui: false, autoHeal: false });
+  const room = shareEnsemble({ ui: false, settings: REQUESTED_SESSIONS, autoHeal: false });
 
   test('sessions lists where each client is, and a held client hears of its expiry only when released @gate', async () => {
     const ensemble = room();

@@ -12,6 +12,7 @@ import {
 } from '../../../src/testing/playwright/tabs.ts';
 import { showViews } from '../../../src/testing/playwright/testChannel.ts';
 import type { VoterCount } from '../../../src/room/membership/invites/roomLink.ts';
+import { LONG_SESSIONS } from './sessions.ts';
 
 export { crash, read, servesWithout, write } from '../../../src/testing/playwright/tabs.ts';
 export { showViews };
@@ -40,8 +41,9 @@ export async function openRoom(
   context: BrowserContext,
   appUrl: string,
   servers: VoterCount = 3,
+  settings = LONG_SESSIONS,
 ): Promise<Room> {
-  const { url, tabs } = await TabEnsemble.open(context, appUrl, { servers, ui: false });
+  const { url, tabs } = await TabEnsemble.open(context, appUrl, { servers, settings, ui: false });
   await ready(...tabs);
   return { url, pages: tabs };
 }
@@ -74,8 +76,9 @@ export interface FollowersView {
 export async function openAtFollower(
   context: BrowserContext,
   appUrl: string,
+  settings = LONG_SESSIONS,
 ): Promise<FollowersView> {
-  const { pages } = await openRoom(context, appUrl);
+  const { pages } = await openRoom(context, appUrl, 3, settings);
   const { leader, others } = await splitByLeader(pages);
   const [page, other] = others as [Page, Page];
   await page.bringToFront();

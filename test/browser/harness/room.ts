@@ -5,6 +5,7 @@
 
 import type { BrowserContext, Page } from '@playwright/test';
 import type { TestSetup } from '../../../src/platform/browser/testContract.ts';
+import { LONG_SESSIONS } from './sessions.ts';
 
 export {
   closeTab,
@@ -21,7 +22,7 @@ export {
 /** Like `openTab` with `ui: false`, for a room that the test opens tab by tab. */
 export async function openWithoutViews(context: BrowserContext, url: string): Promise<Page> {
   const setup: TestSetup = {
-    settings: {},
+    settings: LONG_SESSIONS,
     topics: [],
     failpoints: [],
     faultMs: undefined,

@@ -5,6 +5,7 @@ import { TabEnsemble } from '../../../src/testing/playwright/tabEnsemble.ts';
 import type { TabEnsembleOptions } from '../../../src/testing/playwright/tabOptions.ts';
 import { ready } from './ensemble.ts';
 import { expect, test } from './servers.ts';
+import { LONG_SESSIONS } from './sessions.ts';
 
 /**
  * Calls `open` before the first test of the file or `describe` block, and closes its tabs after the last. Returns a getter
@@ -34,7 +35,7 @@ export function shareEnsemble(options: TabEnsembleOptions): () => TabEnsemble {
   // Declared first, so that its clients close before the context does.
   test.afterAll(() => opened?.close());
   const ensemble = shareRoom(async (context, appUrl) => {
-    opened = await TabEnsemble.open(context, appUrl, options);
+    opened = await TabEnsemble.open(context, appUrl, { settings: LONG_SESSIONS, ...options });
     return opened;
   });
   // After a test, a reset would destroy the state that the report of a failure describes.

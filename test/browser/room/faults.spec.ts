@@ -121,33 +121,35 @@ test.describe('in a room of three', () => {
     await room.reset();
     expect(await settings()).toEqual([false, false, false]);
   });
+});
 
-  test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async () => {
-    const room = ensemble();
-    const leader = await room.leader();
-    const [follower] = await room.followers();
-    if (follower === undefined) throw new Error('no tab is a follower');
-    await room.showViews(leader);
-    await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
+test('an expired session and a client cut off from the servers both lose their ephemeral nodes', async ({
+  openEnsemble,
+}) => {
+  const room = await openEnsemble({ ui: false });
+  const leader = await room.leader();
+  const [follower] = await room.followers();
+  if (follower === undefined) throw new Error('no tab is a follower');
+  await room.showViews(leader);
+  await expect(room.expire('0x99')).rejects.toThrow('Open sessions: 0x');
 
-    await room.expire(await ownerOf(follower, '/first'));
-    await expect(leader).not.toHaveZnode('/first');
+  await room.expire(await ownerOf(follower, '/first'));
+  await expect(leader).not.toHaveZnode('/first');
 
-    let session = '';
-    // Until it reconnects, the tab's client still holds the expired session.
-    await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
-    const { sid } = await status(follower);
-    await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
-    await leader.getByTestId('more-faults').click();
-    await leader.getByRole('menuitem', { name: 'Clients' }).click();
-    await leader
-      .getByRole('group', { name: session })
-      .getByRole('menuitem', { name: 'Cut off' })
-      .click();
-    await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
-    await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
-    expect((await status(follower)).serving).toBe(true);
-  });
+  let session = '';
+  // Until it reconnects, the tab's client still holds the expired session.
+  await expect(async () => void (session = await ownerOf(follower, '/second'))).toPass();
+  const { sid } = await status(follower);
+  await leader.getByRole('button', { name: `Actions for server ${sid}` }).click();
+  await leader.getByTestId('more-faults').click();
+  await leader.getByRole('menuitem', { name: 'Clients' }).click();
+  await leader
+    .getByRole('group', { name: session })
+    .getByRole('menuitem', { name: 'Cut off' })
+    .click();
+  await expect(leader.getByTestId('faults')).toContainText(`Client ${session} is cut off`);
+  await expect(leader).not.toHaveZnode('/second', { timeout: 30_000 });
+  expect((await status(follower)).serving).toBe(true);
 });
 
 /** Creates an ephemeral node through that tab. Returns the id of its session. */

@@ -7,6 +7,7 @@ import { Perms } from '../../../src/core/wire/dataRecords.ts';
 import { openAtFollower, openRoom, read, ready, showViews, write } from '../harness/ensemble.ts';
 import { newLink, openTab, serving, status } from '../harness/room.ts';
 import { expect, test } from '../harness/servers.ts';
+import { REQUESTED_SESSIONS } from '../harness/sessions.ts';
 import { shareRoom } from '../harness/sharedRoom.ts';
 
 test.describe('in a room of three', () => {
@@ -297,7 +298,7 @@ test('the tree shows what a closed server lacks, and why its ephemeral znode goe
   context,
   appUrl,
 }) => {
-  const { page, other } = await openAtFollower(context, appUrl);
+  const { page, other } = await openAtFollower(context, appUrl, REQUESTED_SESSIONS);
   await page.setViewportSize({ width: 1366, height: 650 });
   const { sid } = await status(other);
   await createNode(page, '/app/config/db', 'old');
