@@ -1,8 +1,9 @@
 /** Records the README's animation: three tabs side by side, and a failover in slow motion as one of them shows it. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
+import { savePicture } from './pictures.mjs';
 import { create, openRoom, SCREENSHOT_OPTIONS, waitForHeadline } from './room.mjs';
 
 const PATH = 'docs/images/failover.gif';
@@ -50,8 +51,7 @@ export async function recordAnimation(context) {
 
   await everyTab((tab) => tab.close());
   const gif = encodeGif(await compose(await context.newPage(), frames));
-  writeFileSync(PATH, gif);
-  console.log(`${PATH} (${frames.length} frames, ${Math.round(gif.length / 1024)} KiB)`);
+  await savePicture(context.browser(), PATH, gif);
 }
 
 /** Takes screenshots until the action ends. Playback pauses at each new headline, so that it can be read. */

@@ -1,6 +1,6 @@
 /**
- * Regenerates every image in `docs/images` from the built app: `npm run screenshots [-- <group>...]`. The groups are
- * `pages`, `room`, `talk`, `film`, `previews` and `animation`.
+ * Retakes the images in `docs/images` from the built app, and replaces those that look different:
+ * `npm run screenshots [-- <group>...]`. The groups are `pages`, `room`, `talk`, `film`, `previews` and `animation`.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';

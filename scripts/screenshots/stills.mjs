@@ -1,5 +1,6 @@
 /** The screenshots of the manual, and the pictures that chat apps show for a link to each page. */
 import { deflateRawSync } from 'node:zlib';
+import { savePicture } from './pictures.mjs';
 import {
   create,
   openRoom,
@@ -29,8 +30,8 @@ export async function save(page, name) {
   // WebP keeps the package small, but not every chat app shows it.
   const format = name.startsWith('preview-') ? { type: 'png' } : { type: 'webp', quality: 80 };
   const path = `docs/images/${name}.${format.type}`;
-  await page.screenshot({ ...SCREENSHOT_OPTIONS, ...format, path, animations: 'disabled' });
-  console.log(path);
+  const bytes = await page.screenshot({ ...SCREENSHOT_OPTIONS, ...format, animations: 'disabled' });
+  await savePicture(page.context().browser(), path, bytes);
 }
 
 /** Presses a key until the locator matches. */
