@@ -32,11 +32,11 @@ export const findClientHost = ([first]: readonly Id[]): string | null =>
 export function toShownRequest(
   data: Uint8Array,
   authInfo: readonly Id[] | null,
-  learner: WriteSource['learner'],
+
   policy: WritePolicy | undefined,
 ): Uint8Array {
   // Only the request that opens a session has no ids, and its data is the timeout.
   if (authInfo === null) return data;
-  const source = { learner, client: findClientHost(authInfo) };
+  const source = { client: findClientHost(authInfo) };
   return isRestricted(policy, source) ? data.subarray(0, FORWARDED_HEADER_BYTES) : data;
 }

@@ -1,11 +1,8 @@
 /** Hooks with which a server's host refuses requests by where they come from. ZooKeeper has no such hooks. */
 
-import type { Address } from '../ports/network.ts';
 import type { ACL } from '../wire/dataRecords.ts';
 
 export interface WriteSource {
-  /** The remote address of the learner that forwarded the request. Null for the leader's own clients. */
-  readonly learner: Address | null;
   /** The client's host. For a forwarded request, this is only what the learner claims. */
   readonly client: string | null;
 }

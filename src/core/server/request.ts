@@ -2,7 +2,6 @@
 
 import { findClientHost } from '../config/restrictedSource.ts';
 import type { WriteSource } from '../config/writePolicy.ts';
-import type { Address } from '../ports/network.ts';
 import type { TxnHeader, Txn, TxnDigest } from '../wire/txns.ts';
 import type { Id } from '../wire/dataRecords.ts';
 import type { KeeperError } from '../wire/errorCodes.ts';
@@ -34,8 +33,8 @@ export interface RequestInit {
   readonly payload?: Uint8Array;
   readonly authInfo?: readonly Id[];
   readonly owner?: SessionOwner | null;
-  /** The remote address of the learner that forwarded the request. */
-  readonly learner?: Address;
+  /** Whether a learner has forwarded the request. */
+  readonly isForwarded?: boolean;
   /** `Clock.now()` when the request arrived, for latencies. */
   readonly createTimeMs: number;
 }
@@ -51,7 +50,7 @@ export class Request {
   readonly payload: Uint8Array;
   readonly authInfo: readonly Id[];
   readonly createTimeMs: number;
-  readonly #learner: Address | null;
+  readonly #isForwarded: boolean;
   owner: SessionOwner | null;
 
   /**
@@ -85,13 +84,13 @@ export class Request {
     this.authInfo = init.authInfo ?? NO_IDS;
     this.createTimeMs = init.createTimeMs;
     this.owner = init.owner ?? null;
-    this.#learner = init.learner ?? null;
+    this.#isForwarded = init.isForwarded ?? false;
   }
 
   /** Null for the server's own requests. */
   get source(): WriteSource | null {
-    if (this.cnxn === null && this.#learner === null) return null;
-    return { learner: this.#learner, client: findClientHost(this.authInfo) };
+    if (this.cnxn === null && !this.#isForwarded) return null;
+    return { client: findClientHost(this.authInfo) };
   }
 
   /** Makes a request from a committed transaction of the leader, for a learner's processors. */

@@ -442,11 +442,7 @@ export class LearnerHandler implements QuorumStreamOwner {
 
   showData({ type, data, authinfo }: QuorumPacket): Uint8Array | null {
     if (type !== PacketType.REQUEST || data === null) return data;
-    return toShownRequest(data, authinfo, this.#address, this.#master.limits.writePolicy);
-  }
-
-  get #address(): string {
-    return this.#stream.connection?.remoteAddress ?? 'unknown';
+    return toShownRequest(data, authinfo, this.#master.limits.writePolicy);
   }
 
   #request(packet: QuorumPacket): void {
@@ -467,7 +463,7 @@ export class LearnerHandler implements QuorumStreamOwner {
         payload: forwarded.payload,
         authInfo: packet.authinfo ?? [],
         owner: this,
-        learner: this.#address,
+        isForwarded: true,
         createTimeMs: this.#master.clock.now(),
       }),
     );

@@ -298,7 +298,7 @@ export abstract class Learner implements Role, QuorumStreamOwner {
 
   showData({ type, data, authinfo }: QuorumPacket): Uint8Array | null {
     if (type !== PacketType.REQUEST || data === null) return data;
-    return toShownRequest(data, authinfo, null, this.peer.config.writePolicy);
+    return toShownRequest(data, authinfo, this.peer.config.writePolicy);
   }
 
   sendAck(zxid: Zxid): void {

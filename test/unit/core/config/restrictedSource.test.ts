@@ -12,7 +12,6 @@ const show = (...hosts: string[]) =>
   toShownRequest(
     request,
     hosts.map((id) => ({ scheme: 'ip', id })),
-    null,
     policy,
   );
 

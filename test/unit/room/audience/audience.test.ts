@@ -42,11 +42,7 @@ class TestAudience {
   private constructor(seed: number) {
     const policy = createViewerPolicy(() => ({ viewersMayEdit: true }));
     const writePolicy: WritePolicy = ({ client }, write, facts) =>
-      policy(
-        { learner: null, client: remoteOf(this.#speakers.has(client) ? 1 : VIEWER_ID) },
-        write,
-        facts,
-      );
+      policy({ client: remoteOf(this.#speakers.has(client) ? 1 : VIEWER_ID) }, write, facts);
     this.#ensemble = new SimEnsemble({ seed, participantCount: 3, config: { writePolicy } });
   }
 

@@ -16,14 +16,13 @@ const FACTS = {
 };
 
 it.each([
-  ['the leader’s own page', null, PAGE, true],
-  ['an editor’s page', EDITOR, PAGE, true],
-  ['a viewer that is a client of an editor', EDITOR, VIEWER, false],
-  ['a viewer that is a client of the leader', null, VIEWER, false],
-  ['a client whose address is unknown', EDITOR, null, false],
-])('a write from %s', (_who, learner, client, isAllowed) => {
+  ['a server’s own page', PAGE, true],
+  ['another server’s page', EDITOR, true],
+  ['a viewer', VIEWER, false],
+  ['a client whose address is unknown', null, false],
+])('a write from %s', (_who, client, isAllowed) => {
   const policy = createViewerPolicy(() => RIGHTS);
-  expect(policy({ learner, client }, { op: 'delete', path: '/app' }, FACTS)).toBe(isAllowed);
+  expect(policy({ client }, { op: 'delete', path: '/app' }, FACTS)).toBe(isAllowed);
 });
 
 it.each([
@@ -34,7 +33,7 @@ it.each([
   const write = { op: 'create', path, flags: CreateMode.EPHEMERAL, acl: [] } as const;
   const facts = { ...FACTS, childCountOf: () => childCount };
   const policy = createViewerPolicy(() => RIGHTS);
-  expect(policy({ learner: EDITOR, client: VIEWER }, write, facts)).toBe(isAllowed);
+  expect(policy({ client: VIEWER }, write, facts)).toBe(isAllowed);
 });
 
 const ANSWERS = `/tabkeeper-polls/answers-${'a'.repeat(32)}`;
@@ -54,6 +53,6 @@ it.each([
 ] as const)('a viewer that may edit can %s %s: %s', (op, path, isAllowed) => {
   const policy = createViewerPolicy(() => ({ ...RIGHTS, viewersMayEdit: true }));
   const write = { op, path, data: new Uint8Array(1) };
-  expect(policy({ learner: EDITOR, client: VIEWER }, write, FACTS)).toBe(isAllowed);
-  expect(policy({ learner: EDITOR, client: PAGE }, write, FACTS)).toBe(true);
+  expect(policy({ client: VIEWER }, write, FACTS)).toBe(isAllowed);
+  expect(policy({ client: PAGE }, write, FACTS)).toBe(true);
 });
