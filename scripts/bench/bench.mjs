@@ -7,7 +7,7 @@ const TABS = ['app', 'node', 'chromium'];
 const BENCHMARKS = {
   tabs: { needs: TABS, measures: 'startup, idle CPU, writes, failover and memory in real tabs' },
   audience: { needs: [...TABS, 'pages'], measures: 'a large audience of clients on three tabs' },
-  guests: { needs: TABS, measures: 'the arrival of watch-only guests, up to a class of thirty' },
+  guests: { needs: TABS, measures: 'the arrival of viewers, up to a class of thirty' },
   scroll: { needs: [...TABS, 'pages'], measures: 'frame times while very long lists scroll' },
   rooms: { needs: ['app', 'node'], measures: 'the room server with many rooms' },
   server: { needs: ['node'], measures: 'tabkeeper server against Apache ZooKeeper' },

@@ -1,4 +1,4 @@
-/** Measures what a watch-only guest receives during the demo. It has no WebRTC, so everything passes the room server, as through a tunnel. */
+/** Measures what a viewer receives during the demo. It has no WebRTC, so everything passes the room server, as through a tunnel. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { inviteViewers, openBrowser, openTabs } from './roomTabs.mjs';
 
@@ -40,7 +40,7 @@ export async function measureGuestTraffic(appUrl) {
     await delay(MEASURED_MS);
     const [bytes, ms] = await read();
     return {
-      'a watch-only guest receives during the demo, kB/s': (bytes - fromBytes) / (ms - fromMs),
+      'a viewer receives during the demo, kB/s': (bytes - fromBytes) / (ms - fromMs),
     };
   } finally {
     await Promise.all([hosts.close(), guests.close()]);

@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- guests`: watch-only guests join three tabs. The part `arrivals` measures what one more guest costs
+ * `npm run bench -- guests`: viewers join three tabs. The part `arrivals` measures what one more guest costs
  * the host, the other guests and itself. In `class`, a whole class arrives, and then follows a failover.
  *
  * The guests are real tabs in a second browser, each with its own storage and cache. Their pages update the DOM, but are

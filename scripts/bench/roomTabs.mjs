@@ -83,7 +83,7 @@ export async function openTabs(context, url, count = serverCountOf(url)) {
   return pages;
 }
 
-/** Opens Invite, and returns the link for watch-only guests. */
+/** Opens Invite, and returns the link for viewers. */
 export async function inviteViewers(host) {
   await host.getByTestId('share').click();
   await host.getByTestId('change-role').click();

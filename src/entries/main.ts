@@ -9,7 +9,7 @@ import '../ui/app.css';
 import { startPage } from '../ui/base/shell/startPage.ts';
 import { onStorageDamage } from '../platform/browser/disk/storageHealth.ts';
 import { markRoomsDeleted } from '../ui/base/rooms/deletedRooms.ts';
-import { isWatchOnlyAddress } from '../ui/base/rooms/watchOnlyAddress.ts';
+import { isViewerAddress } from '../ui/base/rooms/viewerAddress.ts';
 import { watchStorage } from '../ui/base/shell/storageRecovery.ts';
 import { NEW_ROOM_HASH } from '../ui/base/util/pageUrl.ts';
 import { loadPart } from '../ui/base/util/loadPart.ts';
@@ -44,15 +44,15 @@ function startWorkerEarly(): () => Worker {
 }
 
 async function showRoom(target: Element): Promise<void> {
-  const isWatchOnly = isWatchOnlyAddress(location.href, Object(history.state));
-  const takeWorker = isWatchOnly ? makeWorker : startWorkerEarly();
+  const isViewer = isViewerAddress(location.href, Object(history.state));
+  const takeWorker = isViewer ? makeWorker : startWorkerEarly();
   watchStorage();
   const { enterLinkedRoom, enterNewRoom, newRoom } = await loadRoom();
   if (location.hash === NEW_ROOM_HASH)
     return enterNewRoom(newRoom(DEFAULT_VOTER_COUNT), takeWorker);
   const flaws = await enterLinkedRoom(location.href, takeWorker);
   if (flaws.length === 0) return;
-  if (!isWatchOnly) takeWorker().terminate();
+  if (!isViewer) takeWorker().terminate();
   await showHome(target, flaws);
 }
 

@@ -10,7 +10,7 @@ import { votingSecret } from './votingRight.ts';
 
 /**
  * `right` comes from the invite link with which the tab was opened, and is undefined if that link
- * had no secret. In that case a URL with `&observer` stays watch-only, even in the host's browser.
+ * had no secret. In that case a URL with `&observer` stays a viewer’s, even in the host's browser.
  */
 export function findOwnSecret(
   visit: Visit | null,

@@ -5,7 +5,7 @@ import {
   listRecentRooms,
   rememberVisit,
 } from '../../../../../src/ui/base/rooms/recentRooms.ts';
-import { isWatchOnlyAddress } from '../../../../../src/ui/base/rooms/watchOnlyAddress.ts';
+import { isViewerAddress } from '../../../../../src/ui/base/rooms/viewerAddress.ts';
 
 const OLD_KEY = 'tabkeeper.rooms';
 /** Room names and secrets are given by their first characters. */
@@ -140,12 +140,12 @@ describe('the list of rooms', () => {
 
 describe('an address', () => {
   it('is watch-only unless it, this browser or the tab has a secret for its room', () => {
-    expect(isWatchOnlyAddress(link('a'), {})).toBe(true);
-    expect(isWatchOnlyAddress(link('a', '&vote=v'), {})).toBe(false);
-    expect(isWatchOnlyAddress(link('a', '&observer'), { right: 'vote' })).toBe(false);
-    expect(isWatchOnlyAddress('https://site.example/app/#new', {})).toBe(false);
+    expect(isViewerAddress(link('a'), {})).toBe(true);
+    expect(isViewerAddress(link('a', '&vote=v'), {})).toBe(false);
+    expect(isViewerAddress(link('a', '&observer'), { right: 'vote' })).toBe(false);
+    expect(isViewerAddress('https://site.example/app/#new', {})).toBe(false);
     join(link('a', '&control=c'));
-    expect(isWatchOnlyAddress(link('a'), {})).toBe(false);
-    expect(isWatchOnlyAddress(link('a', '&observer'), {})).toBe(true);
+    expect(isViewerAddress(link('a'), {})).toBe(false);
+    expect(isViewerAddress(link('a', '&observer'), {})).toBe(true);
   });
 });

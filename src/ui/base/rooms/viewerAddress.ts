@@ -1,4 +1,4 @@
-/** Recognises a watch-only guest before the room's code has loaded, so that its page downloads no server. */
+/** Recognises a viewer before the room's code has loaded, so that its page downloads no server. */
 
 import {
   readRoomLink,
@@ -12,7 +12,7 @@ import type { AddressState } from './roomAddress.ts';
  * A forecast of what `readOwnLink` will find, which also looks in IndexedDB. If it is wrong, the server's Worker only
  * starts later.
  */
-export function isWatchOnlyAddress(url: string, { right }: AddressState): boolean {
+export function isViewerAddress(url: string, { right }: AddressState): boolean {
   const link = readSeatlessLink(url);
   if (link === null || getRoomRight(link) !== 'watch' || right !== undefined) return false;
   return link.observer || !readRoomLink(findVisit(link.room)?.url ?? '')?.secret;
