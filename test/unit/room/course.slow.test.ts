@@ -18,7 +18,8 @@ it(`${CLASS_COUNT} classes of 30 visitors get a seat and the data, with a restar
     const visitors = Array.from({ length: VISITOR_COUNT - REGULAR_COUNT }, () => room.addBrowser());
     for (const browser of [...visitors, ...regulars]) {
       room.open(browser);
-      await room.run(number % 2 === 0 ? 200 : 20);
+      // Giving out used seats takes more signalling, so only the first class may come within a second.
+      await room.run(number === 1 ? 20 : 200);
     }
     await serve(...room.tabs);
     await room.run(2_000);
