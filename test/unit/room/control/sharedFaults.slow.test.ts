@@ -51,7 +51,7 @@ class Member {
   constructor(room: Room, sid: number, diskId?: string) {
     const roster = fakeRoster(sid, diskId, {
       members: this.others,
-      mayVote: ({ state: { seat } }: RosterEntry) => 'sid' in seat && seat.sid !== VIEWER,
+
       sendControl: (tab: string, text: string) => {
         room.sent.push(text);
         const to = room.members.get(tab);
@@ -59,7 +59,13 @@ class Member {
       },
     });
     const { tab, seat } = roster;
-    this.entry = { tab, state: { seat }, admitted: true, reach: this.reach } as never;
+    this.entry = {
+      tab,
+      state: { seat },
+      admitted: true,
+      mayVote: sid !== VIEWER,
+      reach: this.reach,
+    } as never;
     this.faults = new SharedFaults(KEY.room, roster, room.clock);
   }
 
@@ -130,16 +136,16 @@ it.each(['heal', 'release 1 2'])(
   },
 );
 
-it('a viewer that heals its own server is still healed when it returns', () => {
+it('a guest that heals its own server is still healed when it returns', () => {
   const room = new Room();
-  const [author, viewer] = [room.open(1), room.open(VIEWER)];
-  author.give('hold 1 4');
-  viewer.faults.healOwn(VIEWER);
-  room.close(viewer);
-  expect(room.open(VIEWER).active).toMatchObject([{ server: 1, from: VIEWER }]);
+  const [author, guest] = [room.open(1), room.open(2)];
+  author.give('hold 1 2');
+  guest.faults.healOwn(2);
+  room.close(guest);
+  expect(room.open(2).active).toMatchObject([{ server: 1, from: 2 }]);
 });
 
-it('a viewer can neither heal another server, nor give a fault, nor repeat an old one', () => {
+it('a viewer can neither heal a server, nor give a fault, nor repeat an old one', () => {
   const room = new Room();
   const [author, viewer] = [room.open(1), room.open(VIEWER)];
   author.give('disk 1 slow');

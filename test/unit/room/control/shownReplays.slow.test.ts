@@ -33,7 +33,12 @@ it('guests follow the steps until the show ends, and the host’s other tabs do 
   await show(host, 2);
   const late = await open(room.addBrowser());
   expect([guest, late, ownTab, host].map(stepAt)).toEqual([2, 2, null, null]);
-  expect(showsOf(guest).current).toEqual({ id, sid: host.seated.sid, replay: atStep(2) });
+  expect(showsOf(guest).current).toEqual({
+    id,
+    tab: host.id,
+    sid: host.seated.sid,
+    replay: atStep(2),
+  });
   await show(host, null);
   expect([guest, late].map(stepAt)).toEqual([null, null]);
   await show(host, 2);
