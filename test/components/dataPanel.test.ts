@@ -500,6 +500,8 @@ test('a znode that this tab may not read shows the reason and no data, and a sea
   await expect.element(znode('secret')).toBeVisible();
   await writer.setACL('/secret', CREATOR_ALL_ACL);
   await znode('secret').click();
+  await expect.element(page.getByTestId('problem')).toMatchTextContent(/ACL of \/secret/);
+  expect(page.getByTestId('sign-in').elements()).toHaveLength(1);
   await expect.element(page.getByTestId('no-value')).toMatchTextContent('Its ACL does not let');
   await expect.element(field).not.toBeInTheDocument();
 
