@@ -81,7 +81,7 @@ async function openPanel(alice: Partial<WorkerStatus> = {}, right = 'control', c
   const server = {
     sid: 1,
     right,
-    running: true,
+    withServer: { running: true },
     clients,
     members: () => members,
     roomControl: { fault, endDemoFaults },

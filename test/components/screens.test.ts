@@ -104,7 +104,13 @@ test.each<MomentName>([
 ])('the demo at "%s"', async (name) => {
   const { members, faults, snapshot } = readMoment(name);
   const clients = { clientWorld: worldOf(await liveServer()) };
-  const server = { sid: 1, right: 'control', running: true, clients, members: () => members };
+  const server = {
+    sid: 1,
+    right: 'control',
+    withServer: { running: true },
+    clients,
+    members: () => members,
+  };
   const room = {
     server,
     snapshot: snapshotOf(members, { faults: listActiveFaults(faults) }),

@@ -41,7 +41,7 @@ test('a shared room with a join folder keeps its seats, its data and its viewers
     await write(await reopen(profiles.host, fragment, 1), '/app/later', 'later');
     expect(await read(viewer, '/app/later')).toBe('later');
 
-    // The viewer's old copy is not updated, and opens as a room of its own.
+    // The viewer had left before `/app/last`. Its copy is not updated, and opens as a room of its own.
     await Promise.all([
       viewer.waitForEvent('load'),
       viewer.getByTestId('open-stranded-data').click(),
@@ -50,7 +50,7 @@ test('a shared room with a join folder keeps its seats, its data and its viewers
     const copy = JSON.parse(await viewer.evaluate(`(${readTree})(window.tabkeeper.client)`));
     const listValues = (nodes) =>
       nodes.filter(({ path }) => path.startsWith('/app')).map(({ path, data }) => [path, data]);
-    expect(listValues(copy)).toEqual(listValues(tree));
+    expect(listValues(copy)).toEqual(listValues(tree).filter(([path]) => path !== '/app/last'));
   } finally {
     await member.stop();
     for (const context of contexts) await context.close();
