@@ -71,10 +71,10 @@ test('a guest whose WebSocket does not open is told the possible causes, the hos
   await expect(connectionOf(phone)).toContainText(/internet link.*Private Relay/);
   await saveScreenshot(phone, 'no-websocket-audience');
 
-  const spectator = await openTab(guests, invitationUrl(url, toObserverLink));
-  await expect(spectator.getByTestId('waiting')).toContainText(ADVICE);
-  await expect(spectator.getByTestId('waiting')).not.toContainText('are back');
-  await saveScreenshot(spectator, 'no-websocket-waiting');
+  const viewer = await openTab(guests, invitationUrl(url, toObserverLink));
+  await expect(viewer.getByTestId('waiting')).toContainText(ADVICE);
+  await expect(viewer.getByTestId('waiting')).not.toContainText('are back');
+  await saveScreenshot(viewer, 'no-websocket-waiting');
 });
 
 test('so is a guest who has been in the room before, without Private Relay on Android', async ({
@@ -88,8 +88,8 @@ test('so is a guest who has been in the room before, without Private Relay on An
   await ready(guest);
   await guests.addInitScript(refuseWebSockets);
   await guest.reload();
-  await expect(guest.getByTestId('missing-servers')).toContainText(ADVICE);
-  await expect(guest.getByTestId('missing-servers')).not.toContainText('Private Relay');
+  await expect(guest.getByTestId('waiting')).toContainText(ADVICE);
+  await expect(guest.getByTestId('waiting')).not.toContainText('Private Relay');
 });
 
 test('a guest whose second WebSocket hangs learns why, and can join the audience', async ({

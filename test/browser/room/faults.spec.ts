@@ -29,28 +29,29 @@ test('a user cuts one direction of a link in the diagram, and the audience can o
   await expect(opener.getByTestId('faults')).toContainText(oneWay);
 
   const edited = room.url.replace(/&control=[\w-]+/, '&observer');
-  const spectator = await openTab(context, edited);
-  await serving(spectator);
-  await expect(spectator.getByTestId('faults')).toContainText(oneWay);
-  await expect(spectator.getByTestId('server-menu')).toHaveCount(0);
-  await expect(spectator.getByTestId('heal')).toHaveCount(0);
-  await spectator.locator('[data-testid=link][data-ends="1-2"]').click();
-  await expect(spectator.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
+  const viewer = await openTab(context, edited);
+  await serving(viewer);
+  await room.showViews(viewer);
+  await expect(viewer.getByTestId('faults')).toContainText(oneWay);
+  await expect(viewer.getByTestId('server-menu')).toHaveCount(0);
+  await expect(viewer.getByTestId('heal')).toHaveCount(0);
+  await viewer.locator('[data-testid=link][data-ends="1-2"]').click();
+  await expect(viewer.getByTestId('link-details').getByRole('button')).toHaveAccessibleName(
     'Close',
   );
-  await spectator.keyboard.press('Escape');
-  const order = spectator.evaluate(() => globalThis.tabkeeper?.fault('heal'));
+  await viewer.keyboard.press('Escape');
+  const order = viewer.evaluate(() => globalThis.tabkeeper?.fault('heal'));
   await expect(order).rejects.toThrow('does not let it control the room');
 
   await room.heal();
-  await expect(spectator.getByTestId('faults')).toHaveCount(0);
+  await expect(viewer.getByTestId('faults')).toHaveCount(0);
 
   await room.fault('partition 3 | 1 2');
-  await expect(spectator.getByTestId('faults').getByRole('listitem')).toHaveText([
+  await expect(viewer.getByTestId('faults').getByRole('listitem')).toHaveText([
     /^\s*Server 3 is cut off from servers 1 and 2/,
   ]);
   await opener.getByTestId('heal').click();
-  await expect(spectator.getByTestId('faults')).toHaveCount(0);
+  await expect(viewer.getByTestId('faults')).toHaveCount(0);
 });
 
 test.describe('in a room of three', () => {

@@ -10,7 +10,7 @@ import { expect, test } from '../harness/servers.ts';
 
 const votersOf = async (page: Page): Promise<readonly number[]> => (await status(page)).servers;
 
-const toWatchOnly = (url: string): string => url.replace(/&control=[\w-]+/, '&observer');
+const toViewerUrl = (url: string): string => url.replace(/&control=[\w-]+/, '&observer');
 
 async function choose(page: Page, sid: number, verb: string): Promise<void> {
   await page.bringToFront();
@@ -152,17 +152,17 @@ test('a film follows the members, and shows logs only if it has recorded the wri
   }
 });
 
-test('the console reconfigures with the control link, and not with a watch-only link', async ({
+test('the console reconfigures with the control link, and not with a viewer’s link', async ({
   context,
   appUrl,
 }) => {
   const ensemble = await TabEnsemble.open(context, appUrl, { servers: 1, ui: false });
   const [first] = ensemble.tabs as [Page];
   await ensemble.addServer({ observer: true });
-  const spectator = await openTab(context, toWatchOnly(ensemble.url));
-  await serving(spectator);
+  const viewer = await openTab(context, toViewerUrl(ensemble.url));
+  await serving(viewer);
   const run = async (page: Page, line: string, output: string): Promise<void> => {
-    if (page === first) await ensemble.showViews(page);
+    await ensemble.showViews(page);
     await page.bringToFront();
     await page.getByRole('tab', { name: 'Console' }).click();
     await page.getByTestId('console-line').fill(line);
@@ -170,11 +170,11 @@ test('the console reconfigures with the control link, and not with a watch-only 
     await expect(page.getByTestId('console-output')).toContainText(output);
   };
   const add = (sid: number): string => `reconfig -add server.${sid}=tab-${sid}:2888:3888;2181`;
-  await run(spectator, add(3), 'Insufficient permission');
+  await run(viewer, add(3), 'Insufficient permission');
 
   await run(first, `${add(2)} -v 7`, 'version No is not valid');
   await run(first, add(2), 'Committed new configuration');
-  await run(spectator, 'config', 'server.2=tab-2:2888:3888:participant');
+  await run(viewer, 'config', 'server.2=tab-2:2888:3888:participant');
 });
 
 test('an observer’s link returns to a promoted seat, but `addServer` still adds a server', async ({

@@ -65,9 +65,10 @@ test('viewers follow a talk without a server, a disk or a secret @gate', async (
     await expect(viewer.getByTestId('watchers')).toHaveText('2 viewers');
     expect(await read(viewer, '/talk')).toBe('after');
     await expect(read(viewer, '/staff')).rejects.toThrow('NoAuth');
-    const film = await viewer.evaluate(() => globalThis.tabkeeper?.film());
-    expect(film).toContain('/talk');
-    expect(`${film}${await viewer.content()}`).not.toContain('SECRET');
+    const readFilm = () => viewer.evaluate(() => globalThis.tabkeeper?.film());
+    // A film without `filmData` gets the paths from the leader's next check of its followers.
+    await expect.poll(readFilm).toContain('/talk');
+    expect(`${await readFilm()}${await viewer.content()}`).not.toContain('SECRET');
     expect(await viewer.evaluate(() => indexedDB.databases())).not.toContainEqual(
       expect.objectContaining({ name: expect.stringMatching(/^tabkeeper\/[^/]+\/\d+$/) }),
     );

@@ -53,6 +53,6 @@ test('port labels stay during a write, History names a server of this window, an
 
   await fault(page, 'partition 1 | 2 3');
   const notice = page.getByTestId('last-known').locator('span');
-  await expect(notice).toContainText('This server is not serving');
+  await expect(notice).toContainText('No server is answering this tab');
   expect(await notice.evaluate((span) => span.scrollWidth - span.clientWidth)).toBe(0);
 });

@@ -29,7 +29,7 @@ test('a user opens a room from the front page, copies its link, and finds it the
   await expect(front.getByRole('main').locator(`a[href="${page.url()}"]`)).toBeVisible();
 });
 
-test('a tab that is invited to watch observes, even while voting seats are free', async ({
+test('a tab that is invited to watch is a viewer, even while voting seats are free', async ({
   context,
   appUrl,
 }) => {
@@ -38,7 +38,7 @@ test('a tab that is invited to watch observes, even while voting seats are free'
   await page.getByRole('button', { name: 'Invite' }).click();
   await chooseRole(page, 'watch');
   const link = await page.getByRole('textbox', { name: 'Room link' }).inputValue();
-  expect(await seated(await openTab(context, link))).toBe(4);
+  expect(await seated(await openTab(context, link))).toBe(0);
 });
 
 test('the page says that the browser may drop the server’s data, until it has agreed to keep it', async ({

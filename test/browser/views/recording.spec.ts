@@ -154,7 +154,11 @@ test('a viewer can save a recording, but not with values', async ({ browser, con
   await expect(guest.getByLabel('Title')).toBeVisible();
   await expect(guest.getByRole('dialog').getByRole('checkbox')).toHaveCount(0);
   const contents = await unpack(await save(guest, 'guest.html'));
-  expect(['/guarded', VALUE].map((text) => contents.includes(asHex(text)))).toEqual([true, false]);
+  expect(['/guarded', VALUE, asHex(VALUE)].map((text) => contents.includes(text))).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });
 
 test('on the static site, a page without a copy of the player fetches it to save, and says if that fails', async ({
