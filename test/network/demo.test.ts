@@ -117,11 +117,11 @@ async function giveTalk(
   const viewer = await openTab(talk.laptop, watchLink);
   await serving(viewer);
   await expect(viewer.getByRole('treeitem', { name: 'talk' })).toBeVisible();
-  await expect(front.getByRole('dialog')).toContainText('1 device joined');
+  await expect(front.getByRole('dialog')).toContainText('1 guest is here');
   await chooseRole(front, 'audience');
   await press(front, 'Start polls');
   const phone = await openTab(talk.phone, await scanQrCode(front));
-  await expect(front.getByRole('dialog')).toContainText('2 devices joined');
+  await expect(front.getByRole('dialog')).toContainText('2 guests are here');
   await press(phone, 'Add one');
   await expect
     .poll(() =>

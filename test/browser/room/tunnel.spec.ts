@@ -142,7 +142,7 @@ test('an expired tunnel is shared again, and its new address explains empty seat
   await expect(page.getByTestId('share-panel')).toContainText('Reconnecting');
   await expect(page.getByTestId('address-dead')).toBeHidden();
   standIn.connect();
-  await expect(page.getByTestId('share-panel')).toContainText('1 device joined');
+  await expect(page.getByTestId('share-panel')).toContainText('The address reaches this server');
   await press(page, 'Close');
   standIn.expire();
   await expect(page.getByTestId('address-dead')).toContainText('Cloudflare has ended the tunnel');
