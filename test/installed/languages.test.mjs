@@ -31,11 +31,11 @@ test.each([
   ['test_lock.py', runPytest, '== 2', '== 1'],
   ['LockTest.java', runJUnit, 'assertEquals(2', 'assertEquals(1'],
 ])('%s saves the report and the recording of a test that fails', (file, runIn, right, wrong) => {
-  const films = join(project, 'tabkeeper-films');
+  const films = join(scratch, 'tabkeeper-films');
   rmSync(films, { recursive: true, force: true });
-  mkdirSync(join(project, 'broken'), { recursive: true });
-  const source = readFileSync(join(project, 'recipes', file), 'utf8');
-  writeFileSync(join(project, 'broken', file), source.replace(right, wrong));
+  mkdirSync(join(scratch, 'broken'), { recursive: true });
+  const source = readFileSync(join(scratch, 'recipes', file), 'utf8');
+  writeFileSync(join(scratch, 'broken', file), source.replace(right, wrong));
   expect(() => runIn('broken')).toThrow();
   const [page, report, ...others] = readdirSync(films)
     .sort()
