@@ -76,6 +76,8 @@ export class Watches {
   /** Returns whether it has a cause. A restored watch reports what is different now, which need not be a single change. */
   notified(change: Change, isRestored: boolean): boolean {
     const keys = keysOf(change);
+    // Only a write whose outcome is unknown can have fired a watch that is still set here.
+    for (const key of keys) if (this.#oneTime.get(key) === 'set') this.#oneTime.delete(key);
     if (isRestored)
       return this.#due.some(
         (due) => due.isOptional && keysOf(due).some((key) => keys.includes(key)),
