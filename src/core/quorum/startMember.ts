@@ -13,7 +13,7 @@ import type { Sid } from '../wire/ids.ts';
 import { QuorumPeer } from './quorumPeer.ts';
 import type { MonitoredPeer, PeerOptions } from './runningPeer.ts';
 
-export const RELEASE = versionText('3.1.0', '2027-01-09 00:00 UTC');
+export const RELEASE = versionText('4.0.0', '2027-01-10 00:00 UTC');
 
 export interface MemberIdentity {
   readonly sid: Sid;
