@@ -23,6 +23,23 @@ test('the cluster diagram shows messages in flight, of every type', async () => 
   });
 });
 
+test('a slowed re-election shows each step in the headline, and each message in the diagram', async () => {
+  const sim = await SimulatedPage.openAtFollower();
+  await sim.click(byId('slow-motion'));
+  await sim.run(1_000);
+  sim.leader.close();
+  const [headlines, pills] = [new Set<string>(), new Set<string>()];
+  await sim.until(() => {
+    headlines.add(textOf(byId('why-now')));
+    for (const pill of byId('message').all()) pills.add(textOf(pill));
+    expect(textOf(byId('why-now'))).toContain('took over');
+  });
+  expect([...headlines].join()).toMatch(
+    /vote for themselves.*now votes for.*a new epoch.*synchronizes.*took over/,
+  );
+  expect([...pills].join()).toMatch(/Vote for.*FOLLOWERINFO.*LEADERINFO.*ACKEPOCH.*DIFF.*UPTODATE/);
+});
+
 test('a write leads to its messages, and a failover to its replay', async () => {
   await page.viewport(1366, 650);
   const sim = await SimulatedPage.openAtFollower();
