@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { parseQuorumVerifier } from '../core/config/configText.ts';
-import { makePeerConfig } from '../core/config/makePeerConfig.ts';
+import { makePeerConfig, MAX_SESSION_TIMEOUT_TICKS } from '../core/config/makePeerConfig.ts';
 import type { PeerConfig } from '../core/config/peerConfig.ts';
 import type { LearnerType } from '../core/config/quorumServer.ts';
 import type { QuorumVerifier } from '../core/config/quorumVerifier.ts';
@@ -24,7 +24,7 @@ const HOST = '127.0.0.1';
 const TICK_TIME_MS = 100;
 const INIT_LIMIT_TICKS = 100;
 const SYNC_LIMIT_TICKS = 50;
-/** What ZooKeeper grants with the tick of its sample configuration. */
+/** What ZooKeeper grants with the tick of its sample configuration. A longer tick raises it, as there. */
 const MAX_SESSION_TIMEOUT_MS = 40_000;
 /** A follower often connects a moment before its new leader is listening. */
 const LEADER_RETRY_MS = 20;
@@ -85,7 +85,10 @@ export function buildTestPeerConfig(
   return makePeerConfig({
     ...(productionLike === true ? PRODUCTION_LIKE : buildQuickSettings(options)),
     ...(tickTimeMs !== undefined && { tickTimeMs }),
-    maxSessionTimeoutMs: MAX_SESSION_TIMEOUT_MS,
+    maxSessionTimeoutMs: Math.max(
+      MAX_SESSION_TIMEOUT_MS,
+      MAX_SESSION_TIMEOUT_TICKS * (settings?.tickTimeMs ?? tickTimeMs ?? 0),
+    ),
     // The kernel already has a killed server's writes; only a power cut could lose them.
     forceSync: false,
     ...buildContainerChecks(settings?.containerCheckIntervalMs),

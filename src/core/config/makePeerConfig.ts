@@ -88,7 +88,7 @@ const DEFAULTS: Defaulted = {
 };
 
 const MIN_SESSION_TIMEOUT_TICKS = 2;
-const MAX_SESSION_TIMEOUT_TICKS = 20;
+export const MAX_SESSION_TIMEOUT_TICKS = 20;
 
 export type PeerConfigValues = Partial<PeerConfig> &
   Pick<PeerConfig, 'sid' | 'quorumVerifier' | 'dataDir'>;

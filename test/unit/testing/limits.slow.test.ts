@@ -29,6 +29,15 @@ test('a session gets at most 40 s, and the report names the setting', async () =
   ]);
 });
 
+test.for([{ tickTimeMs: 3_000 }, { settings: { tickTimeMs: 3_000 } }])(
+  'with %j, a session gets 20 ticks, as in ZooKeeper',
+  async (options) => {
+    await using ensemble = await Ensemble.start({ servers: 1, ...options });
+    const zk = await ensemble.connect({ sessionTimeoutMs: 90_000 });
+    expect(zk.sessionTimeoutMs).toBe(60_000);
+  },
+);
+
 test('the settings lift both limits', async () => {
   const settings = { maxClientCnxns: 0, maxSessionTimeoutMs: 60_000 };
   await using ensemble = await Ensemble.start({ settings });
