@@ -12,7 +12,9 @@ import { hasPip, installPackages, PYTHON } from './kazoo/pythonPackages.ts';
 const LIMIT_MS = 60_000;
 
 async function expectTrueReport(start: (hosts: string) => Contender): Promise<void> {
-  await using ensemble = await Ensemble.start({ servers: 3, filmData: true });
+  // Curator asks for sessions of 60 s, and the report would say that they were shortened.
+  const settings = { maxSessionTimeoutMs: 60_000 };
+  await using ensemble = await Ensemble.start({ servers: 3, filmData: true, settings });
   const lock = start(await ensemble.connectStringFor('w1'));
   const zk = await ensemble.connect({ name: 'rival', sessionTimeoutMs: 40_000 });
   const turn = async (): Promise<void> => void [await lock('acquire'), await lock('release')];
