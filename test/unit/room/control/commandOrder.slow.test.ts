@@ -148,7 +148,7 @@ it('a slow wipe does not undo the Heal that follows it', async () => {
   expect([stateOf(third), host.control.faults]).toEqual(['running', []]);
 });
 
-it.each([1, 2, 7, 46, 61, 30123029, 511479879, 993891167])(
+it.each([1, 2, 7, 46, 61, 30123029, 511479879, 731902566, 993891167])(
   'random commands of two hosts hold (seed %i)',
   async (seed) => {
     const { violations, steps } = await runCommands(seed);

@@ -1,6 +1,7 @@
 /** No sequence of wipes leaves a room without a majority that has data. */
 
 import { describe, expect, it } from 'vitest';
+import { MAX_TRANSIT_MS } from '../../../../src/room/control/deadlines.ts';
 import { UnfinishedChanges } from '../../../../src/room/control/unfinishedChanges.ts';
 import type { SimTab } from '../../../sim/rooms/tab.ts';
 import { scene } from '../scene.ts';
@@ -169,14 +170,21 @@ it('wipes two of five voters at once, but not a third', async () => {
   expect(await control.fault('wipe 3')).toContain(REFUSAL);
 });
 
-it('needs no answers for an observer, or for "Wipe and rejoin"', async () => {
+it('wipes an observer even if no voter answers', async () => {
+  const { room, host, leader, third, viewer, stall } = await controlledRoom();
+  for (const member of [host, leader, third]) stall(member, 60_000);
+  void viewer.control.fault('wipe 4');
+  await room.run(MAX_TRANSIT_MS + 1_000);
+  expect(isWiped(viewer)).toBe(true);
+});
+
+it('waits for no answers for "Wipe and rejoin"', async () => {
   const { room, host, leader, third, viewer, stall } = await controlledRoom();
   for (const member of [host, leader]) stall(member, 60_000);
-  void viewer.control.fault('wipe 4');
   delayStart(third);
   void third.tab.seated.wipe(true);
   await room.run(1_000);
-  expect([viewer, third].map(isWiped)).toEqual([true, true]);
+  expect(isWiped(third)).toBe(true);
   expect(await viewer.control.fault('wipe 2')).toContain(REFUSAL);
 });
 
@@ -301,6 +309,16 @@ describe('a change of the voters that the leader has not proposed yet', () => {
       expect.stringContaining('because of a wipe'),
     ]);
     expect((await give('heal')).answer).toBeNull();
+  });
+
+  it('is not undone by the wipe of an observer that has yet to hear of it', async () => {
+    const { room, leader, viewer, give } = await controlledRoom();
+    await give('wipe 3');
+    viewer.tab.browser.signallingDelayMs = 3_000;
+    const answers = [leader.control.fault('promote 4'), viewer.control.fault('wipe 4')];
+    await room.run(100_000);
+    expect(await answers[1]).toContain(REFUSAL);
+    expect(isWiped(viewer)).toBe(false);
   });
 
   it('makes a later wipe unsafe', async () => {
