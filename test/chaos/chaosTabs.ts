@@ -85,8 +85,8 @@ export class ChaosTabs {
   async openFirst(): Promise<void> {
     const tab = await this.#newTab(MEMBER_PROFILES[0]);
     const url = this.#urlOf(tab.profile);
-    // This is the state of a tab that has just created its link.
-    await tab.page.goto(new URL('health', url).href);
+    // This is the state of a tab that has just created its link. A reload keeps it only if a page of the app has set it.
+    await tab.page.goto(new URL('/', url).href);
     await tab.page.evaluate((link) => history.replaceState({ isCreating: true }, '', link), url);
     await tab.page.reload();
     await tab.page.waitForFunction(() => globalThis.tabkeeper !== undefined, null, {
