@@ -34,6 +34,8 @@ test('a slowed re-election shows a vote change, the new epoch and the synchroniz
     await recordTexts(page, 'message'),
   ];
   await page.setViewportSize({ width: 1140, height: 720 });
+  // On a busy machine, the room may have had another election while its views loaded.
+  const { epoch } = await status(leader);
   await closeTab(leader);
   await expect(page.getByTestId('election-stage')).toBeVisible();
   const stages = await page.getByTestId('election-stage').boundingBox();
@@ -41,7 +43,9 @@ test('a slowed re-election shows a vote change, the new epoch and the synchroniz
   expect(stages?.y, 'the stages are on the line of the switch').toBeLessThan(
     (toggle?.y ?? 0) + (toggle?.height ?? 0),
   );
-  await expect(page.getByTestId('election-results')).toHaveText(/Vote: server \d.*Epoch 2.*DIFF/s);
+  await expect(page.getByTestId('election-results')).toHaveText(
+    new RegExp(`Vote: server \\d.*Epoch ${epoch + 1}.*DIFF`, 's'),
+  );
   // A busy page skips a step that is already over, so `roomPage.test.ts` checks the whole sequence in virtual time.
   expect(await headlines()).toMatch(/(votes? for|a new epoch|synchronizes).*took over/s);
   expect(await pills()).toMatch(/Vote for|FOLLOWERINFO|LEADERINFO|ACKEPOCH|DIFF|UPTODATE/);
