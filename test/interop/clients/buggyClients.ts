@@ -245,10 +245,15 @@ export const BUGGY_CLIENTS: readonly BuggyClient[] = [
     async shows({ servers: { addresses } }) {
       const leaked: Connection[] = [];
       try {
-        for (let count = 0; count < 200; count++) {
-          const connection = await openOnce(addresses[count % addresses.length] ?? '');
-          if (connection === null) return true;
-          leaked.push(connection);
+        // They send no pings. One at a time, the first would expire on a busy machine before the limit is reached.
+        while (leaked.length < 200) {
+          const opened = await Promise.all(
+            Array.from({ length: 10 }, (_, index) =>
+              openOnce(addresses[(leaked.length + index) % addresses.length] ?? ''),
+            ),
+          );
+          leaked.push(...opened.filter((connection) => connection !== null));
+          if (opened.includes(null)) return true;
         }
         return false;
       } finally {
