@@ -24,7 +24,7 @@ const HOST = '127.0.0.1';
 const TICK_TIME_MS = 100;
 const INIT_LIMIT_TICKS = 100;
 const SYNC_LIMIT_TICKS = 50;
-/** What ZooKeeper grants with the tick of its sample configuration. A longer tick raises it, as there. */
+/** ZooKeeper grants up to 20 ticks, which is 40 s in its sample configuration. A shorter tick does not lower this limit. */
 const MAX_SESSION_TIMEOUT_MS = 40_000;
 /** A follower often connects a moment before its new leader is listening. */
 const LEADER_RETRY_MS = 20;

@@ -85,7 +85,8 @@ export class ChaosTabs {
   async openFirst(): Promise<void> {
     const tab = await this.#newTab(MEMBER_PROFILES[0]);
     const url = this.#urlOf(tab.profile);
-    // This is the state of a tab that has just created its link. A reload keeps it only if a page of the app has set it.
+    // Set the history state of a tab that has just created its link. Use the front page, because
+    // Chromium drops the state on reload if it was set on `/health`.
     await tab.page.goto(new URL('/', url).href);
     await tab.page.evaluate((link) => history.replaceState({ isCreating: true }, '', link), url);
     await tab.page.reload();

@@ -245,7 +245,8 @@ export const BUGGY_CLIENTS: readonly BuggyClient[] = [
     async shows({ servers: { addresses } }) {
       const leaked: Connection[] = [];
       try {
-        // They send no pings. One at a time, the first would expire on a busy machine before the limit is reached.
+        // These connections send no pings. Open them in batches, or on a busy machine the first sessions
+        // would expire before the limit is reached.
         while (leaked.length < 200) {
           const opened = await Promise.all(
             Array.from({ length: 10 }, (_, index) =>
